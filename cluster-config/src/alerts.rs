@@ -6,13 +6,14 @@ use crate::mail::is_site;
 use crate::site::is_email;
 
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Alerts {
-    /// Who gets an e-mail about each new kind of problem, and then one a day. Default:
+    /// The address that gets an e-mail about each new kind of problem, and then one a day. Default:
     /// `site.contact_email`.
     pub email: Option<String>,
-    /// The address of a monitor, which the node calls every five minutes while it has no problem.
-    /// `{node}` stands for the node's number.
+    /// The URL of a monitor, which the node calls with GET every five minutes while it is ready and
+    /// has no problem. `{node}` stands for the node's number.
     pub ping_url: Option<String>,
 }
 

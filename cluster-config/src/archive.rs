@@ -4,12 +4,13 @@
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Archive {
-    /// Days between the end of an event and its archiving. An event that came back stays in memory
-    /// for as long.
+    /// Days between the end of an event and its archiving. An event that is recalled from the
+    /// archive stays in memory for as long.
     pub after_days: u16,
-    /// Size of the cache of past orders on disk, in MiB; 0 = no cache.
+    /// Disk space for the cache of archived orders, in MiB. 0 turns the cache off.
     pub cache_mib: u32,
 }
 

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::media::Bucket;
 
-/// The section. It must be the same on every node, except for `dir`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Backup {
     /// Whether backups are made on a schedule.
@@ -15,20 +15,20 @@ pub struct Backup {
     /// The target directory, preferably on another disk or machine. It must exist. Default:
     /// `backups` in `data_dir`, which is lost together with the data.
     pub dir: Option<PathBuf>,
-    /// Hours between two full backups.
+    /// Hours between two full backups, 1 to 8,760.
     pub interval_hours: u32,
-    /// Seconds between two additions of new log entries to the latest backup. This much is lost if
-    /// all nodes are lost.
+    /// How often new writes are added to the latest backup, in seconds, 1 to 86,400. If all nodes
+    /// are lost, so are the writes since then.
     pub ship_interval_s: u32,
-    /// Number of full backups to keep.
+    /// The number of full backups to keep, 1 to 1,000.
     pub keep: u32,
-    /// Limit for reading and compressing snapshots and log entries, in MiB per second, so that
-    /// backups do not slow down bookings.
+    /// The highest rate at which a backup reads and compresses data, in MiB per second, 1 to
+    /// 100,000. It keeps backups from slowing down sales.
     pub mib_per_second: u32,
     /// A file with the encryption key of the backups: 64 hexadecimal digits. Backups cannot be read
     /// without it, so keep a copy elsewhere. Default: no encryption.
     pub key_file: Option<PathBuf>,
-    /// A bucket of an S3-compatible service, instead of a directory.
+    /// An S3-compatible bucket for backups, instead of `backup.dir`.
     pub s3: Option<Bucket>,
 }
 

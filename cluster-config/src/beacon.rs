@@ -5,16 +5,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::payment::is_safe;
 
-/// The section.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Beacon {
-    /// HTTP servers of drand, in the order in which they are asked. If the list is empty, staff
-    /// must enter the signatures.
+    /// The URLs of drand servers, in the order in which they are asked. If the list is empty, staff
+    /// must enter the beacon's signature for each draw.
     pub endpoints: Vec<String>,
-    /// For tests: the key of a beacon that stands in for drand quicknet, as hexadecimal digits. Its
-    /// owner can choose the result of a draw, so `boxoffice queue verify` reports such a draw as a
-    /// contradiction, unless it is given the key.
+    /// Only for tests: the key of another beacon, as hexadecimal digits. Its owner can choose the
+    /// result of a draw, so `boxoffice queue verify` reports such a draw as a contradiction, unless
+    /// it is given the key. Default: the key of drand quicknet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_key: Option<String>,
 }

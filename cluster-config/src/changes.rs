@@ -8,9 +8,11 @@ const KEEP_BYTES_MIN: u64 = 16 * 1024;
 
 /// The change journal.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Changes {
-    /// Approximate size of the changes that each node keeps per group, in bytes.
+    /// The approximate size of the changes that each node keeps per group, in bytes, at least
+    /// 16,384. A reader that falls further behind gets `410 changes_gone`.
     pub keep_bytes: u64,
 }
 
@@ -31,6 +33,7 @@ impl Changes {
 
 /// Customers' webhooks.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Webhooks {
     /// Whether webhooks can have addresses of this machine and of private networks, and do without

@@ -23,100 +23,112 @@ use crate::sources::{ConfigError, Sources};
 use crate::tls::Tls;
 
 /// The configuration of one node. [`Config::parse`] checks it.
+///
+/// The comments on its fields, and on those of its sections, become `docs/settings-reference.md`.
 #[derive(Clone, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Config {
-    /// The cluster's name; the same on every node.
+    /// The cluster's name: 1 to 64 lower-case letters, digits and hyphens. It must be the same on
+    /// every node, and cannot change after the first start.
     pub cluster: ClusterName,
-    /// This node's number: one of `members`, or the number that the node got when it joined the
-    /// cluster.
+    /// This node's number, from 1: one in `[[members]]`, or the one that it got when it joined the
+    /// cluster. It cannot change after the first start.
     pub node: NodeId,
-    /// The directory for this node's files. A relative path is relative to the working directory.
-    /// `{node}` stands for `node`.
+    /// The directory for this node's data. `{node}` stands for the node's number.
     pub data_dir: PathBuf,
-    /// Address to listen on for HTTP, `host:port`.
+    /// The address on which to listen for clients, such as `0.0.0.0:7480`.
     pub http: String,
-    /// Address to listen on for other nodes, `host:port`.
+    /// The IP address and port on which to listen for other nodes, such as `0.0.0.0:7580`.
     pub peer: String,
-    /// Separate address for probes (`/healthz`, `/readyz`, `/readyz/reads`, `/metrics`),
-    /// `host:port`. It responds under any load.
+    /// A second address for `/healthz`, `/readyz`, `/readyz/reads` and `/metrics`, such as
+    /// `0.0.0.0:7490`. It responds under any load. Do not expose it to clients.
     #[serde(default)]
     pub probes: Option<String>,
-    /// A file with the cluster's secret: 64 hexadecimal digits, the same on every node. Tokens are
-    /// signed with it.
+    /// A file with the cluster's secret: 64 hexadecimal digits, the same on every node. The keys
+    /// that sign tokens and tickets come from it.
     pub secret_file: PathBuf,
-    /// The address at which buyers reach the shop, such as `https://tickets.example`; the same on
-    /// every node. Links in e-mails lead there. With https, cookies are marked `Secure`, and
-    /// responses have the header `Strict-Transport-Security`. Default: this node's address.
+    /// The address at which buyers reach the shop, such as `https://tickets.example.net`, without a
+    /// path. It must be the same on every node. Links in e-mails lead there. With `https://`,
+    /// cookies are marked `Secure`, and responses have the header `Strict-Transport-Security`.
+    /// Default: this node's `members.http`, or else the first founder's.
     #[serde(default)]
     pub public_url: Option<String>,
-    /// Origins of other sites whose pages may call this cluster with an access token, such as
-    /// `https://shop.example`.
+    /// Other sites whose pages may call the API with an access token (CORS), such as
+    /// `https://shop.example.net`, without a path.
     #[serde(default)]
     pub allowed_origins: Vec<String>,
-    /// The founders of the cluster. Nodes that join later are not listed here, but find the cluster
-    /// through the founders.
+    /// The founders: the first nodes, with one entry each. Every shard needs an odd number of
+    /// them. Nodes that join later are not listed here, but find the cluster through the founders.
     pub members: Vec<Member>,
-    /// Numbers of groups. They are the same on every node, and fixed when the cluster is created.
+    /// The numbers of Raft groups over which the data is spread. Set both or neither. They must be
+    /// the same on every node, and cannot change after the first start.
     #[serde(default)]
     pub groups: GroupCounts,
-    /// Limits on callers.
+    /// Trusted networks, and limits on clients. Each node counts on its own.
     #[serde(default)]
     pub limits: Limits,
-    /// Raft's timers and sizes.
+    /// The timers and sizes of replication.
     #[serde(default)]
     pub raft: RaftTuning,
-    /// Numbers of threads.
+    /// Consensus has its own threads, so that a flood of requests cannot cause an election.
     #[serde(default)]
     pub threads: Threads,
-    /// The name and legal pages of the shop.
+    /// What pages, e-mails and tickets say about the seller. These settings are public, and must be
+    /// the same on every node.
     #[serde(default)]
     pub site: Site,
-    /// The payment provider.
+    /// The provider that takes the buyers' money.
     #[serde(default)]
     pub payment: Payment,
-    /// How long accounts are kept.
+    /// How long accounts are kept, and how staff log in. These settings must be the same on every
+    /// node.
     #[serde(default)]
     pub accounts: Accounts,
-    /// E-mails to users.
+    /// How the node sends e-mails.
     #[serde(default)]
     pub mail: Mail,
-    /// Who hears of problems.
+    /// How the node reports its problems.
     #[serde(default)]
     pub alerts: Alerts,
-    /// Storage of images.
+    /// Where images are stored, and from where clients load them.
     #[serde(default)]
     pub media: Media,
-    /// The keys that sign tickets; the same on every node, except during a change.
+    /// The keys that sign the codes on tickets. Each has a number, its epoch, and is derived from
+    /// the cluster's secret. These settings must be the same on every node, except while you change
+    /// them.
     #[serde(default)]
     pub tickets: TicketKeys,
-    /// Past events.
+    /// Past events move from memory to files, where their orders stay readable.
     #[serde(default)]
     pub archive: Archive,
-    /// The change journal.
+    /// The journal from which the change feed and webhooks read.
     #[serde(default)]
     pub changes: Changes,
-    /// Customers' webhooks.
+    /// The requests with which the cluster tells other systems of changes.
     #[serde(default)]
     pub webhooks: Webhooks,
-    /// The public random values for draws of queues.
+    /// The source of the public random values that go into the draw of a queue.
     #[serde(default)]
     pub beacon: Beacon,
-    /// Target and schedule of backups.
+    /// Where and how often the cluster is backed up. These settings must be the same on every node,
+    /// except for `backup.dir`.
     #[serde(default)]
     pub backup: Backup,
-    /// Certificates for connections to other nodes and to clients.
+    /// Encryption of the connections to other nodes and to clients.
     #[serde(default)]
     pub tls: Tls,
 }
 
-/// The keys that sign tickets. Each epoch has its own key, derived from the cluster's secret.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct TicketKeys {
-    /// The epoch whose key signs new codes. Raise it by one, on one node after the other.
+    /// The epoch whose key signs new codes. To rotate the key, raise it by one, on one node after
+    /// the other.
     pub signing_epoch: u32,
-    /// The oldest epoch whose codes are still valid. Raise it when an older key is compromised.
+    /// The oldest epoch whose codes are still valid: 1 to `tickets.signing_epoch`, and at most 63
+    /// below it. Raise it when an older key is compromised.
     pub oldest_epoch: u32,
 }
 
@@ -128,51 +140,56 @@ impl Default for TicketKeys {
 
 /// A node of the cluster.
 #[derive(Clone, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Member {
-    /// The node's number. It is never reused.
+    /// The founder's number, from 1. A number is never reused.
     pub node: NodeId,
-    /// The node's address for other nodes, `host:port`.
+    /// The address at which other nodes reach the founder, such as `box1.example.net:7580`.
     pub peer: String,
-    /// The node's address for clients, such as `http://host:port`.
+    /// The URL at which clients reach the founder, such as `http://box1.example.net:7480`. With
+    /// `[tls.clients]`, it must start with `https://`.
     pub http: String,
-    /// The groups that the node holds, such as `1/2`. It never changes. Default: all.
+    /// The groups that the founder stores: `1/2` is the first of two shards. There are at most 64
+    /// shards, and a node's shard never changes. Default: all groups.
     #[serde(default, skip_serializing_if = "Shard::is_whole")]
     pub shard: Shard,
 }
 
-/// Limits on callers. All are per node.
 #[derive(Clone, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
-    /// Networks (CIDR) of your own proxies and load balancers. Behind them, the client is the last
-    /// address in `X-Forwarded-For` that is not one of them.
+    /// The IP addresses or networks of your proxies and load balancers, such as `10.0.0.0/24`.
+    /// Behind them, the client is the last address in `X-Forwarded-For` that is not one of them.
     pub proxies: Vec<String>,
-    /// Whether connections from your proxies start with a header of the PROXY protocol, version 2,
-    /// as TCP load balancers send it.
+    /// Whether connections from `limits.proxies` start with a header of the PROXY protocol, version
+    /// 2, as TCP load balancers send it.
     pub proxy_protocol: bool,
-    /// Networks (CIDR) whose addresses have no per-address limit, such as load generators.
+    /// IP addresses or networks that have no limits per address, such as those of load generators.
     pub exempt: Vec<String>,
-    /// Networks (CIDR) that may read `/metrics` without logging in.
+    /// IP addresses or networks that may read `/metrics` without a token.
     pub metrics_readers: Vec<String>,
-    /// Requests per minute from one address. Its other allowances grow in proportion.
+    /// The most requests per minute from one IP address. Above the default, the other allowances of
+    /// an address grow in proportion, except for `limits.logins_per_minute`.
     pub address_per_minute: u32,
-    /// Requests per minute from one account.
+    /// The most requests per minute from one account.
     pub user_per_minute: u32,
-    /// Registrations and log-ins per minute from one address.
+    /// The most registrations and log-ins per minute from one IP address.
     pub logins_per_minute: u32,
-    /// Concurrent requests. Further ones are refused.
+    /// The most requests in progress at once. Further ones are refused.
     pub requests_max: usize,
-    /// Open live sockets.
+    /// The most open WebSockets, such as those of live seat maps. The node allows fewer if its
+    /// limit of open files is too low.
     pub sockets_max: usize,
-    /// Open connections. Regardless of this limit, the process reserves some file descriptors for
-    /// the log.
+    /// The most open connections from clients. The node allows fewer if its limit of open files is
+    /// too low.
     pub connections_max: usize,
-    /// Seconds after which a connection without a request is closed. A proxy must close its idle
-    /// connections earlier, or a request that it sends at that moment is lost.
+    /// Seconds after which a connection without a request is closed, 1 to 3,600. A proxy must close
+    /// its idle connections earlier, or a request that it sends at that moment is lost.
     pub idle_timeout_s: u64,
-    /// Shortest lifetime of holds that an event can have, in seconds. Tests lower it, so that they
-    /// need not wait for minutes.
+    /// The shortest time for holding seats that an organiser can choose for an event, in seconds.
+    /// Lower it only for tests.
     pub hold_ttl_min_s: u64,
 }
 
@@ -246,24 +263,29 @@ impl Limits {
     }
 }
 
-/// Raft's timers and sizes.
 #[derive(Clone, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct RaftTuning {
-    /// Interval of heartbeats, in milliseconds.
+    /// Milliseconds between a leader's heartbeats, at least 20.
     pub heartbeat_ms: u64,
-    /// Shortest election timeout, in milliseconds. It starts at the end of the leader's lease.
+    /// The shortest election timeout, in milliseconds: at least three times `raft.heartbeat_ms`. It
+    /// starts at the end of the leader's lease.
     pub election_min_ms: u64,
-    /// Longest election timeout, and the length of the leader's lease after each heartbeat, in
-    /// milliseconds. A silent leader is replaced within twice this time, unless votes are split.
+    /// The longest election timeout, and the length of the leader's lease after each heartbeat, in
+    /// milliseconds. It must be above `raft.election_min_ms`. A silent leader is replaced within
+    /// twice this time, unless votes are split.
     pub election_max_ms: u64,
-    /// Entries after which a group takes a snapshot. Each 32 MiB of its last one add as many again.
+    /// The number of log entries between two snapshots of a group, at least 10. Large groups wait
+    /// longer: this number is added again for every 32 MiB of the last snapshot.
     pub snapshot_entries: u64,
-    /// Entries kept before a snapshot, for followers that lag slightly behind.
+    /// The number of log entries that are kept from before a snapshot. A follower that lags further
+    /// behind is sent the whole snapshot.
     pub keep_entries: u64,
-    /// The most batches of one group in flight. Each must be as large as the one before it.
+    /// The most batches of writes that a group replicates at once, 1 to 16. A further batch starts
+    /// only when it is as large as the one before it.
     pub batches_in_flight: usize,
-    /// Size of a log segment, in MiB.
+    /// The size of each file of the Raft log, in MiB, 4 to 1,024.
     pub segment_mib: u64,
 }
 
@@ -281,15 +303,14 @@ impl Default for RaftTuning {
     }
 }
 
-/// Numbers of threads. Consensus has its own threads, so that a flood of requests cannot cause an
-/// election.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Threads {
-    /// Threads that serve HTTP; 0 = one per core.
+    /// The number of threads that serve clients, at most 256. 0 means one per core.
     pub http: usize,
-    /// Threads that drive consensus and apply entries; 0 = half the cores, at least one and at most
-    /// four.
+    /// The number of threads that replicate and apply writes, at most 256. 0 means half the cores,
+    /// at least one and at most four.
     pub consensus: usize,
 }
 

@@ -5,7 +5,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
-use strum::IntoStaticStr;
+use strum::{IntoStaticStr, VariantNames};
 
 use crate::ids::GroupId;
 
@@ -16,7 +16,7 @@ pub const SLOT_COUNT: u16 = 4096;
 pub const CATALOG: GroupId = GroupId(0);
 
 /// The kind of data in a group.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum GroupKind {
     /// Venues, performers, events, plans.
@@ -29,17 +29,20 @@ pub enum GroupKind {
 
 /// Numbers of groups by kind. They are fixed when the cluster is created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct GroupCounts {
-    /// Seat-ledger groups, 1 to 64.
+    /// The number of groups for the seats and orders of events, 1 to 64. Each event is in one
+    /// group.
     pub events: u32,
-    /// User groups, 1 to 64.
+    /// The number of groups for accounts, 1 to 64. Their leaders send the e-mails about orders.
     pub users: u32,
 }
 
 /// The groups that a node holds for its whole life: shard `i/n` has the catalog, and the groups `g`
 /// with `(g - 1) % n == i - 1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(try_from = "String", into = "String")]
 pub struct Shard {
     count: u32,

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 /// A node of the cluster. Ids are never reused, and no node has the id 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(transparent)]
 pub struct NodeId(pub u64);
 
@@ -19,6 +20,7 @@ pub struct GroupId(pub u32);
 /// The name that operators give a cluster, 1 to 64 characters of `[a-z0-9-]`. Certificates, tokens
 /// and payments contain it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(transparent)]
 pub struct ClusterName(pub String);
 

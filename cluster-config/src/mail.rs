@@ -6,30 +6,32 @@ use serde::{Deserialize, Serialize};
 
 /// The section. The password is in a separate file, never in the configuration.
 #[derive(Clone, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Mail {
-    /// The mail server, such as `smtps://mail.example` or `smtp://mail.example?tls=required`.
-    /// Without one, e-mails are written to files.
+    /// The mail server: `smtps://host` for TLS on port 465, `smtp://host?tls=required` for STARTTLS
+    /// on port 587, or `smtp://host` for no encryption on port 25. Write `host:port` for another
+    /// port. Without a server, e-mails are written to `mail.dir`.
     pub smtp: Option<String>,
-    /// The user name at the mail server.
+    /// The user name at the mail server. It needs `mail.smtp_password_file`.
     pub smtp_user: Option<String>,
-    /// A file with the password at the mail server.
+    /// A file with the password of `mail.smtp_user`.
     pub smtp_password_file: Option<PathBuf>,
     /// Whether the password may be sent without TLS, such as to a mail server on the same machine.
     pub insecure_password: bool,
     /// The most connections of each node to the mail server, 1 to 1,000. Each sends one e-mail at a
     /// time.
     pub connections: usize,
-    /// The most e-mails that each node sends per minute, of all kinds together. `None` = as many as
-    /// the connections allow.
+    /// The most e-mails that each node sends per minute, of all kinds together, at least 1.
+    /// Default: no limit.
     pub emails_per_minute: Option<u32>,
     /// The directory for e-mails as `.eml` files if there is no mail server. Default: `mail` in
     /// `data_dir`.
     pub dir: Option<PathBuf>,
     /// The sender, such as `tickets@example.net` or `Arena Tickets <tickets@example.net>`. Required
-    /// with a mail server.
+    /// with `mail.smtp`.
     pub from: Option<String>,
-    /// Who gets replies, in the same form. Default: the sender.
+    /// The address that gets replies, with or without a name. Default: `mail.from`.
     pub reply_to: Option<String>,
 }
 

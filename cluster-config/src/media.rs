@@ -4,31 +4,31 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-/// The section.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Media {
-    /// This node's directory for images. Default: `media` in `data_dir`. Each node stores all
-    /// images.
+    /// This node's directory for images. Each node stores all images. Default: `media` in
+    /// `data_dir`.
     pub dir: Option<PathBuf>,
-    /// The address from which clients load images: that of a CDN in front of this cluster, such as
-    /// `https://cdn.example.net`. Default: each node itself. It must be the same on every node. The
-    /// page can load images from no other foreign host.
+    /// The URL of a CDN in front of this cluster, from which clients load images, such as
+    /// `https://cdn.example.net`. It must be the same on every node. Default: the nodes serve
+    /// images directly.
     pub base_url: Option<String>,
-    /// A bucket of an S3-compatible service that all nodes share, instead of one directory per
-    /// node.
+    /// An S3-compatible bucket for images, which all nodes share, instead of `media.dir`.
     pub s3: Option<Bucket>,
 }
 
 /// A bucket. Its access key is in separate files, never in the configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Bucket {
-    /// The bucket's name.
+    /// The bucket's name, without `s3://` or a path.
     pub bucket: String,
-    /// The service's region.
+    /// The bucket's region, such as `eu-central-1`.
     pub region: String,
-    /// The service's address. Default: that of AWS.
+    /// The URL of the storage service, such as `https://s3.example.net`. Default: Amazon S3.
     pub endpoint: Option<String>,
     /// A file with the id of the access key.
     pub access_key_file: PathBuf,

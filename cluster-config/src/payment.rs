@@ -10,6 +10,7 @@ use strum::{IntoStaticStr, VariantNames};
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, IntoStaticStr, VariantNames,
 )]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(!try_from))]
 #[serde(rename_all = "lowercase", try_from = "String")]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ProviderKind {
@@ -37,6 +38,7 @@ impl TryFrom<String> for ProviderKind {
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, IntoStaticStr, VariantNames,
 )]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(!try_from))]
 #[serde(rename_all = "lowercase", try_from = "String")]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum PaymentMethod {
@@ -58,30 +60,42 @@ impl TryFrom<String> for PaymentMethod {
 
 /// The section. Secrets are in separate files, never in the configuration.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Payment {
-    /// The provider. Without one, all other fields are ignored.
+    /// With `stripe`, buyers pay through Stripe. The `sandbox` takes test cards, and moves no
+    /// money. With `none`, buyers can order only free tickets, and the rest of this section is
+    /// ignored.
     pub provider: ProviderKind,
-    /// The provider's address. It must be the same on every node.
+    /// The URL of the provider's API, such as `https://api.stripe.com`. It must be the same on
+    /// every node. `http://` is allowed only for private and loopback addresses. Required with a
+    /// provider.
     pub base_url: Option<String>,
-    /// A file with the secret key.
+    /// A file with the secret key for the provider's API. Required with a provider.
     pub key_file: Option<PathBuf>,
-    /// The key with which the checkout page calls Stripe, `pk_...`. It is no secret.
+    /// The key with which the checkout page calls Stripe, `pk_...`. Every visitor can read it.
+    /// Required with Stripe.
     pub publishable_key: Option<String>,
-    /// What the checkout offers; `None` = only cards. It must be the same on every node.
+    /// The ways to pay that the checkout offers. The list must have `card`, which includes Apple
+    /// Pay and Google Pay. It must be the same on every node. Default: only `card`.
     pub methods: Option<Vec<PaymentMethod>>,
-    /// Files with the secrets that sign the provider's webhooks: one, or several during a rotation.
+    /// Files with the secrets that sign the provider's webhooks: one, or up to four during a
+    /// rotation. Required with a provider.
     pub webhook_secret_files: Vec<PathBuf>,
-    /// The address to which banks send buyers back; `None` = the shop's page `/tickets`. It must be
-    /// the same on every node. A change delays pending payments.
+    /// The URL to which banks send buyers back. It must be the same on every node. A change delays
+    /// pending payments. Default: the shop's page `/tickets`.
     pub return_url: Option<String>,
-    /// Time for buyers to confirm a payment at their bank (3-D Secure), in seconds, 1 to 600. Then
-    /// the attempt is cancelled. `None` = 600.
+    /// Seconds that buyers have to confirm a payment at their bank (3-D Secure), 1 to 600. Then the
+    /// attempt is cancelled.
+    #[cfg_attr(test, schemars(extend("default" = AUTHENTICATION_TIMEOUT_S_MAX)))]
     pub authentication_timeout_s: Option<u64>,
-    /// The requests per second that the provider accepts from the whole cluster. `None` = 100 for
-    /// Stripe, and no limit for the sandbox. It must be the same on every node.
+    /// The provider's rate limit for the whole cluster, in requests per second, at least 1. It must
+    /// be the same on every node. The default applies only to Stripe: the sandbox has no limit.
+    #[cfg_attr(test, schemars(extend("default" = RateLimits::STRIPE.account)))]
     pub requests_per_second: Option<u32>,
-    /// The same for each of its endpoints. `None` = 25 for Stripe.
+    /// The provider's rate limit for each endpoint of its API, in requests per second from the
+    /// whole cluster, at least 1. The default applies only to Stripe: the sandbox has no limit.
+    #[cfg_attr(test, schemars(extend("default" = RateLimits::STRIPE.endpoint)))]
     pub endpoint_requests_per_second: Option<u32>,
 }
 

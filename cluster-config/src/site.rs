@@ -10,42 +10,44 @@ const NAME_CHARS_MAX: usize = 60;
 /// The longest fact about the seller, in characters.
 const FACT_CHARS_MAX: usize = 200;
 
-/// The section. It is public, and must be the same on every node.
 #[derive(Clone, Debug, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Site {
-    /// The name in the header of pages and e-mails.
+    /// The shop's name in the header of pages and e-mails, at most 60 characters.
     pub name: String,
-    /// The legal name of the company or person that sells the tickets.
+    /// The legal name of the company or person that sells the tickets, at most 200 characters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seller_name: Option<String>,
-    /// The seller's postal address, in one line.
+    /// The seller's postal address, in one line of at most 200 characters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seller_address: Option<String>,
-    /// The seller's tax id, such as a VAT number.
+    /// The seller's tax id, such as a VAT number, at most 200 characters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_id: Option<String>,
-    /// A sentence for receipts and tickets, such as the reason for an exemption from tax.
+    /// A sentence for receipts and tickets, such as the reason for an exemption from tax, at most
+    /// 200 characters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tax_note: Option<String>,
     /// The e-mail address at which buyers reach the seller. It is told of disputes and failed
     /// refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
-    /// The address of an image that replaces the name in the header of the shop.
+    /// The URL of an image that replaces the name in the shop's header, without `?` or `%`. It is
+    /// shown on light and dark backgrounds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub logo_url: Option<String>,
-    /// The address of the legal notice.
+    /// The URL of your legal notice (imprint), to which the shop links.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub legal_notice_url: Option<String>,
-    /// The address of the terms of sale.
+    /// The URL of your terms of sale. The checkout links to it above "Pay".
     #[serde(skip_serializing_if = "Option::is_none")]
     pub terms_url: Option<String>,
-    /// The address of the privacy policy.
+    /// The URL of your privacy policy, to which the shop links.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
-    /// The language of e-mails and PDFs, such as `de`. The node refuses one for which it has no
-    /// texts.
+    /// The language of e-mails and PDFs: `en`, `de`, or one whose texts you have added. The shop
+    /// uses it if it has none of the browser's languages.
     pub language: String,
 }
 

@@ -374,4 +374,6 @@ fn compare_types(setting: &str, written: &Value, read: &Value, found: &mut Vec<S
 }
 
 #[cfg(test)]
+mod reference;
+#[cfg(test)]
 mod tests;

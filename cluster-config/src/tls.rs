@@ -11,12 +11,15 @@ use crate::ids::{ClusterName, NodeId};
 
 /// The section. Private keys are in separate files, never in the configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Tls {
     /// Allows connections between nodes on different machines without encryption and
     /// authentication. Only for networks that are protected by other means.
     pub insecure_peers: bool,
-    /// Certificates for mutual TLS between nodes. Either all nodes have this or none.
+    /// Certificates for mutual TLS between nodes, from `boxoffice cluster cert`. Either all nodes
+    /// have them or none. Nodes that other machines can reach need them, unless
+    /// `tls.insecure_peers` is set.
     pub peers: Option<PeerCertificates>,
     /// The certificate for clients. With it, the address `http` serves HTTPS only.
     pub clients: Option<ClientCertificate>,
@@ -24,25 +27,27 @@ pub struct Tls {
 
 /// The files for connections between nodes: see `boxoffice cluster cert`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PeerCertificates {
-    /// A file with the certificate of the cluster's CA, or with two certificates while one CA
+    /// A PEM file with the certificate of the cluster's CA, or with two certificates while one CA
     /// replaces the other.
     pub ca: PathBuf,
-    /// A file with this node's certificate, whose DNS name is that of [`peer_name`]. `{node}`
-    /// stands for the node's number.
+    /// A PEM file with this node's certificate, from `boxoffice cluster cert node`. `{node}` stands
+    /// for the node's number.
     pub certificate: PathBuf,
-    /// A file with the private key. `{node}` stands for the node's number.
+    /// A PEM file with the certificate's private key. `{node}` stands for the node's number.
     pub key: PathBuf,
 }
 
 /// The certificate for clients.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ClientCertificate {
-    /// A file with the certificate, followed by the intermediate certificates.
+    /// A PEM file with the server's certificate, followed by the intermediate certificates.
     pub certificate: PathBuf,
-    /// A file with the private key.
+    /// A PEM file with the certificate's private key.
     pub key: PathBuf,
 }
 
