@@ -440,7 +440,7 @@ impl Inner {
             building,
             housekeeping,
         ));
-        self.spawn(failover::run(cores.clone(), self.peers.clone()));
+        self.spawn(failover::run(cores.clone()));
         self.spawn(housekeeping::watch_disk(self.peers.clone(), self.log.clone()));
         self.spawn(balance::run(cores, self.peers.clone(), self.log.clone(), tuning.spread_after));
     }

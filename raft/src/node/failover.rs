@@ -13,19 +13,18 @@ use openraft::raft::TransferLeaderRequest;
 use tokio::time::{Instant, sleep};
 
 use crate::group::core::GroupCore;
-use crate::peers::PeerClient;
 
 /// Time for the other followers to notice the refusal too.
 const FIRST_PAUSE: Duration = Duration::from_millis(10);
 /// Followers stand one after the other, because the first may lack entries.
 const STAGGER: Duration = Duration::from_millis(50);
+/// Time for an election to store its votes before the next one may interrupt it. It doubles with
+/// each election, so that a slow disk gets enough.
+const ELECTION_TIME: Duration = Duration::from_millis(300);
 
 /// Runs until the node stops.
-pub async fn run(groups: Vec<Arc<GroupCore>>, peers: Arc<PeerClient>) {
-    let mut refusing = peers.refusing();
-    while refusing.changed().await.is_ok() {
-        join_all(groups.iter().map(|core| replace_leader(core))).await;
-    }
+pub async fn run(groups: Vec<Arc<GroupCore>>) {
+    join_all(groups.iter().map(|core| watch_leader(core))).await;
 }
 
 /// Whether this node must deny a pre-vote. openraft does not renew a lease that was ended, so a
@@ -38,27 +37,57 @@ pub fn follows_live_leader(core: &GroupCore) -> bool {
     is_reachable && core.contact_age().is_some_and(|age| age < timeout)
 }
 
-/// Stands for election while the leader refuses connections, until the ordinary timeout takes over.
+/// The last messages of a dead node can arrive after its first refusal, so either may come first.
+async fn watch_leader(core: &GroupCore) -> Option<()> {
+    let mut refusing = core.peers.refusing();
+    let mut leadership = core.watch_leadership();
+    loop {
+        tokio::select! {
+            biased;
+            changed = refusing.changed() => changed.ok()?,
+            changed = leadership.changed() => changed.ok()?,
+        }
+        replace_leader(core).await;
+    }
+}
+
+/// Stands for election if the leader or candidate that has this node's vote refuses connections.
+/// Returns when the leader is back, another is elected, or the ordinary timeout takes over.
 async fn replace_leader(core: &GroupCore) -> Option<()> {
     let raft = core.raft()?;
     let metrics = raft.server_metrics();
-    let vote = metrics.borrow_watched().vote;
-    let leader = core.leadership().leader?.0;
-    let is_dead = || core.peers.is_refusing(leader) && metrics.borrow_watched().vote == vote;
-    let voters: Vec<u64> =
-        core.voters().into_iter().filter(|voter| !core.peers.is_refusing(*voter)).collect();
+    let current_vote = || metrics.borrow_watched().vote;
+    let mut vote = current_vote();
+    if !core.peers.is_refusing(vote.leader_id.node_id) {
+        return None;
+    }
 
     // Groups start with different voters, so that the new leaders are spread.
-    let turn = (voters.iter().position(|voter| *voter == core.node.0).filter(|_| is_dead())?
-        + core.id.0 as usize)
-        % voters.len();
+    let voters: Vec<u64> =
+        core.voters().into_iter().filter(|voter| !core.peers.is_refusing(*voter)).collect();
+    let position = voters.iter().position(|voter| *voter == core.node.0)?;
+    let turn = (position + core.id.0 as usize) % voters.len();
+
     // A transfer to another node only ends the lease.
-    raft.handle_transfer_leader(TransferLeaderRequest::new(vote, leader, None)).await.ok()?.ok()?;
+    let end_lease = TransferLeaderRequest::new(vote, vote.leader_id.node_id, None);
+    raft.handle_transfer_leader(end_lease).await.ok()?.ok()?;
     let until = Instant::now() + Duration::from_millis(core.tuning.election_max_ms);
     sleep(FIRST_PAUSE + STAGGER * turn as u32).await;
-    while is_dead() && Instant::now() < until {
-        raft.trigger().elect(true).await.ok()?;
-        sleep(STAGGER * voters.len() as u32).await;
+
+    let mut election_time = ELECTION_TIME;
+    while Instant::now() < until {
+        let previous = std::mem::replace(&mut vote, current_vote());
+        let is_new = vote != previous;
+        if vote.committed && (is_new || !core.peers.is_refusing(vote.leader_id.node_id)) {
+            break;
+        }
+        if is_new {
+            sleep(election_time).await;
+            election_time *= 2;
+        } else {
+            raft.trigger().elect(true).await.ok()?;
+            sleep(STAGGER * voters.len() as u32).await;
+        }
     }
     Some(())
 }

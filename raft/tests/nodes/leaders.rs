@@ -43,6 +43,33 @@ async fn only_a_majority_of_refused_followers_replaces_the_leader() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_election_that_fails_after_the_leader_died_is_repeated() {
+    let mut cluster = without_timeouts().await;
+    let term = cluster.term(0);
+    cluster.wires.refuse(|call| matches!(call.body, Some(Body::Vote(_))));
+    cluster.kill(1);
+    [2, 3].into_iter().for_each(|node| cluster.wires.report_refusal(node, Some(1)));
+    eventually("a second election", || cluster.term(0) >= term + 2).await;
+
+    cluster.wires.heal();
+    cluster.add(2, 0, 1).await.expect("there is a new leader");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_dies_before_its_first_heartbeat_is_replaced() {
+    let mut cluster = without_timeouts().await;
+    let term = cluster.term(0);
+    cluster.wires.refuse(|call| call.from == 2 && matches!(call.body, Some(Body::Append(_))));
+    while cluster.term(0) == term {
+        let _ = cluster.group(1, 0).transfer_leader(NodeId(2)).await;
+    }
+
+    cluster.kill(2);
+    [1, 3].into_iter().for_each(|node| cluster.wires.report_refusal(node, Some(2)));
+    cluster.add(1, 0, 1).await.expect("there is a new leader");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn writes_do_not_wait_for_a_target_that_is_behind() {
     let cluster = without_timeouts().await;
     cluster.wires.refuse(|call| {
