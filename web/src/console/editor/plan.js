@@ -18,7 +18,7 @@ import { Choices, Drop, Problems } from "../parts.js";
 import { Parser } from "../values.js";
 import { placesIn, planSource, storedPlan } from "./form.js";
 import { tableOf } from "./reopen.js";
-import { AREA, layoutOf, nextLine, OPTIONS, PITCH, ROW_PITCH, seatKey } from "./rows.js";
+import { AREA, layoutOf, nextLine, OPTIONS, PITCH, ROW_PITCH, SEAT, seatKey } from "./rows.js";
 
 /** @import { Layout } from "../../shared/map/model.js" */
 /** @typedef {import("./binding.js").Binding<import("./form.js").EventForm>} Binding */
@@ -393,7 +393,10 @@ function Drawing({ binding: { form, set } }) {
   );
   const titles = sections.map(
     ({ name, rows: [{ seats: own }] }) => html`
-      <text x=${(own[0][2] + own[own.length - 1][2]) / 2} y=${own[0][3] - PITCH}>${name}</text>
+      <text
+        x=${(own[0][SEAT.x] + own[own.length - 1][SEAT.x]) / 2}
+        y=${own[0][SEAT.y] - PITCH}
+      >${name}</text>
     `,
   );
   return html`

@@ -10,6 +10,7 @@ import {
   ROW_SEATS_MAX,
   rowNames,
   ROWS_MAX,
+  SEAT,
   seatKey,
 } from "./rows.js";
 
@@ -55,7 +56,8 @@ function cut(seats, steps) {
  * @param {Plan["levels"]} levels
  */
 function rowLines(stored, levels) {
-  const hasAisle = (/** @type {number} */ at) => stored[at + 1]?.[2] > stored[at][2] + PITCH;
+  const hasAisle = (/** @type {number} */ at) =>
+    stored[at + 1]?.[SEAT.x] > stored[at][SEAT.x] + PITCH;
   const seats = stored.map(([name, level], at) => ({
     number: Number(name),
     level: levels[level].name,
@@ -88,9 +90,9 @@ function sectionLines({ name: section, rows }, levels) {
     else groups.push({ row: name, names: [name], lines });
   }
   const [{ seats }] = rows;
-  const side = sideOf(seats[0][2], seats[seats.length - 1][2]);
+  const side = sideOf(seats[0][SEAT.x], seats[seats.length - 1][SEAT.x]);
   return groups.flatMap(({ row, lines }) =>
-    lines.map((line) => ({ ...line, section, side, row, y: seats[0][3] })),
+    lines.map((line) => ({ ...line, section, side, row, y: seats[0][SEAT.y] })),
   );
 }
 
@@ -108,7 +110,10 @@ const contentOf = ({ focal, levels, sections, areas }) => [
   [focal, levels.length],
   sections.map(({ name, rows }) => [
     name,
-    rows.map((row) => [row.name, row.seats.map((seat) => seat.with(1, levels[seat[1]]?.name))]),
+    rows.map((row) => [
+      row.name,
+      row.seats.map((seat) => seat.with(SEAT.level, levels[seat[SEAT.level]]?.name)),
+    ]),
   ]),
   areas.map(({ name, capacity, level, x, y }) => [name, capacity, levels[level]?.name, x, y]),
 ];
@@ -123,7 +128,7 @@ export function tableOf(plan) {
     rows.flatMap((row) => row.seats.map((seat) => ({ name, row: row.name, seat }))),
   );
   // This saves the work for most other plans, which can be large.
-  if (seats.some(({ seat }) => seat[2] % (PITCH / 2) !== 0)) return null;
+  if (seats.some(({ seat }) => seat[SEAT.x] % (PITCH / 2) !== 0)) return null;
   const standing = areas.map(({ name: section, capacity, level, x, y }) => {
     const side = sideOf(x - AREA.width / 2, x + AREA.width / 2);
     return {
@@ -138,8 +143,8 @@ export function tableOf(plan) {
   const found = [...sections.flatMap((section) => sectionLines(section, levels)), ...standing];
   const lines = found.sort(inPlanOrder).map(({ y: _, ...line }) => ({ ...blankLine(), ...line }));
   const marks = Object.fromEntries(
-    seats.flatMap(({ name, row, seat }) =>
-      seat[4] ? [[seatKey(name, row, seat[0]), seat[4]]] : [],
+    seats.flatMap(({ name, row, seat: { [SEAT.name]: seatName, [SEAT.kind]: kind } }) =>
+      kind ? [[seatKey(name, row, seatName), kind]] : [],
     ),
   );
   const { layout, errors } = layoutOf(lines, marks);

@@ -28,6 +28,8 @@ export const PITCH = 50;
 export const ROW_PITCH = 60;
 /** The room for a standing area. */
 export const AREA = { width: 6 * PITCH, depth: ROW_PITCH };
+/** The positions of the fields of a `Seat`. */
+export const SEAT = /** @type {const} */ ({ name: 0, level: 1, x: 2, y: 3, kind: 4 });
 export const ROW_SEATS_MAX = 200;
 export const ROWS_MAX = 100;
 export const STANDING_MAX = 10_000_000;

@@ -140,7 +140,7 @@ export class MapInput {
   wheel(event) {
     event.preventDefault();
     cancelAnimationFrame(this.glide);
-    const lines = event.deltaMode === 1 ? 30 : 1;
+    const lines = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? 30 : 1;
     const speed = event.ctrlKey ? 0.01 : 0.0016;
     this.view.zoom(Math.exp(-event.deltaY * lines * speed), ...this.at(event));
     this.map.refresh();

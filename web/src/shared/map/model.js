@@ -14,6 +14,7 @@ import {
   stageShape,
   union,
 } from "./geometry.js";
+import { KINDS, STANDARD } from "./state.js";
 
 /**
  * @typedef {{name: string, section: number, first: number, count: number}} Row
@@ -44,9 +45,6 @@ import {
  * @property {Omit<Area, "width" | "height">[]} areas
  * @property {[number, number]} [focal]
  */
-
-/** The kinds of seats, by number. */
-export const KINDS = ["standard", "accessible", "companion", "restricted"];
 
 /** A seating plan, prepared for drawing and hit tests. Seats are numbered in layout order. */
 export class SeatModel {
@@ -161,7 +159,7 @@ export class SeatModel {
     this.x[seat] = (this.x[seat - 1] ?? 0) + dx;
     this.y[seat] = (this.y[seat - 1] ?? 0) + dy;
     this.kind[seat] =
-      typeof kind === "number" ? kind : Math.max(0, KINDS.indexOf(kind ?? "standard"));
+      typeof kind === "number" ? kind : Math.max(STANDARD, KINDS.indexOf(kind ?? "standard"));
     this.section[seat] = section;
     this.row[seat] = this.rows.length;
   }

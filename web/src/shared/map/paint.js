@@ -1,6 +1,6 @@
 // Draws single seats at any size. The colour shows the price, the shape the state.
 
-import { BLOCKED, FREE, HELD, SOLD } from "./state.js";
+import { BLOCKED, FREE, HELD, isOrdinaryKind, RESTRICTED, SOLD } from "./state.js";
 
 /** The map's colours. `ramp` has those of the prices, from cheap to expensive: one of each hue. */
 export const INKS = {
@@ -51,7 +51,7 @@ export function levelColors(amounts, ramp) {
  * @param {Look} look
  */
 export function paintSeat(ctx, x, y, r, { state, level, kind }, look) {
-  const square = kind === 1 || kind === 2;
+  const square = !isOrdinaryKind(kind);
   if (state !== FREE && state !== HELD) {
     const isMarked = state === BLOCKED && look.marksBlocked === true;
     ctx.fillStyle = isMarked ? look.ink.text : look.ink.taken;
@@ -64,7 +64,7 @@ export function paintSeat(ctx, x, y, r, { state, level, kind }, look) {
   ctx.globalAlpha = 1;
   ctx.fillStyle = look.ink.paper;
   if (state === HELD) blob(ctx, x, y, r * 0.62, square);
-  else if (kind === 3 && r > 3) ctx.fillRect(x - r, y + r * 0.48, r * 2, r * 0.16);
+  else if (kind === RESTRICTED && r > 3) ctx.fillRect(x - r, y + r * 0.48, r * 2, r * 0.16);
 }
 
 /**

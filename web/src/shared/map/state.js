@@ -1,5 +1,16 @@
-// The states of seats: free, held, sold or not for sale. Decodes the packed format and
-// applies deltas. Pure.
+// The kinds of seats, and their states: free, held, sold or not for sale. Decodes the packed format
+// and applies deltas. Pure.
+
+/** The kinds of seats, by number. */
+export const KINDS = ["standard", "accessible", "companion", "restricted"];
+export const STANDARD = 0;
+export const ACCESSIBLE = 1;
+export const COMPANION = 2;
+export const RESTRICTED = 3;
+
+/** Whether a seat is neither a wheelchair space nor a companion seat. */
+export const isOrdinaryKind = (/** @type {number} */ kind) =>
+  kind !== ACCESSIBLE && kind !== COMPANION;
 
 export const FREE = 0;
 export const HELD = 1;
@@ -107,8 +118,9 @@ export class SeatStates {
    * @param {ArrayLike<number>} kinds by seat
    */
   hasOrdinary(kinds) {
-    for (let seat = this.states.indexOf(0); seat >= 0; seat = this.states.indexOf(0, seat + 1)) {
-      if (kinds[seat] !== 1 && kinds[seat] !== 2) return true;
+    const { states } = this;
+    for (let seat = states.indexOf(FREE); seat >= 0; seat = states.indexOf(FREE, seat + 1)) {
+      if (isOrdinaryKind(kinds[seat])) return true;
     }
     return false;
   }

@@ -3,9 +3,8 @@
 
 import { money } from "../format.js";
 import { MapInput } from "../map/input.js";
-import { KINDS } from "../map/model.js";
 import { SeatMap } from "../map/render.js";
-import { FREE } from "../map/state.js";
+import { ACCESSIBLE, FREE, KINDS, STANDARD } from "../map/state.js";
 import { SEAT_CLICK, View } from "../map/view.js";
 import { t } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
@@ -37,7 +36,7 @@ export function seatText(sale, seat) {
   const first = isPriced
     ? money(prices.of(model.level[seat]))
     : t(`seat-${STATES[seats.states[seat]]}`);
-  return model.kind[seat] > 0 ? `${first}, ${t(`kind-${KINDS[model.kind[seat]]}`)}` : first;
+  return model.kind[seat] > STANDARD ? `${first}, ${t(`kind-${KINDS[model.kind[seat]]}`)}` : first;
 }
 
 /**
@@ -187,7 +186,7 @@ export function usePriceList(sale) {
 
 /** @param {{sale: Sale, look: Look, control: {current: MapInput | null}}} props */
 export function MapFoot({ sale, look, control }) {
-  const hasSpaces = useMemo(() => sale.model.kind.includes(1), [sale]);
+  const hasSpaces = useMemo(() => sale.model.kind.includes(ACCESSIBLE), [sale]);
   const zoom = (
     /** @type {string} */ label,
     /** @type {string} */ sign,

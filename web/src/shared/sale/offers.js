@@ -1,11 +1,8 @@
 // Finds good seats for a party, and applies the seat rules of `ledger/src/seats/booking/rules.rs`
 // before the server does. Pure functions.
 
-import { FREE } from "../map/state.js";
+import { ACCESSIBLE, COMPANION, FREE, isOrdinaryKind, RESTRICTED } from "../map/state.js";
 
-const ACCESSIBLE = 1;
-const COMPANION = 2;
-const RESTRICTED = 3;
 const OFFERS_MAX = 6;
 
 /**
@@ -25,8 +22,7 @@ const OFFERS_MAX = 6;
  * @param {SeatModel} model
  * @param {number} seat
  */
-export const isOrdinary = (model, seat) =>
-  model.kind[seat] !== ACCESSIBLE && model.kind[seat] !== COMPANION;
+export const isOrdinary = (model, seat) => isOrdinaryKind(model.kind[seat]);
 
 /**
  * The runs of adjacent seats in a row that pass a test, as `[first, end)`.

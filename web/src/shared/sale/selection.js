@@ -3,7 +3,7 @@
 
 import { exchangeFor } from "../exchange.js";
 import { selectionPlace, stored } from "../storage.js";
-import { FREE } from "../map/state.js";
+import { ACCESSIBLE, FREE } from "../map/state.js";
 import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
 
 /**
@@ -85,7 +85,7 @@ export class Selection {
     if (!this.checkEditable()) return;
     if (!this.chosen.delete(seat)) {
       if (this.seats.states[seat] !== FREE || !this.checkLimit()) return;
-      const isSpace = (/** @type {number} */ one) => this.model.kind[one] === 1;
+      const isSpace = (/** @type {number} */ one) => this.model.kind[one] === ACCESSIBLE;
       if (isSpace(seat) && !isConfirmed && ![...this.chosen].some(isSpace))
         return this.advise({ kind: "wheelchair", seats: [seat] });
       this.chosen.add(seat);

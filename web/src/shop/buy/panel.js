@@ -1,7 +1,7 @@
 // Next to the map: what the party wants, offers that fit, the selection, and advice about it.
 
 import { money } from "../../shared/format.js";
-import { FREE } from "../../shared/map/state.js";
+import { ACCESSIBLE, FREE, RESTRICTED } from "../../shared/map/state.js";
 import { findOffers, keepPositions, orphans } from "../../shared/sale/offers.js";
 import { t } from "../../shared/texts.js";
 import { html, useId, useLayoutEffect, useMemo, useRef } from "../../vendor/preact.js";
@@ -49,7 +49,7 @@ export function Filters({ sale, wish, setWish, isSoldOut }) {
   const prices = usePriceList(sale)
     .map(({ price }) => price)
     .slice(0, -1);
-  const hasSpaces = useMemo(() => sale.model.kind.includes(1), [sale]);
+  const hasSpaces = useMemo(() => sale.model.kind.includes(ACCESSIBLE), [sale]);
   // A dynamic price may have moved away from the limit that the user chose.
   const isListed =
     wish.maxPrice === Infinity || prices.some(({ amount }) => amount === wish.maxPrice);
@@ -145,7 +145,7 @@ export function Offers({ sale, look, wish, offers, take }) {
   `;
   const seatLines = offers.map(({ seats, level }) => {
     const places = seats.map((seat) => model.place(seat));
-    const isRestricted = seats.some((seat) => model.kind[seat] === 3);
+    const isRestricted = seats.some((seat) => model.kind[seat] === RESTRICTED);
     const note = [sectionText(places[0].section), isRestricted && t("kind-restricted")]
       .filter(Boolean)
       .join(", ");
