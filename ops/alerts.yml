@@ -1,4 +1,5 @@
 # Prometheus alert rules. The scrape job is called "boxoffice" and lists every node of the cluster, and nothing else.
+# When one fires, search docs/emergencies.md for its name.
 # Check:  promtool check rules alerts.yml && promtool test rules alerts-test.yml
 groups:
 - name: boxoffice

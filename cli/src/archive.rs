@@ -109,7 +109,7 @@ const VERIFY: View =
 const REPAIR: View = View {
     columns: &["node", "files", "repaired", "missing"],
     advice: "These nodes found no intact copy, or could not store it: their logs say which. See \
-             \"A file is lost\" in docs/archive.md.",
+             docs/emergencies.md#an-archive-file-is-lost.",
 };
 
 /// The responses of the nodes.

@@ -2,6 +2,7 @@
 //! says how to fix each one.
 
 mod archive;
+mod check;
 mod cluster;
 mod deliveries;
 mod first_sale;
@@ -16,9 +17,11 @@ use clap::Args;
 use serde_json::{Value, json};
 use strum::IntoStaticStr;
 
+use self::check::Check;
 use super::connection::Connection;
 use super::terminal::exit;
 use super::terminal::output::{Output, table};
+use boxoffice_node::problems::EMERGENCIES;
 use boxoffice_node::process::settings;
 
 /// The number of files and sockets that a node may have open. Below `FILES_FAIL`, a node cannot
@@ -66,12 +69,14 @@ struct Finding {
     detail: String,
     /// How to fix it; empty if all is well.
     advice: String,
+    /// An anchor in [`EMERGENCIES`].
+    section: &'static str,
 }
 
 impl Finding {
     fn new(
         verdict: Verdict,
-        check: &str,
+        check: Check,
         place: &str,
         detail: impl Into<String>,
         advice: &str,
@@ -79,11 +84,17 @@ impl Finding {
         let advice = if verdict == Verdict::Ok { "" } else { advice }.to_owned();
         Self {
             verdict,
-            check: check.to_owned(),
+            check: check.name(),
             place: place.to_owned(),
             detail: detail.into(),
             advice,
+            section: check.section(),
         }
+    }
+
+    /// A path with an anchor; `None` if all is well.
+    fn runbook(&self) -> Option<String> {
+        (self.verdict != Verdict::Ok).then(|| format!("{EMERGENCIES}#{}", self.section))
     }
 
     fn json(&self) -> Value {
@@ -94,6 +105,7 @@ impl Finding {
             "verdict": self.verdict.into_str(),
             "detail": self.detail,
             "advice": advice,
+            "runbook": self.runbook(),
         })
     }
 }
@@ -128,7 +140,7 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
             .extend(super::runtime(1)?.block_on(cluster::check_cluster(target, config.as_ref()))?),
         Err(error) => findings.push(Finding::new(
             Verdict::Fail,
-            "connection",
+            Check::Connection,
             "cluster",
             format!("{error:#}"),
             "see --help",
@@ -137,10 +149,9 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
     match args.output {
         Output::Table => {
             let row = |found: &Finding| {
-                let detail = if found.advice.is_empty() {
-                    found.detail.clone()
-                } else {
-                    format!("{}: {}", found.detail, found.advice)
+                let detail = match found.runbook() {
+                    None => found.detail.clone(),
+                    Some(runbook) => format!("{}: {} ({runbook})", found.detail, found.advice),
                 };
                 vec![
                     found.verdict.into_str().to_owned(),
@@ -178,7 +189,7 @@ mod tests {
         let found = |value| {
             Finding::new(
                 Verdict::above(value, 2.0, 5.0),
-                "disk",
+                Check::Disk,
                 "this machine",
                 format!("{value}"),
                 "buy one",
@@ -191,6 +202,10 @@ mod tests {
         assert_eq!(
             [1.0, 3.0].map(|value| found(value).json()["advice"].clone()),
             [Value::Null, "buy one".into()]
+        );
+        assert_eq!(
+            [1.0, 3.0].map(|value| found(value).json()["runbook"].clone()),
+            [Value::Null, "docs/emergencies.md#a-disk-is-full-or-slow".into()]
         );
     }
 }

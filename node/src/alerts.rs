@@ -11,6 +11,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::mail::Email;
 use crate::payments::http;
+use crate::problems::{EMERGENCIES, Kind};
 
 const REPEAT_AFTER: Millis = Millis::from_mins(24 * 60);
 
@@ -56,7 +57,8 @@ pub fn email(to: String, place: &str, due: &[&ProblemView], current: &[ProblemVi
     let mut text = format!("Node {place} needs your attention.\n\n");
     for ProblemView { kind, cause, remedy, .. } in due {
         let state = if current.iter().any(|one| one.kind == *kind) { "" } else { " (now over)" };
-        text += &format!("Problem: {kind}{state}\nCause: {cause}\nRemedy: {remedy}\n\n");
+        text += &format!("Problem: {kind}{state}\nCause: {cause}\nRemedy: {remedy}\n");
+        text += &format!("Runbook: {EMERGENCIES}#{}\n\n", Kind::section_of(kind));
     }
     text += "`boxoffice doctor` lists all current problems. While one lasts, you get one e-mail \
              about it a day.\n";

@@ -2,6 +2,9 @@
 
 use strum::{IntoStaticStr, VariantArray};
 
+/// The page that has a section for every kind.
+pub const EMERGENCIES: &str = "docs/emergencies.md";
+
 /// A kind of problem. Operators' alerts match on its name, so do not rename one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case", const_into_str)]
@@ -83,6 +86,32 @@ impl Kind {
                  report it with the node's log."
             }
         }
+    }
+
+    /// An anchor in [`EMERGENCIES`], without the `#`.
+    pub fn section(self) -> &'static str {
+        match self {
+            Self::GroupHalted => "a-group-has-halted",
+            Self::BrokenInvariant => "an-invariant-is-broken",
+            Self::DamagedFile => "a-file-is-damaged",
+            Self::BackupFailing => "backups-fail",
+            Self::NotReady => "a-node-is-not-ready",
+            Self::NodeDown => "a-node-is-down",
+            Self::ReplicasDiffer => "replicas-differ",
+            Self::DiskFilling => "a-disk-is-full-or-slow",
+            Self::CertificateExpiring => "a-certificate-expires",
+            Self::PaymentAccount => "nobody-can-pay",
+            Self::RefundFailed => "a-refund-has-failed",
+            Self::EmailFailing | Self::EmailGivenUp => "e-mails-do-not-arrive",
+            Self::StartShifted => "an-event-shows-the-wrong-time",
+            Self::WorkStuck => "background-work-is-stuck",
+        }
+    }
+
+    /// A name that only a newer node knows gets the first section.
+    pub fn section_of(name: &str) -> &'static str {
+        let kind = Self::VARIANTS.iter().find(|kind| kind.into_str() == name);
+        kind.map_or("start-here", |kind| kind.section())
     }
 
     /// `cause` says what is wrong and where. It must not contain personal data.

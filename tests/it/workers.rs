@@ -193,6 +193,7 @@ async fn an_e_mail_that_always_panics_delays_no_other_and_is_reported_once() {
     let unlucky = sell(0).await;
     let alert = cluster.email_with(&operator, "work_stuck").await.expect("an alert");
     assert!(alert.contains("mail: notice ") && alert.contains("Remedy: "), "{alert}");
+    assert!(alert.contains("Runbook: docs/emergencies.md#"), "{alert}");
     cluster.email_to(&sell(1).await).await.expect("the next buyer's tickets");
     let doctor = cluster.command(&["doctor"]);
     let said = String::from_utf8_lossy(&doctor.stdout);

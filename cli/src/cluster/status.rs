@@ -108,7 +108,7 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
         let groups = coverage::names(&stopped);
         problems.push(format!(
             "no leader for {groups}: a group needs a majority of its nodes. If their disks are \
-             lost, see docs/backup.md"
+             lost, see docs/emergencies.md#a-majority-is-lost-for-good"
         ));
     }
     problems.extend(coverage::describe_missing(&coverage::missing(statuses)));

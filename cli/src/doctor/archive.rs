@@ -1,6 +1,6 @@
 //! Checks that every node has the files of the archived events.
 
-use super::{Finding, Verdict};
+use super::{Check, Finding, Verdict};
 use crate::cluster::top::sample::Sample;
 
 /// A node fetches a missing file from the others at once. So a file that stays missing is lost, or
@@ -16,5 +16,5 @@ pub fn check(samples: &[&Sample]) -> Finding {
     } else {
         (Verdict::Fail, lacking.join("; "))
     };
-    Finding::new(verdict, "archive", "the cluster", detail, "run `boxoffice archive repair`")
+    Finding::new(verdict, Check::Archive, "the cluster", detail, "run `boxoffice archive repair`")
 }

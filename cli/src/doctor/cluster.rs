@@ -8,11 +8,12 @@ use boxoffice_api::backend::{NodeView, ProblemView};
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::members::MemberState;
+use boxoffice_node::problems::Kind;
 use futures::future::join_all;
 use serde_json::Value;
 use tokio::time::timeout;
 
-use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
+use super::{Check, FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
 use crate::cluster::top::sample::Sample;
 use crate::connection::Target;
 
@@ -64,7 +65,13 @@ pub async fn check_cluster(
     for member in off {
         let name = format!("n{}", member.node);
         let advice = "before a large on-sale, start it with the version of the other nodes";
-        findings.push(Finding::new(Verdict::Warn, "front node", &name, "off or refused", advice));
+        findings.push(Finding::new(
+            Verdict::Warn,
+            Check::FrontNode,
+            &name,
+            "off or refused",
+            advice,
+        ));
     }
     for (name, response) in &responses {
         match response {
@@ -124,28 +131,22 @@ async fn ask(client: &Client) -> Result<NodeResponses, String> {
 fn unreachable(place: &str, why: &str) -> Finding {
     let remedy = "check that it is running, and that the address and the token are right; if it \
                   was removed, name the nodes with --endpoint";
-    Finding::new(Verdict::Fail, "reachable", place, why, remedy)
+    Finding::new(Verdict::Fail, Check::Reachable, place, why, remedy)
 }
 
 fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
     let sample = &response.sample;
     let mut findings = Vec::new();
     findings.push(match &response.unready {
-        None => Finding::new(Verdict::Ok, "ready", name, "yes", ""),
-        Some(why) => Finding::new(
-            Verdict::Fail,
-            "ready",
-            name,
-            why,
-            "see BoxofficeNotReady in docs/operations.md",
-        ),
+        None => Finding::new(Verdict::Ok, Check::Ready, name, "yes", ""),
+        Some(why) => Finding::new(Verdict::Fail, Check::Ready, name, why, "it gets no bookings"),
     });
     for (labels, _) in sample.with_labels("setting_mismatches").filter(|(_, nodes)| *nodes > 0.0) {
         let setting = labels.split('"').nth(1).unwrap_or_default();
         let detail = format!("`{setting}` differs between nodes");
         findings.push(Finding::new(
             Verdict::Warn,
-            "settings",
+            Check::Settings,
             name,
             detail,
             "correct the wrong configuration, and restart that node",
@@ -154,16 +155,16 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
     if let Some(why) = response.status["expelled"].as_str() {
         findings.push(Finding::new(
             Verdict::Fail,
-            "member",
+            Check::Member,
             name,
             why,
-            "see \"A dead node\" in docs/members.md",
+            "upgrade or replace it",
         ));
     }
     if response.status["writable"] == false {
         findings.push(Finding::new(
             Verdict::Fail,
-            "disk",
+            Check::Disk,
             name,
             "too full or too slow for new log entries",
             "free some space, or check the disk; the node then recovers by itself",
@@ -177,7 +178,7 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
         let verdict = Verdict::above(slow, SYNC_WARN_S, SYNC_FAIL_S);
         findings.push(Finding::new(
             verdict,
-            "log sync",
+            Check::LogSync,
             name,
             detail,
             "use a faster disk: every booking waits for a sync",
@@ -188,7 +189,7 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
     let verdict = Verdict::above(lag, SEARCH_WARN_S, SEARCH_FAIL_S);
     findings.push(Finding::new(
         verdict,
-        "search",
+        Check::Search,
         name,
         format!("{lag:.0} s behind the catalog"),
         "see the node's log",
@@ -197,7 +198,7 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
         let verdict = Verdict::above(-most, -FILES_WARN, -FILES_FAIL);
         findings.push(Finding::new(
             verdict,
-            "open files",
+            Check::OpenFiles,
             name,
             format!("limit {most:.0}"),
             FILES_ADVICE,
@@ -215,11 +216,12 @@ fn check_problems(nodes: &[&NodeView]) -> Vec<Finding> {
         }
     }
     if places.is_empty() && !nodes.is_empty() {
-        return vec![Finding::new(Verdict::Ok, "problems", "the cluster", "none", "")];
+        return vec![Finding::new(Verdict::Ok, Check::Problems, "the cluster", "none", "")];
     }
     let findings = places.into_iter().map(|((kind, count, cause, remedy), nodes)| {
         let detail = if *count > 1 { format!("{count} in all: {cause}") } else { cause.clone() };
-        Finding::new(Verdict::Fail, kind, &nodes.join(" "), detail, remedy)
+        let found = Finding::new(Verdict::Fail, Check::Problems, &nodes.join(" "), detail, remedy);
+        Finding { check: kind.clone(), section: Kind::section_of(kind), ..found }
     });
     findings.collect()
 }
@@ -246,7 +248,7 @@ fn check_all(responses: &[&NodeResponses]) -> Vec<Finding> {
     let verdict = Verdict::above(clocks, SKEW_WARN_S, SKEW_FAIL_S);
     findings.push(Finding::new(
         verdict,
-        "clocks",
+        Check::Clocks,
         ALL,
         format!("at most {clocks:.1} s off the cluster's time"),
         "synchronize the clocks with NTP, for example with chrony",
@@ -265,7 +267,8 @@ fn check_draws(responses: &[&NodeResponses]) -> Option<Finding> {
     let detail = format!("the draw for {names} waits for the value of its beacon, which is late");
     let advice = "`boxoffice queue beacon EVENT` says which signature to enter; also check \
                   `beacon.endpoints`";
-    (!names.is_empty()).then(|| Finding::new(Verdict::Fail, "draw", "the cluster", detail, advice))
+    (!names.is_empty())
+        .then(|| Finding::new(Verdict::Fail, Check::Draw, "the cluster", detail, advice))
 }
 
 /// Checks for groups whose entries were stamped while clocks were ahead.
@@ -286,7 +289,7 @@ fn check_group_times(responses: &[&NodeResponses]) -> Finding {
     let verdict = if ahead.is_empty() { Verdict::Ok } else { Verdict::Fail };
     Finding::new(
         verdict,
-        "group time",
+        Check::GroupTime,
         "the cluster",
         detail,
         "correct the clocks, then run `boxoffice cluster reset-time`",
@@ -309,42 +312,42 @@ fn check_versions(responses: &[&NodeResponses]) -> Finding {
     }
     let verdict = if versions.len() > 1 || level < supported { Verdict::Warn } else { Verdict::Ok };
     let advice = "upgrade all nodes; if you keep the new version, run `boxoffice cluster finalize`";
-    Finding::new(verdict, "version", "the cluster", detail, advice)
+    Finding::new(verdict, Check::Version, "the cluster", detail, advice)
 }
 
 fn check_encryption(status: &Value) -> Option<Finding> {
     let detail = "backups are not encrypted, and contain personal data";
-    let advice = "set backup.key_file, see docs/backup.md";
+    let advice = "set backup.key_file";
     let has_backups = status["enabled"] == true || status["last"].is_object();
     (has_backups && status["encrypted"] == false)
-        .then(|| Finding::new(Verdict::Warn, "backup key", "the cluster", detail, advice))
+        .then(|| Finding::new(Verdict::Warn, Check::BackupKey, "the cluster", detail, advice))
 }
 
 fn check_backup(status: Option<&Value>) -> Finding {
     const ALL: &str = "the cluster";
-    let advice = "see docs/backup.md";
+    let advice = "see `boxoffice backup schedule`";
     let Some(status) = status else {
-        return Finding::new(Verdict::Warn, "backup", ALL, "status unknown", advice);
+        return Finding::new(Verdict::Warn, Check::Backup, ALL, "status unknown", advice);
     };
     if let Some(what) = crate::backup::waits_for(status) {
-        return Finding::new(Verdict::Warn, "restore", ALL, what, advice);
+        return Finding::new(Verdict::Warn, Check::Restore, ALL, what, advice);
     }
 
     // Backups that fail are in the nodes' lists of problems.
     let Some(until) = status["last"]["until"].as_str() else {
-        return Finding::new(Verdict::Fail, "backup", ALL, "no successful backup yet", advice);
+        return Finding::new(Verdict::Fail, Check::Backup, ALL, "no successful backup yet", advice);
     };
     let detail = format!("last full one at {until}");
     let (verdict, detail, advice) = if status["enabled"] == false {
         (Verdict::Warn, format!("not scheduled, {detail}"), advice)
     } else if status["on_local_disk"] == true {
-        let advice = "store backups elsewhere, or mount their disk: they would be lost with the \
-                      node, see docs/backup.md";
+        let advice =
+            "store backups elsewhere, or mount their disk: they would be lost with the node";
         (Verdict::Warn, format!("{detail}, on a node's own disk"), advice)
     } else {
         (Verdict::Ok, detail, advice)
     };
-    Finding::new(verdict, "backup", ALL, detail, advice)
+    Finding::new(verdict, Check::Backup, ALL, detail, advice)
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use boxoffice_cluster_config::file::Config;
 
-use super::{Finding, Verdict};
+use super::{Check, Finding, Verdict};
 use crate::cluster::top::sample::Sample;
 
 const ALL: &str = "the cluster";
@@ -29,7 +29,7 @@ pub fn check_mail_server(config: &Config, place: &str) -> Finding {
             (Verdict::Fail, format!("{error:#}"), "check the section [mail], and the mail server")
         }
     };
-    Finding::new(verdict, "mail server", place, detail, advice)
+    Finding::new(verdict, Check::MailServer, place, detail, advice)
 }
 
 /// Checks the metrics of the nodes that responded.
@@ -59,10 +59,10 @@ fn check_emails(samples: &[&Sample]) -> Finding {
     };
     Finding::new(
         verdicts.max().unwrap_or(Verdict::Ok),
-        "e-mails",
+        Check::Emails,
         ALL,
         detail,
-        "see BoxofficeEmailUnsent in docs/operations.md",
+        "check the mail server",
     )
 }
 
@@ -78,13 +78,7 @@ fn check_webhooks(samples: &[&Sample]) -> Finding {
     } else {
         (Verdict::Warn, lines.join("; "))
     };
-    Finding::new(
-        verdict,
-        "webhooks",
-        ALL,
-        detail,
-        "see BoxofficeWebhookFailing in docs/operations.md",
-    )
+    Finding::new(verdict, Check::Webhooks, ALL, detail, "tell its owner")
 }
 
 /// The highest value that any node reports, for each value of a metric's label.

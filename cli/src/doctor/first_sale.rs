@@ -5,7 +5,7 @@ use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::ProviderKind;
 
-use super::{Finding, Verdict};
+use super::{Check, Finding, Verdict};
 
 /// One finding for each gap, or one finding that there is none.
 pub fn check(config: &Config) -> Vec<Finding> {
@@ -45,11 +45,7 @@ pub fn check(config: &Config) -> Vec<Finding> {
         (
             config.members.len() < 3,
             "the cluster was founded with one node",
-            if is_on_loopback {
-                MOVE_ADVICE
-            } else {
-                "add nodes, unless you have: see docs/members.md"
-            },
+            if is_on_loopback { MOVE_ADVICE } else { "add nodes, unless you have" },
         ),
         (
             config.tls.insecure_peers,
@@ -68,7 +64,7 @@ pub fn check(config: &Config) -> Vec<Finding> {
         ),
     ];
     let finding = |verdict, detail: &str, advice| {
-        Finding::new(verdict, "first sale", "the settings", detail, advice)
+        Finding::new(verdict, Check::FirstSale, "the settings", detail, advice)
     };
     let mut found: Vec<Finding> = gaps
         .into_iter()

@@ -5,7 +5,7 @@ use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
 use boxoffice_node::problems::Kind;
 
-use super::{Finding, Verdict};
+use super::{Check, Finding, Verdict};
 use crate::cluster::coverage::{self, HOLDERS_MIN, names};
 
 const ALL: &str = "the cluster";
@@ -17,7 +17,7 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
     let Some(counts) = nodes.first().map(|first| coverage::counts(first)) else {
         return vec![Finding::new(
             Verdict::Fail,
-            "leaders",
+            Check::Leaders,
             ALL,
             "no node reports its groups",
             LEADERS_ADVICE,
@@ -39,13 +39,13 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
     let mut problems = nodes.iter().flat_map(|node| &node.problems);
     let has_halt = problems.any(|problem| problem.kind == Kind::GroupHalted.into_str());
     let advice = if has_halt { "see the problem group_halted" } else { LEADERS_ADVICE };
-    let mut findings = vec![Finding::new(verdict, "leaders", ALL, detail, advice), holders];
+    let mut findings = vec![Finding::new(verdict, Check::Leaders, ALL, detail, advice), holders];
     // The nodes report this only after minutes, and a backup needs every shard.
     if !coverage::missing(nodes.iter().copied()).is_empty() {
-        let advice = "see \"With shards\" in docs/backup.md";
+        let advice = "start the shard's nodes; if their disks may be lost, pause all sales";
         findings.push(Finding::new(
             Verdict::Fail,
-            "backup",
+            Check::Backup,
             ALL,
             "new sales have no backup",
             advice,
@@ -58,7 +58,7 @@ fn check_holders(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Findin
     if let Some(detail) = coverage::describe_missing(missing) {
         return Finding::new(
             Verdict::Fail,
-            "holders",
+            Check::Holders,
             ALL,
             detail,
             "start their nodes; the other checks do not cover these groups",
@@ -70,12 +70,9 @@ fn check_holders(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Findin
             (Verdict::Warn, format!("fewer than {HOLDERS_MIN} active nodes hold {}", names(short)))
         }
     };
-    let advice = if is_on_loopback {
-        MOVE_ADVICE
-    } else {
-        "one failure stops these groups; add nodes, see docs/members.md"
-    };
-    Finding::new(verdict, "holders", ALL, detail, advice)
+    let advice =
+        if is_on_loopback { MOVE_ADVICE } else { "one failure stops these groups; add nodes" };
+    Finding::new(verdict, Check::Holders, ALL, detail, advice)
 }
 
 #[cfg(test)]

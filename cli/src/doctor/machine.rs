@@ -9,7 +9,7 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_raft::disk::{Disk, RealDisk};
 use rustix::process::{Resource, getrlimit};
 
-use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
+use super::{Check, FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
 use boxoffice_node::process::settings;
 
 const HERE: &str = "this machine";
@@ -29,7 +29,7 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
             Err(error) => {
                 return vec![Finding::new(
                     Verdict::Fail,
-                    "configuration",
+                    Check::Configuration,
                     HERE,
                     format!("{error:#}"),
                     "correct it",
@@ -38,13 +38,13 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
         };
     let mut findings =
         vec![configuration(&config, path), permissions(&config), certificates(&config)];
-    let advice = "see docs/load-balancers.md";
+    let advice = "name only your own addresses";
     findings.extend(
         config
             .limits
             .warnings()
             .into_iter()
-            .map(|detail| Finding::new(Verdict::Warn, "networks", HERE, detail, advice)),
+            .map(|detail| Finding::new(Verdict::Warn, Check::Networks, HERE, detail, advice)),
     );
     findings.extend(disk(&config.data_dir));
     findings.push(folders(&config));
@@ -57,14 +57,14 @@ fn configuration(config: &Config, path: &Path) -> Finding {
     match boxoffice_node::start::check(config) {
         Ok(_) => Finding::new(
             Verdict::Ok,
-            "configuration",
+            Check::Configuration,
             HERE,
             format!("{} is valid, node {}", path.display(), config.node.0),
             "",
         ),
         Err(error) => Finding::new(
             Verdict::Fail,
-            "configuration",
+            Check::Configuration,
             HERE,
             format!("{error:#}"),
             "correct the configuration, then run `boxoffice config check`",
@@ -76,14 +76,14 @@ fn permissions(config: &Config) -> Finding {
     match boxoffice_node::process::permissions::exposed(config) {
         exposed if exposed.is_empty() => Finding::new(
             Verdict::Ok,
-            "permissions",
+            Check::Permissions,
             HERE,
             "only the owner can read keys and data",
             "",
         ),
         exposed => Finding::new(
             Verdict::Warn,
-            "permissions",
+            Check::Permissions,
             HERE,
             exposed.join("; "),
             "other users have access; run chmod go= on each",
@@ -95,21 +95,21 @@ fn certificates(config: &Config) -> Finding {
     match boxoffice_node::cluster::certificates::check(config) {
         Ok(notes) if notes.is_empty() => Finding::new(
             Verdict::Ok,
-            "certificates",
+            Check::Certificates,
             HERE,
             "valid for at least 30 days, or not used",
             "",
         ),
         Ok(notes) => Finding::new(
             Verdict::Warn,
-            "certificates",
+            Check::Certificates,
             HERE,
             notes.join("; "),
             "run `boxoffice cluster cert renew`",
         ),
         Err(error) => Finding::new(
             Verdict::Fail,
-            "certificates",
+            Check::Certificates,
             HERE,
             format!("{error:#}"),
             "run `boxoffice cluster cert renew`",
@@ -121,7 +121,7 @@ fn disk(data: &Path) -> Vec<Finding> {
     if !data.is_dir() {
         return vec![Finding::new(
             Verdict::Warn,
-            "disk",
+            Check::Disk,
             HERE,
             "the data directory does not exist yet",
             "the node creates it at its first start",
@@ -134,7 +134,7 @@ fn disk(data: &Path) -> Vec<Finding> {
             let verdict = Verdict::above(-gib, -FREE_WARN_GIB, -FREE_FAIL_GIB);
             Finding::new(
                 verdict,
-                "free space",
+                Check::FreeSpace,
                 HERE,
                 format!("{gib:.0} GiB"),
                 "free some space: with a full disk, the node takes no bookings",
@@ -142,7 +142,7 @@ fn disk(data: &Path) -> Vec<Finding> {
         }
         Err(error) => Finding::new(
             Verdict::Fail,
-            "free space",
+            Check::FreeSpace,
             HERE,
             error.to_string(),
             "check the permissions of the data directory",
@@ -154,7 +154,7 @@ fn disk(data: &Path) -> Vec<Finding> {
             let detail = format!("{ms:.1} ms for the slowest of {SYNCS} syncs");
             Finding::new(
                 Verdict::above(ms, SYNC_WARN_MS, SYNC_FAIL_MS),
-                "disk sync",
+                Check::DiskSync,
                 HERE,
                 detail,
                 "use a faster disk: every booking waits for a sync",
@@ -162,7 +162,7 @@ fn disk(data: &Path) -> Vec<Finding> {
         }
         Err(error) => Finding::new(
             Verdict::Fail,
-            "disk sync",
+            Check::DiskSync,
             HERE,
             error.to_string(),
             "check the permissions of the data directory",
@@ -182,10 +182,10 @@ fn folders(config: &Config) -> Finding {
     {
         return Finding::new(
             Verdict::Fail,
-            "folders",
+            Check::Folders,
             HERE,
             format!("backup.dir: {error:#}"),
-            "see docs/backup.md",
+            "mount its disk, or create the folder",
         );
     }
 
@@ -200,11 +200,11 @@ fn folders(config: &Config) -> Finding {
     });
     match broken.collect::<Vec<_>>() {
         broken if broken.is_empty() => {
-            Finding::new(Verdict::Ok, "folders", HERE, "writable, or not used", "")
+            Finding::new(Verdict::Ok, Check::Folders, HERE, "writable, or not used", "")
         }
         broken => Finding::new(
             Verdict::Warn,
-            "folders",
+            Check::Folders,
             HERE,
             broken.join("; "),
             "give the node's user write permission",
@@ -244,5 +244,5 @@ fn files() -> Finding {
     let verdict =
         most.map_or(Verdict::Ok, |most| Verdict::above(-(most as f64), -FILES_WARN, -FILES_FAIL));
     let detail = most.map_or_else(|| "no limit".to_owned(), |most| format!("limit {most}"));
-    Finding::new(verdict, "open files", HERE, detail, FILES_ADVICE)
+    Finding::new(verdict, Check::OpenFiles, HERE, detail, FILES_ADVICE)
 }

@@ -4,7 +4,7 @@
 use boxoffice_cluster_config::file::Config;
 use serde_json::Value;
 
-use super::{Finding, Verdict};
+use super::{Check, Finding, Verdict};
 
 /// A longer time is a warning, in minutes.
 const WARN_MIN: f64 = 30.0;
@@ -17,7 +17,7 @@ pub fn check(config: &Config, nodes: u32, events: Option<&Value>) -> Vec<Finding
     let Some(events) = events.and_then(|events| events["data"].as_array()) else {
         return vec![Finding::new(
             Verdict::Warn,
-            "on-sale",
+            Check::OnSale,
             "the cluster",
             "free seats unknown",
             "check that the cluster is reachable",
@@ -47,7 +47,7 @@ pub fn check(config: &Config, nodes: u32, events: Option<&Value>) -> Vec<Finding
             .filter(|event| event["sale"]["from_price"]["amount"] != 0)
             .max_by_key(free);
         finding(
-            "payment rate",
+            Check::PaymentRate,
             event,
             rate,
             format!("{rate:.1} orders a second"),
@@ -69,7 +69,7 @@ pub fn check(config: &Config, nodes: u32, events: Option<&Value>) -> Vec<Finding
              orders a second get their tickets"
         );
         finding(
-            "mail rate",
+            Check::MailRate,
             events.iter().max_by_key(free),
             rate,
             what,

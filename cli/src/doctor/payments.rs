@@ -5,7 +5,7 @@ use boxoffice_cluster_config::payment::{Payment, ProviderKind};
 use boxoffice_node::payments::stripe::checklist::is_key_pair;
 use boxoffice_node::process::secret;
 
-use super::{Finding, Verdict};
+use super::{Check, Finding, Verdict};
 use crate::cluster::coverage;
 use crate::cluster::top::sample::Sample;
 
@@ -53,7 +53,7 @@ pub async fn check_keys(payment: &Payment) -> Option<Finding> {
             "check the network, and let a restricted key read tokens",
         ),
     };
-    Some(Finding::new(verdict, "payment keys", "the settings", detail, advice))
+    Some(Finding::new(verdict, Check::PaymentKeys, "the settings", detail, advice))
 }
 
 /// Fails if the cluster serves another publishable key than the one that [`check_keys`] has tried.
@@ -63,7 +63,7 @@ pub fn check_served_key(payment: &Payment, served: Option<&str>) -> Option<Findi
     (served != Some(payment.publishable_key.as_deref()?)).then(|| {
         Finding::new(
             Verdict::Fail,
-            "publishable key",
+            Check::PublishableKey,
             "cluster",
             detail,
             "restart the nodes with the right settings",
@@ -84,7 +84,7 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     let age = most("payment_events_age_seconds");
     let mut findings = vec![Finding::new(
         Verdict::above(age, EVENTS_WARN_S, EVENTS_FAIL_S),
-        "payment provider",
+        Check::PaymentProvider,
         ALL,
         format!("events read {age:.0} s ago"),
         "check the provider's status, and the log of the catalog's leader",
@@ -101,23 +101,23 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
         (age > warn).then(|| {
             Finding::new(
                 Verdict::above(age, warn, fail),
-                "payments",
+                Check::Payments,
                 ALL,
                 detail,
-                "see \"Monitoring\" in docs/payments.md",
+                "check the provider's status",
             )
         })
     });
     findings.extend(stuck);
     if findings.len() == 1 {
-        findings.push(Finding::new(Verdict::Ok, "payments", ALL, "none is stuck", ""));
+        findings.push(Finding::new(Verdict::Ok, Check::Payments, ALL, "none is stuck", ""));
     }
 
     let disputed = total("disputes_open");
     let advice = "respond in the provider's dashboard before the deadline";
     findings.push(Finding::new(
         Verdict::above(disputed, 0.0, f64::INFINITY),
-        "disputes",
+        Check::Disputes,
         ALL,
         format!("{disputed} open"),
         advice,
@@ -128,7 +128,7 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
         || (ok == 0.0 && sum("payment_events_total") >= EVENTS_WITHOUT_WEBHOOK);
     findings.push(Finding::new(
         if is_failing { Verdict::Warn } else { Verdict::Ok },
-        "payment webhooks",
+        Check::PaymentWebhooks,
         ALL,
         format!("{ok} received, {forged} with a bad signature, {failed} failed"),
         "check the endpoint at the provider, and `payment.webhook_secret_files`. Until then, \

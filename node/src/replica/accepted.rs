@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 
 /// Ends every refusal of a state that breaks an invariant.
 pub const ADVICE: &str = "to load it anyway and pause the affected sales, add \
-    --accept-broken-invariants: see \"A broken invariant\" in docs/backup.md";
+    --accept-broken-invariants: see docs/emergencies.md#an-invariant-is-broken";
 
 /// What was broken in the snapshots that this node has loaded, by group, until the affected sales
 /// are paused. By default, it accepts nothing. Clones share their state.

@@ -107,8 +107,8 @@ fn the_doctor_checks_machine_nodes_and_cluster() {
     let failed =
         findings.iter().find(|found| found["check"] == "backup").expect("it was looked at");
     assert_eq!(
-        (examined.code, &failed["verdict"], &failed["advice"]),
-        (8, &"fail".into(), &"see docs/backup.md".into()),
+        (examined.code, &failed["verdict"], &failed["runbook"]),
+        (8, &"fail".into(), &"docs/emergencies.md#backups-fail".into()),
         "{report:#}"
     );
 

@@ -141,15 +141,8 @@ fn every_alert_is_explained_for_operators() {
     let alerts: BTreeSet<&str> =
         alerts.lines().filter_map(|line| line.trim().strip_prefix("- alert: ")).collect();
     let guide =
-        std::fs::read_to_string(source_tree().join("docs/operations.md")).expect("it is there");
+        std::fs::read_to_string(source_tree().join("docs/emergencies.md")).expect("it is there");
     let explained: BTreeSet<&str> =
-        guide.lines().filter_map(|line| line.strip_prefix("| `Boxoffice")).collect();
-    let explained: BTreeSet<String> = explained
-        .iter()
-        .filter_map(|line| Some(format!("Boxoffice{}", line.split_once('`')?.0)))
-        .collect();
-    assert_eq!(
-        explained,
-        alerts.iter().map(|alert| (*alert).to_owned()).collect::<BTreeSet<String>>()
-    );
+        guide.split('`').filter(|code| code.starts_with("Boxoffice")).collect();
+    assert_eq!(explained, alerts);
 }

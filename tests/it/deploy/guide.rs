@@ -145,8 +145,8 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     restore_elsewhere(folder);
 }
 
-/// Runs the restores of docs/backup.md on the operator's machine, where no file is at the path that
-/// the configurations name.
+/// Runs the restores of docs/emergencies.md on the operator's machine, where no file is at the path
+/// that the configurations name.
 fn restore_elsewhere(folder: &std::path::Path) {
     let laptop = folder.join("laptop");
     fs::create_dir(&laptop).expect("it is new");
@@ -159,8 +159,8 @@ fn restore_elsewhere(folder: &std::path::Path) {
                 && laptop.join("restored/n3/identity").exists()
         );
     };
-    let [from_backup, _activate, from_one_node, from_all_nodes] =
-        &shell_blocks("docs/backup.md")[..]
+    let [from_one_node, from_all_nodes, from_backup, _activate] =
+        &shell_blocks("docs/emergencies.md")[..]
     else {
         panic!("four blocks")
     };
