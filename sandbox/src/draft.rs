@@ -6,7 +6,6 @@ use super::methods::Quirk;
 use super::objects;
 use super::record::{Delivery, Event, Intent, Record, Status};
 use super::state::ProviderState;
-use boxoffice_node::new_id;
 
 /// The delay of late events, in milliseconds.
 const LATE_MS: u64 = 20_000;
@@ -61,7 +60,7 @@ impl<'a> Draft<'a> {
 
     /// A new id with this prefix.
     pub fn id(prefix: &str) -> String {
-        format!("{prefix}_{:032x}", new_id::entropy())
+        format!("{prefix}_{:032x}", crate::entropy())
     }
 
     /// Records an intent and its event. Returns its JSON.

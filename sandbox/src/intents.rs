@@ -45,7 +45,8 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     form.required("amount")?;
     let amount = form.amount("amount")?.unwrap_or_default();
     let currency = form.required("currency")?.to_ascii_lowercase();
-    amounts::check_total(&currency, amount)?;
+    let allows_paypal = form.all("payment_method_types[]").any(|kind| kind == "paypal");
+    amounts::check_total(&currency, amount, allows_paypal)?;
     check_descriptions(form)?;
     let manual = match form.get("capture_method") {
         None | Some("automatic" | "automatic_async") => false,
@@ -58,7 +59,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     let token = form.get("confirmation_token");
     let of_token = token.map(|token| tokens::method(draft.books, token)).transpose()?;
     let method = of_token.or(form.get("payment_method")).map(known_method).transpose()?;
-    check_types(form, &currency, method)?;
+    check_type(method, allows_paypal)?;
     let mut quirks = draft.books.faults().quirks(key);
     quirks.extend(method.and_then(|method| method.quirk));
     let seq = draft.seq();
@@ -203,20 +204,9 @@ pub fn finish_processing(draft: &mut Draft<'_>, id: &str) {
     }
 }
 
-/// Refuses PayPal in a currency that it lacks, or unless the request lists it.
-fn check_types(
-    form: &Form,
-    currency: &str,
-    method: Option<&methods::Method>,
-) -> Result<(), ApiError> {
-    let is_listed = form.all("payment_method_types[]").any(|kind| kind == "paypal");
-    if is_listed && !"eur gbp usd chf czk dkk nok pln sek aud cad hkd nzd sgd".contains(currency) {
-        return Err(ApiError::invalid(
-            "payment_intent_invalid_parameter",
-            "PayPal lacks this currency.",
-        ));
-    }
-    if !is_listed && method.is_some_and(|method| method.token == methods::PAYPAL) {
+/// Refuses PayPal unless the request lists it.
+fn check_type(method: Option<&methods::Method>, allows_paypal: bool) -> Result<(), ApiError> {
+    if !allows_paypal && method.is_some_and(|method| method.token == methods::PAYPAL) {
         return Err(ApiError::invalid(
             "payment_intent_incompatible_payment_method",
             "PayPal is not allowed for this PaymentIntent.",

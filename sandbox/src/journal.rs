@@ -110,8 +110,8 @@ fn write_all(
         }
         if let Err(error) = file.write_all(&bytes).and_then(|()| file.sync_data()) {
             // The content of the disk is unknown now, so nothing more may be acknowledged.
-            tracing::error!(path = %path.display(), %error, "the journal cannot be written");
-            boxoffice_node::process::stderr::flush();
+            // The log has a queue, which the abort would lose.
+            let _ = writeln!(std::io::stderr(), "ERROR cannot write {}: {error}", path.display());
             std::process::abort();
         }
         done.send_replace(number);

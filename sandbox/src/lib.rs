@@ -12,8 +12,11 @@
 //!  books (memory)  journal (disk)
 //! ```
 //! **Invariant:** no client learns of a change before it is durable.
+//!
+//! **Invariant:** its rules come from Stripe's documentation and never from our Stripe client, so
+//! that a mistake in the client fails a test.
 
-mod amounts;
+pub mod amounts;
 mod api_error;
 mod call;
 mod control;
@@ -52,12 +55,11 @@ use anyhow::Context;
 use tokio::net::TcpListener;
 
 use journal::Journal;
+pub use objects::API_VERSION;
 use provider::Provider;
 use record::Record;
 use state::ProviderState;
 use webhooks::WebhookSender;
-
-use boxoffice_node::new_id;
 
 /// The key with which browsers create confirmation tokens.
 pub const PUBLISHABLE_KEY: &str = "pk_test_sandbox";
@@ -93,8 +95,7 @@ pub async fn run(options: Options, stop: impl Future<Output = ()>) -> anyhow::Re
     let site = options.public_url.unwrap_or_else(|| format!("http://{address}"));
     let provider =
         Arc::new(Provider::new(books, journal, options.key, site.trim_end_matches('/').to_owned()));
-    let http = boxoffice_node::payments::http::client(&options.webhooks)
-        .context("cannot create an HTTP client")?;
+    let http = webhooks::client(&options.webhooks).context("cannot create an HTTP client")?;
     let sender = WebhookSender { urls: options.webhooks, secret: options.webhook_secret, http };
     tokio::spawn(sender.run(Arc::clone(&provider)));
     tracing::info!(%address, data = %options.data.display(), "the sandbox provider is serving");
@@ -110,8 +111,19 @@ fn open(data: &std::path::Path) -> anyhow::Result<(ProviderState, Journal)> {
             serde_json::from_str(&text).context("cannot read a line of the journal")?;
         records.into_iter().for_each(|record| books.apply(record));
     }
-    books.apply(Record::Expire(new_id::now_ms()));
+    books.apply(Record::Expire(now_ms()));
     let texts = books.records().map(|record| serde_json::to_string(&[record]).unwrap_or_default());
     let journal = Journal::create(data, texts)?;
     Ok((books, journal))
+}
+
+/// Milliseconds since the Unix epoch, by this machine's clock.
+fn now_ms() -> u64 {
+    u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or(0)
+}
+
+fn entropy() -> u128 {
+    let mut bytes = [0; 16];
+    getrandom::fill(&mut bytes).expect("the operating system has a random source");
+    u128::from_le_bytes(bytes)
 }

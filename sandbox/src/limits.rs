@@ -1,11 +1,8 @@
 //! Stripe's rate limits and latencies. The limits hold for every period of one second, without room
-//! for bursts.
+//! for bursts. Source: <https://docs.stripe.com/rate-limits>.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
-
-use boxoffice_node::new_id;
-use boxoffice_node::payments::stripe::endpoint;
 
 use super::call::Call;
 
@@ -20,7 +17,12 @@ impl Limiter {
     /// Counts a request, unless it is beyond a limit.
     pub fn admit(&mut self, call: &Call) -> bool {
         self.0.retain(|(at, _)| at.elapsed() < Duration::from_secs(1));
-        let name = endpoint(&call.method, &call.path);
+        // A path is `/v1/RESOURCE/ID/ACTION`. All objects of a resource share an endpoint.
+        let mut parts: Vec<&str> = call.path.split('/').collect();
+        if let Some(id) = parts.get_mut(3) {
+            *id = "ID";
+        }
+        let name = format!("{} {}", call.method, parts.join("/"));
         let same = self.0.iter().filter(|(_, other)| *other == name).count();
         let has_room = self.0.len() < ACCOUNT_MAX && same < ENDPOINT_MAX;
         self.0.extend(has_room.then(|| (Instant::now(), name)));
@@ -30,5 +32,5 @@ impl Limiter {
 
 /// A random time from 300 to 1,500 ms.
 pub fn latency() -> Duration {
-    Duration::from_millis(300 + new_id::entropy() as u64 % 1_201)
+    Duration::from_millis(300 + crate::entropy() as u64 % 1_201)
 }

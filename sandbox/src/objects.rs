@@ -6,7 +6,7 @@ use super::record::{Dispute, Event, Intent, Refund, RefundStatus, Status};
 use super::state::ProviderState;
 
 /// The version of Stripe's API that the sandbox implements.
-pub const API_VERSION: &str = boxoffice_node::payments::stripe::API_VERSION;
+pub const API_VERSION: &str = "2024-06-20";
 
 /// `site` is the sandbox's URL.
 pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge: bool) -> Value {

@@ -1,12 +1,10 @@
 //! The page where a buyer accepts or declines a payment, in place of a bank's page.
 
-use boxoffice_ledger::money::{Currency, Money};
-
+use super::amounts;
 use super::call::{Call, Reply};
 use super::form::Form;
 use super::provider::Provider;
 use super::record::{Intent, Status};
-use boxoffice_node::payments::stripe;
 
 /// Shows the page, or handles the buyer's decision and redirects to the shop.
 pub async fn handle(provider: &Provider, call: &Call, id: &str) -> Reply {
@@ -37,10 +35,8 @@ fn show(intent: &Intent) -> Reply {
         );
     }
     let by = if intent.is_paypal() { " with PayPal" } else { "" };
-    let total = match Currency::parse(&intent.currency.to_ascii_uppercase()) {
-        Some(currency) => {
-            Money { amount: stripe::minor_units(currency, intent.amount), currency }.to_string()
-        }
+    let total = match amounts::charged(&intent.currency, intent.amount) {
+        Some(total) => total.to_string(),
         None => format!("{} {}", intent.amount, intent.currency),
     };
     html(

@@ -19,7 +19,6 @@ use super::methods::{self, Quirk};
 use super::record::{Delivery, Event, Intent, Key, LateRequest, Record};
 use super::state::{ProviderState, Settling};
 use super::{intents, refunds, tokens};
-use boxoffice_node::new_id;
 
 pub struct Provider {
     inner: Mutex<Inner>,
@@ -149,7 +148,7 @@ impl Provider {
             inner.tries.clear();
             inner.write(
                 &self.journal,
-                vec![Record::Expire(new_id::now_ms()), Record::Faults(Box::new(faults))],
+                vec![Record::Expire(crate::now_ms()), Record::Faults(Box::new(faults))],
             )
         };
         self.journal.wait(line).await;
@@ -227,7 +226,7 @@ impl Provider {
         let mut inner = self.inner.lock();
 
         // Under the lock, so that the order of creation is also the order of time.
-        let now_ms = new_id::now_ms();
+        let now_ms = crate::now_ms();
         inner.settle(&self.journal, &self.site, now_ms);
         if let Some(known) = key.and_then(|key| inner.books.key(key, now_ms)) {
             let reply = if known.fingerprint == fingerprint {
@@ -294,7 +293,7 @@ impl Provider {
     pub async fn change<T>(&self, change: impl FnOnce(&mut Draft<'_>) -> T) -> T {
         let (result, line) = {
             let mut inner = self.inner.lock();
-            let now_ms = new_id::now_ms();
+            let now_ms = crate::now_ms();
             inner.settle(&self.journal, &self.site, now_ms);
             let mut draft = Draft::new(&inner.books, &self.site, now_ms);
             let result = change(&mut draft);
@@ -315,7 +314,7 @@ impl Provider {
     pub async fn due(&self, most: usize) -> (Vec<Event>, Option<u64>) {
         let (events, next, line) = {
             let mut inner = self.inner.lock();
-            let now_ms = new_id::now_ms();
+            let now_ms = crate::now_ms();
             inner.settle(&self.journal, &self.site, now_ms);
             (inner.books.due_events(now_ms, most), inner.books.next_due_ms(), inner.line)
         };

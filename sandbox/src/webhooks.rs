@@ -4,14 +4,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_ledger::ids::Hex;
 use futures::StreamExt;
+use ring::hmac;
 use serde_json::Value;
 
 use super::objects;
 use super::provider::Provider;
 use super::record::{Delivery, Event};
-use boxoffice_node::new_id;
-use boxoffice_node::payments::signature;
 
 /// Concurrent deliveries.
 const CONCURRENCY: usize = 16;
@@ -53,7 +53,7 @@ impl WebhookSender {
             }
             if events.is_empty() {
                 let wait = next_ms.map_or(IDLE, |next| {
-                    Duration::from_millis(next.saturating_sub(new_id::now_ms()).max(5))
+                    Duration::from_millis(next.saturating_sub(crate::now_ms()).max(5))
                 });
                 let _ = tokio::time::timeout(wait.min(IDLE), provider.bell.notified()).await;
                 continue;
@@ -67,7 +67,7 @@ impl WebhookSender {
 
     async fn deliver(&self, event: Event) -> Delivery {
         let before = event.delivery;
-        let now_ms = new_id::now_ms();
+        let now_ms = crate::now_ms();
         if self.urls.is_empty() || now_ms.saturating_sub(event.created_ms) > GIVE_UP_MS {
             return Delivery { copies: 0, ..before };
         }
@@ -77,16 +77,27 @@ impl WebhookSender {
             return Delivery { copies: before.copies - 1, failures: 0, ..before };
         }
         let pause_ms = (PAUSE_MS << before.failures.min(16)).min(PAUSE_MS_MAX);
-        Delivery { failures: before.failures + 1, due_ms: new_id::now_ms() + pause_ms, ..before }
+        Delivery { failures: before.failures + 1, due_ms: crate::now_ms() + pause_ms, ..before }
     }
 
     async fn send(&self, url: &str, event: &Value) -> bool {
         let body = event.to_string();
-        let signed =
-            signature::sign(self.secret.as_bytes(), new_id::now_ms() / 1000, body.as_bytes());
+        // Source: <https://docs.stripe.com/webhooks#verify-manually>.
+        let now_s = crate::now_ms() / 1000;
+        let key = hmac::Key::new(hmac::HMAC_SHA256, self.secret.as_bytes());
+        let tag = hmac::sign(&key, format!("{now_s}.{body}").as_bytes());
+        let signed = format!("t={now_s},v1={}", Hex(tag.as_ref()));
         let request =
             self.http.post(url).timeout(RESPONSE_MAX).header("content-type", "application/json");
-        let response = request.header(signature::HEADER, signed).body(body).send().await;
+        let response = request.header("stripe-signature", signed).body(body).send().await;
         response.is_ok_and(|response| response.status().is_success())
     }
+}
+
+/// Follows no redirects, like Stripe. It needs the machine's root certificates only for https URLs.
+pub fn client(urls: &[String]) -> reqwest::Result<reqwest::Client> {
+    boxoffice_tls::install();
+    let builder = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none());
+    let needs_roots = urls.iter().any(|url| url.starts_with("https://"));
+    if needs_roots { builder.build() } else { builder.tls_certs_only([]).build() }
 }

@@ -1,5 +1,4 @@
-//! The HTTP client for the payment provider, for the servers of drand and, in the sandbox provider,
-//! for webhooks.
+//! The HTTP client for the payment provider and for the servers of drand.
 
 use std::time::Duration;
 

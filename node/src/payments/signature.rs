@@ -4,9 +4,6 @@
 use boxoffice_ledger::ids::{Hex, hex_bytes};
 use ring::hmac;
 
-/// The header's name in lower case.
-pub const HEADER: &str = "stripe-signature";
-
 /// Maximum difference between a signature's time and now, in seconds.
 pub const WINDOW_S: u64 = 300;
 

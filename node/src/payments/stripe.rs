@@ -5,7 +5,7 @@
 //! failure under the same key for a day, which would hide that they have become possible.
 //! `docs/payments.md` lists the behaviour of Stripe that this relies on.
 
-mod amounts;
+pub mod amounts;
 pub mod checklist;
 mod descriptions;
 mod events;
@@ -24,10 +24,9 @@ use boxoffice_macros::async_trait;
 use serde_json::Value;
 use tokio::sync::Semaphore;
 
-pub use amounts::{has_valid_decimals, minor_units, payable};
 pub use events::receive;
 use reading::is_reference;
-pub use wire::{API_VERSION, endpoint};
+pub use wire::API_VERSION;
 use wire::{ApiResponse, Wire};
 
 use super::events::{Events, ProviderEvent};

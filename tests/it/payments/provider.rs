@@ -13,11 +13,12 @@ use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::states::RefundState;
 use boxoffice_node::payments::events::Subject;
 use boxoffice_node::payments::pacer::{Limited, Pacer};
-use boxoffice_node::payments::stripe::{Access, StripeProvider};
+use boxoffice_node::payments::stripe::{API_VERSION, Access, StripeProvider, amounts};
 use boxoffice_node::payments::{
     Charge, NewRefund, NoResponse, Origin, PaymentProvider, ProviderAttempt, ProviderStatus,
     Refunding,
 };
+use boxoffice_sandbox::amounts as sandbox;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::TIMEOUT;
@@ -620,4 +621,34 @@ async fn a_confirmation_token_names_its_card_pays_once_and_leads_to_the_bank() {
         intent["next_action"]["redirect_to_url"]["return_url"],
         format!("http://127.0.0.1/back?order={order}&event={event}")
     );
+}
+
+#[tokio::test]
+async fn the_adapter_and_the_sandbox_agree_on_every_currency() {
+    assert_eq!(API_VERSION, boxoffice_sandbox::API_VERSION);
+    let bench = bench(Vec::new());
+    let letters = || 'a'..='z';
+    let pairs = letters().flat_map(|first| letters().map(move |next| format!("{first}{next}")));
+    for code in pairs.flat_map(|pair| letters().map(move |last| format!("{pair}{last}"))) {
+        let currency = Currency::parse(&code.to_uppercase()).expect("three letters");
+        let ours = bench.stripe.payable(currency);
+        let theirs = sandbox::rules(&code);
+        assert_eq!(ours.is_some(), theirs.is_some(), "{code}");
+        let Some((ours, theirs)) = ours.zip(theirs) else { continue };
+
+        let sent = |amount| -> u64 {
+            amounts::write(Money { amount, currency }).parse().expect("a number")
+        };
+        assert_eq!((sent(ours.least), sent(ours.step)), (theirs.total_min, theirs.step), "{code}");
+        let has_paypal = bench.stripe.offers(PaymentMethod::Paypal, currency);
+        assert_eq!(has_paypal, theirs.paypal_total_max.is_some(), "{code}");
+        // The adapter has one maximum for all methods, so it may be lower than that of cards.
+        let total_max = theirs.paypal_total_max.unwrap_or(theirs.card_total_max);
+        assert!(sent(ours.most) <= total_max, "{code}");
+        for amount in [ours.step, ours.most] {
+            assert_eq!(sandbox::charged(&code, sent(amount)), Some(Money { amount, currency }));
+            let read = amounts::read(&json!({"currency": code}), &json!(sent(amount)));
+            assert_eq!(read, Ok(amount), "{code}");
+        }
+    }
 }

@@ -16,7 +16,8 @@ const EDGES: &[(&str, &[&str])] = &[
     ("import", &["ledger"]),
     ("api", &["macros", "ledger", "cluster-config", "tls", "import"]),
     ("node", &["macros", "ledger", "cluster-config", "tls", "raft", "search", "api"]),
-    ("sandbox", &["ledger", "node"]),
+    // Never `node`: the sandbox must be able to disagree with our Stripe client.
+    ("sandbox", &["ledger", "tls"]),
     ("bench", &["ledger", "cluster-config", "search", "import", "api", "node", "cli"]),
     ("cli", &["ledger", "cluster-config", "tls", "raft", "import", "api", "node", "sandbox"]),
     ("jepsen", &[]),
@@ -32,6 +33,7 @@ const EDGES: &[(&str, &[&str])] = &[
             "import",
             "api",
             "node",
+            "sandbox",
             "bench",
             "cli",
             "jepsen",

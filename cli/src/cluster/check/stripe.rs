@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use anyhow::Context;
 use boxoffice_ledger::money::{Currency, Money};
-use boxoffice_node::payments::stripe::{checklist, payable};
+use boxoffice_node::payments::stripe::{amounts::payable, checklist};
 use boxoffice_node::process::{secret, stderr, telemetry};
 use clap::Args;
 use serde_json::{Value, json};

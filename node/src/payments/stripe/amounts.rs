@@ -1,6 +1,6 @@
 //! The currencies and amounts that Stripe charges, and its units, which differ from ISO 4217 for a
-//! few currencies (<https://docs.stripe.com/currencies>). The adapter, the limits of prices and
-//! holds, and the sandbox provider all use these tables.
+//! few currencies (<https://docs.stripe.com/currencies>). The adapter and the limits of prices and
+//! holds use these tables.
 
 use boxoffice_ledger::money::{Currency, Money};
 use serde_json::Value;
@@ -94,14 +94,9 @@ fn stripe_units(money: Money) -> u64 {
 }
 
 /// Converts an amount in Stripe's unit to minor units of ISO 4217.
-pub fn minor_units(currency: Currency, amount: u64) -> u64 {
+fn minor_units(currency: Currency, amount: u64) -> u64 {
     let (worth, of) = unit(currency);
     amount.saturating_mul(worth) / of
-}
-
-/// Whether Stripe accepts the decimals of an amount in its unit: 500 for 5 ISK, but not 550.
-pub fn has_valid_decimals(currency: Currency, amount: u64) -> bool {
-    stripe_units(Money { amount: minor_units(currency, amount), currency }) == amount
 }
 
 /// Reads an amount from one of Stripe's objects.
@@ -183,11 +178,6 @@ mod tests {
             ("ISK", 5, "500"),
         ] {
             assert_eq!(write(Money { amount, currency: currency(code) }), written, "{code}");
-        }
-        for (code, valid, invalid) in [("KWD", 5_120, 5_124), ("ISK", 500, 550), ("UGX", 500, 501)]
-        {
-            assert!(has_valid_decimals(currency(code), valid), "{code}");
-            assert!(!has_valid_decimals(currency(code), invalid), "{code}");
         }
     }
 }

@@ -279,7 +279,7 @@ impl Wire {
 }
 
 /// The name under which Stripe limits a request: its method and its path, without the id.
-pub fn endpoint(method: &str, path: &str) -> String {
+fn endpoint(method: &str, path: &str) -> String {
     let parts: Vec<&str> = path
         .split('/')
         .enumerate()
