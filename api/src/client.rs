@@ -26,10 +26,7 @@ pub use queue::{
     QueueDrawResult, QueueEntry, QueueKeys, QueueRecord, Saved, SignatureError,
 };
 pub use stream::Events;
-pub use types::{
-    Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, Ticket, User,
-    WaitlistEntry,
-};
+pub use types::{Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, User};
 
 /// Tries of one call, over all endpoints. [`Client::with_retries`] allows more.
 const TRIES: usize = 8;

@@ -100,11 +100,6 @@ impl Problems {
         self.counts.values().sum()
     }
 
-    /// Number of problems that are not listed.
-    pub fn omitted(&self) -> usize {
-        self.total() - self.listed.len()
-    }
-
     /// The fix with which the same upload would be accepted. `None` if other problems would remain.
     pub fn fix(&self) -> Option<Fix> {
         let mut fixes = self.counts.keys().map(|code| code.fix());

@@ -401,7 +401,7 @@ fn counts_are_bounded() {
     );
     let same: Vec<Value> = (0..1_500).map(|_| seat("1")).collect();
     let problems = refused(read(&chart(json!(same)), Fix::None));
-    assert_eq!((problems.listed.len(), problems.omitted()), (100, 1_399));
+    assert_eq!((problems.listed.len(), problems.total()), (100, 1_499));
     assert_sound(&read(&chart(json!(same)), Fix::Renumber).unwrap().plan);
     assert_eq!(listed(&refused(read(&json!({"zones": []}), Fix::None))), [("", "empty_plan")]);
 }
@@ -495,7 +495,7 @@ fn no_mutation_of_a_chart_panics() {
 fn fixes_are_parsed_by_name() {
     assert_eq!("renumber".parse(), Ok(Fix::Renumber));
     assert_eq!("none".parse(), Ok(Fix::None));
-    assert_eq!("everything".parse::<Fix>(), Err(UnknownFix));
+    assert!("everything".parse::<Fix>().is_err());
 }
 
 #[test]

@@ -70,16 +70,6 @@ impl Blobs {
         self.complete.get(&hash).map(|blob| &blob.index)
     }
 
-    /// The number of complete blobs.
-    pub fn len(&self) -> usize {
-        self.complete.len()
-    }
-
-    /// Whether there are no complete blobs.
-    pub fn is_empty(&self) -> bool {
-        self.complete.is_empty()
-    }
-
     /// Stores a chunk. Returns whether its blob is complete. Repeated chunks change nothing.
     ///
     /// # Errors

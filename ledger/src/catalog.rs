@@ -110,11 +110,6 @@ impl CatalogLedger {
         self.now.at
     }
 
-    /// The times of the last applied entry.
-    pub fn now(&self) -> Now {
-        self.now
-    }
-
     pub fn event(&self, id: EventId) -> Option<&Event> {
         self.events.get(&id).map(|event| &**event)
     }

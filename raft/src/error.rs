@@ -30,13 +30,6 @@ pub enum ProposeError {
     Unknown,
 }
 
-impl ProposeError {
-    /// Whether it is certain that the command was not and will not be executed.
-    pub fn is_definite(&self) -> bool {
-        !matches!(self, Self::Unknown)
-    }
-}
-
 /// Why a linearizable read point is not available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {

@@ -232,7 +232,8 @@ impl Log {
     }
 
     /// Groups that have a vote, entries, a purge mark or a committed index, sorted.
-    pub fn groups(&self) -> Vec<u32> {
+    #[cfg(test)]
+    pub(crate) fn groups(&self) -> Vec<u32> {
         self.handle.shared.groups()
     }
 

@@ -105,12 +105,9 @@ impl Index {
     }
 
     /// The number of events.
-    pub fn len(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn len(&self) -> u64 {
         self.live().view.read().searcher.num_docs()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
     }
 
     /// The fingerprints of all events, in no order. After a restart, only events whose fingerprints

@@ -421,7 +421,7 @@ fn damage_is_never_served() {
                     assert_eq!((position, index.len()), (7, expected), "{file:?} {number}");
                     assert!(!names(&index, &query("mexico")).is_empty());
                 }
-                None => assert!(index.is_empty(), "{file:?} {number}"),
+                None => assert_eq!(index.len(), 0, "{file:?} {number}"),
             }
         }
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::types::{Event, Hold, List, Order, Paid, SeatMap, Session, Ticket, User, WaitlistEntry};
+use super::types::{Event, Hold, List, Paid, SeatMap, Session};
 use super::{Client, ClientError, without_nulls};
 use crate::backend::{Digest, NodeView};
 
@@ -13,23 +13,6 @@ use crate::backend::{Digest, NodeView};
 const STATUS_MAX: Duration = Duration::from_secs(5);
 
 impl Client {
-    /// Creates an account.
-    ///
-    /// # Errors
-    /// `email_taken` among others; see [`ClientError`].
-    pub async fn register(
-        &self,
-        email: &str,
-        name: &str,
-        password: &str,
-        key: &str,
-    ) -> Result<User, ClientError> {
-        typed(
-            self.post("/user", &json!({"email": email, "name": name, "password": password}), key)
-                .await?,
-        )
-    }
-
     /// Logs in. The access token is for [`Client::with_token`].
     ///
     /// # Errors
@@ -48,11 +31,6 @@ impl Client {
             )
             .await?,
         )
-    }
-
-    /// Events, most popular first. `query` is a query such as `city=Berlin&limit=10`, or empty.
-    pub async fn events(&self, query: &str) -> Result<List<Event>, ClientError> {
-        typed(self.get(&format!("/event?{query}")).await?)
     }
 
     /// Events that match these words.
@@ -79,42 +57,6 @@ impl Client {
     /// `seat_unavailable` among others; see [`ClientError`].
     pub async fn hold(&self, event: &str, seats: &[u32], key: &str) -> Result<Hold, ClientError> {
         typed(self.post(&format!("/event/{event}/hold"), &json!({"seats": seats}), key).await?)
-    }
-
-    /// Holds the best free seats.
-    ///
-    /// # Errors
-    /// `no_matching_seats` among others; see [`ClientError`].
-    pub async fn hold_best(
-        &self,
-        event: &str,
-        quantity: u32,
-        key: &str,
-    ) -> Result<Hold, ClientError> {
-        typed(
-            self.post(
-                &format!("/event/{event}/hold"),
-                &json!({"best": {"quantity": quantity}}),
-                key,
-            )
-            .await?,
-        )
-    }
-
-    /// A hold.
-    ///
-    /// # Errors
-    /// `not_found` among others; see [`ClientError`].
-    pub async fn get_hold(&self, event: &str, hold: &str) -> Result<Hold, ClientError> {
-        typed(self.get(&format!("/event/{event}/hold/{hold}")).await?)
-    }
-
-    /// Extends a hold.
-    ///
-    /// # Errors
-    /// `too_soon` among others; see [`ClientError`].
-    pub async fn extend(&self, event: &str, hold: &str, key: &str) -> Result<Hold, ClientError> {
-        typed(self.post(&format!("/event/{event}/hold/{hold}/extend"), &json!({}), key).await?)
     }
 
     /// Releases a hold.
@@ -145,71 +87,6 @@ impl Client {
             )
             .await?,
         )
-    }
-
-    /// Joins the waiting list of an event, or changes the number of seats or their highest price.
-    ///
-    /// # Errors
-    /// `wrong_state` if seats are on sale, among others; see [`ClientError`].
-    pub async fn join_waitlist(
-        &self,
-        event: &str,
-        quantity: u32,
-        max_price: Option<u64>,
-        key: &str,
-    ) -> Result<WaitlistEntry, ClientError> {
-        let mut body = json!({"quantity": quantity});
-        if let Some(price) = max_price {
-            body["max_price"] = price.into();
-        }
-        typed(self.post(&format!("/event/{event}/waitlist"), &body, key).await?)
-    }
-
-    /// The caller's entry in the waiting list of an event.
-    ///
-    /// # Errors
-    /// `not_found` among others; see [`ClientError`].
-    pub async fn waitlist_entry(&self, event: &str) -> Result<WaitlistEntry, ClientError> {
-        typed(self.get(&format!("/event/{event}/waitlist")).await?)
-    }
-
-    /// Leaves the waiting list of an event.
-    ///
-    /// # Errors
-    /// `not_found` among others; see [`ClientError`].
-    pub async fn leave_waitlist(&self, event: &str, key: &str) -> Result<(), ClientError> {
-        self.call(reqwest::Method::DELETE, &format!("/event/{event}/waitlist"), None, Some(key))
-            .await
-            .map(drop)
-    }
-
-    /// An order.
-    ///
-    /// # Errors
-    /// `not_found` among others; see [`ClientError`].
-    pub async fn order(&self, order: &str) -> Result<Order, ClientError> {
-        typed(self.get(&format!("/order/{order}")).await?)
-    }
-
-    /// The caller's tickets. `query` is a query such as `limit=100&cursor=...`, or empty.
-    pub async fn tickets(&self, query: &str) -> Result<List<Ticket>, ClientError> {
-        typed(self.get(&format!("/user/ticket?{query}")).await?)
-    }
-
-    /// One ticket.
-    ///
-    /// # Errors
-    /// `not_found` among others; see [`ClientError`].
-    pub async fn ticket(&self, ticket: &str) -> Result<Ticket, ClientError> {
-        typed(self.get(&format!("/user/ticket/{ticket}")).await?)
-    }
-
-    /// Changes an account's role. For admins.
-    ///
-    /// # Errors
-    /// `forbidden` among others; see [`ClientError`].
-    pub async fn set_role(&self, user: &str, role: &str, key: &str) -> Result<User, ClientError> {
-        typed(self.post(&format!("/user/{user}/role"), &json!({"role": role}), key).await?)
     }
 
     /// The digest of a node's replica of a group. For operators. The client should have only the

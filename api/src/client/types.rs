@@ -121,17 +121,6 @@ pub struct Hold {
     pub revision: Option<String>,
 }
 
-/// An entry in the waiting list of an event.
-#[derive(Clone, Debug, Deserialize)]
-pub struct WaitlistEntry {
-    /// The number of seats.
-    pub quantity: u32,
-    /// The place in the list, from 1; `None` while seats are held for the caller.
-    pub position: Option<u64>,
-    /// The seats that are held for the caller.
-    pub offer: Option<Hold>,
-}
-
 /// An order.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Order {
@@ -151,18 +140,4 @@ pub enum Paid {
     Order(Order),
     /// The provider has not decided yet. The hold is `paying`.
     Hold(Hold),
-}
-
-/// A ticket.
-#[derive(Clone, Debug, Deserialize)]
-pub struct Ticket {
-    pub id: String,
-    pub state: String,
-    /// Whether the ticket is still on its way to the user's group.
-    pub pending: bool,
-    pub event: String,
-    pub order: String,
-    pub seat: Option<Seat>,
-    pub price: Money,
-    pub issued_at: String,
 }

@@ -2,7 +2,6 @@
 
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::Router;
 use axum::extract::Request;
@@ -16,7 +15,7 @@ use super::{fast_path, router, shedding};
 use crate::auth::audit_denials::Denials;
 use crate::auth::pass::Passes;
 use crate::auth::{KeyError, Tokens};
-use crate::backend::{Backend, Caller, ForwardedRequest, ForwardedResponse};
+use crate::backend::{Backend, ForwardedRequest, ForwardedResponse};
 use crate::cache::Cache;
 use crate::config::ApiConfig;
 use crate::endpoint::Class;
@@ -148,12 +147,6 @@ impl Api {
     /// The state that all routes share.
     pub fn state(&self) -> &App {
         &self.app
-    }
-
-    /// Issues an access token for this caller that belongs to no session. A development cluster
-    /// prints such tokens.
-    pub fn issue_token(&self, caller: Caller, ttl: Duration) -> Result<String, KeyError> {
-        self.app.tokens.issue(caller, ttl, self.app.config.now_us())
     }
 }
 

@@ -19,13 +19,14 @@ fn client(server: &Server) -> Client {
 async fn the_client_buys_tickets() {
     let server = Server::start(config()).await;
     let client = client(&server);
-    client.register("ada@example.org", "Ada", "correct horse", "k0").await.unwrap();
+    let account =
+        serde_json::json!({"email": "ada@example.org", "name": "Ada", "password": "correct horse"});
+    client.post("/user", &account, "k0").await.unwrap();
     let session = client.log_in("ada@example.org", "correct horse", None).await.unwrap();
     assert_eq!((session.expires_in, session.user.email.as_str()), (900, "ada@example.org"));
     let user = client.with_token(&session.access_token);
     let event = user.search("radio & co").await.unwrap().data.remove(0);
     assert_eq!((event.id.clone(), event.layout), (event_id().to_string(), plan_hash().to_string()));
-    assert_eq!(user.events("limit=1").await.unwrap().data.len(), 1);
     assert_eq!(
         user.event(&event.id).await.unwrap().sale.unwrap().from_price.unwrap().amount,
         9_900
@@ -45,8 +46,6 @@ async fn the_client_buys_tickets() {
         }
         other => panic!("{other}"),
     }
-    assert_eq!(user.get_hold(&event.id, &hold.id).await.unwrap().state, "active");
-    user.extend(&event.id, &hold.id, "k3").await.unwrap();
     let pending = user.pay(&event.id, &hold.id, "slow", "k4").await.unwrap();
     assert!(matches!(&pending, Paid::Hold(hold) if hold.state == "paying"), "{pending:?}");
     let Paid::Order(order) = user.pay(&event.id, &hold.id, "pm_card_visa", "k5").await.unwrap()
@@ -54,27 +53,7 @@ async fn the_client_buys_tickets() {
         panic!("it is paid")
     };
     assert_eq!((order.receipt.as_deref(), order.tickets.len()), (Some("000001-17"), 2));
-    user.order(&order.id).await.unwrap();
-    let tickets = user.tickets("").await.unwrap();
-    assert_eq!((tickets.complete, tickets.data[0].pending), (Some(false), true));
-    user.ticket(&tickets.data[0].id).await.unwrap();
-    assert_eq!(
-        user.hold_best(&event.id, 1, "k6").await.unwrap().seats[0].seat.as_deref(),
-        Some("A-1-1")
-    );
     user.release(&event.id, &hold.id, "k7").await.unwrap();
-}
-
-#[tokio::test]
-async fn the_client_waits_for_tickets() {
-    let server = Server::start(config()).await;
-    let user = client(&server).with_token(&server.app.token(Role::Customer, 1));
-    let event = event_id().to_string();
-    let joined = user.join_waitlist(&event, 2, Some(9_900), "k1").await.unwrap();
-    assert_eq!((joined.quantity, joined.position, joined.offer.is_some()), (2, Some(3), false));
-    let hold = user.hold(&event, &[1], "k2").await.unwrap();
-    assert_eq!(user.waitlist_entry(&event).await.unwrap().offer.unwrap().id, hold.id);
-    user.leave_waitlist(&event, "k3").await.unwrap();
 }
 
 #[tokio::test]
@@ -84,10 +63,6 @@ async fn coordinators_and_operators_have_their_calls() {
     let venue = staff.create_venue("Hall", "Berlin", "DE", "Europe/Berlin", "k1").await.unwrap();
     assert_eq!(staff.order_plan(&venue, "bowl", "B", 2_000, "k2").await.unwrap().levels, 2);
     staff.create_performer("X", "", "k3").await.unwrap();
-    staff
-        .set_role(&boxoffice_ledger::ids::UserId(4).to_string(), "coordinator", "k5")
-        .await
-        .unwrap();
     assert_eq!(staff.digest(3, Some(50)).await.unwrap().index, 50);
     assert_eq!(staff.status().await.unwrap().groups[0].role, "leader");
     assert!(staff.is_ready().await);

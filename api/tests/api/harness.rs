@@ -79,7 +79,8 @@ impl TestApp {
     /// An access token of a user with this role. `number` identifies the user.
     pub fn token(&self, role: Role, number: u128) -> String {
         let caller = Caller { user: UserId::new(5, Slot::new(1), number), role };
-        self.api.issue_token(caller, Duration::from_secs(600)).unwrap()
+        let state = self.api.state();
+        state.tokens.issue(caller, Duration::from_secs(600), state.config.now_us()).unwrap()
     }
 
     /// Sends a request. Headers are lines `name: value`; a body is sent as JSON.

@@ -32,7 +32,7 @@ fn a_plan_arrives_in_chunks_and_repeats_are_harmless() {
     assert_eq!(blobs.get(PlanHash([1; 32])).as_deref(), Some(&*bytes));
     let index = blobs.plan(PlanHash([1; 32])).unwrap();
     assert_eq!((index.plan().as_ref(), index.find("Stalls-A-2")), (&small(), Some(SeatIndex(1))));
-    assert_eq!(blobs.len(), 1);
+    assert_eq!(blobs.complete.len(), 1);
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn a_blob_that_is_not_a_valid_plan_is_refused_and_deleted_at_its_last_chunk() {
             blobs.put(last),
             Err(Rejection::Malformed { pointer, .. }) if pointer == "/bytes"
         ));
-        assert_eq!((blobs.len(), blobs.accumulator()), (0, Accumulator::default()));
+        assert_eq!((blobs.complete.len(), blobs.accumulator()), (0, Accumulator::default()));
     }
 }
 

@@ -59,11 +59,6 @@ impl CowIndex {
         self.len
     }
 
-    /// The number of chunks.
-    pub(crate) fn chunk_count(&self) -> usize {
-        self.chunks.len()
-    }
-
     /// The position with this hash for which `is_it` returns true.
     #[inline]
     pub(crate) fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
@@ -156,7 +151,7 @@ mod tests {
         let largest = index.chunks.iter().map(|chunk| chunk.len()).max().unwrap();
         assert!(largest <= 3 * CHUNK_TARGET, "{largest}");
         assert_eq!(
-            (index.chunk_count(), index.len()),
+            (index.chunks.len(), index.len()),
             (100_000_usize.div_ceil(CHUNK_TARGET), 100_000)
         );
         assert!(
@@ -191,7 +186,7 @@ mod tests {
             .zip(&frozen.chunks)
             .filter(|(left, right)| Arc::ptr_eq(left, right))
             .count();
-        assert_eq!(shared, frozen.chunk_count() - 1);
+        assert_eq!(shared, frozen.chunks.len() - 1);
         assert_eq!(frozen.find(5_u32.hash64(), |place| place == 5), Some(5));
     }
 }

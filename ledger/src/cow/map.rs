@@ -159,11 +159,6 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         values
     }
 
-    /// The number of chunks, which is the number of reference counts that a clone costs.
-    pub fn chunk_count(&self) -> usize {
-        self.chunks.len() + self.index.chunk_count()
-    }
-
     #[inline]
     fn find<Q>(&self, hash: u64, key: &Q) -> Option<u32>
     where

@@ -28,10 +28,6 @@ impl<T> Default for CowQueue<T> {
 }
 
 impl<T: Clone> CowQueue<T> {
-    pub fn new() -> Self {
-        Self::default()
-    }
-
     /// An empty queue whose first element gets this number.
     pub fn starting_at(number: u64) -> Self {
         Self { origin: number, ..Self::default() }
@@ -120,7 +116,7 @@ mod tests {
         fn behaves_as_a_plain_queue(
             runs in proptest::collection::vec((0_usize..700, 0_usize..700, any::<bool>()), 1..12),
         ) {
-            let mut queue = CowQueue::new();
+            let mut queue = CowQueue::default();
             let mut model = VecDeque::new();
             let mut next = 0_u64;
             let mut frozen = queue.clone();

@@ -182,11 +182,6 @@ impl EventSale {
         if is_open { Ok(()) } else { Err(Rejection::SaleNotOpen { state, opens_at }) }
     }
 
-    /// The last receipt number issued. Receipt numbers are consecutive, from 1.
-    pub fn receipts(&self) -> u64 {
-        self.head.receipts
-    }
-
     /// A seat's state; `None` if the plan has no such seat.
     pub fn seat_state(&self, seat: SeatIndex) -> Option<SeatState> {
         self.cells.state(seat.0 as usize)

@@ -212,7 +212,11 @@ impl Script {
                     .plan_index()
                     .place(sale.plan_index().find(&format!("{part}-{row}-1")).unwrap())
                     .unwrap();
-                render::row(sale, sale.plan_index().row_seats(place.row).unwrap())
+                let index = sale.plan_index();
+                let seats: Vec<u32> = (0..index.seat_count())
+                    .filter(|&seat| index.place(SeatIndex(seat)).unwrap().row == place.row)
+                    .collect();
+                render::row(sale, seats[0]..seats[0] + seats.len() as u32)
             }
             "round" => self
                 .ledger

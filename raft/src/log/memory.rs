@@ -140,7 +140,8 @@ impl Memory {
     }
 
     /// Whether the group has no state at all.
-    pub fn is_empty(&self) -> bool {
+    #[cfg(test)]
+    pub(crate) fn is_empty(&self) -> bool {
         self.vote.is_none()
             && self.purged.is_none()
             && self.committed.is_none()

@@ -194,7 +194,8 @@ impl Shared {
     }
 
     /// Groups that have any state.
-    pub fn groups(&self) -> Vec<u32> {
+    #[cfg(test)]
+    pub(crate) fn groups(&self) -> Vec<u32> {
         let cells: Vec<Arc<Cell>> = self.groups.read().values().cloned().collect();
         cells.iter().filter(|cell| !cell.memory.lock().is_empty()).map(|cell| cell.group).collect()
     }

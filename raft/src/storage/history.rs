@@ -71,10 +71,6 @@ impl History {
         Self { group, past: HistorySource::Merged(Arc::new(log)) }
     }
 
-    pub fn group(&self) -> GroupId {
-        self.group
-    }
-
     /// The newest snapshot. `None`: the history starts with an empty state.
     pub fn base(&self) -> Option<Base> {
         let snapshot = match &self.past {

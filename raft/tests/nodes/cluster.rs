@@ -506,7 +506,7 @@ impl Writers {
                             acknowledged.fetch_add(1, Ordering::SeqCst);
                         }
                         Err(ProposeError::ShuttingDown) => break,
-                        Err(error) if error.is_definite() => {
+                        Err(error) if error != ProposeError::Unknown => {
                             tokio::time::sleep(Duration::from_millis(5)).await
                         }
                         Err(_) => drop(unknown.insert(number)),

@@ -181,7 +181,10 @@ async fn a_halt_stops_only_one_group_and_for_good() {
             .group(node, 0)
             .propose(Bytes::from_static(b"+1"), Instant::now() + Duration::from_millis(500))
             .await;
-        assert!(refused.as_ref().is_err_and(ProposeError::is_definite), "{refused:?}");
+        assert!(
+            refused.as_ref().is_err_and(|error| *error != ProposeError::Unknown),
+            "{refused:?}"
+        );
         let read = cluster.group(node, 0).wait_applied(1000, Instant::now() + SOON).await;
         assert_eq!(read, Err(ReadError::Halted));
         cluster.add(3, 1, 1).await.expect("other groups go on");
@@ -239,7 +242,7 @@ async fn no_node_stamps_before_the_clocks_of_a_quorum_are_known() {
         .propose(Bytes::from_static(b"+2"), Instant::now() + Duration::from_millis(1500))
         .await;
     assert!(
-        early.as_ref().is_err_and(ProposeError::is_definite),
+        early.as_ref().is_err_and(|error| *error != ProposeError::Unknown),
         "stamped by one clock alone: {early:?}"
     );
     cluster.wires.heal();

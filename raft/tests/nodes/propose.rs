@@ -121,7 +121,7 @@ async fn without_a_leader_the_deadline_gives_a_definite_refusal() {
     let mut definite = 0;
     while definite < 5 {
         match refuses().await {
-            Err(error) if error.is_definite() => definite += 1,
+            Err(error) if error != ProposeError::Unknown => definite += 1,
             other => {
                 assert_eq!(other, Err(ProposeError::Unknown));
                 unknown += 1;
@@ -195,7 +195,7 @@ async fn a_forward_lost_before_it_was_sent_is_tried_again() {
         (short, waiting.await.expect("no panic"))
     })
     .await;
-    assert!(short.as_ref().is_err_and(ProposeError::is_definite), "{short:?}");
+    assert!(short.as_ref().is_err_and(|error| *error != ProposeError::Unknown), "{short:?}");
     let committed = waited.expect("tried again until it got through");
     assert_eq!(sum(&committed), 7, "the refused one was not executed");
 }

@@ -99,11 +99,6 @@ impl PlanIndex {
         self.seat_rows.len() as u32
     }
 
-    /// The number of rows.
-    pub fn row_count(&self) -> u32 {
-        self.row_sections.len() as u32
-    }
-
     /// The position of a seat.
     pub fn place(&self, seat: SeatIndex) -> Option<SeatPlace> {
         let row = *self.seat_rows.get(seat.0 as usize)?;
@@ -115,10 +110,6 @@ impl PlanIndex {
             row_in_section,
             seat: seat.0 - self.row_starts[row as usize],
         })
-    }
-
-    pub fn seat(&self, seat: SeatIndex) -> Option<&Seat> {
-        self.parts(seat).map(|parts| parts.seat)
     }
 
     /// A seat with its section and row.
@@ -144,11 +135,6 @@ impl PlanIndex {
     /// The section of a row.
     pub fn row_section(&self, row: u32) -> Option<SectionIndex> {
         self.row_sections.get(row as usize).copied()
-    }
-
-    /// The seats of a row.
-    pub fn row_seats(&self, row: u32) -> Option<Range<u32>> {
-        range(&self.row_starts, row as usize)
     }
 
     /// The rows of a section.
@@ -179,14 +165,11 @@ mod tests {
     #[test]
     fn places_labels_and_ranges_agree() {
         let index = PlanIndex::new(Arc::new(small()));
-        assert_eq!((index.seat_count(), index.row_count()), (7, 3));
+        assert_eq!(index.seat_count(), 7);
         assert_eq!(index.section_seats(SectionIndex(0)), Some(0..5));
         assert_eq!(index.section_seats(SectionIndex(1)), Some(5..7));
         assert_eq!(index.section_seats(SectionIndex(2)), None);
-        assert_eq!(
-            (index.row_seats(1), index.section_rows(SectionIndex(1))),
-            (Some(3..5), Some(2..3))
-        );
+        assert_eq!(index.section_rows(SectionIndex(1)), Some(2..3));
 
         let place = SeatPlace { section: SectionIndex(0), row: 1, row_in_section: 1, seat: 1 };
         assert_eq!(index.place(SeatIndex(4)), Some(place));

@@ -102,7 +102,7 @@ fn damage_to_prices_in_memory_is_noticed() {
     wound(|sale| sale.prices.levels[0].root.price -= 1);
     wound(|sale| sale.prices.levels[0].smooth += 1);
     wound(|sale| sale.prices.levels[1].tier = 1);
-    wound(|sale| sale.prices.levels[1].changes = crate::cow::CowQueue::new());
+    wound(|sale| sale.prices.levels[1].changes = crate::cow::CowQueue::default());
     wound(|sale| sale.prices.levels.truncate(1));
     wound(|sale| sale.prices.uses[0].sold += 1);
     wound(|sale| sale.prices.uses[0].weighted += 1);
