@@ -61,7 +61,7 @@ impl<T: TextForm> JsonSchema for Text<T> {
 
 /// A variant of an enum, by its name. A field that holds the name as a text gets the same schema
 /// from `#[schemars(with = "Named<T>")]`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Named<T>(pub T);
 
 impl<T: Copy + Into<&'static str>> Serialize for Named<T> {

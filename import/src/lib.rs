@@ -34,7 +34,7 @@ mod tests;
 
 use boxoffice_ledger::model::plan::Plan;
 use serde_json::Value;
-use strum::{Display, EnumString};
+use strum::{Display, EnumString, VariantNames};
 
 use draft::Draft;
 use json::Located;
@@ -58,23 +58,14 @@ pub enum Format {
 }
 
 /// The changes that the import may make.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Display, EnumString)]
-#[strum(serialize_all = "snake_case", parse_err_ty = UnknownFix, parse_err_fn = unknown_fix)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Display, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Fix {
     /// Nothing. A plan with a problem is refused.
     #[default]
     None,
     /// Missing and duplicate labels are replaced. The same upload always gives the same plan.
     Renumber,
-}
-
-/// There is no fix with this name.
-#[derive(Debug, thiserror::Error, PartialEq, Eq)]
-#[error("must be none or renumber")]
-pub struct UnknownFix;
-
-fn unknown_fix(_: &str) -> UnknownFix {
-    UnknownFix
 }
 
 /// An imported plan.

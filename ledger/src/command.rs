@@ -28,7 +28,7 @@ use crate::model::origin::Origin;
 use crate::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
-use strum::{EnumString, IntoStaticStr};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 pub use access::{AccessCommand, Totp};
 pub use accounts::*;
@@ -163,7 +163,19 @@ pub enum SaleAction {
 }
 
 /// How to change whether seats are for sale.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, EnumString)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    EnumString,
+    VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum BlockAction {

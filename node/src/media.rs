@@ -393,6 +393,7 @@ fn refused(fault: Fault) -> Failure {
 
 #[cfg(test)]
 mod tests {
+    use boxoffice_api::backend::ImageType;
     use image::{Rgb, RgbImage};
 
     use super::*;
@@ -417,7 +418,7 @@ mod tests {
     async fn an_upload_is_served_at_each_width() {
         let library = library();
         let stored = library.add(soon(), upload(1)).await.unwrap();
-        assert_eq!((stored.width, stored.height, stored.media_type), (700, 350, "image/jpeg"));
+        assert_eq!((stored.width, stored.height, stored.media_type), (700, 350, ImageType::Jpeg));
         assert_eq!(library.add(soon(), upload(1)).await.unwrap(), stored, "the same again");
 
         let whole = library.get(soon(), stored.hash, None).await.unwrap();

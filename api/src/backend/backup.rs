@@ -5,6 +5,7 @@ use boxoffice_ledger::model::backup::{BackupNote, Recovery, RecoveryState};
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
+use strum::{IntoStaticStr, VariantNames};
 
 use super::{BackendResult, Context, Page, Read, WriteContext, Written};
 use crate::wire::{MoneyOut, Named, Rfc3339, Text, object};
@@ -15,8 +16,7 @@ use crate::wire::{MoneyOut, Named, Rfc3339, Text, object};
 #[schemars(rename = "Backup", transform = object("backup"))]
 pub struct BackupView {
     pub id: Text<BackupId>,
-    #[schemars(extend("enum" = ["requested", "running", "done", "failed"]))]
-    pub state: &'static str,
+    pub state: Named<BackupState>,
     /// While the backup is in progress, on the node that makes it: the number of groups whose state
     /// is stored.
     pub groups_done: Option<u32>,
@@ -33,6 +33,15 @@ pub struct BackupView {
     pub failure: Option<String>,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum BackupState {
+    Requested,
+    Running,
+    Done,
+    Failed,
+}
+
 impl BackupView {
     /// A backup that is requested, but not complete yet.
     pub fn requested(backup: BackupId) -> Self {
@@ -46,7 +55,7 @@ impl BackupView {
         let failure = None;
         Self {
             id: Text(backup),
-            state: "requested",
+            state: Named(BackupState::Requested),
             groups_done,
             groups,
             bytes,
@@ -61,7 +70,7 @@ impl BackupView {
     /// A backup in progress on this node.
     pub fn running(backup: BackupId, groups_done: u32, groups: u32, bytes: u64) -> Self {
         Self {
-            state: "running",
+            state: Named(BackupState::Running),
             groups_done: Some(groups_done),
             groups: Some(groups),
             bytes: Some(bytes),
@@ -73,7 +82,7 @@ impl BackupView {
     pub fn ended(note: BackupNote) -> Self {
         let is_good = note.failure.is_empty();
         Self {
-            state: if is_good { "done" } else { "failed" },
+            state: Named(if is_good { BackupState::Done } else { BackupState::Failed }),
             started_at: Some(Rfc3339(note.started_at)),
             ended_at: Some(Rfc3339(note.ended_at)),
             node: Some(note.node),

@@ -3,6 +3,7 @@
 use boxoffice_ledger::ids::MediaHash;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
+use strum::{IntoStaticStr, VariantNames};
 
 use super::{BackendResult, Caller, Context};
 
@@ -17,8 +18,7 @@ pub const UPLOAD_BYTES_MAX: usize = 10 * 1024 * 1024;
 pub struct StoredMedia {
     /// Hash of the stored file.
     pub hash: MediaHash,
-    /// Its media type: image/jpeg or image/png.
-    pub media_type: &'static str,
+    pub media_type: ImageType,
     /// Its width in pixels.
     pub width: u32,
     /// Its height in pixels.
@@ -27,10 +27,19 @@ pub struct StoredMedia {
     pub bytes: usize,
 }
 
+/// The formats in which uploads are stored. Their names are media types.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+pub enum ImageType {
+    #[strum(serialize = "image/jpeg")]
+    Jpeg,
+    #[strum(serialize = "image/png")]
+    Png,
+}
+
 /// An image file to send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MediaFile {
-    pub media_type: &'static str,
+    pub media_type: ImageType,
     pub bytes: Bytes,
 }
 

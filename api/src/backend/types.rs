@@ -13,6 +13,7 @@ use boxoffice_ledger::model::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::time::Timestamp;
+use strum::{EnumString, VariantNames};
 
 use super::{HoldView, SaleView};
 use crate::wire::TextForm;
@@ -346,7 +347,8 @@ pub struct EventFilter {
 }
 
 /// The order of a list of events.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Sort {
     /// Highest demand first.
     #[default]

@@ -19,12 +19,14 @@ use futures::{Stream, StreamExt, stream};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
+use strum::{EnumString, VariantNames};
 
 use super::extract::Query;
 use super::response::with_media_type;
 use super::schemas::Schemas;
 use super::{Describe, Route};
 use crate::backend::{Context, EventView, Found, Freshness, People};
+use crate::http::check::Variant;
 use crate::http::error::HttpProblem;
 use crate::http::headers::preferred_type;
 use crate::state::App;
@@ -48,7 +50,8 @@ const FORMULA: [char; 10] =
 /// The dialect of CSV that a request asks for; `None` if it asks for JSON.
 pub struct Export(pub Option<Dialect>);
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum Dialect {
     Comma,
     /// With decimal commas.
@@ -59,8 +62,7 @@ pub enum Dialect {
 struct ExportQuery {
     /// For CSV. With `semicolon`, numbers have decimal commas, as spreadsheets with German settings
     /// expect. Default: `comma`.
-    #[schemars(extend("enum" = ["comma", "semicolon"]))]
-    separator: Option<String>,
+    separator: Option<Variant<Dialect>>,
 }
 
 impl Describe for Export {
@@ -74,17 +76,8 @@ impl FromRequestParts<App> for Export {
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
         let Query(query) = Query::<ExportQuery>::from_request_parts(parts, app).await?;
-        let dialect = match query.separator.as_deref() {
-            None | Some("comma") => Dialect::Comma,
-            Some("semicolon") => Dialect::Semicolon,
-            Some(_) => {
-                return Err(HttpProblem::field(
-                    "?separator",
-                    "invalid",
-                    "must be comma or semicolon",
-                ));
-            }
-        };
+        let dialect =
+            query.separator.map_or(Ok(Dialect::Comma), |name| name.checked("?separator"))?;
         Ok(Self(is_wanted(&parts.headers).then_some(dialect)))
     }
 }

@@ -32,7 +32,9 @@ use crate::http::error::{Code, HttpProblem};
 use crate::http::{idempotency, json};
 use crate::state::App;
 pub use path::{Path, PathParam};
-pub use query::{Number, Paging, Query, check_query, limit, number, requested_freshness};
+pub use query::{
+    Consistency, Number, Paging, Query, check_query, limit, number, requested_freshness,
+};
 
 /// What the middleware found out about a request. It is passed on as an extension.
 #[derive(Clone)]

@@ -1,20 +1,79 @@
 //! Checks of fields that need no backend. They collect all problems of a request, not only the
 //! first.
 
+use std::borrow::Cow;
 use std::fmt::Display;
+use std::marker::PhantomData;
 use std::str::FromStr;
 
 use boxoffice_ledger::catalog::series_problem;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
 use jiff::tz::TimeZone;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
+use serde::{Deserialize, Deserializer};
+use strum::{EnumString, VariantNames};
 
 use super::error::HttpProblem;
 use crate::backend::{Bound, Problem};
-use crate::wire::Rfc3339;
+use crate::wire::{Named, Rfc3339};
 
 /// The pattern of the key of a series, for the OpenAPI document.
 pub const SERIES: &str = "^[A-Za-z0-9_-]{1,64}$";
+
+/// A field of a request that names a variant of `T`. `Allowed` can limit it to some of them.
+/// Unlike [`Named`], it reads any string, so that [`Check::variant`] reports an unknown name
+/// together with the request's other problems.
+#[derive(Clone, Copy, Debug)]
+pub struct Variant<T, Allowed = T>(Option<T>, PhantomData<Allowed>);
+
+impl<T: FromStr, Allowed: VariantNames> Variant<T, Allowed> {
+    pub fn new(name: &str) -> Self {
+        Self(name.parse().ok().filter(|_| Allowed::VARIANTS.contains(&name)), PhantomData)
+    }
+
+    /// # Errors
+    /// 422 with the allowed names.
+    pub fn checked(self, pointer: &str) -> Result<T, HttpProblem> {
+        self.0.ok_or_else(|| HttpProblem::field(pointer, "invalid", must_be(Allowed::VARIANTS)))
+    }
+}
+
+impl<'de, T: FromStr, Allowed: VariantNames> Deserialize<'de> for Variant<T, Allowed> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(Self::new(&String::deserialize(deserializer)?))
+    }
+}
+
+impl<T, Allowed: VariantNames> JsonSchema for Variant<T, Allowed> {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> Cow<'static, str> {
+        "Variant".into()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        Named::<Allowed>::json_schema(generator)
+    }
+}
+
+fn must_be(names: &[&str]) -> String {
+    match names {
+        [others @ .., last] if !others.is_empty() => {
+            format!("must be {} or {last}", others.join(", "))
+        }
+        only => format!("must be {} if present", only.concat()),
+    }
+}
+
+/// The value of a query parameter that is `true` or absent.
+#[derive(Clone, Copy, Debug, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum Flag {
+    True,
+}
 
 /// Problems found so far.
 #[derive(Default)]
@@ -120,12 +179,17 @@ impl Check {
         }
     }
 
-    /// Parses a query parameter that is `true` or absent.
-    pub fn flag(&mut self, pointer: &str, text: Option<&str>) -> bool {
-        if text.is_some_and(|text| text != "true") {
-            self.add_problem(pointer, "invalid", "must be true if present");
+    /// `None` if the field is absent, or if its name is unknown. Only the latter is a problem.
+    pub fn variant<T: VariantNames>(
+        &mut self,
+        pointer: &str,
+        field: Option<Variant<T>>,
+    ) -> Option<T> {
+        let known = field?.0;
+        if known.is_none() {
+            self.add_problem(pointer, "invalid", must_be(T::VARIANTS));
         }
-        text.is_some()
+        known
     }
 
     /// Checks the key of a series, if there is one.
@@ -270,6 +334,7 @@ pub fn mailbox(email: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::backend::Sort;
 
     #[test]
     fn emails_have_one_form() {
@@ -339,6 +404,23 @@ mod tests {
             timestamp_or_day("2026-07-19T15:00:00"),
             None,
             "a time without an offset is no day"
+        );
+    }
+
+    #[test]
+    fn an_unknown_variant_is_a_problem_that_lists_the_names() {
+        let mut check = Check::default();
+        assert_eq!(check.variant::<Sort>("?a", None), None);
+        assert_eq!(check.variant("?b", Some(Variant::new("name"))), Some(Sort::Name));
+        assert_eq!(check.variant::<Sort>("?c", Some(Variant::new("Name"))), None);
+        check.variant::<Flag>("?d", Some(Variant::new("false")));
+        let found = check.problems.iter().map(|one| (&*one.pointer, one.code, &*one.detail));
+        assert_eq!(
+            found.collect::<Vec<_>>(),
+            [
+                ("?c", "invalid", "must be popular, start or name"),
+                ("?d", "invalid", "must be true if present")
+            ]
         );
     }
 

@@ -12,7 +12,7 @@ use boxoffice_ledger::states::SeatState;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
-use strum::VariantNames;
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use crate::layout::PriceList;
 
@@ -99,15 +99,21 @@ pub fn area_value(
 
 /// The public name of a seat's state. Pinned seats count as held, killed ones as blocked.
 pub fn seat_state(state: SeatState) -> &'static str {
-    STATE_NAMES[usize::from(state.two_bits())]
+    PublicSeatState::from_two_bits(state.two_bits()).into()
 }
 
-/// Names of the four states that the public sees, by their two bits.
-pub const STATE_NAMES: [&str; 4] = ["available", "held", "sold", "blocked"];
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum PublicSeatState {
+    Available,
+    Held,
+    Sold,
+    Blocked,
+}
 
-/// The four public states of a seat.
-pub struct PublicSeatState;
-
-impl VariantNames for PublicSeatState {
-    const VARIANTS: &'static [&'static str] = &STATE_NAMES;
+impl PublicSeatState {
+    /// `bits` is from 0 to 3, as in a packed seat map.
+    pub fn from_two_bits(bits: u8) -> Self {
+        [Self::Available, Self::Held, Self::Sold, Self::Blocked][usize::from(bits)]
+    }
 }

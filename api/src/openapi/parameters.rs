@@ -1,7 +1,9 @@
 //! Parameters of paths, queries and headers.
 
 use serde_json::{Map, Value, json};
+use strum::VariantNames;
 
+use crate::endpoint::extract::Consistency;
 use crate::endpoint::{Key, Parameter, RequestHeader, Route};
 
 /// The parameters of a route in path, query and headers.
@@ -77,7 +79,7 @@ pub fn shared() -> Value {
         json!({
             "name": "consistency",
             "in": "query",
-            "schema": {"type": "string", "enum": ["local", "linearizable"]},
+            "schema": {"type": "string", "enum": Consistency::VARIANTS},
             "description": "How fresh the data must be: `local` is what this node knows, \
                             `linearizable` is confirmed by a majority.",
         }),

@@ -11,14 +11,14 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::backend::{Caller, Context, EventView, Read, WIDTHS};
+use crate::backend::{Caller, Context, EventView, ImageType, Read, WIDTHS};
 use crate::endpoint::extract::{Path, Query, RawBody, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::headers;
-use crate::http::json::Text;
+use crate::http::json::{Named, Text};
 use crate::pages::poster::Poster;
 use crate::state::App;
 
@@ -114,7 +114,7 @@ async fn show(
         Response::default()
     } else {
         let file = app.backend.media(cx, hash, width).await?;
-        embeddable(file.media_type, file.bytes)
+        embeddable(file.media_type.into(), file.bytes)
     };
     headers::set_etag(response.headers_mut(), version);
     response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
@@ -176,8 +176,7 @@ struct MediaOut {
     object: &'static str,
     id: Text<MediaHash>,
     url: String,
-    #[schemars(extend("enum" = ["image/jpeg", "image/png"]))]
-    media_type: &'static str,
+    media_type: Named<ImageType>,
     /// Width in pixels.
     width: u32,
     /// Height in pixels.
@@ -192,7 +191,7 @@ impl MediaOut {
             object: "media",
             id: Text(media.hash),
             url: format!("{base}/media/{}", media.hash),
-            media_type: media.media_type,
+            media_type: Named(media.media_type),
             width: media.width,
             height: media.height,
             bytes: media.bytes,

@@ -143,7 +143,19 @@ pub struct Seat {
 }
 
 /// The kind of a seat.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    strum::VariantNames,
+)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum SeatKind {

@@ -31,7 +31,7 @@ use crate::limits::PRICE_MAX;
 use crate::model::invalid_field::InvalidField;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
-use strum::IntoStaticStr;
+use strum::{EnumDiscriminants, EnumString, IntoStaticStr, VariantNames};
 
 /// The most tiers of a level.
 pub const TIERS_MAX: usize = 20;
@@ -63,9 +63,13 @@ pub const BPS: u32 = 10_000;
 pub const GAIN_MAX: u32 = 100_000;
 
 /// How the price of a level changes.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr)]
+#[derive(
+    Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, EnumDiscriminants,
+)]
 #[cbor(flat)]
 #[strum(serialize_all = "snake_case", const_into_str)]
+#[strum_discriminants(name(PolicyKind), derive(IntoStaticStr, EnumString, VariantNames))]
+#[strum_discriminants(strum(serialize_all = "snake_case"))]
 pub enum Policy {
     /// The price does not change.
     #[default]

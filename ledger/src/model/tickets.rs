@@ -32,8 +32,22 @@ pub const DELAY_MAX: Millis = Millis::from_mins(6 * 60);
 pub const OFFER_TTL: Millis = Millis::from_mins(7 * 24 * 60);
 
 /// How often one ticket admits.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    Encode,
+    Decode,
+    CborLen,
+    IntoStaticStr,
+    EnumString,
+    VariantNames,
+)]
 #[cbor(flat)]
+#[strum(serialize_all = "snake_case")]
 pub enum Reentry {
     /// Once.
     #[default]
@@ -42,12 +56,12 @@ pub enum Reentry {
     /// Again after each exit scan.
     #[n(1)]
     OutThenIn,
-    /// This many times in total, with or without exit scans; at least 1.
-    #[n(2)]
-    Times(#[n(0)] u32),
     /// Again after each exit scan, and on each new day without one.
     #[n(3)]
     Daily,
+    /// This many times in total, with or without exit scans; at least 1.
+    #[n(2)]
+    Times(#[n(0)] u32),
 }
 
 /// The terms of entry and of transfers.

@@ -6,6 +6,7 @@
 
 use std::io::Cursor;
 
+use boxoffice_api::backend::ImageType;
 use image::codecs::jpeg::JpegEncoder;
 use image::codecs::png::PngEncoder;
 use image::imageops::FilterType;
@@ -31,15 +32,12 @@ const QUICK_PIXELS: u64 = 8_000_000;
 /// Out of 100.
 const JPEG_QUALITY: u8 = 86;
 
-const JPEG: &str = "image/jpeg";
-const PNG: &str = "image/png";
-
 /// A re-encoded image.
 #[derive(Debug)]
 pub struct Picture {
     pub bytes: Vec<u8>,
     /// `image/jpeg` or `image/png`.
-    pub media_type: &'static str,
+    pub media_type: ImageType,
     /// In pixels.
     pub width: u32,
     /// In pixels.
@@ -74,10 +72,10 @@ impl From<ImageError> for Fault {
 }
 
 /// The media type of a stored image; `None` for any other content.
-pub fn media_type(kept: &[u8]) -> Option<&'static str> {
+pub fn media_type(kept: &[u8]) -> Option<ImageType> {
     match image::guess_format(kept).ok()? {
-        ImageFormat::Jpeg => Some(JPEG),
-        ImageFormat::Png => Some(PNG),
+        ImageFormat::Jpeg => Some(ImageType::Jpeg),
+        ImageFormat::Png => Some(ImageType::Png),
         _ => None,
     }
 }
@@ -172,13 +170,13 @@ fn encode(drawn: &DynamicImage) -> Result<Picture, Fault> {
     let media_type = match see_through {
         Some(pixels) => {
             pixels.write_with_encoder(PngEncoder::new(&mut bytes))?;
-            PNG
+            ImageType::Png
         }
         None => {
             drawn
                 .to_rgb8()
                 .write_with_encoder(JpegEncoder::new_with_quality(&mut bytes, JPEG_QUALITY))?;
-            JPEG
+            ImageType::Jpeg
         }
     };
     if bytes.len() > KEPT_BYTES_MAX {
@@ -226,27 +224,27 @@ mod tests {
         let upload = turned(&photo(80, 40));
         assert!(upload.windows(3).any(|bytes| bytes == b"GPS"));
         let kept = reencode(&upload).unwrap();
-        assert_eq!((kept.width, kept.height, kept.media_type), (40, 80, JPEG));
+        assert_eq!((kept.width, kept.height, kept.media_type), (40, 80, ImageType::Jpeg));
         assert!(
             !kept.bytes.windows(3).any(|bytes| bytes == b"GPS")
                 && !kept.bytes.windows(4).any(|bytes| bytes == b"Exif")
         );
         assert_eq!(reencode(&upload).unwrap().bytes, kept.bytes, "the same every time");
-        assert_eq!(media_type(&kept.bytes), Some(JPEG));
+        assert_eq!(media_type(&kept.bytes), Some(ImageType::Jpeg));
     }
 
     #[test]
     fn transparency_is_kept_and_large_images_are_scaled_down() {
         let glass = RgbaImage::from_pixel(3000, 100, Rgba([1, 2, 3, 100]));
         let kept = reencode(&png(&glass.clone().into())).unwrap();
-        assert_eq!((kept.width, kept.height, kept.media_type), (2560, 85, PNG));
+        assert_eq!((kept.width, kept.height, kept.media_type), (2560, 85, ImageType::Png));
         let solid = RgbaImage::from_pixel(64, 64, Rgba([1, 2, 3, 255]));
-        assert_eq!(reencode(&png(&solid.into())).unwrap().media_type, JPEG);
+        assert_eq!(reencode(&png(&solid.into())).unwrap().media_type, ImageType::Jpeg);
         let mut webp = Vec::new();
         photo(64, 32).write_with_encoder(WebPEncoder::new_lossless(&mut webp)).unwrap();
         assert_eq!(reencode(&webp).unwrap().width, 64);
         let half = scale_down(&kept.bytes, 1280).unwrap().unwrap();
-        assert_eq!((half.width, half.height, half.media_type), (1280, 42, PNG));
+        assert_eq!((half.width, half.height, half.media_type), (1280, 42, ImageType::Png));
         assert!(scale_down(&half.bytes, 1280).unwrap().is_none());
     }
 

@@ -6,6 +6,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantNames};
 
 use crate::backend::{BackendResult, Caller, Context, Problem, Written};
 
@@ -65,7 +66,8 @@ pub enum ImportMode {
 }
 
 /// The result for one event.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum ImportOutcome {
     /// The event was created.
     Created(EventId),

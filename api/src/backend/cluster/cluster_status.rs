@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_cluster_config::groups::{GroupCounts, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::model::members::MemberState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
+use super::members::REPLICA_ROLES;
 use crate::backend::{BackupStatus, GroupView, NodeView, ProblemView};
 use crate::wire::{Named, object};
 
@@ -67,7 +68,7 @@ pub struct NodeHealth {
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct GroupHealth {
     pub group: u32,
-    #[schemars(extend("enum" = ["catalog", "events", "users"]))]
+    #[schemars(with = "Named<GroupKind>")]
     pub kind: String,
     /// Null without a quorum.
     pub leader: Option<u64>,
@@ -82,7 +83,7 @@ pub struct GroupHealth {
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct ReplicaHealth {
     pub node: u64,
-    #[schemars(extend("enum" = ["leader", "follower", "learner", "candidate", "stopped"]))]
+    #[schemars(extend("enum" = REPLICA_ROLES))]
     pub role: String,
     /// Entries of the longest log that this node has not applied. A few are normal during a sale,
     /// because nodes respond at different times.

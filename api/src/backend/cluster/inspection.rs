@@ -1,13 +1,15 @@
 //! Inspection of a node: the invariants of its replica of a group, and the entries of the group's
 //! log.
 
+use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantNames};
 
 use crate::backend::{BackendResult, Context};
-use crate::wire::{Rfc3339, object};
+use crate::wire::{Named, Rfc3339, object};
 
 /// Most violations that are listed for one invariant. Further ones are only counted.
 pub const VIOLATIONS_MAX: usize = 20;
@@ -57,7 +59,7 @@ impl Finding {
 pub struct GroupCheck {
     pub node: u64,
     pub group: u32,
-    #[schemars(extend("enum" = ["catalog", "events", "users"]))]
+    #[schemars(with = "Named<GroupKind>")]
     pub kind: String,
     /// The replica had applied this entry, or a later one.
     pub index: u64,
@@ -116,8 +118,7 @@ pub struct EntryView {
     pub term: u64,
     /// The node that created the entry as leader.
     pub leader: u64,
-    #[schemars(extend("enum" = ["blank", "membership", "batch"]))]
-    pub kind: &'static str,
+    pub kind: Named<EntryKind>,
     /// Timestamp from the leader.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at: Option<Rfc3339>,
@@ -129,6 +130,15 @@ pub struct EntryView {
     /// All nodes of the group, with and without a vote.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub nodes: Option<Vec<u64>>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum EntryKind {
+    #[default]
+    Blank,
+    Membership,
+    Batch,
 }
 
 /// A page of a group's log.

@@ -1,6 +1,6 @@
 //! The nodes of the cluster: state, membership and leadership.
 
-use boxoffice_cluster_config::groups::Shard;
+use boxoffice_cluster_config::groups::{GroupKind, Shard};
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::MemberState;
@@ -73,9 +73,9 @@ pub struct ProblemView {
 #[schemars(rename = "Group")]
 pub struct GroupView {
     pub group: u32,
-    #[schemars(extend("enum" = ["catalog", "events", "users"]))]
+    #[schemars(with = "Named<GroupKind>")]
     pub kind: String,
-    #[schemars(extend("enum" = ["leader", "follower", "learner", "candidate", "stopped"]))]
+    #[schemars(extend("enum" = REPLICA_ROLES))]
     pub role: String,
     pub leader: Option<u64>,
     pub term: u64,
@@ -86,6 +86,11 @@ pub struct GroupView {
     #[serde(default, skip_serializing_if = "is_zero")]
     pub ahead_ms: u64,
 }
+
+/// The values of [`GroupView::role`]. It is a string, as is `kind`, so that a client can read the
+/// status of a newer node.
+pub(super) const REPLICA_ROLES: [&str; 5] =
+    ["leader", "follower", "learner", "candidate", "stopped"];
 
 /// Whether a number is 0 and is left out.
 #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands over references")]

@@ -11,11 +11,13 @@ use boxoffice_ledger::seats::{Conflict, DeadCode, Gate};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::Serialize;
+use strum::{EnumString, VariantNames};
 
 use crate::wire::{Named, Text};
 
 /// Whether an event is over, that is, whether its doors have closed for good.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum When {
     /// The doors have not closed yet.
     Upcoming,

@@ -9,9 +9,11 @@ use axum::http::{HeaderMap, HeaderValue, Uri};
 use schemars::JsonSchema;
 use serde::de::{self, DeserializeOwned, Visitor};
 use serde::{Deserialize, Deserializer};
+use strum::{EnumString, VariantNames};
 
 use crate::backend::{Freshness, Revision};
 use crate::endpoint::{Describe, Parameter, Route, schemas};
+use crate::http::check::Variant;
 use crate::http::error::HttpProblem;
 use crate::http::headers::MIN_REVISION;
 use crate::http::json::Expand;
@@ -290,6 +292,14 @@ pub fn check_query(uri: &Uri, known: &[&str]) -> Result<(), HttpProblem> {
     Ok(())
 }
 
+/// The values of `?consistency=`.
+#[derive(Clone, Copy, Debug, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum Consistency {
+    Local,
+    Linearizable,
+}
+
 /// The freshness that the client requested with `Boxoffice-Min-Revision`, `?min_index=` and
 /// `?consistency=`. All of them hold.
 ///
@@ -321,12 +331,10 @@ pub fn requested_freshness(
             return Err(HttpProblem::field(pointer, "invalid", detail));
         }
     };
-    match consistency.as_deref() {
-        None | Some("local") => Ok(Some(freshness)),
-        Some("linearizable") => Ok(Some(freshness.and_linearizable())),
-        Some(_) => {
-            Err(HttpProblem::field("?consistency", "invalid", "must be local or linearizable"))
-        }
+    let Some(name) = consistency else { return Ok(Some(freshness)) };
+    match Variant::<Consistency>::new(&name).checked("?consistency")? {
+        Consistency::Local => Ok(Some(freshness)),
+        Consistency::Linearizable => Ok(Some(freshness.and_linearizable())),
     }
 }
 

@@ -2,7 +2,9 @@
 //! show them.
 
 use boxoffice_ledger::model::plan::LevelIndex;
-use boxoffice_ledger::model::pricing::{CurvePoint, Policy, PriceCause, PriceChange, Tier};
+use boxoffice_ledger::model::pricing::{
+    CurvePoint, Policy, PolicyKind, PriceCause, PriceChange, Tier,
+};
 use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,8 +17,7 @@ use crate::wire::decimals;
 #[derive(Default, Serialize, JsonSchema)]
 pub struct PricePolicyOut {
     #[serde(rename = "type")]
-    #[schemars(extend("enum" = ["fixed", "tiers", "demand"]))]
-    kind: &'static str,
+    kind: Named<PolicyKind>,
     #[serde(skip_serializing_if = "Option::is_none")]
     tiers: Option<Vec<TierOut>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -53,7 +54,7 @@ struct CurvePointOut {
 impl PricePolicyOut {
     /// A policy. Amounts are in minor units.
     pub fn new(policy: &Policy) -> Self {
-        let out = Self { kind: policy.into_str(), ..Self::default() };
+        let out = Self { kind: Named(policy.into()), ..Self::default() };
         match policy {
             Policy::Fixed => out,
             Policy::Tiers(tiers) => {

@@ -9,15 +9,14 @@ use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
-use strum::VariantNames;
 
 use crate::backend::{Caller, Context, KeyView, NewKey, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{NO_SCOPE, Routes, USER};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{NotFound, WrongState};
-use crate::http::json::{LINE, ListOut, Named};
+use crate::http::json::{LINE, ListOut};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -54,15 +53,8 @@ async fn create(
     let mut check = Check::default();
     let name = check.line("/name", &body.name, KEY_NAME_CHARS_MAX);
     let mut scopes = Vec::new();
-    for (place, text) in body.scopes.iter().enumerate() {
-        match text.parse::<Scope>() {
-            Ok(scope) => scopes.push(scope),
-            Err(_) => check.add_problem(
-                format!("/scopes/{place}"),
-                "invalid",
-                format!("must be one of {}", Scope::VARIANTS.join(", ")),
-            ),
-        }
+    for (place, scope) in body.scopes.iter().enumerate() {
+        scopes.extend(check.variant(&format!("/scopes/{place}"), Some(*scope)));
     }
     if body.scopes.is_empty() {
         check.add_problem("/scopes", "empty", "must contain at least one scope");
@@ -102,8 +94,8 @@ async fn revoke(
 struct KeyBody {
     #[schemars(length(max = KEY_NAME_CHARS_MAX), pattern(LINE))]
     name: String,
-    #[schemars(with = "Vec<Named<Scope>>", length(min = 1))]
-    scopes: Vec<String>,
+    #[schemars(length(min = 1))]
+    scopes: Vec<Variant<Scope>>,
     #[schemars(extend("format" = "date-time"))]
     expires_at: Option<String>,
 }

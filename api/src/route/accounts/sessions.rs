@@ -23,7 +23,7 @@ use crate::endpoint::authenticate::{
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
-use crate::http::check::{Check, email};
+use crate::http::check::{Check, Flag, Variant, email};
 use crate::http::error::Code::{BadCredentials, CrossSite, NotFound};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::headers;
@@ -155,8 +155,7 @@ async fn end(
 #[derive(Deserialize, JsonSchema)]
 struct LogOutQuery {
     /// `true` ends all sessions of the caller, not only this one.
-    #[schemars(extend("enum" = ["true"]))]
-    all: Option<String>,
+    all: Option<Variant<Flag>>,
 }
 
 /// Without a session, it only clears the cookies.
@@ -168,7 +167,7 @@ async fn log_out(
     Query(query): Query<LogOutQuery>,
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
-    let all = check.flag("?all", query.all.as_deref());
+    let all = check.variant("?all", query.all).is_some();
     check.done()?;
     let mut response = HeaderMap::new();
     clear_cookies(&app, &mut response);

@@ -1,17 +1,18 @@
 //! The staff: admins list their colleagues, and give or take access by e-mail address.
 
 use axum::extract::State;
+use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::users::{AccountOut, assignable_role, email_field};
+use super::users::{AccountOut, AssignableRoles, email_field};
 use crate::backend::{Caller, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{ADMIN, NO_SCOPE, Routes};
-use crate::http::check::{Check, email};
+use crate::http::check::{Check, Variant, email};
 use crate::http::error::Code::WrongState;
 use crate::http::json::{self, ListOut};
 use crate::state::App;
@@ -94,7 +95,7 @@ async fn set_role(
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
     check.done()?;
-    let done = app.backend.set_staff_role(write, &email, assignable_role(&body.role)?).await?;
+    let done = app.backend.set_staff_role(write, &email, body.role.checked("/role")?).await?;
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
 }
 
@@ -104,6 +105,5 @@ async fn set_role(
 struct StaffBody {
     #[schemars(email, length(max = 254))]
     email: String,
-    #[schemars(extend("enum" = ["customer", "gate", "seller", "coordinator", "operator", "admin"]))]
-    role: String,
+    role: Variant<Role, AssignableRoles>,
 }

@@ -18,7 +18,7 @@ use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, Charge, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
-use crate::http::check::{Check, email};
+use crate::http::check::{Check, Variant, email};
 use crate::http::error::Code::{
     BadCredentials, EmailTaken, LinkExpired, NotFound, VersionMismatch, WrongState,
 };
@@ -174,21 +174,8 @@ async fn set_role(
     Path(user): Path<UserId>,
     Json(body): Json<RoleBody>,
 ) -> JsonResult<AccountOut<'static>> {
-    let done = app.backend.set_role(write, user, assignable_role(&body.role)?).await?;
+    let done = app.backend.set_role(write, user, body.role.checked("/role")?).await?;
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
-}
-
-/// The role in the field `role`. `guest` cannot be assigned: guests are created by
-/// `POST /user/guest`, and become customers by the link in their mailbox.
-pub fn assignable_role(name: &str) -> Result<Role, HttpProblem> {
-    let role = name.parse().ok().filter(|role| *role != Role::Guest);
-    role.ok_or_else(|| {
-        HttpProblem::field(
-            "/role",
-            "invalid",
-            format!("must be one of {}", Role::VARIANTS[1..].join(", ")),
-        )
-    })
 }
 
 async fn change_password(
@@ -332,8 +319,16 @@ struct RegisterBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct RoleBody {
-    #[schemars(extend("enum" = ["customer", "gate", "seller", "coordinator", "operator", "admin"]))]
-    role: String,
+    role: Variant<Role, AssignableRoles>,
+}
+
+/// All but the lowest, `guest`: guests are created by `POST /user/guest`, and become customers by
+/// the link in their mailbox.
+#[derive(Clone, Copy, Debug)]
+pub struct AssignableRoles;
+
+impl VariantNames for AssignableRoles {
+    const VARIANTS: &'static [&'static str] = Role::VARIANTS.split_at(1).1;
 }
 
 /// Body of `POST /user/password`.

@@ -8,6 +8,7 @@ use boxoffice_ledger::seats::AllocationView;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use strum::{EnumString, VariantNames};
 
 use super::resolve::{resolve_areas, resolve_seats};
 use super::seat_map::SeatOut;
@@ -15,7 +16,7 @@ use crate::backend::{AllocationInput, Caller, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{SeatUnavailable, WrongState};
 use crate::http::json::{ListOut, PlacesBody, SeatRef};
 use crate::http::refusal::from_failure;
@@ -48,14 +49,7 @@ async fn allocate(
     Json(body): Json<AllocationBody>,
 ) -> JsonResult<AllocationOut<'static>> {
     let mut check = Check::default();
-    let put_back = match body.action.as_str() {
-        "add" => false,
-        "remove" => true,
-        _ => {
-            check.add_problem("/action", "invalid", "must be add or remove");
-            false
-        }
-    };
+    let put_back = check.variant("/action", Some(body.action)) == Some(AllocationAction::Remove);
     let name = check.line("/name", &body.name, ALLOCATION_CHARS_MAX);
     let seats = body.seats.as_deref().unwrap_or_default();
     let areas = body.areas.as_deref().unwrap_or_default();
@@ -102,10 +96,16 @@ async fn list(
 struct AllocationBody {
     #[schemars(length(min = 1, max = ALLOCATION_CHARS_MAX))]
     name: String,
-    #[schemars(extend("enum" = ["add", "remove"]))]
-    action: String,
+    action: Variant<AllocationAction>,
     seats: Option<Vec<SeatRef>>,
     areas: Option<Vec<PlacesBody>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+enum AllocationAction {
+    Add,
+    Remove,
 }
 
 /// An allocation as the event's coordinator sees it.

@@ -6,8 +6,8 @@ use boxoffice_ledger::limits::{PRICE_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{
-    BPS, CURVE_POINTS_MAX, CurvePoint, Demand, GAIN_MAX, Policy, SalePoint, Simulation, TIERS_MAX,
-    Tier, simulate,
+    BPS, CURVE_POINTS_MAX, CurvePoint, Demand, GAIN_MAX, Policy, PolicyKind, SalePoint, Simulation,
+    TIERS_MAX, Tier, simulate,
 };
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Millis;
@@ -20,7 +20,7 @@ use crate::backend::{Caller, Context, Freshness, PolicyChange, WriteContext};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{FieldFrozen, InvalidSaleTransition};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AmountBody, AreaRef, MoneyOut, PricePolicyOut, Rfc3339, Text, money};
@@ -222,8 +222,7 @@ pub fn policies(
 #[serde(deny_unknown_fields)]
 pub struct PricePolicyBody {
     #[serde(rename = "type")]
-    #[schemars(extend("enum" = ["fixed", "tiers", "demand"]))]
-    pub kind: String,
+    pub kind: Variant<PolicyKind>,
     #[schemars(length(min = 1, max = TIERS_MAX))]
     tiers: Option<Vec<TierBody>>,
     #[schemars(length(min = 1, max = CURVE_POINTS_MAX))]
@@ -311,9 +310,12 @@ impl PricePolicyBody {
         price: Option<u64>,
         currency: Currency,
     ) -> Policy {
-        let policy = match self.kind.as_str() {
-            "fixed" => Policy::Fixed,
-            "tiers" => {
+        let Some(kind) = check.variant(&format!("{pointer}/type"), Some(self.kind)) else {
+            return Policy::Fixed;
+        };
+        let policy = match kind {
+            PolicyKind::Fixed => Policy::Fixed,
+            PolicyKind::Tiers => {
                 let tiers = self.tiers.iter().flatten().enumerate().map(|(at, tier)| Tier {
                     places: tier.places.unwrap_or(0),
                     price: tier.price.checked(
@@ -324,25 +326,17 @@ impl PricePolicyBody {
                 });
                 Policy::Tiers(tiers.collect())
             }
-            "demand" => Policy::Demand(self.demand(check, pointer, currency)),
-            _ => {
-                check.add_problem(
-                    format!("{pointer}/type"),
-                    "invalid",
-                    "must be fixed, tiers or demand",
-                );
-                return Policy::Fixed;
-            }
+            PolicyKind::Demand => Policy::Demand(self.demand(check, pointer, currency)),
         };
         let tiers = self.tiers.is_some();
         let demand = self.has_demand();
-        if tiers && policy.into_str() != "tiers" {
+        if tiers && kind != PolicyKind::Tiers {
             check.add_problem(
                 format!("{pointer}/tiers"),
                 "conflict",
                 "is allowed only for the type tiers",
             );
-        } else if demand && policy.into_str() != "demand" {
+        } else if demand && kind != PolicyKind::Demand {
             check.add_problem(
                 pointer,
                 "conflict",

@@ -16,7 +16,7 @@ use crate::backend::{Caller, Context, Revision, SaleStatus, WriteContext};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{
     InvalidSaleTransition, SeatUnavailable, VersionMismatch, WrongState,
 };
@@ -135,10 +135,7 @@ async fn block(
     Json(body): Json<BlockBody>,
 ) -> JsonResult<BlockOut> {
     let mut check = Check::default();
-    let action = body.action.parse().unwrap_or_else(|_| {
-        check.add_problem("/action", "invalid", "must be block, unblock or kill");
-        BlockAction::Block
-    });
+    let action = check.variant("/action", Some(body.action)).unwrap_or(BlockAction::Block);
     let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
     if body.seats.is_empty() || body.seats.len() > BLOCK_SEATS_MAX {
         check.add_problem(
@@ -159,7 +156,7 @@ async fn block(
         .map_err(|failure| from_failure(failure, Some(&price_list)))?;
     Ok(JsonResponse::written(
         &done,
-        BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision),
+        BlockOut::new(event, action, body.seats.len(), &done.value, done.revision),
     ))
 }
 
@@ -212,8 +209,7 @@ struct BlockOut {
     #[schemars(extend("const" = "block"))]
     object: &'static str,
     event: Text<EventId>,
-    #[schemars(extend("enum" = ["block", "unblock", "kill"]))]
-    action: String,
+    action: Named<BlockAction>,
     seats: usize,
     revoked_holds: Vec<Text<HoldId>>,
     revision: Text<Revision>,
@@ -223,7 +219,7 @@ impl BlockOut {
     /// The result of an action on a number of seats, with the holds that it ended.
     fn new(
         event: EventId,
-        action: String,
+        action: BlockAction,
         seats: usize,
         revoked: &[HoldId],
         revision: Revision,
@@ -232,7 +228,7 @@ impl BlockOut {
         Self {
             object: "block",
             event: Text(event),
-            action,
+            action: Named(action),
             seats,
             revoked_holds,
             revision: Text(revision),
@@ -248,8 +244,7 @@ struct BlockBody {
     #[schemars(length(min = 1, max = BLOCK_SEATS_MAX))]
     seats: Vec<SeatRef>,
     /// `block`, `unblock` or `kill`.
-    #[schemars(extend("enum" = ["block", "unblock", "kill"]))]
-    action: String,
+    action: Variant<BlockAction>,
     /// The reason, for the audit trail.
     #[schemars(length(max = REASON_CHARS_MAX), pattern(LINE))]
     reason: String,

@@ -9,11 +9,13 @@ use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, SeatIndex, SeatKind}
 use boxoffice_ledger::model::tickets::TicketRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
+use strum::VariantNames;
 
 use crate::backend::{Context, Freshness, Revision, SaleRound, SaleStage, SeatMap, SectionCount};
 use crate::endpoint::extract::{Number, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
+use crate::http::check::Variant;
 use crate::http::compression::Coding;
 use crate::http::error::Code::ChangesGone;
 use crate::http::error::HttpProblem;
@@ -45,8 +47,7 @@ struct SeatQuery {
     /// Only return seats in the section with this name.
     section: Option<String>,
     /// Only return seats in this state.
-    #[schemars(extend("enum" = json::STATE_NAMES))]
-    state: Option<String>,
+    state: Option<Variant<PublicSeatState>>,
     /// Only return seats at this price or less, in minor units.
     max_price: Option<Number<u64>>,
     /// Return the seats as of this Boxoffice-Revision of the event. Nodes only keep recent
@@ -139,24 +140,18 @@ fn list_seats<'a>(
         .as_deref()
         .map(|name| layout.section_by_name(name).ok_or_else(no_section))
         .transpose()?;
-    if query.state.as_deref().is_some_and(|state| !json::STATE_NAMES.contains(&state)) {
-        return Err(HttpProblem::field(
-            "?state",
-            "invalid",
-            format!("must be one of {}", json::STATE_NAMES.join(", ")),
-        ));
-    }
+    let wanted = query.state.map(|name| name.checked("?state")).transpose()?;
 
     let after = paging.position(|cursor| number(cursor.strip_prefix("seat-")?))?.unwrap_or(0);
     let all = section.map_or(0..layout.seat_count(), |section| layout.section_seats(section));
     let mut data = Vec::with_capacity(paging.limit);
     for index in (all.start.max(after)..all.end).map(SeatIndex) {
         let Some(place) = layout.place(index) else { continue };
-        let state = json::STATE_NAMES[usize::from(state_at(&map.states, index))];
+        let state = PublicSeatState::from_two_bits(state_at(&map.states, index));
         let price = map.prices.get(usize::from(place.seat.level.0)).copied();
         let is_affordable =
             query.max_price.is_none_or(|Number(most)| price.is_some_and(|price| price <= most));
-        if !is_affordable || query.state.as_deref().is_some_and(|wanted| wanted != state) {
+        if !is_affordable || wanted.is_some_and(|wanted| wanted != state) {
             continue;
         }
         if data.len() == paging.limit {
@@ -261,13 +256,19 @@ pub struct SeatOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     level: Option<u16>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("enum" = ["accessible", "companion", "restricted"]))]
-    kind: Option<&'static str>,
+    #[schemars(with = "Option<Named<SpecialSeatKinds>>")]
+    kind: Option<Named<SeatKind>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<Named<PublicSeatState>>")]
-    state: Option<&'static str>,
+    state: Option<Named<PublicSeatState>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     price: Option<MoneyOut>,
+}
+
+/// All but the first, `standard`, which responses leave out.
+pub struct SpecialSeatKinds;
+
+impl VariantNames for SpecialSeatKinds {
+    const VARIANTS: &'static [&'static str] = SeatKind::VARIANTS.split_at(1).1;
 }
 
 /// `SECTION-ROW-SEAT`, serialised without building the text first.
@@ -316,13 +317,13 @@ impl<'a> SeatOut<'a> {
     pub fn on_map(
         index: SeatIndex,
         place: LocatedSeat<'a>,
-        state: &'static str,
+        state: PublicSeatState,
         price: Option<MoneyOut>,
     ) -> Self {
         let mut seat = Self::named(index, Some(place));
         seat.level = Some(place.seat.level.0);
-        seat.kind = (place.seat.kind != SeatKind::Standard).then(|| place.seat.kind.into_str());
-        seat.state = Some(state);
+        seat.kind = (place.seat.kind != SeatKind::Standard).then_some(Named(place.seat.kind));
+        seat.state = Some(Named(state));
         seat.price = price;
         seat
     }

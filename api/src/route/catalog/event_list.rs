@@ -6,19 +6,17 @@ use boxoffice_ledger::limits::{LABEL_CHARS_MAX, PRICE_MAX};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use strum::{EnumString, VariantNames};
 
 use super::events::EventOut;
-use crate::backend::{Context, EventAvailability, EventFilter, SaleStage, Sort};
+use crate::backend::{Availability, Context, EventAvailability, EventFilter, SaleStage, Sort};
 use crate::endpoint::extract::{Json, Paging, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
-use crate::http::check::{Check, SERIES, timestamp_or_day};
+use crate::http::check::{Check, Flag, SERIES, Variant, timestamp_or_day};
 use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Text, money};
 use crate::state::App;
 
-/// Sort orders by name.
-const SORTS: [(&str, Sort); 3] =
-    [("popular", Sort::Popular), ("start", Sort::Start), ("name", Sort::Name)];
 /// Most events in one request for availability.
 const AVAILABILITY_MAX: usize = 1_000;
 
@@ -51,11 +49,9 @@ pub fn routes(routes: &mut Routes) {
 #[derive(Deserialize, JsonSchema)]
 struct ListQuery {
     /// Sort by demand (the default), start or name.
-    #[schemars(extend("enum" = SORTS.map(|(name, _)| name)))]
-    sort: Option<String>,
+    sort: Option<Variant<Sort>>,
     /// `true` only returns events whose sale opens later, at their `on_sale_at`.
-    #[schemars(extend("enum" = ["true"]))]
-    sale_soon: Option<String>,
+    sale_soon: Option<Variant<Flag>>,
 }
 
 async fn list(
@@ -68,8 +64,8 @@ async fn list(
 ) -> JsonResult<ListOut<EventOut<'static>>> {
     let mut check = Check::default();
     let filter = EventFilter {
-        sale_soon: check.flag("?sale_soon", sale_soon.as_deref()),
-        ..filter.parse(sort.as_deref())?
+        sale_soon: check.variant("?sale_soon", sale_soon).is_some(),
+        ..filter.parse(sort)?
     };
     check.done()?;
 
@@ -108,8 +104,7 @@ pub struct FilterQuery {
     series: Option<String>,
     /// `series` returns one event for each series, across all pages: the next matching date,
     /// preferably one with tickets on sale.
-    #[schemars(extend("enum" = ["series"]))]
-    collapse: Option<String>,
+    collapse: Option<Variant<Collapse>>,
     /// Only return events that start at this time or later. A date is local to the event's city.
     #[schemars(schema_with = "time_or_date")]
     from: Option<String>,
@@ -126,11 +121,15 @@ pub struct FilterQuery {
     #[schemars(with = "u64", range(max = PRICE_MAX))]
     max_price: Option<String>,
     /// `true` only returns events with available seats or places.
-    #[schemars(extend("enum" = ["true"]))]
-    available: Option<String>,
+    available: Option<Variant<Flag>>,
     /// `true` only returns events whose sale is open.
-    #[schemars(extend("enum" = ["true"]))]
-    on_sale: Option<String>,
+    on_sale: Option<Variant<Flag>>,
+}
+
+#[derive(Clone, Copy, Debug, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+enum Collapse {
+    Series,
 }
 
 fn time_or_date(_: &mut SchemaGenerator) -> Schema {
@@ -144,7 +143,7 @@ impl FilterQuery {
     ///
     /// # Errors
     /// 422 with all invalid parameters.
-    pub fn parse(&self, sort: Option<&str>) -> HttpResult<EventFilter> {
+    pub fn parse(&self, sort: Option<Variant<Sort>>) -> HttpResult<EventFilter> {
         let mut check = Check::default();
         let mut filter = EventFilter::default();
         for (pointer, text, bound) in
@@ -206,16 +205,10 @@ impl FilterQuery {
             );
         }
         filter.series = check.series("?series", self.series.as_deref());
-        filter.collapse = self.collapse.is_some();
-        if self.collapse.as_deref().is_some_and(|field| field != "series") {
-            check.add_problem("?collapse", "invalid", "must be series if present");
-        }
-        filter.available = check.flag("?available", self.available.as_deref());
-        filter.on_sale = check.flag("?on_sale", self.on_sale.as_deref());
-        match SORTS.into_iter().find(|(name, _)| sort.is_none_or(|sort| sort == *name)) {
-            Some((_, sort)) => filter.sort = sort,
-            None => check.add_problem("?sort", "invalid", "must be popular, start or name"),
-        }
+        filter.collapse = check.variant("?collapse", self.collapse).is_some();
+        filter.available = check.variant("?available", self.available).is_some();
+        filter.on_sale = check.variant("?on_sale", self.on_sale).is_some();
+        filter.sort = check.variant("?sort", sort).unwrap_or_default();
         check.done()?;
         Ok(filter)
     }
@@ -259,8 +252,7 @@ struct AvailabilityOut {
     event: Text<EventId>,
     sale: Named<SaleStage>,
     /// `few`: less than a tenth is free. `sold_out`: nothing is free.
-    #[schemars(extend("enum" = ["available", "few", "sold_out"]))]
-    availability: &'static str,
+    availability: Named<Availability>,
     #[serde(skip_serializing_if = "Option::is_none")]
     from_price: Option<MoneyOut>,
 }
@@ -271,17 +263,17 @@ impl AvailabilityOut {
             object: "availability",
             event: Text(found.event),
             sale: Named(found.stage),
-            availability: class(found.available, found.capacity),
+            availability: Named(class(found.available, found.capacity)),
             from_price: found.from_price.map(|price| money(price.amount, price.currency)),
         }
     }
 }
 
-fn class(available: u32, capacity: u32) -> &'static str {
+fn class(available: u32, capacity: u32) -> Availability {
     match u64::from(available) * 10 {
-        0 => "sold_out",
-        tenfold if tenfold < u64::from(capacity) => "few",
-        _ => "available",
+        0 => Availability::SoldOut,
+        tenfold if tenfold < u64::from(capacity) => Availability::Few,
+        _ => Availability::Available,
     }
 }
 
@@ -293,8 +285,11 @@ mod tests {
     fn less_than_a_tenth_is_few() {
         assert_eq!(
             [class(0, 100), class(1, 100), class(9, 100), class(10, 100)],
-            ["sold_out", "few", "few", "available"]
+            [Availability::SoldOut, Availability::Few, Availability::Few, Availability::Available]
         );
-        assert_eq!([class(1, 5), class(u32::MAX, u32::MAX)], ["available", "available"]);
+        assert_eq!(
+            [class(1, 5), class(u32::MAX, u32::MAX)],
+            [Availability::Available, Availability::Available]
+        );
     }
 }

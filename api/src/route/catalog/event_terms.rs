@@ -11,8 +11,7 @@ use crate::http::json::{MoneyOut, Named, Rfc3339, money};
 /// The rules for entry to an event. Without a date, the doors have no times, and are closed.
 #[derive(Serialize, JsonSchema)]
 pub struct EntryTermsOut {
-    #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times"]))]
-    reentry: &'static str,
+    reentry: Named<Reentry>,
     #[serde(skip_serializing_if = "Option::is_none")]
     times: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -31,14 +30,9 @@ impl EntryTermsOut {
     pub fn new(event: &Event) -> Self {
         let terms = &event.terms.entry;
         let Doors { open, close } = event.doors();
-        let (reentry, times) = match terms.reentry {
-            Reentry::None => ("none", None),
-            Reentry::OutThenIn => ("out_then_in", None),
-            Reentry::Daily => ("daily", None),
-            Reentry::Times(times) => ("times", Some(times)),
-        };
+        let times = if let Reentry::Times(times) = terms.reentry { Some(times) } else { None };
         Self {
-            reentry,
+            reentry: Named(terms.reentry),
             times,
             doors_open_at: event.known_time(open).map(Rfc3339),
             doors_close_at: event.known_time(close).map(Rfc3339),

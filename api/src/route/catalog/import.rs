@@ -25,7 +25,7 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::HttpProblem;
-use crate::http::json::{AmountBody, Text};
+use crate::http::json::{AmountBody, Named, Text};
 use crate::state::App;
 use file::{FileQuery, SkippedEntryOut, Upload};
 
@@ -318,7 +318,7 @@ struct ImportEventOut<'a> {
     /// Where the event is in a file, such as "line 3".
     #[serde(skip_serializing_if = "Option::is_none")]
     source: Option<&'a str>,
-    #[schemars(extend("enum" = ["created", "existing", "refused"]))]
+    #[schemars(with = "Named<ImportOutcome>")]
     state: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<Text<EventId>>,
@@ -375,12 +375,10 @@ fn event<'a>(
         code: problem.code,
         detail: &problem.detail,
     };
-    let (state, id, errors) = match outcome {
-        ImportOutcome::Created(id) => ("created", Some(Text(*id)), Vec::new()),
-        ImportOutcome::Existing(id) => ("existing", Some(Text(*id)), Vec::new()),
-        ImportOutcome::Refused(problems) => {
-            ("refused", None, problems.iter().map(problem).collect())
-        }
+    let (id, errors) = match outcome {
+        ImportOutcome::Created(id) => (Some(Text(*id)), Vec::new()),
+        ImportOutcome::Existing(id) => (Some(Text(*id)), Vec::new()),
+        ImportOutcome::Refused(problems) => (None, problems.iter().map(problem).collect()),
     };
-    ImportEventOut { key, source: source.map(String::as_str), state, id, errors }
+    ImportEventOut { key, source: source.map(String::as_str), state: outcome.into(), id, errors }
 }

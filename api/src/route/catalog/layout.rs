@@ -6,6 +6,7 @@ use boxoffice_ledger::ids::PlanHash;
 use boxoffice_ledger::model::plan::{Plan, Point, SeatKind};
 use schemars::{Schema, json_schema};
 use serde_json::{Value, json};
+use strum::VariantNames;
 
 use crate::backend::Context;
 use crate::endpoint::extract::{Path, PathParam};
@@ -13,6 +14,7 @@ use crate::endpoint::response::{HttpResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::headers;
+use crate::route::booking::seat_map::SpecialSeatKinds;
 use crate::state::App;
 use crate::wire::TextForm;
 
@@ -172,7 +174,7 @@ fn layout_schema(form: Form) -> Schema {
             number,
             number,
             number,
-            {"enum": ["accessible", "companion", "restricted"]},
+            {"enum": SpecialSeatKinds::VARIANTS},
         ],
     });
     let row = json_schema!({

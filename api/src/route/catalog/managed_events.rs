@@ -9,8 +9,7 @@ use crate::backend::{Caller, Context, ManagedEvent, When};
 use crate::endpoint::extract::{Paging, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{EVENTS, Routes, SELLER};
-use crate::http::check::{Check, SERIES};
-use crate::http::error::HttpProblem;
+use crate::http::check::{Check, SERIES, Variant};
 use crate::http::json::{Expand, ListOut, MoneyOut, money};
 use crate::state::App;
 
@@ -30,8 +29,7 @@ pub fn routes(routes: &mut Routes) {
 #[derive(Deserialize, JsonSchema)]
 struct ManagedQuery {
     /// An event is past when its doors have closed. Drafts are always upcoming.
-    #[schemars(extend("enum" = ["upcoming", "past"]))]
-    when: Option<String>,
+    when: Option<Variant<When>>,
     /// Only return the dates of this series.
     #[schemars(pattern(SERIES))]
     series: Option<String>,
@@ -44,12 +42,7 @@ async fn list(
     paging: Paging,
     Query(query): Query<ManagedQuery>,
 ) -> JsonResult<ListOut<ManagedEventOut<'static>>> {
-    let when = match query.when.as_deref() {
-        None => None,
-        Some("upcoming") => Some(When::Upcoming),
-        Some("past") => Some(When::Past),
-        Some(_) => return Err(HttpProblem::field("?when", "invalid", "must be upcoming or past")),
-    };
+    let when = query.when.map(|name| name.checked("?when")).transpose()?;
     let mut check = Check::default();
     let series = check.series("?series", query.series.as_deref());
     check.done()?;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use boxoffice_import::{Fix, ImportError, Imported, Problems, UnknownFix, zones};
+use boxoffice_import::{Fix, ImportError, Imported, Problems, zones};
 use boxoffice_ledger::command::Venue;
 use boxoffice_ledger::ids::{PlanHash, VenueId};
 use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX, STREET_ADDRESS_CHARS_MAX};
@@ -18,7 +18,7 @@ use crate::endpoint::extract::{IfMatch, Json, Paging, Path, Query, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::{ListOut, Text};
@@ -175,8 +175,7 @@ fn written(done: &Written<Arc<Venue>>) -> JsonResponse<VenueOut<'static>> {
 #[derive(Deserialize, JsonSchema)]
 struct PlanQuery {
     /// Correct errors in the upload automatically.
-    #[schemars(extend("enum" = ["none", "renumber"]))]
-    fix: Option<String>,
+    fix: Option<Variant<Fix>>,
 }
 
 async fn put_plan(
@@ -216,10 +215,7 @@ async fn put_layout(
 
 impl PlanQuery {
     async fn read(&self, upload: Bytes) -> HttpResult<Imported> {
-        let fix = self.fix.as_deref().map_or(Ok(Fix::None), str::parse);
-        let fix = fix.map_err(|error: UnknownFix| {
-            HttpProblem::field("?fix", "invalid", error.to_string())
-        })?;
+        let fix = self.fix.map_or(Ok(Fix::None), |name| name.checked("?fix"))?;
         read_plan(upload, fix).await?.map_err(refused)
     }
 }

@@ -14,6 +14,7 @@ use futures::stream;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
+use strum::{EnumString, VariantNames};
 use tokio::sync::watch;
 
 use crate::backend::{After, Caller, ChangeFilter, ChangePage, Context, Freshness, Owner};
@@ -24,6 +25,7 @@ use crate::endpoint::extract::{self, ClientAddress, Number, Query};
 use crate::endpoint::response::{HttpResult, with_media_type};
 use crate::endpoint::schemas::{self, SchemaOf};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::http::check::Variant;
 use crate::http::error::Code::{ChangesGone, NotFound};
 use crate::http::error::HttpProblem;
 use crate::http::json::Text;
@@ -87,8 +89,14 @@ struct ChangeQuery {
     #[schemars(with = "u64", range(min = 1, max = CHANGES_MAX), extend("default" = LIMIT_DEFAULT))]
     limit: Option<String>,
     /// `true` keeps the connection open for new changes, as server-sent events always do.
-    #[schemars(extend("enum" = ["true", "false"]))]
-    follow: Option<String>,
+    follow: Option<Variant<Follow>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+enum Follow {
+    True,
+    False,
 }
 
 async fn follow(
@@ -111,11 +119,8 @@ async fn follow(
 
     // A browser sends `Last-Event-ID` when it reconnects, so that takes precedence.
     let after = parse_after(text("last-event-id").or(query.after.as_deref()))?;
-    let is_stream = match query.follow.as_deref() {
-        None | Some("false") => form == Form::Events,
-        Some("true") => true,
-        Some(_) => return Err(HttpProblem::field("?follow", "invalid", "must be true or false")),
-    };
+    let follow = query.follow.map(|name| name.checked("?follow")).transpose()?;
+    let is_stream = follow == Some(Follow::True) || form == Form::Events;
     let news = app.backend.subscribe_changes();
     let page = app.backend.changes(cx, caller, &filter, &after, limit).await?;
     if !is_stream {

@@ -9,6 +9,7 @@ use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
 use serde::Serialize;
+use strum::VariantNames;
 
 use crate::backend::{
     AttemptView, Caller, DisputeView, ExchangeView, OrderView, People, PersonOut, Progress,
@@ -98,7 +99,7 @@ pub struct OrderOut {
     tax: Option<MoneyOut>,
     /// How it was paid, if it was sold at the box office. Staff hand back its refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("enum" = ["cash", "terminal", "free"]))]
+    #[schemars(with = "Option<Named<InPersonTenders>>")]
     in_person: Option<Named<Tender>>,
     /// How it was paid, if through the provider.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -130,6 +131,14 @@ pub struct OrderOut {
     attempts: Vec<AttemptView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
+}
+
+/// Those for which [`Tender::is_in_person`] holds.
+pub struct InPersonTenders;
+
+impl VariantNames for InPersonTenders {
+    const VARIANTS: &'static [&'static str] =
+        &[Tender::Cash.into_str(), Tender::Terminal.into_str(), Tender::Free.into_str()];
 }
 
 impl OrderOut {

@@ -16,7 +16,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::orders::OrderOut;
+use super::orders::{InPersonTenders, OrderOut};
 use crate::backend::Failure;
 use crate::backend::{
     BackendResult, Context, Freshness, InPersonSale, Payment, Person, WriteContext, Written,
@@ -252,7 +252,7 @@ pub struct PayBody {
     pub payment_method: Option<String>,
     /// For those who manage the event: how the buyer pays at the box office. The order is confirmed
     /// at once, without the provider.
-    #[schemars(extend("enum" = ["cash", "terminal", "free"]))]
+    #[schemars(with = "Option<Named<InPersonTenders>>")]
     in_person: Option<Named<Tender>>,
     /// With `in_person`: the buyer's name, for the door list.
     #[schemars(length(max = PERSON_NAME_CHARS_MAX))]

@@ -9,7 +9,6 @@ use boxoffice_ledger::model::orders::{Order, Tender};
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use strum::VariantNames;
 
 use super::orders::OrderOut;
 use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
@@ -17,10 +16,11 @@ use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{ClientAddress, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, with_media_type};
 use crate::endpoint::{EVENTS, Routes, SELLER};
+use crate::http::check::Variant;
 use crate::http::error::Code::WrongState;
 use crate::http::error::HttpProblem;
 use crate::http::headers::preferred_type;
-use crate::http::json::{self, ListOut, Named};
+use crate::http::json::{self, ListOut};
 use crate::route::tickets::my_tickets::{PDF, TicketOut};
 use crate::state::App;
 
@@ -66,8 +66,7 @@ struct OrderQuery {
     /// payment, or a seat such as `B 12`.
     q: Option<String>,
     /// By default, all orders that got a receipt.
-    #[schemars(with = "Option<Named<OrderState>>")]
-    state: Option<String>,
+    state: Option<Variant<OrderState>>,
 }
 
 /// The text of a search. `None` if it is empty.
@@ -91,15 +90,8 @@ async fn list(
     Query(query): Query<OrderQuery>,
     Export(csv): Export,
 ) -> HttpResult {
-    let invalid = |_| {
-        HttpProblem::field(
-            "?state",
-            "invalid",
-            format!("must be one of {}", OrderState::VARIANTS.join(", ")),
-        )
-    };
     let text = search_text(query.q)?;
-    let state = query.state.map(|name| name.parse().map_err(invalid)).transpose()?;
+    let state = query.state.map(|name| name.checked("?state")).transpose()?;
     if let Some(dialect) = csv {
         let found = app
             .backend

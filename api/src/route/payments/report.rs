@@ -6,11 +6,12 @@ use std::time::{Duration, Instant};
 use axum::extract::State;
 use axum::response::IntoResponse;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::orders::Takings;
+use boxoffice_ledger::model::orders::{Takings, Tender};
 use boxoffice_ledger::seats::Till;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::orders::InPersonTenders;
 use super::records::payment_name;
 use crate::backend::{Caller, Context, MonthLine, PersonOut, TakingsOut};
 use crate::endpoint::export::{self, Cells, Dialect, Export, Row};
@@ -180,7 +181,7 @@ async fn show(
         report.by_seller.iter().map(|(&Till { day, seller, tender }, &takings)| SellerLine {
             day: day.to_string(),
             seller: PersonOut::new(seller, &people),
-            payment: payment_name(Some(tender)),
+            payment: Named(tender),
             takings: takings.into(),
         });
     let out = SalesReportOut {
@@ -251,8 +252,8 @@ struct ReportLine {
 struct SellerLine {
     day: String,
     seller: PersonOut,
-    #[schemars(extend("enum" = ["cash", "terminal", "free"]))]
-    payment: &'static str,
+    #[schemars(with = "Named<InPersonTenders>")]
+    payment: Named<Tender>,
     takings: TakingsOut,
 }
 
@@ -271,7 +272,7 @@ struct MonthTakingsOut<'a> {
 #[derive(Serialize, JsonSchema)]
 struct MonthLineOut<'a> {
     event: MonthEventOut<'a>,
-    #[schemars(extend("enum" = ["online", "paypal",  "cash", "terminal", "free"]))]
+    #[schemars(extend("enum" = ["online", "paypal", "cash", "terminal", "free"]))]
     payment: &'static str,
     currency: Text<CurrencyCode>,
     /// Decimal places of the currency.

@@ -19,10 +19,10 @@ use crate::backend::{Caller, Context, QueueStatus, WriteContext};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{SaleNotOpen, WrongState};
 use crate::http::error::HttpProblem;
-use crate::http::json::{LINE, Named, Rfc3339, Text};
+use crate::http::json::{LINE, Rfc3339, Text};
 use crate::route::accounts::users::email_field;
 use crate::state::App;
 
@@ -238,14 +238,7 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
 
     let mut identities = BTreeSet::new();
     for (at, name) in body.identities.iter().flatten().enumerate() {
-        match name.parse() {
-            Ok(identity) => drop(identities.insert(identity)),
-            Err(_) => check.add_problem(
-                format!("/identities/{at}"),
-                "invalid",
-                "must be account, mail, work or partner",
-            ),
-        }
+        identities.extend(check.variant(&format!("/identities/{at}"), Some(*name)));
     }
     match &body.identities {
         None => identities.extend([Identity::Account, Identity::Mail]),
@@ -361,8 +354,8 @@ struct QueueBody {
     #[schemars(with = "Rfc3339")]
     closes_at: String,
     /// The accepted proofs of identity. The default is `account` and `mail`.
-    #[schemars(with = "Option<Vec<Named<Identity>>>", length(min = 1))]
-    identities: Option<Vec<String>>,
+    #[schemars(length(min = 1))]
+    identities: Option<Vec<Variant<Identity>>>,
     /// Accounts that were opened or changed their e-mail address later cannot join. It needs
     /// `identities` without `mail` and `work`.
     #[schemars(with = "Option<Rfc3339>")]

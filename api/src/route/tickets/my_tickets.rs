@@ -19,7 +19,7 @@ use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{Charge, GUEST, NO_SCOPE, PUBLIC, Routes, TICKETS};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::WrongState;
 use crate::http::headers;
 use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Rfc3339, Text, money};
@@ -78,8 +78,7 @@ pub fn routes(routes: &mut Routes) {
 #[derive(Deserialize, JsonSchema)]
 struct TicketQuery {
     /// Only return tickets of upcoming events, or of past ones.
-    #[schemars(extend("enum" = ["upcoming", "past"]))]
-    when: Option<String>,
+    when: Option<Variant<When>>,
     /// Only return items of this event.
     #[schemars(with = "Text<EventId>")]
     event: Option<String>,
@@ -103,15 +102,7 @@ async fn list(
 
 fn filter(query: &TicketQuery) -> HttpResult<TicketFilter> {
     let mut check = Check::default();
-    let when = match query.when.as_deref() {
-        None => None,
-        Some("upcoming") => Some(When::Upcoming),
-        Some("past") => Some(When::Past),
-        Some(_) => {
-            check.add_problem("?when", "invalid", "must be upcoming or past");
-            None
-        }
-    };
+    let when = check.variant("?when", query.when);
     let event = query.event.as_deref().and_then(|text| check.id("?event", text));
     check.done()?;
     Ok(TicketFilter { when, event })

@@ -9,6 +9,7 @@ use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use strum::VariantNames;
 
 use super::my_tickets::TicketOut;
 use crate::backend::{Caller, EventView, Failure, Found, People, PersonOut, RecordQuery};
@@ -16,7 +17,7 @@ use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes, SELLER};
-use crate::http::error::HttpProblem;
+use crate::http::check::Variant;
 use crate::http::json::{self, ListOut, Rfc3339};
 use crate::route::catalog::event_terms::type_name;
 use crate::route::payments::records::search_text;
@@ -59,8 +60,20 @@ struct TicketQuery {
     /// As in GET /event/{id}/order. The id of an order finds its tickets.
     q: Option<String>,
     /// Only return tickets in this state.
-    #[schemars(extend("enum" = ["issued", "offered", "checked_in", "checked_out", "void"]))]
-    state: Option<String>,
+    state: Option<Variant<TicketState, ListedStates>>,
+}
+
+/// The states by which staff can filter: all but `transferred` and `past`.
+struct ListedStates;
+
+impl VariantNames for ListedStates {
+    const VARIANTS: &'static [&'static str] = &[
+        TicketState::Issued.into_str(),
+        TicketState::Offered.into_str(),
+        TicketState::CheckedIn.into_str(),
+        TicketState::CheckedOut.into_str(),
+        TicketState::Void.into_str(),
+    ];
 }
 
 async fn list(
@@ -72,19 +85,7 @@ async fn list(
     Query(query): Query<TicketQuery>,
     Export(csv): Export,
 ) -> HttpResult {
-    let invalid = || {
-        HttpProblem::field(
-            "?state",
-            "invalid",
-            "must be issued, offered, checked_in, checked_out or void",
-        )
-    };
-    let is_listed =
-        |state: &TicketState| !matches!(state, TicketState::Transferred | TicketState::Past);
-    let state = query
-        .state
-        .map(|name| name.parse().ok().filter(is_listed).ok_or_else(invalid))
-        .transpose()?;
+    let state = query.state.map(|name| name.checked("?state")).transpose()?;
     let text = search_text(query.q)?;
     if let Some(dialect) = csv {
         let found = app

@@ -18,7 +18,7 @@ use crate::backend::{
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{IdempotencyKeyReused, NotFound, TicketRefused, WrongState};
 use crate::http::json;
 use crate::http::json::{LINE, ListOut, Named, Rfc3339, Text};
@@ -88,7 +88,7 @@ async fn scan(
     let scan = ScanInput {
         gate: check.line("/gate", &body.gate, GATE_CHARS_MAX),
         nonce: check.line("/nonce", &body.nonce, NONCE_BYTES_MAX),
-        direction: direction(&mut check, "/direction", body.direction.as_deref()),
+        direction: check.variant("/direction", body.direction).unwrap_or(Direction::In),
         event: body.event.as_deref().and_then(|text| check.id::<EventId>("/event", text)),
         shown: shown(&mut check, "", body.code, body.ticket.as_deref()),
     };
@@ -118,13 +118,6 @@ fn shown(
     ticket.map_or_else(|| ScanMethod::Code(code.unwrap_or_default()), ScanMethod::Ticket)
 }
 
-fn direction(check: &mut Check, pointer: &str, name: Option<&str>) -> Direction {
-    name.map_or(Ok(Direction::In), str::parse).unwrap_or_else(|_| {
-        check.add_problem(pointer, "invalid", "must be in or out");
-        Direction::In
-    })
-}
-
 async fn upload(
     State(app): State<App>,
     cx: Context,
@@ -143,11 +136,9 @@ async fn upload(
         scans.push(OfflineScan {
             nonce: check.line(&format!("/scans/{at}/nonce"), &scan.nonce, NONCE_BYTES_MAX),
             at: check.timestamp(&format!("/scans/{at}/at"), &scan.at),
-            direction: direction(
-                &mut check,
-                &format!("/scans/{at}/direction"),
-                scan.direction.as_deref(),
-            ),
+            direction: check
+                .variant(&format!("/scans/{at}/direction"), scan.direction)
+                .unwrap_or(Direction::In),
             shown: shown(&mut check, &format!("/scans/{at}"), scan.code, scan.ticket.as_deref()),
             is_refused: scan.refused.unwrap_or(false),
         });
@@ -211,8 +202,7 @@ struct ScanBody {
     #[schemars(length(max = NONCE_BYTES_MAX), pattern(LINE))]
     nonce: String,
     /// `in` (the default) or `out`.
-    #[schemars(with = "Option<Named<Direction>>")]
-    direction: Option<String>,
+    direction: Option<Variant<Direction>>,
     /// The event that the gate admits to.
     #[schemars(with = "Option<Text<EventId>>")]
     event: Option<String>,
@@ -246,8 +236,7 @@ struct OfflineScanBody {
     #[schemars(extend("format" = "date-time"))]
     at: String,
     /// `in` (the default) or `out`.
-    #[schemars(with = "Option<Named<Direction>>")]
-    direction: Option<String>,
+    direction: Option<Variant<Direction>>,
     /// Whether the gate refused the ticket as used. The scan then only counts in the gate's
     /// `refused`.
     refused: Option<bool>,

@@ -1,10 +1,10 @@
 //! The fake's diagnostics: a check that found one violation, and a log with one entry of each kind.
 
 use boxoffice_api::backend::{
-    BackendResult, CommandDetail, CommandView, Context, EntryView, Failure, Finding, GroupCheck,
-    Inspection, LogPage, Page, PaymentRecord, PaymentRecords, Read,
+    BackendResult, CommandDetail, CommandView, Context, EntryKind, EntryView, Failure, Finding,
+    GroupCheck, Inspection, LogPage, Page, PaymentRecord, PaymentRecords, Read,
 };
-use boxoffice_api::wire::Rfc3339;
+use boxoffice_api::wire::{Named, Rfc3339};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
@@ -40,19 +40,24 @@ impl Inspection for Fake {
             name: "hold".into(),
             about: vec![CommandDetail { name: "quantity", value: "2".into() }],
         };
-        let entry =
-            |index, kind| EntryView { index, term: 2, leader: 1, kind, ..EntryView::default() };
+        let entry = |index, kind| EntryView {
+            index,
+            term: 2,
+            leader: 1,
+            kind: Named(kind),
+            ..EntryView::default()
+        };
         let all = [
             EntryView {
                 voters: Some(vec![vec![1, 2, 3]]),
                 nodes: Some(vec![1, 2, 3]),
-                ..entry(1, "membership")
+                ..entry(1, EntryKind::Membership)
             },
-            entry(2, "blank"),
+            entry(2, EntryKind::Blank),
             EntryView {
                 at: Some(Rfc3339(Timestamp(1_790_000_000_000_000))),
                 commands: Some(vec![hold]),
-                ..entry(3, "batch")
+                ..entry(3, EntryKind::Batch)
             },
         ];
         Ok(LogPage::new(

@@ -1,5 +1,6 @@
 //! The fake's images. One exists, and uploads that start with `an image` are valid.
 
+use boxoffice_api::backend::ImageType;
 use boxoffice_macros::async_trait;
 
 use super::*;
@@ -23,7 +24,7 @@ impl MediaLibrary for Fake {
         }
         Ok(StoredMedia {
             hash: image_id(),
-            media_type: "image/jpeg",
+            media_type: ImageType::Jpeg,
             width: 64,
             height: 48,
             bytes: 1000,
@@ -37,7 +38,7 @@ impl MediaLibrary for Fake {
         width: Option<u32>,
     ) -> BackendResult<MediaFile> {
         self.enter(&format!("media {width:?}"))?;
-        let found = MediaFile { media_type: "image/jpeg", bytes: "an image".into() };
+        let found = MediaFile { media_type: ImageType::Jpeg, bytes: "an image".into() };
         if hash == image_id() { Ok(found) } else { Err(Failure::NotFound("image")) }
     }
 }

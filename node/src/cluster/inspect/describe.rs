@@ -4,8 +4,8 @@
 
 use std::fmt::{self, Write as _};
 
-use boxoffice_api::backend::{CommandDetail, CommandView, EntryView};
-use boxoffice_api::wire::Rfc3339;
+use boxoffice_api::backend::{CommandDetail, CommandView, EntryKind, EntryView};
+use boxoffice_api::wire::{Named, Rfc3339};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -27,16 +27,25 @@ type Pairs = Vec<(&'static str, String)>;
 /// Describes an entry of a group of this kind.
 pub fn entry(kind: GroupKind, entry: LogEntry) -> EntryView {
     let LogEntry { index, term, node, content } = entry;
-    let blank = EntryView { index, term, leader: node, kind: "blank", ..EntryView::default() };
+    let blank = EntryView {
+        index,
+        term,
+        leader: node,
+        kind: Named(EntryKind::Blank),
+        ..EntryView::default()
+    };
     match content {
         Content::Blank => blank,
-        Content::Membership { voters, nodes } => {
-            EntryView { kind: "membership", voters: Some(voters), nodes: Some(nodes), ..blank }
-        }
+        Content::Membership { voters, nodes } => EntryView {
+            kind: Named(EntryKind::Membership),
+            voters: Some(voters),
+            nodes: Some(nodes),
+            ..blank
+        },
         Content::Batch { stamp, commands } => {
             let commands = Some(commands.iter().map(|bytes| command(kind, bytes)).collect());
             EntryView {
-                kind: "batch",
+                kind: Named(EntryKind::Batch),
                 at: Some(Rfc3339(Timestamp(stamp.at_us))),
                 commands,
                 ..blank

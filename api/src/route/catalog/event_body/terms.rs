@@ -14,8 +14,8 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::EventBody;
-use crate::http::check::Check;
-use crate::http::json::{AmountBody, LINE, Named, clearable, nullable};
+use crate::http::check::{Check, Variant};
+use crate::http::json::{AmountBody, LINE, clearable, nullable};
 
 /// Default limit of tickets per user.
 pub const PER_USER: u32 = 8;
@@ -36,8 +36,7 @@ const HOURS_BEFORE_MAX: u64 = 8784;
 pub struct EntryBody {
     /// `out_then_in` admits again after an exit scan. `daily` also admits again on each day, from
     /// 5:00 at the venue.
-    #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times"]))]
-    reentry: Option<String>,
+    reentry: Option<Variant<Reentry>>,
     /// With `times`: how often a ticket admits in total.
     #[schemars(range(min = 1))]
     times: Option<u32>,
@@ -62,8 +61,7 @@ pub struct EntryBody {
 #[serde(deny_unknown_fields)]
 pub struct RefundPolicyBody {
     /// By default, only staff.
-    #[schemars(with = "Option<Named<RefundWho>>")]
-    who: Option<String>,
+    who: Option<Variant<RefundWho>>,
     /// A fixed deadline for buyers. Without any deadline, it is the start.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, extend("format" = "date-time"))]
@@ -310,13 +308,7 @@ impl RefundPolicyBody {
         // The stored deadline refers to the first start.
         let earlier = event.brought_forward_us();
         let policy = &mut event.terms.refunds;
-        match self.who.as_deref().map(str::parse) {
-            Some(Ok(who)) => policy.who = who,
-            Some(Err(_)) => {
-                check.add_problem("/refunds/who", "invalid", "must be staff, buyer or nobody")
-            }
-            None => (),
-        }
+        policy.who = check.variant("/refunds/who", self.who).unwrap_or(policy.who);
 
         let until = self.until.as_ref().and_then(Option::as_deref);
         let hours = self.until_hours_before.flatten();
@@ -387,20 +379,16 @@ impl ExchangeBody {
 
 impl EntryBody {
     fn apply(&self, check: &mut Check, terms: &mut EntryTerms) {
-        match (self.reentry.as_deref(), self.times) {
-            (None, None) => (),
-            (Some("none"), None) => terms.reentry = Reentry::None,
-            (Some("out_then_in"), None) => terms.reentry = Reentry::OutThenIn,
-            (Some("daily"), None) => terms.reentry = Reentry::Daily,
-            (Some("times"), Some(times @ 1..)) => terms.reentry = Reentry::Times(times),
-            (Some("times"), _) => {
+        match (check.variant("/entry/reentry", self.reentry), self.times) {
+            (Some(Reentry::Times(_)), Some(times @ 1..)) => terms.reentry = Reentry::Times(times),
+            (Some(Reentry::Times(_)), _) => {
                 check.add_problem("/entry/times", "out_of_range", "must be at least 1")
             }
-            _ => check.add_problem(
-                "/entry/reentry",
-                "invalid",
-                "must be none, out_then_in, daily, or times together with the field times",
-            ),
+            (Some(reentry), None) => terms.reentry = reentry,
+            (_, Some(_)) if !check.has_problem("/entry/reentry") => {
+                check.add_problem("/entry/reentry", "invalid", "must be times with the field times")
+            }
+            _ => (),
         }
 
         let mut doors = |pointer, seconds: u64| {

@@ -2,7 +2,7 @@
 //! for them.
 
 use axum::http::{HeaderMap, header};
-use boxoffice_import::listings::{self, ListingError, Listings, Options};
+use boxoffice_import::listings::{self, DateOrder, ListingError, Listings, Options};
 use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::ImportEventBody;
 use crate::endpoint::extract::Number;
 use crate::endpoint::response::HttpResult;
+use crate::http::check::Variant;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json;
 
@@ -33,8 +34,7 @@ pub struct FileQuery {
     time_zone: Option<String>,
     /// For a CSV file: whether the day or the month is first in dates such as 01/05/2027. Without
     /// it, such dates are refused.
-    #[schemars(extend("enum" = ["dmy", "mdy"]))]
-    date_order: Option<String>,
+    date_order: Option<Variant<DateOrder>>,
 }
 
 /// The events of a request, and what was left out of its file.
@@ -58,14 +58,12 @@ pub struct SkippedEntryOut {
 
 impl FileQuery {
     pub fn options(self) -> HttpResult<Options> {
-        let date_order = self.date_order.as_deref().map(str::parse).transpose();
         Ok(Options {
             price: self.price.map(|price| price.0),
             currency: self.currency,
             capacity: self.capacity.map(|capacity| capacity.0),
             time_zone: self.time_zone,
-            date_order: date_order
-                .map_err(|_| HttpProblem::field("?date_order", "invalid", "must be dmy or mdy"))?,
+            date_order: self.date_order.map(|name| name.checked("?date_order")).transpose()?,
         })
     }
 }
