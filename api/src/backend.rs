@@ -63,7 +63,7 @@ pub trait Backend:
     Events
     + Catalog
     + Booking
-    + Reservations
+    + BoxOffice
     + Orders
     + Refunds
     + Records

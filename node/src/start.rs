@@ -43,7 +43,8 @@ use crate::queue::beacon::Beacon;
 use crate::queue::join_list::{JoinLists, SharedFiles};
 use crate::replica::Replicas;
 use crate::service::workers;
-use crate::service::{self, Service, Sharding};
+use crate::service::{self, Service};
+use crate::texts::Texts;
 use crate::tickets::keys::Keyring;
 use crate::{api_config, payments};
 
@@ -145,7 +146,7 @@ async fn start(
     api.clock = Arc::new(move || clock.clock().0);
     let api = Api::new(Arc::clone(&service) as Arc<dyn Backend>, api, hub)
         .context("cannot set up the HTTP API")?;
-    service.sharding.api.get_or_init(|| api.clone());
+    service.answers.api.get_or_init(|| api.clone());
     if let Some(address) = &config.probes {
         let listener = tokio::net::TcpListener::bind(address)
             .await
@@ -218,13 +219,14 @@ pub(crate) fn assemble(
     raft.announce_settings(shared_settings::fingerprints(config, secret));
     let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
     let beacon = Beacon::new(&config.beacon)?;
-    let mail = service::mail::State::new(config, mail::open(config)?, standby.clone())?;
+    let mail = service::mail::State::new(config, mail::open(config)?, standby.clone());
+    let texts = Texts::of(&config.site.language)?;
     let service = Arc::new_cyclic(|this| Service {
         this: Weak::clone(this),
         node: config.node,
         counts: config.groups,
         shard: replicas.shard,
-        sharding: Sharding::default(),
+        cluster_name: config.cluster.clone(),
         raft: Arc::clone(raft),
         groups: config
             .groups
@@ -234,17 +236,24 @@ pub(crate) fn assemble(
         replicas,
         feed,
         credentials: Credentials::new(secret),
-        items: workers::Items::default(),
+        items: Default::default(),
+        links: Default::default(),
+        site: Arc::new(config.site.clone()),
+        base_url: config.public_url_base(),
+        texts,
+        keyring: outside.keyring,
+        images: media,
+        past_events: archive,
+        base: Default::default(),
+        views: service::views::State::new(Arc::clone(&outside.provider)),
         booking: service::booking::State::new(&event_groups),
         payments: service::payments::State::new(outside.provider, outside.pacer, &config.payment),
-        tickets: service::tickets::State::new(outside.keyring),
         queue: service::queue::State::new(config.groups, beacon),
         catalog: service::catalog::State::new(outside.index),
         accounts: service::accounts::State::new(config, outside.passwords),
         mail,
-        media: service::media::State::new(media),
         changes: service::changes::State::new(secret, outside.webhook_sender, standby),
-        archive: service::archive::State::new(archive, config.archive.after_days),
+        archive: service::archive::State::new(config.archive.after_days),
         backup: service::backup::State::new(config.backup.clone(), config.data_dir.clone(), secret),
         cluster: service::cluster::State::new(
             config,
@@ -252,7 +261,7 @@ pub(crate) fn assemble(
             outside.certificates,
             shared_files,
         ),
-        alerts: service::cluster::alerts_worker::State::new(config),
+        answers: Default::default(),
     });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
     raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);

@@ -8,6 +8,7 @@ mod invariants;
 mod jobs;
 pub mod jobs_worker;
 mod original;
+mod remote_history;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -28,7 +29,6 @@ pub struct State {
     status: Arc<SharedStatus>,
     /// Fingerprint of the cluster's secret.
     secret: [u8; 32],
-    selling: after_restore::Selling,
     /// The result of the last check of each group.
     broken: Mutex<BTreeMap<GroupId, Vec<Violation>>>,
 }
@@ -40,7 +40,6 @@ impl State {
             data_dir,
             status: Arc::default(),
             secret: fingerprint(secret),
-            selling: Default::default(),
             broken: Mutex::default(),
         }
     }

@@ -5,7 +5,6 @@ pub mod hold;
 mod prices;
 pub mod prices_worker;
 mod promos;
-mod sale;
 mod seat_map_history;
 mod waitlist;
 

@@ -14,13 +14,11 @@ mod problems;
 pub mod readiness;
 pub mod registry;
 pub mod replicas_worker;
-mod retention;
 mod status;
 
 use std::sync::Arc;
 
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::ids::ClusterName;
 use boxoffice_ledger::model::members::Founder;
 use parking_lot::Mutex;
 
@@ -29,7 +27,6 @@ use crate::cluster::damage::Damage;
 use crate::queue::join_list::SharedFiles;
 
 pub struct State {
-    name: ClusterName,
     /// Whether a load balancer chooses the nodes for clients.
     has_proxies: bool,
     /// Empty on a node that joined later.
@@ -39,9 +36,8 @@ pub struct State {
     shared_files: SharedFiles,
     /// What the current membership change waits for, on the leader of the catalog.
     settling: Mutex<Option<String>>,
-    retention: Mutex<retention::RetentionClock>,
     damage: Mutex<Damage>,
-    past_failures: problems::PastFailures,
+    alerts: alerts_worker::State,
 }
 
 impl State {
@@ -52,20 +48,14 @@ impl State {
         shared_files: SharedFiles,
     ) -> Self {
         Self {
-            name: config.cluster.clone(),
             has_proxies: !config.limits.proxies.is_empty(),
             founders,
             certificates,
             shared_files,
             settling: Mutex::default(),
-            retention: Mutex::default(),
             damage: Mutex::default(),
-            past_failures: Mutex::default(),
+            alerts: alerts_worker::State::new(config),
         }
-    }
-
-    pub fn name(&self) -> &ClusterName {
-        &self.name
     }
 
     /// False on a node that joined later.

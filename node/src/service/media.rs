@@ -3,7 +3,6 @@
 pub mod fetch_worker;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
@@ -15,26 +14,11 @@ use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::Service;
-use super::catalog::events::{check_role, invalid};
-use crate::media::Library;
+use super::base::access::check_role;
+use super::base::input::invalid;
 
 /// How long an upload may wait for a CPU, no matter how long its transfer took.
 const DRAW_TIMEOUT: Duration = Duration::from_secs(5);
-
-pub struct State {
-    library: Arc<Library>,
-}
-
-impl State {
-    pub fn new(library: Arc<Library>) -> Self {
-        Self { library }
-    }
-
-    /// For events, which link to their images, and for backups, which copy them.
-    pub fn library(&self) -> &Arc<Library> {
-        &self.library
-    }
-}
 
 #[async_trait]
 impl MediaLibrary for Service {
@@ -46,7 +30,7 @@ impl MediaLibrary for Service {
     ) -> BackendResult<StoredMedia> {
         check_role(caller, Role::Coordinator)?;
         let stored =
-            self.media.library.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
+            self.images.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
         tracing::info!(
             user = %caller.user,
             image = %stored.hash,
@@ -62,7 +46,7 @@ impl MediaLibrary for Service {
         hash: MediaHash,
         width: Option<u32>,
     ) -> BackendResult<MediaFile> {
-        self.media.library.get(cx.deadline, hash, width).await
+        self.images.get(cx.deadline, hash, width).await
     }
 }
 
@@ -78,7 +62,7 @@ impl Service {
             .flat_map(|event| event.images.iter().copied())
             .chain(more)
             .collect();
-        let library = &self.media.library;
+        let library = &self.images;
         let mut missing = Vec::new();
         for image in images {
             if library.lacks(image).await {
@@ -92,7 +76,7 @@ impl Service {
     /// Refuses images that were not uploaded, so that an event never refers to a missing image.
     pub(super) async fn check_images(&self, images: &[MediaHash]) -> BackendResult<()> {
         for (place, image) in images.iter().enumerate() {
-            if !self.media.library.ensure(*image).await? {
+            if !self.images.ensure(*image).await? {
                 return Err(invalid(
                     &format!("/images/{place}"),
                     "no_such_image",

@@ -7,7 +7,6 @@ mod exchange;
 mod metrics;
 pub mod orders;
 mod pay;
-mod payable;
 pub mod provider_reports;
 pub mod provider_reports_worker;
 pub mod reconcile;
@@ -25,12 +24,13 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::ids::AttemptId;
 use boxoffice_macros::async_trait;
-use tokio::sync::{Mutex, Semaphore};
+use tokio::sync::Mutex;
 
+use super::Service;
+use super::base::context::context_of_system;
 use crate::payments::health::EventStats;
 use crate::payments::pacer::{GlobalLimiter, Pacer};
 use crate::payments::{NoResponse, PaymentProvider, Payments};
-use crate::service::{Service, context_of_system};
 
 /// How long a node waits for a reservation from the catalog's leader. After that, it paces by
 /// itself.
@@ -51,13 +51,10 @@ pub struct State {
     /// How long buyers may take at their bank.
     bank_time_ms: u64,
     has_paypal: bool,
-    /// Permits for scans of whole sales by staff; see `records.rs`.
-    sale_scans: Arc<Semaphore>,
 }
 
 impl State {
     pub fn new(provider: Arc<dyn PaymentProvider>, pacer: Arc<Pacer>, config: &Payment) -> Self {
-        let sale_scans = Arc::new(Semaphore::new(records::SCANS_MAX));
         Self {
             provider,
             pacer,
@@ -66,7 +63,6 @@ impl State {
             bank_checks: Cache::new(bank::CHECKS_MAX),
             bank_time_ms: config.bank_time_ms(),
             has_paypal: config.has_paypal(),
-            sale_scans,
         }
     }
 

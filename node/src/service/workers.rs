@@ -1,71 +1,18 @@
-//! Background loops. Those of a group run on its leader only. Every step may run twice, such as
-//! during a change of leader: receivers identify commands by a natural key, so a repeat changes
-//! nothing.
-
-mod items;
+//! Starts the background loops of all areas.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{BackendResult, Context, Freshness};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_ledger::machine::Machine;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use strum::{IntoStaticStr, VariantArray};
 use tokio::task::JoinSet;
 
-use super::{Applied, Service};
+use super::base::workers::Worker;
 use super::{
-    accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments, queue,
-    tickets,
+    Service, accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments,
+    queue, tickets,
 };
-pub use items::{Failed, Items, Retry};
-
-/// The pause after a failure, and the polling interval without a notification.
-pub(super) const PAUSE: Duration = Duration::from_millis(500);
-
-/// Every worker, by the name that logs and problems give it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
-#[strum(serialize_all = "snake_case", const_into_str)]
-pub enum Worker {
-    AddressChanges,
-    AfterRestore,
-    Alerts,
-    ArchiveFiles,
-    Archiving,
-    Backups,
-    CatalogNews,
-    Draws,
-    Erasures,
-    FirstAdmin,
-    GuestErasures,
-    Images,
-    Invariants,
-    JoinLists,
-    Joins,
-    Levels,
-    Mail,
-    Members,
-    Outbox,
-    Payments,
-    Prices,
-    ProviderReports,
-    Provisioning,
-    QueueSteps,
-    Registry,
-    Replicas,
-    Search,
-    Summaries,
-    Views,
-    Webhooks,
-}
-
-impl Worker {
-    pub const ALL: &[Self] = Self::VARIANTS;
-}
 
 /// Starts all workers of this node.
 pub fn start(service: &Arc<Service>) {
@@ -154,45 +101,5 @@ impl Starter<'_> {
                 tokio::time::sleep_until(retry.at).await;
             }
         });
-    }
-}
-
-/// The context of a worker's write.
-pub(super) fn context() -> Context {
-    Context {
-        deadline: Instant::now() + Duration::from_secs(5),
-        freshness: Freshness::Local,
-        from: None,
-        request: RequestTag::NONE,
-        grant: None,
-    }
-}
-
-/// Writes a command that follows from what this node has read in any group. It gets a later
-/// timestamp than that.
-pub(super) async fn write<M: Machine>(
-    service: &Service,
-    group: GroupId,
-    command: &M::Command,
-) -> BackendResult<Applied<M::Outcome>> {
-    service.catch_up().await;
-    service.write::<M>(context(), group, command).await
-}
-
-pub(super) fn leads(service: &Service, group: GroupId) -> bool {
-    service.groups.get(&group).is_some_and(boxoffice_raft::group::Group::is_leader)
-}
-
-pub(super) fn leads_catalog(service: &Service) -> bool {
-    leads(service, CATALOG)
-}
-
-/// Waits for a notification, but not longer than [`PAUSE`].
-pub(super) async fn wait_for_work(waker: Option<&tokio::sync::Notify>) {
-    match waker {
-        Some(waker) => {
-            let _ = tokio::time::timeout(PAUSE, waker.notified()).await;
-        }
-        None => tokio::time::sleep(PAUSE).await,
     }
 }

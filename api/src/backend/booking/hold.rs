@@ -7,7 +7,8 @@ use boxoffice_ledger::seats::Reservation;
 use boxoffice_macros::async_trait;
 
 use crate::backend::{
-    BackendResult, Caller, Context, HoldView, Read, SaleRound, WriteContext, Written,
+    BackendResult, Caller, Context, HoldView, InPersonSale, Payment, Read, SaleRound, WriteContext,
+    Written,
 };
 
 /// What a buyer wants to hold, and on which terms.
@@ -73,9 +74,18 @@ pub trait Booking: Send + Sync + 'static {
     ) -> BackendResult<Written<HoldInfo>>;
 }
 
-/// Seats that sellers keep under a caller's name.
+/// Sales in person, and the seats that sellers keep under a caller's name.
 #[async_trait]
-pub trait Reservations: Send + Sync + 'static {
+pub trait BoxOffice: Send + Sync + 'static {
+    /// Sells a hold of the caller, who must be a seller, to a new guest.
+    async fn sell_in_person(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        sale: InPersonSale,
+    ) -> BackendResult<Written<Payment>>;
+
     /// The open reservations of an event, oldest first. With a text, those whose name or note
     /// matches it.
     async fn reservations(

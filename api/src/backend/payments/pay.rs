@@ -29,12 +29,4 @@ pub trait Payments: Send + Sync + 'static {
         hold: HoldId,
         method: String,
     ) -> BackendResult<Written<Payment>>;
-    /// Sells a hold of the caller, who must manage the event, to a new guest.
-    async fn sell_in_person(
-        &self,
-        write: WriteContext,
-        event: EventId,
-        hold: HoldId,
-        sale: InPersonSale,
-    ) -> BackendResult<Written<Payment>>;
 }

@@ -496,16 +496,6 @@ impl Payments for Fake {
         vec![PaymentMethod::Card]
     }
 
-    async fn sell_in_person(
-        &self,
-        _: WriteContext,
-        _: EventId,
-        _: HoldId,
-        _: InPersonSale,
-    ) -> BackendResult<Written<Payment>> {
-        self.stub()
-    }
-
     async fn pay(
         &self,
         write: WriteContext,

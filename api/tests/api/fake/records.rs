@@ -89,7 +89,17 @@ impl Records for Fake {
 }
 
 #[async_trait]
-impl Reservations for Fake {
+impl BoxOffice for Fake {
+    async fn sell_in_person(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: HoldId,
+        _: InPersonSale,
+    ) -> BackendResult<Written<Payment>> {
+        self.stub()
+    }
+
     async fn reservations(
         &self,
         _: Context,

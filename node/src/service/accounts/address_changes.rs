@@ -3,7 +3,8 @@
 //! stores the current step, so that a retry or a worker can continue. The old address gets a link
 //! that undoes the change.
 
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, MailClaim, Written};
+use boxoffice_api::backend;
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, MailClaim, Written};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, EmailStep};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand};
@@ -15,9 +16,10 @@ use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::Compose;
 use crate::new_id;
-use crate::service::catalog::events::invalid;
-use crate::service::mail::links::LinkRequest;
-use crate::service::{Applied, Service, refused};
+use crate::service::Service;
+use crate::service::base::input::invalid;
+use crate::service::base::links::LinkRequest;
+use crate::service::base::writes::{Applied, refused};
 use crate::texts::args;
 
 /// Maximum number of steps in one call, with some to spare. The worker completes a change that
@@ -40,9 +42,9 @@ impl Service {
         let user = account.id;
         let claim = Some(MailClaim::new("confirm", &email, cx.from));
         if *account.email == *email {
-            let link = format!("{}/#/email/{}", self.mail.base_url(), self.address_token(&email));
+            let link = format!("{}/#/email/{}", self.base_url, self.address_token(&email));
             return self.mail_soon(
-                LinkRequest::Written(self.mail.texts().email(email, "confirm-email", &args!(link))),
+                LinkRequest::Written(self.texts.email(email, "confirm-email", &args!(link))),
                 claim,
             );
         }
@@ -56,9 +58,9 @@ impl Service {
             return refused(rejection, applied.revision, applied.replayed);
         }
 
-        let link = format!("{}/#/email/{token}", self.mail.base_url());
+        let link = format!("{}/#/email/{token}", self.base_url);
         self.mail_soon(
-            LinkRequest::Written(self.mail.texts().email(email, "confirm-new-email", &args!(link))),
+            LinkRequest::Written(self.texts.email(email, "confirm-new-email", &args!(link))),
             claim,
         )
     }
@@ -112,7 +114,7 @@ impl Service {
     pub fn undo_link(&self, user: UserId, link: u64) -> String {
         format!(
             "{}/#/undo/{}",
-            self.mail.base_url(),
+            self.base_url,
             self.credentials.stable(Kind::Undo, Named { user, object: link.into() })
         )
     }

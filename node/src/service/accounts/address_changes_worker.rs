@@ -10,7 +10,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::UserId;
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, Worker, context, leads};
+use crate::service::base::workers::{PAUSE, Worker, context, leads};
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let Some(replica) = service.replicas.users.get(&group).cloned() else { return };

@@ -1,21 +1,24 @@
 //! What exists once per cluster: the first admin, in the group of slot 0, and the signing keys, in
 //! the catalog.
 
+use boxoffice_api::backend;
 use boxoffice_api::backend::{
-    self, BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::accounts::{AccountLedger, ClusterIdentity};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{AccountCommand, CatalogCommand, ClusterCommand, Role};
-use boxoffice_ledger::ids::{Request, Slot, UserId};
+use boxoffice_ledger::ids::{Request, Slot};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 
 use super::users::derived_request;
-use crate::service::catalog::events::check_role;
-use crate::service::{Applied, Service, audited, linearizable, refused};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::context::linearizable;
+use crate::service::base::writes::{Applied, audited, refused};
 
 impl Service {
     /// The group that stores what exists once per cluster.
@@ -24,14 +27,13 @@ impl Service {
     }
 
     /// The account that opened the first admin's link, and whether there has been any admin since.
-    async fn first_admin(&self, cx: Context) -> BackendResult<(Option<UserId>, bool)> {
-        let identity = self.ask(linearizable(cx), self.home_group()).identity().await?.value;
-        Ok((identity.claimed_by, identity.has_had_admin))
+    async fn first_admin(&self, cx: Context) -> BackendResult<ClusterIdentity> {
+        Ok(self.ask(linearizable(cx), self.home_group()).identity().await?.value)
     }
 
     /// Whether any account has ever been admin.
     pub(super) async fn claimed(&self, cx: Context) -> BackendResult<bool> {
-        Ok(self.first_admin(cx).await?.1)
+        Ok(self.first_admin(cx).await?.has_had_admin)
     }
 
     /// Ends the first admin's link, because an account becomes admin. `None` if another request has
@@ -74,10 +76,10 @@ impl Service {
         if !self.credentials.is_first_admin(token) {
             return Err(Failure::LinkExpired);
         }
-        let (first, is_over) = self.first_admin(cx).await?;
+        let ClusterIdentity { claimed_by: first, has_had_admin } = self.first_admin(cx).await?;
         let known = self.account_at(cx, &new.email).await?;
         let is_theirs = first.is_some() && first == known.as_ref().map(|account| account.id);
-        if (first.is_some() || is_over) && !is_theirs {
+        if (first.is_some() || has_had_admin) && !is_theirs {
             return Err(Failure::LinkExpired);
         }
 
@@ -90,7 +92,7 @@ impl Service {
         let user = account.user;
         let caller = Caller { user, role: account.role };
         let end = derived_request(derived_request(request));
-        if is_over {
+        if has_had_admin {
             return self
                 .end_claim(WriteContext { cx, caller, request: end })
                 .await?

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, context};
+use crate::service::base::workers::{PAUSE, context};
 
 pub async fn run(service: Arc<Service>) {
     loop {

@@ -15,7 +15,8 @@ use tokio::sync::OwnedMutexGuard;
 
 use crate::accounts::credentials::{Kind, Named};
 use crate::new_id;
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
 
 /// Maximum number of accounts that a device is known for: a family may share a computer.
 const ACCOUNTS_MAX: usize = 4;

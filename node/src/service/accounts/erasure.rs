@@ -24,8 +24,11 @@ use boxoffice_ledger::time::Timestamp;
 use futures::future::try_join_all;
 
 use crate::new_id;
-use crate::service::shards::{AddressChange, by_group};
-use crate::service::{Applied, Service, audited, linearizable, refused};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::groups::by_group;
+use crate::service::base::replies::AddressChange;
+use crate::service::base::writes::{Applied, audited, refused};
 
 impl Service {
     /// Erases an account, with the guests that were the same person. The audit trail names `admin`.

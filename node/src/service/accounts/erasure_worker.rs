@@ -14,7 +14,8 @@ use boxoffice_ledger::ids::{EventId, UserId};
 use super::erasure::closes_at;
 use crate::process::blocking::blocking;
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Worker, context, leads};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, context, leads};
 
 /// How long an erasure is left to its request.
 const TAKE_OVER_AFTER: Duration = Duration::from_secs(2);

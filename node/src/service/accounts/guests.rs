@@ -15,8 +15,10 @@ use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Compose, Email, notices};
 use crate::new_id;
-use crate::service::shards::AccountState;
-use crate::service::{Service, linearizable, refused};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::replies::AccountState;
+use crate::service::base::writes::refused;
 use crate::texts::args;
 
 /// Maximum number of a guest's orders in one e-mail.
@@ -146,11 +148,8 @@ impl Service {
         let link = self.guest_link(cx, guest).await?;
         let (text, orders) = self.newest_orders(guest)?;
         let tickets = self.mailed_orders(cx, guest.id, &orders).await?;
-        let args = args!(reason = self.mail.texts().get(reason), link, orders = text);
-        Ok(Email {
-            tickets,
-            ..self.mail.texts().email(guest.email.to_string(), "guest-tickets", &args)
-        })
+        let args = args!(reason = self.texts.get(reason), link, orders = text);
+        Ok(Email { tickets, ..self.texts.email(guest.email.to_string(), "guest-tickets", &args) })
     }
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all
@@ -162,7 +161,7 @@ impl Service {
         if !guest.is_guest_link(hash, at.plus(RENEW_BEFORE)) {
             self.guest_write(cx, guest.id, GuestCommand::Ask { token: hash }).await?;
         }
-        Ok(format!("{}/#/guest/{token}", self.mail.base_url()))
+        Ok(format!("{}/#/guest/{token}", self.base_url))
     }
 
     /// The paragraph with the links of the other guests who have an account's address and tickets
@@ -186,7 +185,7 @@ impl Service {
             return Ok(String::new());
         }
 
-        let mut text = format!("\n{}\n", self.mail.texts().get("other-guest-links"));
+        let mut text = format!("\n{}\n", self.texts.get("other-guest-links"));
         for guest in &guests {
             text += &format!("\n{}\n", self.guest_link(cx, guest).await?);
         }
@@ -201,12 +200,8 @@ impl Service {
         let mut text = String::new();
         for order in &orders {
             let Some(event) = self.event_view(order.event) else { continue };
-            text += &notices::ordered(
-                self.mail.texts(),
-                &self.account_ledger(group)?.read(),
-                &event,
-                order,
-            );
+            text +=
+                &notices::ordered(&self.texts, &self.account_ledger(group)?.read(), &event, order);
             text += "\n\n";
         }
         Ok((text, orders.iter().map(|order| order.id).collect()))

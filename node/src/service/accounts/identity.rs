@@ -2,8 +2,7 @@
 
 use std::net::IpAddr;
 
-use boxoffice_api::backend::Freshness;
-use boxoffice_api::backend::*;
+use boxoffice_api::backend::{Freshness, *};
 use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::catalog::KeyEpoch;
@@ -13,7 +12,7 @@ use boxoffice_ledger::time::Millis;
 use boxoffice_macros::async_trait;
 
 use crate::service::Service;
-use crate::service::mail::links::LinkRequest;
+use crate::service::base::links::LinkRequest;
 
 #[async_trait]
 impl Identity for Service {
@@ -98,11 +97,7 @@ impl Identity for Service {
         self.end_sessions(write, device).await
     }
 
-    async fn token_status(
-        &self,
-        cx: Context,
-        grant: &Grant,
-    ) -> BackendResult<(TokenStatus, Option<bool>)> {
+    async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenCheck> {
         self.token_status(Context { freshness: Freshness::Local, ..cx }, grant).await
     }
 

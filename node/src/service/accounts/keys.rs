@@ -12,8 +12,9 @@ use boxoffice_ledger::time::Now;
 
 use crate::accounts::credentials::{Kind, Named};
 use crate::new_id;
-use crate::service::shards::AccountState;
-use crate::service::{Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::replies::AccountState;
+use crate::service::base::writes::{audited, refused};
 
 impl Service {
     /// Creates a key. A repeated request gets the same text, which is derived from the request, and

@@ -1,8 +1,7 @@
 //! Setting a new password: with the old one, or with a mailed link.
 
-use boxoffice_api::backend::{
-    self, BackendResult, Caller, Context, Failure, WriteContext, Written,
-};
+use boxoffice_api::backend;
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, WriteContext, Written};
 use boxoffice_ledger::accounts::{Account, RESET_TTL};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand};
 use boxoffice_ledger::ids::{Request, SessionId};
@@ -10,7 +9,9 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Compose, Email};
-use crate::service::{Applied, Service, linearizable, refused};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::writes::{Applied, refused};
 use crate::texts::args;
 
 impl Service {
@@ -101,8 +102,8 @@ impl Service {
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        let link = format!("{}/#/reset/{token}", self.mail.base_url());
-        Ok(Some(self.mail.texts().email(account.email.to_string(), "reset", &args!(link))))
+        let link = format!("{}/#/reset/{token}", self.base_url);
+        Ok(Some(self.texts.email(account.email.to_string(), "reset", &args!(link))))
     }
 }
 

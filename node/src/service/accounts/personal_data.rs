@@ -1,7 +1,8 @@
 //! The trait `PersonalData`: names and exports. The steps of an erasure are in `erasure.rs`.
 
+use boxoffice_api::backend;
 use boxoffice_api::backend::{
-    self, BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read,
+    BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read,
     RefundView, TicketFilter, Tickets, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::AccountLedger;
@@ -12,9 +13,10 @@ use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_macros::async_trait;
 
 use crate::mail::Compose;
-use crate::service::mail::links::LinkRequest;
-use crate::service::shards::FoundOrder;
-use crate::service::{Service, refused};
+use crate::service::Service;
+use crate::service::base::links::LinkRequest;
+use crate::service::base::replies::FoundOrder;
+use crate::service::base::writes::refused;
 
 /// The limit of a page that has all items. Lists read one item more.
 const ALL: usize = usize::MAX - 1;
@@ -100,11 +102,8 @@ impl PersonalData for Service {
     ) -> BackendResult<Written<()>> {
         let account = self.own_account(cx, caller, password).await?;
         let revision = self.erase(cx, &account, None).await?;
-        let email = self.mail.texts().email(
-            account.email.to_string(),
-            "account-erased",
-            &Default::default(),
-        );
+        let email =
+            self.texts.email(account.email.to_string(), "account-erased", &Default::default());
         if account.has_trusted_address()
             && self.mail_soon(LinkRequest::Written(email), None).is_err()
         {

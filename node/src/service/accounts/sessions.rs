@@ -1,20 +1,25 @@
 //! Sessions: log-in, refresh, log-out, and whether a token is still valid.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, Grant, OpenedSession, Read, SessionView,
-    TokenStatus, Visitor, WriteContext, Written, unproved_session,
+    BackendResult, Caller, Context, Failure, Freshness, OpenedSession, Read, SessionView, Visitor,
+    WriteContext, Written, unproved_session,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_ledger::accounts::{Account, Session};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand, Role, SessionCommand};
-use boxoffice_ledger::ids::{SessionId, UserId};
+use boxoffice_ledger::ids::{Request, RequestId, SessionId, UserId};
+use boxoffice_ledger::model::tickets::{TicketAction, TicketState};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::accounts::credentials::{Kind, Named};
 use crate::accounts::passwords;
 use crate::new_id;
-use crate::service::shards::{AccountState, TokenState};
-use crate::service::{Applied, Service, linearizable, refused};
+use crate::service::Service;
+use crate::service::base::replies::AccountState;
+use crate::service::base::writes::{Applied, refused};
+
+/// How many of an account's newest tickets are searched for offers.
+const OFFERS_MAX: usize = 1000;
 
 impl Service {
     /// Checks a password and opens a session. Without an account this takes as long as with a wrong
@@ -253,51 +258,36 @@ impl Service {
         Ok(version)
     }
 
-    /// Whether an access token is still valid, and whether its account's address is confirmed. The
-    /// answer is never cached.
-    pub(super) async fn token_status(
-        &self,
-        cx: Context,
-        grant: &Grant,
-    ) -> BackendResult<(TokenStatus, Option<bool>)> {
-        let (user, Some(version)) = (grant.caller.user, grant.version) else {
-            return Ok((TokenStatus::Good, None));
-        };
-        if !self.has_group(self.user_group(user))
-            && crate::testing::planted::is_cached(grant.session)
-        {
-            return Ok((TokenStatus::Good, None));
-        }
-
-        let TokenState { is_valid, email_confirmed } =
-            self.ask_user(cx, user).token_state(user, version, grant.session).await?.value;
-        let status = match is_valid {
-            Some(true) => TokenStatus::Good,
-            Some(false) => TokenStatus::Over,
-            None => TokenStatus::Unsure,
-        };
-        Ok((status, email_confirmed))
-    }
-
-    /// Fails if the caller's access ended during a write. The code that called this must then undo
-    /// the write.
-    pub async fn check_access_remains(&self, cx: Context) -> BackendResult<()> {
-        match cx.grant.filter(|grant| grant.version.is_some()) {
-            Some(grant) if self.confirmed_token_status(cx, &grant).await? != TokenStatus::Good => {
-                Err(Failure::LoggedOut)
+    /// Withdraws all offers of an account after all access to it has ended: an attacker may have
+    /// made them. Those that cannot be withdrawn now are refused when they are accepted.
+    pub async fn withdraw_all(&self, cx: Context, caller: Caller) {
+        let user = caller.user;
+        let now = self.clock();
+        let tickets = self
+            .ask_user(cx, user)
+            .tickets_of(user, OFFERS_MAX)
+            .await
+            .map(|read| read.value)
+            .unwrap_or_default();
+        let offered: Vec<_> = tickets
+            .iter()
+            .filter(|ticket| ticket.state(now) == TicketState::Offered)
+            .map(|ticket| (ticket.event, ticket.id))
+            .collect();
+        for (event, ticket) in offered {
+            let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
+            if self
+                .ticket_write(cx, event, request, TicketAction::Withdraw { ticket, user })
+                .await
+                .is_err()
+            {
+                tracing::debug!(
+                    %ticket,
+                    "failed to withdraw an offer from before all access to its owner's \
+                     account ended"
+                );
             }
-            _ => Ok(()),
         }
-    }
-
-    /// The same, confirmed by a quorum. A session that is still unknown then has ended.
-    pub(super) async fn confirmed_token_status(
-        &self,
-        cx: Context,
-        grant: &Grant,
-    ) -> BackendResult<TokenStatus> {
-        let (status, _) = self.token_status(linearizable(cx), grant).await?;
-        Ok(if status == TokenStatus::Good { status } else { TokenStatus::Over })
     }
 }
 

@@ -8,9 +8,11 @@ use boxoffice_ledger::ids::UserId;
 use boxoffice_macros::async_trait;
 
 use crate::new_id;
-use crate::service::catalog::events::{check_role, invalid};
-use crate::service::catalog::venues::page_of;
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::context::linearizable;
+use crate::service::base::input::invalid;
+use crate::service::base::pages::page_of;
 
 #[async_trait]
 impl Team for Service {

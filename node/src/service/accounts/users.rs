@@ -1,21 +1,23 @@
 //! Accounts: registration, look-up by address, passwords and roles.
 
 use boxoffice_api::auth::password;
+use boxoffice_api::backend;
 use boxoffice_api::backend::{
-    self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, SecondFactor,
+    BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, SecondFactor,
     WriteContext, Written,
 };
 use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
-use boxoffice_ledger::time::Now;
 
 use crate::accounts::passwords::Busy;
 use crate::new_id;
-use crate::service::catalog::events::check_role;
-use crate::service::shards::{AccountState, AddressOwner};
-use crate::service::{Applied, Service, audited, linearizable, refused, some};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::context::linearizable;
+use crate::service::base::replies::AddressOwner;
+use crate::service::base::writes::{Applied, audited, refused};
 
 impl From<Busy> for Failure {
     fn from(_: Busy) -> Self {
@@ -43,16 +45,6 @@ impl Service {
             second_factor,
             is_suspended,
         }
-    }
-
-    /// Writes a command to the group of an account.
-    pub async fn write_account(
-        &self,
-        cx: Context,
-        user: UserId,
-        command: &AccountCommand,
-    ) -> BackendResult<Applied<AccountOutcome>> {
-        self.write::<AccountLedger>(cx, self.user_group(user), command).await
     }
 
     /// Registers a customer.
@@ -112,27 +104,6 @@ impl Service {
         let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
         let account = self.account_now(cx, pointer.user).await?;
         Ok(account.filter(|account| *account.email == *email))
-    }
-
-    /// An account, confirmed by a quorum.
-    pub async fn account_now(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
-        Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.account)
-    }
-
-    /// Like [`Service::find`], for a part of an account in any shard. `select` also gets the times
-    /// of its group.
-    pub async fn find_in_account<T>(
-        &self,
-        cx: Context,
-        user: UserId,
-        select: impl Fn(Account, Now) -> Option<T>,
-    ) -> BackendResult<Option<Read<T>>> {
-        let select = |AccountState { account, now }| select(account?, now);
-        let found = some(self.ask_user(cx, user).account(user).await?.map(select));
-        if found.is_some() || cx.freshness.is_linearizable() {
-            return Ok(found);
-        }
-        Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(select)))
     }
 
     /// The caller's own account, if the password is right. An attacker with a stolen session may be

@@ -52,7 +52,7 @@ impl ArchiveAdmin for Service {
                 .collect(),
             missing_count: missing.len(),
             missing: missing.into_iter().take(LISTED_MAX).map(missing_file).collect(),
-            cache_bytes: self.archive.files.orders.bytes.load(Relaxed),
+            cache_bytes: self.past_events.orders.bytes.load(Relaxed),
         })
     }
 
@@ -91,7 +91,7 @@ impl ArchiveAdmin for Service {
         for stub in rest.collect::<Vec<&Stub>>() {
             for listed in stub.files().collect::<Vec<_>>() {
                 check.files += 1;
-                if self.archive.files.verify(listed).await {
+                if self.past_events.verify(listed).await {
                     continue;
                 }
                 if repair && self.repair(listed).await {
@@ -120,12 +120,12 @@ impl Service {
         &self,
         listed: ListedFile,
     ) -> Result<bytes::Bytes, crate::archive::Unreadable> {
-        self.archive.files.read(listed, &self.other_replicas(self.event_group(listed.event))).await
+        self.past_events.read(listed, &self.other_replicas(self.event_group(listed.event))).await
     }
 
     /// The files that this node is known to lack.
     pub fn missing_files(&self) -> Vec<ListedFile> {
-        let missing = self.archive.files.missing.lock().clone();
+        let missing = self.past_events.missing.lock().clone();
         let listed = |(id, event)| {
             self.seats(event)
                 .ok()?
@@ -149,7 +149,7 @@ impl Service {
                 "failed to take an archive file from the backups: {error:#}"
             );
         }
-        self.archive.files.verify(listed).await
+        self.past_events.verify(listed).await
     }
 
     async fn copy_from_backup(&self, listed: ListedFile) -> anyhow::Result<()> {
@@ -159,7 +159,7 @@ impl Service {
         for cluster in location.clusters().await? {
             if let Ok(Some(file)) = backup::archive::read(&location.open(cluster)?, listed.id).await
             {
-                return Ok(self.archive.files.store(listed.id, file).await?);
+                return Ok(self.past_events.store(listed.id, file).await?);
             }
         }
         anyhow::bail!("{} has no intact copy", location.name())
@@ -185,8 +185,8 @@ impl Service {
     }
 
     pub fn of_archive(&self) -> Vec<Metric> {
-        let counters = &self.archive.files.counters;
-        let cache = &self.archive.files.orders;
+        let counters = &self.past_events.counters;
+        let cache = &self.past_events.orders;
         let missing = self.missing_files().into_iter().filter(|listed| listed.is_needed).count();
         vec![
             Metric::gauge(

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use boxoffice_api::backend::{BackendResult, Context, Failure, Revision};
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::limits::PLAN_CHUNK_BYTES;
 use boxoffice_ledger::command::{ArchiveCommand, ArchiveFile, Event, EventStatus, SeatCommand};
 use boxoffice_ledger::digest::Digest;
@@ -17,14 +17,15 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_raft::crash_point;
 use futures::future::join_all;
 
-use super::reads::unreadable;
 use crate::archive::Unreadable;
 use crate::archive::files::{FILE_BYTES_MAX, Files, pack, unpack};
 use crate::backup::restore::format_time;
 use crate::process::blocking::blocking;
 use crate::queue::join_list::is_kept;
-use crate::service::payments::records::report::months_of;
-use crate::service::{Service, refused};
+use crate::service::Service;
+use crate::service::base::writes::refused;
+use crate::service::views::calendar::months_of;
+use crate::service::views::records::unreadable;
 
 /// Pieces of a recall that are proposed at once. Bookings of other events get their turn between
 /// them.
@@ -110,14 +111,6 @@ impl Service {
         Ok(())
     }
 
-    /// The other nodes that have a replica of a group, with or without a vote.
-    pub fn other_replicas(&self, group: GroupId) -> Vec<NodeId> {
-        let Some(status) = self.groups.get(&group).map(boxoffice_raft::group::Group::status) else {
-            return Vec::new();
-        };
-        status.voters.into_iter().chain(status.learners).filter(|node| *node != self.node).collect()
-    }
-
     /// Archives an event that is over and settled, however recently. Does nothing if it is
     /// archived.
     ///
@@ -150,7 +143,7 @@ impl Service {
         // command.
         let replicas = self.other_replicas(group);
         self.check_finished(&sale).or_else(|rejection| refused(rejection, revision, false))?;
-        let files = self.archive.files.files.clone();
+        let files = self.past_events.files.clone();
         let at = at.max(self.clock());
         let view = self.view_of_sale(event)?;
         let written = blocking(move || match sale.check_settled(at) {
@@ -167,7 +160,7 @@ impl Service {
         crash_point!("archive.after_file");
         let timeout = cx.deadline.saturating_duration_since(Instant::now());
         let copies = join_all(
-            replicas.iter().map(|&replica| self.archive.files.copy_to(replica, file.id, timeout)),
+            replicas.iter().map(|&replica| self.past_events.copy_to(replica, file.id, timeout)),
         )
         .await;
         if let Some((replica, _)) = replicas.iter().zip(copies).find(|(_, is_kept)| !is_kept) {
@@ -248,8 +241,7 @@ impl Service {
             };
             if loaded.replace(stub.file.id) != Some(stub.file.id) {
                 let file = self
-                    .archive
-                    .files
+                    .past_events
                     .read(stub.newest_file(), &self.other_replicas(group))
                     .await
                     .map_err(unreadable)?;
@@ -274,7 +266,7 @@ impl Service {
                     .await
             {
                 if let SeatOutcome::Rejected(rejection) = applied?.outcome {
-                    self.archive.files.count_failure();
+                    self.past_events.count_failure();
                     tracing::error!(
                         %event,
                         file = %stub.file.id,

@@ -9,7 +9,8 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Worker, context, leads};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, context, leads};
 
 const EVERY: Duration = Duration::from_secs(10);
 /// All stubs are compared with the catalog in every sixth round. The request that changes a date
@@ -78,7 +79,7 @@ async fn archive_due(service: &Service, group: GroupId) {
 }
 
 fn failed(service: &Service, failure: Failure) -> Failed {
-    service.archive.files.count_failure();
+    service.past_events.count_failure();
     failure.into()
 }
 

@@ -8,7 +8,8 @@ use boxoffice_ledger::seats::{ListedFile, Stubs};
 
 use crate::process::blocking::blocking;
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::Worker;
 
 /// The pause between two passes over all files.
 const EVERY: Duration = Duration::from_secs(10);
@@ -27,7 +28,7 @@ pub async fn run(service: Arc<Service>) {
             for files in stubs.files().collect::<Vec<_>>().chunks(FILES_AT_ONCE) {
                 check(&service, files.to_vec()).await;
                 tokio::time::sleep(PAUSE_PER_FILE * files.len() as u32).await;
-                service.archive.files.forget_unused();
+                service.past_events.forget_unused();
             }
         }
         remove_join_lists(&service, &all).await;
@@ -36,13 +37,13 @@ pub async fn run(service: Arc<Service>) {
 
 /// Looks for these files, and fetches those that have gone missing.
 async fn check(service: &Service, files: Vec<ListedFile>) {
-    let here = service.archive.files.files.clone();
+    let here = service.past_events.files.clone();
     let lacking = blocking(move || {
         Ok(files.into_iter().filter(|listed| !here.has(listed.id)).collect::<Vec<_>>())
     })
     .await;
     for listed in lacking.unwrap_or_default() {
-        if !service.archive.files.missing.lock().contains_key(&listed.id) {
+        if !service.past_events.missing.lock().contains_key(&listed.id) {
             fetch(service, listed).await;
         }
     }

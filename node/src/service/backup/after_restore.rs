@@ -3,7 +3,6 @@
 //! the ones that were open at the cut. Nothing is sold until each has had one try. The catalog
 //! records whether some money is still owed, and its leader retries that while sales go on.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
@@ -25,11 +24,14 @@ use futures::{FutureExt, StreamExt, TryStreamExt, stream};
 
 use crate::new_id;
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};
-use crate::service::catalog::events::bad_cursor;
+use crate::service::Service;
+use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::items::Failed;
+use crate::service::base::pages::bad_cursor;
+use crate::service::base::workers::Worker;
+use crate::service::base::writes::{audited, refused};
 use crate::service::payments::UNDECIDED;
 use crate::service::payments::provider_reports::RetryReason;
-use crate::service::workers::{Failed, Worker};
-use crate::service::{Service, audited, context_of_system, linearizable, refused};
 
 /// Concurrent calls to the provider, for each group.
 const CONCURRENCY: usize = 32;
@@ -37,11 +39,6 @@ const CONCURRENCY: usize = 32;
 const GROUP_TIME: Duration = Duration::from_secs(300);
 /// How far the provider's clock may be behind ours, in seconds.
 pub(super) const CLOCKS_S: u64 = 300;
-
-/// Whether this node may sell. Once true, this never changes: after its recovery a cluster stays
-/// open.
-#[derive(Default)]
-pub(super) struct Selling(AtomicBool);
 
 /// The result of settling payments.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -145,24 +142,6 @@ impl Restores for Service {
 }
 
 impl Service {
-    /// Fails after a restore, until the cluster is activated and its payments are settled.
-    pub fn check_open(&self) -> BackendResult<()> {
-        if self.backup.selling.0.load(Ordering::Relaxed) {
-            return Ok(());
-        }
-        let catalog = self.replicas.catalog.read();
-        if !catalog.backup_status().is_open() {
-            return Err(Failure::Restoring);
-        }
-        if catalog.at().0 == 0 {
-            // An empty catalog does not know of a restore yet. It has no events to sell either, so
-            // do not remember this result.
-            return Ok(());
-        }
-        self.backup.selling.0.store(true, Ordering::Relaxed);
-        Ok(())
-    }
-
     /// Tries to settle all payments that the restore left open. It can be repeated after a failure
     /// without doing anything twice.
     ///

@@ -11,7 +11,8 @@ use boxoffice_ledger::time::Timestamp;
 
 use super::after_restore::Settled;
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Worker, leads_catalog, write};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, leads_catalog, write};
 
 pub async fn run(service: Arc<Service>) {
     let mut is_logged = false;

@@ -10,7 +10,7 @@ use futures::FutureExt;
 
 use super::jobs_worker::keep_log;
 use crate::service::Service;
-use crate::service::workers::{PAUSE, Worker};
+use crate::service::base::workers::{PAUSE, Worker};
 
 const HOUR_US: u64 = 3_600_000_000;
 

@@ -13,8 +13,9 @@ use crate::backup::replay::pause_commands;
 use crate::backup::target::run_in_background;
 use crate::problems::{Kind, Problem};
 use crate::replica::Replica;
-use crate::service::workers::write;
-use crate::service::{Service, context_of_system, linearizable};
+use crate::service::Service;
+use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::workers::write;
 
 impl Service {
     /// Checks a copy of this node's ledger of a group, and that its newest snapshot loads, on a

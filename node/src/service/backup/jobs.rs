@@ -18,14 +18,16 @@ use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
+use super::remote_history::RemoteHistory;
 use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
 use crate::backup::location::default_dir;
 use crate::backup::status::Running;
 use crate::backup::target::fresh_id;
 use crate::problems::{Kind, Problem};
-use crate::service::catalog::events::check_role;
-use crate::service::shards::RemoteHistory;
-use crate::service::{Service, audited, context_of_system, linearizable, refused};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::writes::{audited, refused};
 
 /// After this long without a leader of the catalog, backups count as stopped.
 const LEADERLESS_MS: u64 = 5 * 60 * 1000;
@@ -137,7 +139,7 @@ impl Service {
         let incarnation =
             self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
         Ok(ClusterInfo {
-            cluster: self.cluster.name().clone(),
+            cluster: self.cluster_name.clone(),
             cluster_id,
             secret,
             incarnation,

@@ -25,17 +25,19 @@ use boxoffice_raft::time::stamp::is_ahead;
 use futures::FutureExt;
 use tokio::sync::Notify;
 
+use crate::backup;
 use crate::backup::archive::StoredFiles;
 use crate::backup::chain::{Chain, Cut, MaybeComplete, Reading};
 use crate::backup::format::name;
-use crate::backup::reading;
 use crate::backup::restore::format_time;
 use crate::backup::retention::{Abandoned, forget_old};
 use crate::backup::target::Target;
-use crate::backup::{self, chain, disk, lists, location, media};
-use crate::service::shards::KeptList;
-use crate::service::workers::{Worker, context, leads_catalog, write};
-use crate::service::{Service, blocking_messages, linearizable};
+use crate::backup::{chain, disk, lists, location, media, reading};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::replies::KeptList;
+use crate::service::base::wire::blocking_messages;
+use crate::service::base::workers::{Worker, context, leads_catalog, write};
 
 /// How often to check whether something is due.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -671,9 +673,7 @@ async fn add_images(
         .events()
         .flat_map(|event| event.images.iter().copied())
         .collect();
-    let get = |image| {
-        async move { service.media.library().stored_file(image).await.ok().flatten() }.boxed()
-    };
+    let get = |image| async move { service.images.stored_file(image).await.ok().flatten() }.boxed();
     let missing = media::add(target, images, known, &get).await?;
     if missing > 0 {
         tracing::warn!(missing, "images of events missing on this node and in the backup");

@@ -100,7 +100,7 @@ impl Service {
                 Err(_) => continue,
             };
             let is_related = stored.manifest.secret == self.backup.secret
-                && stored.manifest.cluster == self.cluster.name().0;
+                && stored.manifest.cluster == self.cluster_name.0;
             if is_original || is_related {
                 until_us = until_us.max(Some(stored.until_us()?));
             }

@@ -2,8 +2,8 @@
 //! payment provider is not involved.
 
 use boxoffice_api::backend::{
-    BackendResult, Booking, Context, Failure, HoldInput, InPersonSale, Payment, Person, Read,
-    Reservations, WriteContext, Written,
+    BackendResult, BoxOffice, Context, Failure, HoldInput, InPersonSale, Payment, Person, Read,
+    WriteContext, Written,
 };
 use boxoffice_ledger::command::{HoldBounds, PaymentCommand, ReservationAction, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
@@ -13,9 +13,11 @@ use boxoffice_ledger::seats::{Reservation, SeatLedger};
 use boxoffice_macros::async_trait;
 use boxoffice_search::NameQuery;
 
-use super::hold::{check_same_slot, hold_of};
+use super::hold::hold_of;
 use crate::new_id;
-use crate::service::{Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::input::check_same_slot;
+use crate::service::base::writes::{audited, refused};
 
 impl Service {
     /// The hold is neither shed nor bound to a sale round: someone is standing at the counter.
@@ -49,9 +51,19 @@ impl Service {
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 
+    /// The next slot whose accounts this node has, if there is one, so that an anonymous sale needs
+    /// no other shard.
+    fn slot_in_own_shard(&self, from: u16) -> Slot {
+        let mut slots = (0..4096).map(|step| Slot::new(from.wrapping_add(step)));
+        slots.find(|slot| self.has_group(self.user_slot_group(*slot))).unwrap_or(Slot::new(from))
+    }
+}
+
+#[async_trait]
+impl BoxOffice for Service {
     /// If the sale fails after the guest was created, the guest is forgotten like any other who
     /// bought nothing.
-    pub async fn sell_hold(
+    async fn sell_in_person(
         &self,
         write: WriteContext,
         event: EventId,
@@ -62,7 +74,7 @@ impl Service {
         check_same_slot(event, hold)?;
         self.check_open()?;
         self.event_for(cx, caller, Role::Seller, event).await?;
-        self.get_hold(cx, caller, event, hold).await?;
+        self.own_hold(cx, caller, event, hold).await?;
 
         // Booking needs no such proof, but this issues tickets without a payment.
         self.check_access_remains(cx).await?;
@@ -103,16 +115,6 @@ impl Service {
         }
     }
 
-    /// The next slot whose accounts this node has, if there is one, so that an anonymous sale needs
-    /// no other shard.
-    fn slot_in_own_shard(&self, from: u16) -> Slot {
-        let mut slots = (0..4096).map(|step| Slot::new(from.wrapping_add(step)));
-        slots.find(|slot| self.has_group(self.user_slot_group(*slot))).unwrap_or(Slot::new(from))
-    }
-}
-
-#[async_trait]
-impl Reservations for Service {
     async fn reservations(
         &self,
         cx: Context,

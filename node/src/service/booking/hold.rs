@@ -4,10 +4,9 @@
 use std::time::Instant;
 
 use boxoffice_api::backend::{
-    BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Progress, Read,
-    Revision, SaleRound, SaleStage, WriteContext, Written,
+    BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision,
+    SaleRound, SaleStage, WriteContext, Written,
 };
-use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{HoldBounds, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, Request, UserId};
@@ -15,14 +14,14 @@ use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
-use boxoffice_ledger::time::Now;
 use boxoffice_macros::async_trait;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::booking::overload::{Arrival, HoldPermit, Pace};
 use crate::new_id;
-use crate::service::catalog::events::invalid;
-use crate::service::{Applied, Service, refused};
+use crate::service::Service;
+use crate::service::base::input::{check_same_slot, invalid};
+use crate::service::base::writes::{Applied, refused};
 
 /// Holds per event group that may wait for the log although nothing is left.
 pub const SOLD_OUT_HOLDS_MAX: usize = 256;
@@ -78,16 +77,7 @@ impl Booking for Service {
         event: EventId,
         hold: HoldId,
     ) -> BackendResult<Read<HoldView>> {
-        let select = |ledger: &SeatLedger| {
-            let hold = ledger.hold(event, hold)?;
-            let payment = hold
-                .order
-                .and_then(|order| ledger.order(event, order))
-                .and_then(|view| Progress::of(&view.order));
-            Some(HoldView { hold, payment })
-        };
-        let found = self.find(cx, self.seats(event)?, select).await?;
-        found.filter(|found| found.value.hold.user == caller.user).ok_or(Failure::NotFound("hold"))
+        self.own_hold(cx, caller, event, hold).await
     }
 
     async fn set_ticket_types(
@@ -301,12 +291,6 @@ impl Service {
         permit.map_err(|_| Failure::Overloaded(1_000))
     }
 
-    /// The times of the next entry of a group, if this node led it.
-    pub fn times(&self, group: GroupId) -> Now {
-        let clock = self.clock();
-        Now { at: clock, clock, steady: self.steady(group) }
-    }
-
     /// Limits on this caller's hold that do not follow from the event's terms.
     pub(super) async fn hold_bounds(
         &self,
@@ -346,15 +330,6 @@ impl Service {
                 .email_confirmed),
             known => Ok(known),
         }
-    }
-}
-
-/// Refuses a hold of another event without a log entry, if its slot differs from the event's.
-pub fn check_same_slot(event: EventId, hold: HoldId) -> BackendResult<()> {
-    if hold.slot() == event.slot() {
-        Ok(())
-    } else {
-        Err(invalid("/hold", "wrong_event", "the hold belongs to another event"))
     }
 }
 

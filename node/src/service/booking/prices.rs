@@ -14,8 +14,9 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_macros::async_trait;
 
-use crate::service::catalog::events::invalid;
-use crate::service::{Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::input::invalid;
+use crate::service::base::writes::{audited, refused};
 
 #[async_trait]
 impl Pricing for Service {

@@ -12,7 +12,8 @@ use boxoffice_ledger::seats::{DueStep, EventSale, SeatLedger};
 use boxoffice_ledger::states::SaleState;
 
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker, leads, write};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{Worker, leads, write};
 
 const EVERY: Duration = Duration::from_secs(1);
 

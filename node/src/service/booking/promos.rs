@@ -11,8 +11,9 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{AllocationView, EventSale, Promo, SeatLedger, Tally};
 use boxoffice_macros::async_trait;
 
-use crate::service::catalog::events::bad_cursor;
-use crate::service::{Applied, Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::pages::bad_cursor;
+use crate::service::base::writes::{Applied, audited, refused};
 
 #[async_trait]
 impl Promotions for Service {
@@ -114,19 +115,6 @@ impl Service {
             }
             _ => Ok(applied),
         }
-    }
-
-    /// A view of an event's sale after a write.
-    pub async fn read_after_write<T>(
-        &self,
-        cx: Context,
-        event: EventId,
-        applied: &Applied<SeatOutcome>,
-        select: impl Fn(&EventSale) -> Option<T>,
-    ) -> BackendResult<T> {
-        let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
-        let sale = self.frozen_sale(fresh, event).await.map_err(|_| Failure::Unknown)?;
-        select(&sale.value).ok_or(Failure::Unknown)
     }
 
     /// Reads the sale of an event that the caller may manage.

@@ -9,9 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{
-    BackendResult, Catalog, Context, Failure, Freshness, Read, Revision, SeatMap,
-};
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision, SeatMap};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
@@ -21,7 +19,7 @@ use bytes::Bytes;
 
 use crate::changes::journal::{Journal, WHOLE};
 use crate::service::Service;
-use crate::service::catalog::events::invalid;
+use crate::service::base::input::invalid;
 
 /// Bytes per read of the journal, and the maximum number of reads. An older map is not available.
 const READ_BYTES: usize = 1024 * 1024;
@@ -57,7 +55,7 @@ impl Service {
         }
 
         let cx = Context { freshness: Freshness::AtLeast(revision), ..cx };
-        let Read { value: mut map, revision: now, age_ms } = self.seat_map(cx, id).await?;
+        let Read { value: mut map, revision: now, age_ms } = self.current_seat_map(cx, id).await?;
         let replica = self.seats(id)?;
         let last = replica.index();
         while !replica.has_published(last) {

@@ -7,7 +7,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
-use boxoffice_ledger::ids::{EventId, PerformerId, Request, VenueId};
+use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
 use boxoffice_ledger::model::ticket_types::TypePrice;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
@@ -15,7 +15,9 @@ use boxoffice_ledger::outcome::Rejection;
 use super::import::names::{of_person, place};
 use super::venues::{blank_venue, changed_venue};
 use crate::new_id;
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::input::part_of;
 
 impl Service {
     /// The event to store. Nothing is written unless all checks pass. If a later step fails, a
@@ -227,13 +229,6 @@ impl Service {
             .value
             .id)
     }
-}
-
-/// The context of a step of a request. The step has its own request id, which is the same in every
-/// retry.
-pub fn part_of(write: WriteContext, step: &str) -> WriteContext {
-    let id = new_id::request(b"step", write.request.id.0, step.as_bytes()).id;
-    WriteContext { request: Request { id, ..write.request }, ..write }
 }
 
 /// The invalid fields that a check found. Its other failures stay failures.

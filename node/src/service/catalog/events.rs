@@ -5,13 +5,12 @@ use std::time::Instant;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Catalog, Context, EventFilter, EventInput, EventView, Events, Failure,
-    ManagedEvent, Page, Problem, Read, Recipients, Records, SavedEvent, UnreachableBuyer, When,
-    WriteContext, Written,
+    ManagedEvent, Page, Read, Recipients, SavedEvent, UnreachableBuyer, When, WriteContext,
+    Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
     BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand,
@@ -26,10 +25,14 @@ use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 use futures::future::try_join_all;
 
-use super::venues::page_of;
 use crate::catalog::event_lists::Rank;
-use crate::service::shards::CurrentTerms;
-use crate::service::{Service, audited, linearizable, refused};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::context::linearizable;
+use crate::service::base::input::invalid;
+use crate::service::base::pages::{bad_cursor, page_of};
+use crate::service::base::replies::CurrentTerms;
+use crate::service::base::writes::{audited, refused};
 
 #[async_trait]
 impl Events for Service {
@@ -71,16 +74,7 @@ impl Events for Service {
         caller: Option<Caller>,
         id: EventId,
     ) -> BackendResult<Read<EventView>> {
-        let found =
-            self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, id)).await?;
-        let may_see = |event: &Event| {
-            event.status != EventStatus::Draft
-                || caller.is_some_and(|caller| caller.role >= Role::Coordinator)
-        };
-        let visible =
-            found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
-        let sale = self.newest_sale(cx, id).await?;
-        Ok(visible.map(|view| EventView { sale, ..view }))
+        self.visible_event(cx, caller, id).await
     }
 
     /// The cursor is the rank of the last event on the page: the start if it is upcoming, or its
@@ -420,25 +414,6 @@ impl Service {
         Ok(())
     }
 
-    /// An event with its venue and performers, without its sale.
-    pub fn listing(&self, catalog: &CatalogLedger, id: EventId) -> Option<EventView> {
-        let event = catalog.event(id)?;
-        let venue = Arc::new(catalog.venue(event.venue)?.clone());
-        let performers = event
-            .performers
-            .iter()
-            .filter_map(|id| catalog.performer(*id).cloned())
-            .map(Arc::new)
-            .collect();
-        Some(EventView {
-            sale: None,
-            event: Arc::new(event.clone()),
-            venue,
-            performers,
-            media_base: self.media.library().base(),
-        })
-    }
-
     /// The buyers with a valid ticket and without an address. Only the box office sells to those.
     async fn unreachable_buyers(
         &self,
@@ -453,7 +428,7 @@ impl Service {
                 .collect()
         };
         let orders = self.scan_sale(cx, sold_in_person).await?;
-        let people = self.people(cx, orders.iter().map(|(user, ..)| *user).collect()).await?;
+        let people = self.find_people(cx, orders.iter().map(|(user, ..)| *user).collect()).await?;
         let buyers = orders.into_iter().filter_map(|(user, order, receipt)| {
             let person = people.get(&user).cloned().unwrap_or_default();
             let buyer =
@@ -482,22 +457,6 @@ impl Service {
         }
     }
 
-    /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request
-    /// would be invalid by now.
-    pub async fn refuse_if_new(
-        &self,
-        cx: Context,
-        group: GroupId,
-        request: Request,
-        refusal: Failure,
-    ) -> BackendResult<()> {
-        if self.ask(linearizable(cx), group).request_is_new(request).await?.value {
-            Err(refusal)
-        } else {
-            Ok(())
-        }
-    }
-
     /// Why an event cannot have its new start. The end of the sale has moved with it.
     fn start_error(&self, event: &Event) -> Option<Failure> {
         let end = event.sales_end();
@@ -511,49 +470,6 @@ impl Service {
         let is_too_early = event.terms.opens_at.is_some_and(|opens_at| opens_at >= end);
         is_too_early
             .then(|| invalid("/starts_at", "too_early", "the sale would end before it opens"))
-    }
-
-    /// An event, if the caller may manage events.
-    pub async fn event_to_manage(
-        &self,
-        cx: Context,
-        caller: Caller,
-        id: EventId,
-    ) -> BackendResult<Event> {
-        self.event_for(cx, caller, Role::Coordinator, id).await
-    }
-
-    /// An event, if the caller has at least this role.
-    pub async fn event_for(
-        &self,
-        cx: Context,
-        caller: Caller,
-        role: Role,
-        id: EventId,
-    ) -> BackendResult<Event> {
-        check_role(caller, role)?;
-        Ok(self
-            .find(cx, &self.replicas.catalog, |catalog| catalog.event(id).cloned())
-            .await?
-            .ok_or(Failure::NotFound("event"))?
-            .value)
-    }
-
-    /// Writes a command of staff to an event's group, with an entry in the audit trail.
-    pub async fn staff_write(
-        &self,
-        write: WriteContext,
-        event: EventId,
-        command: SeatCommand,
-    ) -> BackendResult<Written<()>> {
-        let command = SeatCommand::Audited(audited(write.cx, write.caller, command));
-        let applied = self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?;
-        match applied.outcome {
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied.written(())),
-        }
     }
 
     /// Stores an event. If that gives its group something to do, waits for it.
@@ -601,29 +517,6 @@ impl Service {
 
 fn view_of(saved: Written<SavedEvent>) -> Written<EventView> {
     Written { value: saved.value.view, revision: saved.revision, replayed: saved.replayed }
-}
-
-/// Refuses a caller below `role`.
-pub fn check_role(caller: Caller, role: Role) -> BackendResult<()> {
-    if caller.role >= role {
-        return Ok(());
-    }
-    Err(Failure::Forbidden(match role {
-        Role::Admin => "this requires the role admin",
-        Role::Operator => "this requires the role operator",
-        Role::Seller => "this requires the role seller, and for an API key the scope events",
-        _ => "this requires the role coordinator",
-    }))
-}
-
-/// The error for one invalid field.
-pub fn invalid(pointer: &str, code: &'static str, detail: &str) -> Failure {
-    Failure::Invalid(vec![Problem { pointer: pointer.to_owned(), code, detail: detail.to_owned() }])
-}
-
-/// The error for an invalid cursor.
-pub fn bad_cursor() -> Failure {
-    invalid("/cursor", "bad_cursor", "use the next_cursor of the previous page, unchanged")
 }
 
 fn format_rank(Rank { primary, secondary, name, event }: &Rank) -> String {

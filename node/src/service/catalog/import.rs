@@ -19,15 +19,15 @@ use boxoffice_ledger::command::{
     CatalogCommand, Event, EventStatus, Performer, Role, SaleTerms, Venue,
 };
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, Slot, VenueId};
-use boxoffice_ledger::model::plan::encode_plan;
-use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point};
+use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point, encode_plan};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_macros::async_trait;
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::events::check_role;
 use super::venues::chunks;
-use crate::service::{Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::writes::{audited, refused};
 use crate::texts::Texts;
 pub use names::Names;
 
@@ -103,9 +103,7 @@ impl Import<'_> {
                     city: place.city.clone(),
                     country: place.country.clone(),
                     time_zone: place.time_zone.clone(),
-                    plan: Some(
-                        hashed(&general_admission(self.service.mail.texts(), place.capacity)).0,
-                    ),
+                    plan: Some(hashed(&general_admission(&self.service.texts, place.capacity)).0),
                     capacity: place.capacity,
                     address: None,
                     version: 0,
@@ -197,22 +195,20 @@ impl Import<'_> {
                 "the venue's time zone was corrected: correct it here too".into(),
             ));
         };
-        let (plan, levels) = match venue
-            .plan
-            .and_then(|hash| Some((hash, catalog.plan(hash)?.plan())))
-        {
-            Some((hash, plan)) if venue.capacity == item.place.capacity => {
-                (hash, plan.levels.len())
-            }
-            Some((_, plan)) if !plan.sections.is_empty() || plan.areas.len() > 1 => {
-                let detail = format!(
-                    "the venue's seating plan has {} places: state that capacity",
-                    venue.capacity
-                );
-                return Err(problem("/venue/capacity", "differs", detail));
-            }
-            _ => (hashed(&general_admission(self.service.mail.texts(), item.place.capacity)).0, 1),
-        };
+        let (plan, levels) =
+            match venue.plan.and_then(|hash| Some((hash, catalog.plan(hash)?.plan()))) {
+                Some((hash, plan)) if venue.capacity == item.place.capacity => {
+                    (hash, plan.levels.len())
+                }
+                Some((_, plan)) if !plan.sections.is_empty() || plan.areas.len() > 1 => {
+                    let detail = format!(
+                        "the venue's seating plan has {} places: state that capacity",
+                        venue.capacity
+                    );
+                    return Err(problem("/venue/capacity", "differs", detail));
+                }
+                _ => (hashed(&general_admission(&self.service.texts, item.place.capacity)).0, 1),
+            };
         let mut seen = BTreeSet::new();
         let performers = item
             .performers
@@ -299,7 +295,7 @@ impl Import<'_> {
 
     /// Stores the seating plan of a venue without numbered seats, unless it exists.
     async fn plan(&mut self, capacity: u32) -> BackendResult<()> {
-        let (hash, bytes) = hashed(&general_admission(self.service.mail.texts(), capacity));
+        let (hash, bytes) = hashed(&general_admission(&self.service.texts, capacity));
         if self.service.replicas.catalog.read().plan(hash).is_none() {
             for chunk in chunks(hash, &bytes) {
                 let applied = self

@@ -16,10 +16,10 @@ use boxoffice_ledger::states::SaleState;
 use futures::{StreamExt, stream};
 
 use super::import::is_imported;
-use crate::service::workers::{
-    Failed, PAUSE, Worker, context, leads_catalog, wait_for_work, write,
-};
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, context, leads_catalog, wait_for_work, write};
 
 /// Events that are set up concurrently.
 const CONCURRENCY: usize = 128;

@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use ::boxoffice_search as search;
 use boxoffice_api::backend::{
     Availability, BackendResult, Bound, Context, Facet, FacetCounts, FacetValue, Failure,
     FoundEvent, Read, Revision, SaleStage, Search, SearchQuery, SearchResults, Suggestion,
@@ -14,10 +15,10 @@ use boxoffice_ledger::ids::{EventId, VenueId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
-use boxoffice_search as search;
 
-use super::events::bad_cursor;
-use crate::service::{MIN_REVISION_WAIT, Service};
+use crate::service::Service;
+use crate::service::base::pages::bad_cursor;
+use crate::service::base::reads::MIN_REVISION_WAIT;
 
 /// When to retry a search that failed, in milliseconds.
 const RETRY_AFTER_MS: u64 = 1000;

@@ -24,7 +24,8 @@ use boxoffice_search::{Availability, EventDoc, Fingerprints, LocalDay, SearchErr
 use crate::catalog::event_lists::local_time;
 use crate::feed::Unindexed;
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker, wait_for_work};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{Worker, wait_for_work};
 
 /// Minimum time between two commits. It grows with the duration of the last commit, so that many
 /// changes are written in few large commits, but an event can always be found within a second.

@@ -12,7 +12,7 @@ use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::EventId;
 
 use crate::service::Service;
-use crate::service::workers::{Worker, leads, write};
+use crate::service::base::workers::{Worker, leads, write};
 
 const EVERY: Duration = Duration::from_secs(1);
 

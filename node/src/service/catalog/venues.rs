@@ -3,25 +3,26 @@
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound,
-    SaleStage, SeatMap, SectionCount, VenueInput, WriteContext, Written,
+    BackendResult, Catalog, Context, Failure, Page, PerformerInput, Read, SeatMap, VenueInput,
+    WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{BlobChunk, CatalogCommand, Performer, Role, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, VenueId};
-use boxoffice_ledger::model::plan::Plan;
-use boxoffice_ledger::model::plan::encode_plan;
+use boxoffice_ledger::model::plan::{Plan, encode_plan};
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_macros::async_trait;
 use parking_lot::MutexGuard;
 
-use super::events::{bad_cursor, check_role, invalid};
-use super::import::Names;
-use super::import::names::place;
+use super::import::names::{Names, place};
 use crate::new_id;
-use crate::service::{Applied, Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::input::invalid;
+use crate::service::base::pages::{bad_cursor, page_of};
+use crate::service::base::writes::{audited, refused};
 
 /// The slot in the ids of venues and performers, which are all in the catalog.
 const CATALOG_SLOT: Slot = Slot::new(0);
@@ -29,16 +30,11 @@ const CATALOG_SLOT: Slot = Slot::new(0);
 #[async_trait]
 impl Catalog for Service {
     async fn seat_map(&self, cx: Context, id: EventId) -> BackendResult<Read<SeatMap>> {
-        self.seat_map_after(cx, id, None).await?.ok_or(Failure::NotFound("event"))
+        self.current_seat_map(cx, id).await
     }
 
     async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
-        let found = self
-            .find(cx, &self.replicas.catalog, |catalog| {
-                catalog.plan(hash).map(|index| Arc::clone(index.plan()))
-            })
-            .await?;
-        found.map(|found| found.value).ok_or(Failure::NotFound("layout"))
+        self.find_layout(cx, hash).await
     }
 
     async fn venues(
@@ -237,76 +233,6 @@ impl Service {
             .ok_or(Failure::Unknown)?;
         Ok(applied.written(venue))
     }
-
-    /// The id of a stored object, once this node has applied the write.
-    pub async fn wait_for_stored(
-        &self,
-        cx: Context,
-        applied: &Applied<CatalogOutcome>,
-    ) -> BackendResult<u128> {
-        match &applied.outcome {
-            CatalogOutcome::Stored { id, .. } => {
-                // A node that is behind would respond with the object as it was before. The retry
-                // gets the new one.
-                self.fresh(
-                    Context { freshness: Freshness::AtLeast(applied.revision), ..cx },
-                    CATALOG,
-                )
-                .await
-                .map_err(|_| Failure::Unknown)?;
-                Ok(*id)
-            }
-            CatalogOutcome::Rejected(rejection) => {
-                refused(rejection.clone(), applied.revision, applied.replayed)
-            }
-            CatalogOutcome::Done => Err(Failure::Unknown),
-        }
-    }
-
-    /// The seats of an event in any shard, unless the replica that is asked has applied nothing
-    /// after this index.
-    pub(super) async fn seat_map_after(
-        &self,
-        cx: Context,
-        id: EventId,
-        after: Option<u64>,
-    ) -> BackendResult<Option<Read<SeatMap>>> {
-        let Read { value: Some(sale), revision, age_ms } =
-            self.ask_event(cx, id).seat_states(id, after).await?
-        else {
-            return Ok(None);
-        };
-        let plan = self.layout(Context { freshness: Freshness::Local, ..cx }, sale.layout).await?;
-        let names = plan
-            .sections
-            .iter()
-            .map(|section| &section.name)
-            .chain(plan.areas.iter().map(|area| &area.name));
-        let counts = names
-            .zip(sale.counts)
-            .map(|(name, count)| SectionCount {
-                section: name.clone(),
-                available: count.available,
-                held: count.held,
-                sold: count.sold,
-                capacity: count.total(),
-            })
-            .collect();
-        let value = SeatMap {
-            event: id,
-            layout: sale.layout,
-            states: Vec::from(sale.states).into(),
-            counts,
-            prices: sale.prices,
-            price_versions: sale.price_versions,
-            currency: sale.currency,
-            state: sale.state,
-            stage: SaleStage::at(sale.state, sale.opens_at, self.sale_end(id), self.clock()),
-            round: sale.round.map(|number| SaleRound { incarnation: revision.incarnation, number }),
-            plan,
-        };
-        Ok(Some(Read { value, revision, age_ms }))
-    }
 }
 
 pub(super) fn blank_venue() -> Venue {
@@ -341,13 +267,4 @@ pub fn chunks(hash: PlanHash, bytes: &[u8]) -> impl Iterator<Item = BlobChunk> {
         offset: u32::try_from(number * PLAN_CHUNK_BYTES).unwrap_or(u32::MAX),
         bytes: piece.to_vec(),
     })
-}
-
-/// A page of `limit` items, from up to `limit + 1` that were read. The cursor is that of the last
-/// item.
-pub fn page_of<T>(mut items: Vec<T>, limit: usize, cursor: impl Fn(&T) -> String) -> Page<T> {
-    let more = items.len() > limit;
-    items.truncate(limit);
-    let next = if more { items.last().map(cursor) } else { None };
-    Page { items, next }
 }

@@ -11,7 +11,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, EventViews};
 
 use crate::service::Service;
-use crate::service::workers::{Worker, write};
+use crate::service::base::workers::{Worker, write};
 
 const EVERY: Duration = Duration::from_secs(5);
 

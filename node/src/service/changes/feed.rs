@@ -20,8 +20,9 @@ use tokio::sync::watch;
 
 use crate::changes::journal::{Batch, Gone, JournalRows, WHOLE};
 use crate::service::Service;
-use crate::service::catalog::events::{check_role, invalid};
-use crate::service::shards::JournalRange;
+use crate::service::base::access::check_role;
+use crate::service::base::input::invalid;
+use crate::service::base::replies::JournalRange;
 
 /// Maximum number of reads per call while no change matches.
 const READS_MAX: usize = 64;
@@ -92,11 +93,6 @@ impl ChangeFeed for Service {
 }
 
 impl Service {
-    /// The groups whose changes can be followed.
-    pub fn followable_groups(&self) -> impl Iterator<Item = GroupId> + '_ {
-        std::iter::once(CATALOG).chain(self.counts.event_groups())
-    }
-
     /// The position after the newest change of a group that this node has.
     pub fn newest_change(&self, group: GroupId) -> ChangeId {
         self.feed.journal().newest(group, self.group(group).map_or(0, Group::applied))

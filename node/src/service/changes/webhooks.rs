@@ -24,8 +24,10 @@ use super::feed::Scope;
 use crate::changes::journal::WHOLE;
 use crate::changes::webhooks::{Sent, check_url, sign};
 use crate::new_id;
-use crate::service::catalog::events::{check_role, invalid};
-use crate::service::{Applied, Service, refused};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::input::invalid;
+use crate::service::base::writes::{Applied, refused};
 
 #[async_trait]
 impl WebhookAdmin for Service {

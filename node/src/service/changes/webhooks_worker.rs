@@ -27,8 +27,10 @@ use super::webhooks::scope_of;
 use crate::changes::journal::Gone;
 use crate::changes::webhooks::Sent;
 use crate::new_id;
-use crate::service::workers::{Failed, PAUSE, Worker, context, leads, write};
-use crate::service::{Service, with_half_the_time};
+use crate::service::Service;
+use crate::service::base::context::with_half_the_time;
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, context, leads, write};
 
 /// Pause between rounds, so that changes gather.
 const ROUND_PAUSE: Duration = Duration::from_millis(20);

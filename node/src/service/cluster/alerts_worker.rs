@@ -10,10 +10,12 @@ use boxoffice_api::backend::ProblemView;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::time::{Millis, Timestamp};
 
-use crate::alerts::{self, Mailed};
+use crate::alerts;
+use crate::alerts::Mailed;
 use crate::process::blocking::blocking;
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::Worker;
 
 const EVERY: Duration = Duration::from_secs(1);
 const PING_EVERY: Millis = Millis::from_mins(5);
@@ -37,7 +39,7 @@ impl State {
 }
 
 pub async fn run(service: Arc<Service>) {
-    let file = service.alerts.file.clone();
+    let file = service.cluster.alerts.file.clone();
     let mut mailed = blocking(move || Ok(Mailed::read(file))).await.unwrap_or_default();
     // A problem that keeps its own e-mail from being sent is reported once it is over.
     let mut unsent = BTreeMap::<String, ProblemView>::new();
@@ -63,7 +65,7 @@ pub async fn run(service: Arc<Service>) {
         // A node that restarts every minute never has a problem for long enough.
         let is_well = problems.is_empty() && service.ready().is_ok();
         let is_due = now < pinged_at || now >= pinged_at.plus(PING_EVERY);
-        if let Some(url) = service.alerts.ping_url.as_ref().filter(|_| is_due && is_well) {
+        if let Some(url) = service.cluster.alerts.ping_url.as_ref().filter(|_| is_due && is_well) {
             // The monitor reports missing calls, so their failure is no problem of its own.
             let work = async {
                 alerts::ping(url).await.map_err(|error| Failed::fault(error).reported_as(None))
@@ -83,8 +85,8 @@ async fn tell(
 ) -> bool {
     let due: Vec<&ProblemView> = due.collect();
     let work = async {
-        if let Some(to) = service.alerts.email.clone() {
-            let place = format!("{} of {}", service.node, service.cluster.name.0);
+        if let Some(to) = service.cluster.alerts.email.clone() {
+            let place = format!("{} of {}", service.node, service.cluster_name.0);
             let sent = service.mail.send(Some(alerts::email(to, &place, &due, current))).await;
             sent.map_err(|error| Failed::fault(error).reported_as(None))?;
         }

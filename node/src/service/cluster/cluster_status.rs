@@ -19,7 +19,8 @@ use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::blobs::{BlobHash, Blobs, Piece};
 use futures::future::join_all;
 
-use crate::service::{Service, context_of_system};
+use crate::service::Service;
+use crate::service::base::context::context_of_system;
 
 /// The file name of a node's report. It is no hash, and does not begin like the name of a tile or
 /// an archive file.
@@ -45,7 +46,7 @@ impl Service {
         );
         let backup = Backups::backups(self, context_of_system()).await?.value;
         Ok(ClusterStatus {
-            cluster: self.cluster.name.0.clone(),
+            cluster: self.cluster_name.0.clone(),
             node: self.node.0,
             verdict: Named(self.verdict(&groups)),
             nodes: members

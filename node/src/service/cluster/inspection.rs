@@ -15,8 +15,10 @@ use tokio::sync::Semaphore;
 
 use crate::cluster::inspect::check::{Compared, Expected};
 use crate::cluster::inspect::{check, describe};
-use crate::service::shards::{Ask, by_group};
-use crate::service::{Service, context_of_system};
+use crate::service::Service;
+use crate::service::base::ask::Ask;
+use crate::service::base::context::context_of_system;
+use crate::service::base::groups::by_group;
 
 /// One check at a time: it uses a core, and its clones keep old versions of changed data in memory.
 static CHECKING: Semaphore = Semaphore::const_new(1);

@@ -8,24 +8,13 @@ use boxoffice_api::backend::{BackendResult, Context, Failure};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::ids::MediaHash;
-use boxoffice_ledger::model::members::MemberState;
 use futures::future::try_join_all;
 
+use crate::service::Service;
+use crate::service::base::context::{linearizable, with_half_the_time};
 use crate::service::changes::webhooks_worker::waiting_for_others;
-use crate::service::{Service, linearizable, with_half_the_time};
 
 impl Service {
-    /// The holders of a group that are neither joining nor removed, without front nodes.
-    pub fn settled_holders(&self, group: GroupId) -> Vec<NodeId> {
-        let catalog = self.replicas.catalog.read();
-        let holders = catalog
-            .members()
-            .present()
-            .filter(|member| !member.is_front())
-            .filter(|member| member.state != MemberState::Joining && member.holds(group.0));
-        holders.map(|member| NodeId(member.node)).collect()
-    }
-
     /// What no other node that responds has, unless this node is known to lack it too; for people.
     pub(super) async fn last_copies(
         &self,

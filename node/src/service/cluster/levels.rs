@@ -1,8 +1,8 @@
-//! Feature levels of the groups, as this node has applied them; see `boxoffice_ledger::level`.
+//! Finalizes an upgrade, by raising the feature level of the catalog.
 
 use boxoffice_api::backend::{BackendResult, Context, Failure, Upgrade};
-use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
-use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::level::Level;
@@ -13,25 +13,10 @@ use futures::future::join_all;
 
 use super::members::wrong_state;
 use super::registry::store_book;
-use crate::service::{Service, refused};
+use crate::service::Service;
+use crate::service::base::writes::refused;
 
 impl Service {
-    /// The feature level of a group. It is committed and never falls, so every member supports what
-    /// it allows.
-    pub fn level(&self, group: GroupId) -> Level {
-        let level = match self.counts.kind(group) {
-            Some(GroupKind::Catalog) => Some(self.replicas.catalog.read().level()),
-            Some(GroupKind::Events) => {
-                self.replicas.events.get(&group).map(|replica| replica.read().level())
-            }
-            Some(GroupKind::Users) => {
-                self.replicas.users.get(&group).map(|replica| replica.read().level())
-            }
-            None => None,
-        };
-        level.unwrap_or_default()
-    }
-
     /// Asks the members what they support, and raises the catalog's level to the highest answer.
     /// An older build halts at that command even if the catalog refuses it, so it is checked here.
     pub(super) async fn raise_level(&self, cx: Context, dry_run: bool) -> BackendResult<Upgrade> {
@@ -75,17 +60,5 @@ impl Service {
         self.barrier(cx, CATALOG).await.map_err(|_| Failure::Unknown)?;
         store_book(self);
         Ok(upgrade)
-    }
-
-    /// Refuses what needs a level that the operator has not finalized. Nothing has been sent then.
-    pub async fn check_supported(&self, cx: Context, needed: Level) -> BackendResult<()> {
-        if needed == Level::FIRST || needed <= self.level(CATALOG) {
-            return Ok(());
-        }
-        Box::pin(self.barrier(cx, CATALOG)).await?;
-        if needed <= self.level(CATALOG) {
-            return Ok(());
-        }
-        Err(Failure::Upgrading(needed.version().unwrap_or_default()))
     }
 }

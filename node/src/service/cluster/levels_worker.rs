@@ -13,7 +13,8 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
 
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Worker, leads, write};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, leads, write};
 
 pub async fn run(service: Arc<Service>) {
     loop {

@@ -9,7 +9,8 @@ use boxoffice_api::backend::{
     Invited, Joined, MemberView, Membership, NewLeader, Read, Revision, TimeReset, Upgrade,
     WriteContext, Written,
 };
-use boxoffice_api::wire::{self, Rfc3339};
+use boxoffice_api::wire;
+use boxoffice_api::wire::Rfc3339;
 use boxoffice_cluster_config::addresses::check_reachable;
 use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
@@ -28,8 +29,11 @@ use futures::future::join_all;
 
 use super::registry::{book, voters_without};
 use crate::accounts::credentials::{Kind, Named};
-use crate::service::catalog::events::{check_role, invalid};
-use crate::service::{Applied, GroupMembers, Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::input::invalid;
+use crate::service::base::replies::GroupMembers;
+use crate::service::base::writes::{Applied, audited, refused};
 
 /// How long the list of members waits for another shard.
 const HOLDER_TIME: Duration = Duration::from_millis(1_500);
@@ -44,7 +48,7 @@ impl Membership for Service {
         })?;
         tracing::info!(%cluster_id, user = %caller.user, "created a new cluster");
         Ok(Bootstrapped {
-            cluster: self.cluster.name.0.clone(),
+            cluster: self.cluster_name.0.clone(),
             cluster_id: cluster_id.to_string(),
         })
     }
@@ -152,7 +156,7 @@ impl Membership for Service {
         let book = book(&self.replicas.catalog.read()).ok_or(Failure::Unknown)?;
         tracing::info!(node, "node joining");
         Ok(applied.written(Joined {
-            cluster: self.cluster.name.0.clone(),
+            cluster: self.cluster_name.0.clone(),
             cluster_id: self.cluster_id().ok_or(Failure::Unknown)?.to_string(),
             node,
             event_groups: self.counts.events,

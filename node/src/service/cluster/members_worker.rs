@@ -16,8 +16,10 @@ use futures::TryFutureExt;
 
 use super::new_replicas::NewReplicas;
 use super::registry::{Placement, target_members};
-use crate::service::workers::{Failed, PAUSE, Retry, Worker, context, leads_catalog, write};
-use crate::service::{GroupMembers, Service};
+use crate::service::Service;
+use crate::service::base::items::{Failed, Retry};
+use crate::service::base::replies::GroupMembers;
+use crate::service::base::workers::{PAUSE, Worker, context, leads_catalog, write};
 
 /// Steps in one group before the next group has its turn.
 const STEPS_MAX: usize = 8;

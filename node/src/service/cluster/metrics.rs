@@ -245,6 +245,21 @@ impl Service {
             ),
         ]
     }
+
+    fn of_shards(&self) -> [Metric; 2] {
+        [
+            Metric::counter(
+                "shard_calls",
+                "Calls of this node to holders of groups in other shards",
+                self.raft.calls().sent(),
+            ),
+            Metric::counter(
+                "shard_misrouted_calls",
+                "Uses of a group that this node does not have; a bug",
+                self.misrouted_count(),
+            ),
+        ]
+    }
 }
 
 fn of_groups(groups: &[GroupStatus]) -> Vec<Metric> {

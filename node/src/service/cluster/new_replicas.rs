@@ -15,8 +15,9 @@ use boxoffice_ledger::command::{ArchiveCommand, SeatCommand};
 use boxoffice_ledger::seats::{ListedFile, SeatLedger};
 use futures::{StreamExt, stream};
 
-use crate::service::workers::{context, write};
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::workers::{context, write};
 
 /// Files per call, so that other changes of the members get their turn.
 const FILES_PER_CALL: usize = 256;

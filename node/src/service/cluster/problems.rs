@@ -1,21 +1,16 @@
 //! The one list of this node's current problems. The status, `doctor`, the metrics, the console and
 //! the alerts read it.
 
-use std::collections::BTreeMap;
-
 use boxoffice_api::backend::{Metric, ProblemView, Sample};
 use boxoffice_cluster_config::ids::NodeId;
-use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_tls::certificate::format_duration;
-use parking_lot::Mutex;
 use strum::VariantArray;
 
 use crate::problems::{Kind, Problem};
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::Worker;
 
-/// How long a failure that is over stays on the list.
-const PAST_FOR: Millis = Millis::from_mins(24 * 60);
 /// Less free space is a problem. That leaves time before backups and images stop.
 const FREE_BYTES_MIN: u64 = 2 << 30;
 /// A certificate is a problem for this long before it expires, or for a quarter of its life if that
@@ -23,9 +18,6 @@ const FREE_BYTES_MIN: u64 = 2 << 30;
 const EXPIRY_S: u64 = 30 * 86_400;
 /// The most causes that are shown for a kind.
 const CAUSES_MAX: usize = 8;
-
-/// The last failure of each kind, and its time.
-pub(super) type PastFailures = Mutex<BTreeMap<Kind, (Problem, Timestamp)>>;
 
 impl Service {
     /// Reads only this node's memory, so it works without a quorum.
@@ -39,20 +31,9 @@ impl Service {
         problems.extend(self.payment_problems());
         problems.extend(self.machine_problems());
         problems.extend(self.shifted_starts());
-        let mut past = self.cluster.past_failures.lock();
-        past.retain(|_, (_, at)| now.since(*at).max(at.since(now)) < PAST_FOR);
-        problems.extend(past.values().map(|(problem, _)| problem.clone()));
+        problems.extend(self.past_failures(now));
         problems.sort_by_key(|problem| problem.kind);
         problems
-    }
-
-    /// Lists a failure that is over, for a day.
-    pub fn note_failure(&self, mut problem: Problem) {
-        let mut past = self.cluster.past_failures.lock();
-        if let Some((earlier, _)) = past.get(&problem.kind) {
-            problem.count = earlier.count + usize::from(earlier.cause != problem.cause);
-        }
-        past.insert(problem.kind, (problem, self.clock()));
     }
 
     /// Checks the conditions that are problems only if they last. As items, they get the same time

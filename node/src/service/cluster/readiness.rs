@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_raft::group::status::{GroupStatus, NodeStatus, Role};
 use boxoffice_raft::peers::settings::Comparison;
@@ -15,20 +14,6 @@ use crate::service::Service;
 const AGE_MAX: Duration = Duration::from_secs(10);
 
 impl Service {
-    /// The id of this node's cluster.
-    ///
-    /// # Errors
-    /// When the node belongs to no cluster. The error says what to do.
-    pub fn check_bootstrapped(&self) -> Result<ClusterId, String> {
-        self.cluster_id().ok_or_else(|| {
-            self.raft.status().expelled.unwrap_or_else(|| {
-                "this node belongs to no cluster: run `boxoffice cluster bootstrap` if the cluster \
-                 is new, or restore a backup if its data was lost"
-                    .into()
-            })
-        })
-    }
-
     /// Whether this node should get traffic.
     ///
     /// # Errors

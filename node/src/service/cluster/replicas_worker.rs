@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use crate::backup::target::{Throttle, run_in_background};
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Worker};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker};
 
 /// Wall time from the start to the first pass, and between two passes, in microseconds.
 const FIRST_AFTER_US: u64 = 60_000_000;
@@ -27,8 +28,8 @@ async fn watch(service: &Service) {
         let paths = service.raft.take_damaged_files();
         let files = paths.iter().map(|path| path.display().to_string());
         let files = files
-            .chain(service.archive.files().files.take_damaged())
-            .chain(service.media.library().take_damaged());
+            .chain(service.past_events.files.take_damaged())
+            .chain(service.images.take_damaged());
         service.cluster.damage.lock().record(files, service.clock());
 
         let now: Vec<_> = service.counts.all().filter(|group| service.is_halted(*group)).collect();
@@ -78,8 +79,8 @@ async fn scrub(service: &Service) -> anyhow::Result<()> {
             tokio::time::sleep(pace.throttle(bytes)).await;
         }
     }
-    for image in service.media.library().list().await {
-        tokio::time::sleep(pace.throttle(service.media.library().scrub(image).await)).await;
+    for image in service.images.list().await {
+        tokio::time::sleep(pace.throttle(service.images.scrub(image).await)).await;
     }
     Ok(())
 }

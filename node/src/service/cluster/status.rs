@@ -33,7 +33,7 @@ impl Diagnostics for Service {
         let used = process();
         NodeView {
             node: self.node.0,
-            cluster: self.cluster.name.0.clone(),
+            cluster: self.cluster_name.0.clone(),
             cluster_id: self.cluster_id().map(|id| id.to_string()),
             shard: self.shard.to_string(),
             event_groups: self.counts.events,

@@ -16,10 +16,10 @@ use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_ledger::time::Timestamp;
 
 use crate::new_id::request;
-use crate::service::workers::{
-    Failed, PAUSE, Worker, context, leads_catalog, wait_for_work, write,
-};
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, context, leads_catalog, wait_for_work, write};
 
 /// Minimum time between two notices about the same event, so that a coordinator who edits it
 /// several times causes few e-mails.

@@ -9,7 +9,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use tokio::time::{sleep, timeout};
 
 use crate::service::Service;
-use crate::service::workers::context;
+use crate::service::base::workers::context;
 
 /// The least time between two calls.
 const INTERVAL: Duration = Duration::from_millis(50);
@@ -18,12 +18,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     let mail = &service.mail;
     let mut tidied_at = Instant::now();
     loop {
-        let _ = timeout(TIDY_EVERY, mail.claim_added.notified()).await;
+        let _ = timeout(TIDY_EVERY, service.links.unchecked.notified()).await;
         if tidied_at.elapsed() >= TIDY_EVERY {
             mail.mailboxes.remove_idle();
             tidied_at = Instant::now();
         }
-        let (numbers, keys): (Vec<_>, Vec<_>) = mail.links.lock().unchecked().unzip();
+        let (numbers, keys): (Vec<_>, Vec<_>) = service.links.requests.lock().unchecked().unzip();
         if numbers.is_empty() {
             continue;
         }
@@ -31,9 +31,9 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         let answer = service.ask_leader(context(), group).admit_mail(keys).await;
         let admitted = answer.map_or_else(|_| vec![true; numbers.len()], |read| read.value);
         for (number, is_admitted) in numbers.into_iter().zip(admitted) {
-            mail.links.lock().record_check(number, is_admitted);
+            service.links.requests.lock().record_check(number, is_admitted);
         }
-        mail.link_added.notify_one();
+        service.links.ready.notify_one();
         sleep(INTERVAL).await;
     }
 }

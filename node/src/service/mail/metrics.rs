@@ -10,8 +10,8 @@ use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
+use crate::service::base::workers::leads;
 use crate::service::changes::webhooks::allows_calls;
-use crate::service::workers::leads;
 
 /// The e-mails in a queue.
 #[derive(Default)]
@@ -61,7 +61,11 @@ impl Service {
     fn unsent(&self, mail: Mail) -> Unsent {
         let mut unsent = Unsent::default();
         if mail == Mail::Urgent {
-            self.mail.links.lock().ages_ms().for_each(|(_, age_ms)| unsent.add(1, age_ms * 1000));
+            self.links
+                .requests
+                .lock()
+                .ages_ms()
+                .for_each(|(_, age_ms)| unsent.add(1, age_ms * 1000));
         }
         for (group, replica) in &self.replicas.users {
             let now = self.steady(*group);

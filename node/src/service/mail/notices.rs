@@ -2,32 +2,27 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::{BackendResult, Context, EventView, Failure, TicketView};
+use boxoffice_api::backend::{BackendResult, Context, EventView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, Notice, NoticeKind};
 use boxoffice_ledger::command::{Event, EventStatus, Role};
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::model::orders::Order;
-use boxoffice_ledger::model::plan::Plan;
-use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::states::HoldState;
 use fluent_bundle::FluentArgs;
 
 use crate::mail::{Compose, Email, MailedTicket, SendError, incidents, notices};
-use crate::process::blocking::in_background;
+use crate::service::Service;
+use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::replies::Grants;
 use crate::service::changes::webhooks::allows_calls;
-use crate::service::shards::Grants;
-use crate::service::{Service, context_of_system, linearizable};
 use crate::texts::args;
 
 /// Maximum number of items in an e-mail about what was set up with an account.
 const LISTED_MAX: usize = 30;
-/// Maximum number of codes in an e-mail: those of the largest order.
-const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
 
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
@@ -42,18 +37,18 @@ impl Service {
         if let (NoticeKind::OrderLost(order), Some(to)) = (&notice.news, &notice.to) {
             let event = self.event_view(order.event);
             return Ok(Some(notices::order_lost(
-                self.mail.texts(),
+                &self.texts,
                 to.clone(),
                 order,
                 event.as_ref(),
-                self.mail.base_url(),
+                &self.base_url,
             )));
         }
         if let (NoticeKind::Incident(incident), Some(event)) = (&notice.news, notice.event) {
             let event = self.view_of_sale(event)?;
-            return Ok(Box::pin(self.house_address()).await?.map(|to| {
-                incidents::render(self.mail.texts(), to, &event, *incident, self.mail.base_url())
-            }));
+            return Ok(Box::pin(self.house_address())
+                .await?
+                .map(|to| incidents::render(&self.texts, to, &event, *incident, &self.base_url)));
         }
 
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
@@ -66,7 +61,7 @@ impl Service {
 
     /// Who gets e-mails about money: `site.contact_email`, or else somebody who is an admin now.
     async fn house_address(&self) -> BackendResult<Option<String>> {
-        if let Some(address) = &self.mail.site.contact_email {
+        if let Some(address) = &self.site.contact_email {
             return Ok(Some(address.clone()));
         }
         for group in self.counts.user_groups() {
@@ -120,7 +115,7 @@ impl Service {
         event: &EventView,
     ) -> BackendResult<Option<Email>> {
         let accounts = self.account_ledger(group)?;
-        let texts = self.mail.texts();
+        let texts = &self.texts;
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
             NoticeKind::Offered(ticket) => {
@@ -128,8 +123,7 @@ impl Service {
                     accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
                 let stands =
                     offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
-                let link =
-                    format!("{}/#/tickets/{}", self.mail.base_url(), self.address_token(&to));
+                let link = format!("{}/#/tickets/{}", self.base_url, self.address_token(&to));
                 Ok(stands.then(|| {
                     notices::about_event(
                         texts,
@@ -146,7 +140,7 @@ impl Service {
                     .hold(event.event.id, hold)
                     .await?
                     .value;
-                let link = format!("{}/tickets", self.mail.base_url());
+                let link = format!("{}/tickets", self.base_url);
                 Ok(held
                     .filter(|held| held.state == HoldState::Active)
                     .map(|held| notices::seats_held(texts, to, event, &held, &link)))
@@ -221,23 +215,8 @@ impl Service {
         if account.role == Role::Guest {
             self.guest_link(cx, account).await
         } else {
-            Ok(format!("{}/tickets", self.mail.base_url()))
+            Ok(format!("{}/tickets", self.base_url))
         }
-    }
-
-    /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the
-    /// shop's copy before the event.
-    pub async fn mailed_orders(
-        &self,
-        cx: Context,
-        user: UserId,
-        orders: &[OrderId],
-    ) -> BackendResult<Vec<MailedTicket>> {
-        let tickets: Vec<TicketRecord> = {
-            let accounts = self.account_ledger(self.user_group(user))?.read();
-            orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
-        };
-        self.draw_for_mail(cx, tickets).await
     }
 
     /// The same for one ticket.
@@ -249,38 +228,6 @@ impl Service {
     ) -> BackendResult<Vec<MailedTicket>> {
         let ticket = self.account_ledger(self.user_group(user))?.read().ticket(user, ticket);
         self.draw_for_mail(cx, Vec::from_iter(ticket)).await
-    }
-
-    async fn draw_for_mail(
-        &self,
-        cx: Context,
-        tickets: Vec<TicketRecord>,
-    ) -> BackendResult<Vec<MailedTicket>> {
-        let site = self.mail.site();
-        let texts = self.mail.texts().clone();
-        let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
-        let drawn = in_background(move || {
-            views
-                .into_iter()
-                .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &site))
-                .collect()
-        });
-        drawn.await.map_err(|_| Failure::Overloaded(1_000))
-    }
-
-    /// The first [`MAILED_TICKETS_MAX`] tickets that have a code, each with the plan of its event.
-    fn views_with_plans(&self, tickets: Vec<TicketView>) -> Vec<(TicketView, Option<Arc<Plan>>)> {
-        let with_plan = |view: TicketView| {
-            let catalog = self.replicas.catalog.read();
-            let plan = view
-                .event
-                .as_ref()
-                .and_then(|event| catalog.plan(event.event.plan))
-                .map(|index| Arc::clone(index.plan()));
-            (view, plan)
-        };
-        let views = tickets.into_iter().map(|view| self.with_code(view));
-        views.filter(|view| view.code.is_some()).take(MAILED_TICKETS_MAX).map(with_plan).collect()
     }
 
     /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or
@@ -310,7 +257,7 @@ impl Service {
         else {
             return Ok(None);
         };
-        let texts = self.mail.texts();
+        let texts = &self.texts;
         Ok(Some(match &notice.to {
             Some(to) => {
                 notices::about_event(texts, to.clone(), event, "offer-expired", FluentArgs::new())
@@ -337,7 +284,7 @@ impl Service {
         account: &Account,
     ) -> BackendResult<Option<Email>> {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
-        let texts = self.mail.texts();
+        let texts = &self.texts;
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.
             NoticeKind::AccessEnded(_) if account.role == Role::Guest => {
@@ -354,7 +301,7 @@ impl Service {
             NoticeKind::OfferMade { receiver } => texts.email(
                 to,
                 "offer-made",
-                &args!(receiver, link = format!("{}/account", self.mail.base_url())),
+                &args!(receiver, link = format!("{}/account", self.base_url)),
             ),
             NoticeKind::EmailChangeAsked { email } => {
                 texts.email(to, "email-change-asked", &args!(email))
@@ -390,7 +337,7 @@ impl Service {
         let AccessEnded {
             has_new_password, sessions, keys, email_change, had_reset_links, offers,
         } = ended;
-        let texts = self.mail.texts();
+        let texts = &self.texts;
         let grants = self.grants_of(cx, account).await?;
         let why = texts.get(if *has_new_password { "password-changed" } else { "logged-out" });
         let mut list = Vec::new();
@@ -429,7 +376,7 @@ impl Service {
     /// do not end with its sessions.
     async fn grants_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<String>> {
         let now = self.clock();
-        let texts = self.mail.texts();
+        let texts = &self.texts;
         let (mut found, events) = {
             let catalog = self.replicas.catalog.read();
             let is_to_come = |event: &&Event| {

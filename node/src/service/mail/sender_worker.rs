@@ -10,6 +10,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_api::backend::Context;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, Mail};
 use boxoffice_ledger::command::AccountCommand;
@@ -21,7 +22,9 @@ use tokio::time::{Instant, sleep_until};
 use crate::mail::{Refusal, Refusals, SendError};
 use crate::problems::Kind;
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker, context, leads, write};
+use crate::service::base::items::Failed;
+use crate::service::base::links::LinkRequest;
+use crate::service::base::workers::{Worker, context, leads, write};
 
 /// How often the queues are read, and sent notices are removed with one entry for each group.
 const ROUND: Duration = Duration::from_millis(250);
@@ -134,7 +137,7 @@ pub async fn run(service: Arc<Service>) {
                 Mail::ALL.into_iter().for_each(|mail| sender.read(mail));
             }
             Some(group) = removals.next() => drop(removing.remove(&group)),
-            () = service.mail.link_added.notified(),
+            () = service.links.ready.notified(),
                 if sender.lines.waiting[Mail::Urgent as usize].is_empty() =>
             {
                 sender.read(Mail::Urgent);
@@ -177,8 +180,8 @@ impl Sender<'_> {
         if mail == Mail::Urgent {
             found.extend(
                 service
-                    .mail
                     .links
+                    .requests
                     .lock()
                     .ready()
                     .map(|(number, age_ms)| (age_ms, Key::Link(number)))
@@ -229,7 +232,7 @@ impl Sender<'_> {
         self.failed.extend(retry_at.map(|at| (key, (at, refusals))));
         self.taken.remove(&key);
         match key {
-            Key::Link(number) => mail.links.lock().record_try(number, is_over),
+            Key::Link(number) => self.service.links.requests.lock().record_try(number, is_over),
             Key::Notice(..) => self.taken.extend(is_over.then_some((key, true))),
         }
     }
@@ -255,7 +258,7 @@ impl Sender<'_> {
     fn done(&mut self) -> BTreeMap<GroupId, Vec<u64>> {
         let service = self.service;
         let exists = |key: &Key| match *key {
-            Key::Link(number) => service.mail.links.lock().get(number).is_some(),
+            Key::Link(number) => service.links.requests.lock().get(number).is_some(),
             Key::Notice(group, number) => service
                 .account_ledger(group)
                 .is_ok_and(|accounts| accounts.read().notices().get(number).is_some()),
@@ -303,6 +306,23 @@ async fn send(service: &Service, key: Key, mut refusals: Refusals, refuses_many:
     };
     let retry_at = service.run_item(Worker::Mail, key, work).await.err().map(|retry| retry.at);
     Tried { key, sent, refusals, retry_at }
+}
+
+impl Service {
+    /// Handles a request, and returns whether it has sent an e-mail. Runs in the sender, so that
+    /// the client cannot time it.
+    async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
+        let link = self.links.requests.lock().get(number).cloned();
+        let message = match link {
+            Some(LinkRequest::Password(email)) => self.reset_email(cx, &email).await?,
+            Some(LinkRequest::Tickets(email)) => {
+                self.notify_guests_at(cx, &email).await.map(|()| None)?
+            }
+            Some(LinkRequest::Written(message)) => Some(message),
+            None => None,
+        };
+        self.mail.send(message).await
+    }
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use boxoffice_ledger::ids::{EventId, MediaHash};
 
 use crate::service::Service;
-use crate::service::workers::{PAUSE, Worker};
+use crate::service::base::workers::{PAUSE, Worker};
 
 /// How often the whole catalog is checked. It is also checked when the members change, such as when
 /// this node has joined.
@@ -26,7 +26,7 @@ pub async fn run(service: Arc<Service>) {
             let images: Vec<MediaHash>;
             (images, last) = next_images(&service, after);
             for image in images {
-                let work = async { Ok(service.media.library.ensure(image).await?) };
+                let work = async { Ok(service.images.ensure(image).await?) };
                 if !here.contains(&image)
                     && service.run_item(Worker::Images, image, work).await.is_ok_and(|here| here)
                 {

@@ -7,9 +7,10 @@ use std::time::{Duration, Instant};
 use boxoffice_api::backend::Context;
 use boxoffice_ledger::states::AttemptState;
 
-use super::reconcile::StepOutcome;
 use crate::payments::Origin;
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::replies::StepOutcome;
 
 /// The most attempts whose last check a node remembers.
 pub const CHECKS_MAX: usize = 20_000;

@@ -13,7 +13,8 @@ use boxoffice_ledger::time::Millis;
 use futures::future::join_all;
 
 use super::provider_reports::REQUEST_OWNS_ATTEMPT_MS;
-use crate::service::{Service, context_of_system};
+use crate::service::Service;
+use crate::service::base::context::context_of_system;
 
 /// The most calls of a node. Further payments are queued in the ledger.
 const CALLS_MAX: usize = 512;

@@ -12,9 +12,10 @@ use boxoffice_macros::async_trait;
 use futures::future::try_join_all;
 
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};
-use crate::service::catalog::events::bad_cursor;
-use crate::service::shards::OrderBatch;
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::pages::bad_cursor;
+use crate::service::base::replies::OrderBatch;
 
 #[async_trait]
 impl PaymentRecords for Service {

@@ -12,11 +12,12 @@ use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::crash_point;
 
-use super::reconcile::StepOutcome;
-use crate::service::catalog::events::invalid;
-use crate::service::shards::with_half_the_time;
-use crate::service::workers::{self, Failed};
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::{linearizable, with_half_the_time};
+use crate::service::base::input::invalid;
+use crate::service::base::items::Failed;
+use crate::service::base::replies::StepOutcome;
+use crate::service::base::workers;
 
 impl Service {
     /// Asks the event of the caller's tickets whether they can be exchanged for some of `event`.

@@ -8,6 +8,7 @@ use boxoffice_api::backend::{Metric, Sample};
 use boxoffice_ledger::ids::RefundId;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
+use strum::{IntoStaticStr, VariantArray};
 
 use crate::payments::pacer::Limited;
 use crate::problems::{Kind, Problem};
@@ -21,8 +22,23 @@ const OPEN_MAX: usize = 10_000;
 const ACCOUNT_ERROR_TIME: Duration = Duration::from_secs(600);
 
 /// The kinds of open work, as label values.
-const KINDS: [&str; 6] =
-    ["authorization", "capture", "cancellation", "refund", "pending_refund", "queued"];
+#[derive(Clone, Copy, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+enum Work {
+    Authorization,
+    Capture,
+    Cancellation,
+    Refund,
+    PendingRefund,
+    Queued,
+}
+
+/// The open work of one kind.
+#[derive(Clone, Copy, Default)]
+struct Backlog {
+    count: f64,
+    age_seconds_max: f64,
+}
 
 impl Service {
     pub fn of_payments(&self) -> Vec<Metric> {
@@ -96,10 +112,11 @@ impl Service {
 
     fn of_open_payments(&self) -> Vec<Metric> {
         let now = self.clock();
-        // For each of `KINDS`: the number of items, and the age of the oldest in seconds.
-        let mut open = [(0.0, 0.0_f64); KINDS.len()];
-        let mut add = |kind: usize, since: Timestamp| {
-            open[kind] = (open[kind].0 + 1.0, open[kind].1.max(now.since(since).0 as f64 / 1e3))
+        let mut open = [Backlog::default(); Work::VARIANTS.len()];
+        let mut add = |kind: Work, since: Timestamp| {
+            let backlog = &mut open[kind as usize];
+            backlog.count += 1.0;
+            backlog.age_seconds_max = backlog.age_seconds_max.max(now.since(since).0 as f64 / 1e3);
         };
         let mut owing = 0;
         let mut disputed = 0;
@@ -107,33 +124,36 @@ impl Service {
             let ledger = seats.read();
             for attempt in ledger.open_attempts(OPEN_MAX, OPEN_MAX) {
                 let kind = match attempt.attempt.state {
-                    AttemptState::Queued => 5,
-                    _ if attempt.attempt.is_live() => 0,
-                    _ => 1 + usize::from(attempt.must_cancel),
+                    AttemptState::Queued => Work::Queued,
+                    _ if attempt.attempt.is_live() => Work::Authorization,
+                    _ if attempt.must_cancel => Work::Cancellation,
+                    _ => Work::Capture,
                 };
                 add(kind, attempt.attempt.started_at.max(attempt.attempt.decided_at));
             }
-            ledger.open_refunds(OPEN_MAX).iter().for_each(|open| add(3, open.refund.requested_at));
-            ledger
-                .pending_refunds(RefundId(0), OPEN_MAX)
-                .iter()
-                .for_each(|open| add(4, open.refund.requested_at));
+            for open in ledger.open_refunds(OPEN_MAX) {
+                add(Work::Refund, open.refund.requested_at);
+            }
+            for open in ledger.pending_refunds(RefundId(0), OPEN_MAX) {
+                add(Work::PendingRefund, open.refund.requested_at);
+            }
             owing += ledger.owing_count();
             disputed += ledger.disputed_count();
         }
 
-        let by_kind =
-            |value: fn((f64, f64)) -> f64| labelled("kind", KINDS.into_iter().zip(open.map(value)));
+        let by_kind = |value: fn(Backlog) -> f64| {
+            labelled("kind", Work::VARIANTS.iter().map(|kind| kind.into_str()).zip(open.map(value)))
+        };
         vec![
             Metric::gauges(
                 "payments_open",
                 "Steps that wait for the provider or a bank; at most 10,000 per group",
-                by_kind(|open| open.0),
+                by_kind(|open| open.count),
             ),
             Metric::gauges(
                 "payments_open_age_seconds",
                 "Age of the oldest of them",
-                by_kind(|open| open.1),
+                by_kind(|open| open.age_seconds_max),
             ),
             Metric::gauge(
                 "refunds_failed",

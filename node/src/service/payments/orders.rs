@@ -11,10 +11,10 @@ use boxoffice_ledger::model::orders::Takings;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_macros::async_trait;
 
-use super::reconcile::StepOutcome;
 use crate::payments::Origin;
 use crate::service::Service;
-use crate::service::archive::reads::FoundOrder;
+use crate::service::base::replies::StepOutcome;
+use crate::service::views::records::FoundOrder;
 
 #[async_trait]
 impl Orders for Service {

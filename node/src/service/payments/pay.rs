@@ -5,8 +5,8 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Booking, Caller, Context, Failure, Freshness, HoldView, InPersonSale, Payment,
-    Payments, Progress, Revision, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Freshness, HoldView, Payment, Payments, Progress,
+    Revision, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::payment::PaymentMethod;
@@ -28,9 +28,9 @@ use tracing::Instrument;
 use super::calls::Call;
 use crate::new_id;
 use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt, ProviderStatus};
-use crate::service::booking::hold::check_same_slot;
-use crate::service::catalog::events::invalid;
-use crate::service::{Applied, Service, refused};
+use crate::service::Service;
+use crate::service::base::input::{check_same_slot, invalid};
+use crate::service::base::writes::{Applied, refused};
 
 /// The time for recording the provider's response.
 const WRITE_TIME: Duration = Duration::from_secs(5);
@@ -162,16 +162,6 @@ impl Payments for Service {
             _ => Err(Failure::Unknown),
         }
     }
-
-    async fn sell_in_person(
-        &self,
-        write: WriteContext,
-        event: EventId,
-        hold: HoldId,
-        sale: InPersonSale,
-    ) -> BackendResult<Written<Payment>> {
-        self.sell_hold(write, event, hold, sale).await
-    }
 }
 
 impl Service {
@@ -240,11 +230,11 @@ impl Service {
         hold: HoldId,
         refusal: Failure,
     ) -> BackendResult<()> {
-        let mut held = self.get_hold(cx, caller, event, hold).await?.value;
+        let mut held = self.own_hold(cx, caller, event, hold).await?.value;
         if held.hold.total > 0 {
             // This node may not have applied the ticket types yet.
             held = self
-                .get_hold(Context { freshness: Freshness::Linearizable, ..cx }, caller, event, hold)
+                .own_hold(Context { freshness: Freshness::Linearizable, ..cx }, caller, event, hold)
                 .await?
                 .value;
         }

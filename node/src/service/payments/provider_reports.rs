@@ -16,13 +16,13 @@ use boxoffice_ledger::states::{AttemptState, RefundState};
 use boxoffice_ledger::time::Steady;
 use boxoffice_macros::async_trait;
 
-use super::reconcile::StepOutcome;
 use crate::payments::events::{ProviderEvent, Subject};
 use crate::payments::signature::Refused;
 use crate::payments::{NoResponse, Origin, ProviderStatus};
 use crate::problems::Kind;
-use crate::service::shards::FoundOrder;
-use crate::service::{Service, context_of_system, linearizable};
+use crate::service::Service;
+use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::replies::{FoundOrder, StepOutcome};
 
 /// For how long the request that created an attempt is the only one to handle it, in milliseconds.
 /// After that, workers and events may continue it.

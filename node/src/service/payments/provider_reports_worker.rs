@@ -20,8 +20,9 @@ use futures::{StreamExt, stream};
 use super::provider_reports::RetryReason;
 use crate::payments::events::ProviderEvent;
 use crate::service::Service;
-use crate::service::shards::PendingRefund;
-use crate::service::workers::{Failed, PAUSE, Worker, context, leads_catalog, write};
+use crate::service::base::items::Failed;
+use crate::service::base::replies::PendingRefund;
+use crate::service::base::workers::{PAUSE, Worker, context, leads_catalog, write};
 
 /// The pause between rounds is this fraction of the time since the last event, within these bounds.
 /// Stripe allows an idle shop 10,000 reads a month, and a round makes up to two.

@@ -20,24 +20,12 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::crash_point;
 
 use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt, ProviderStatus};
-use crate::service::{Service, context_of_system, linearizable};
+use crate::service::Service;
+use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::replies::StepOutcome;
 
 /// How long a payment waits for the address of its buyer.
 const ACCOUNT_TIME: Duration = Duration::from_millis(500);
-
-/// The result of a step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, minicbor::Encode, minicbor::Decode)]
-#[cbor(index_only)]
-pub enum StepOutcome {
-    /// The ledger changed: read it again.
-    #[n(0)]
-    Moved,
-    /// The provider or the buyer needs more time.
-    #[n(1)]
-    Waits,
-    #[n(2)]
-    NoResponse,
-}
 
 impl Service {
     /// Runs the next step of an open attempt.

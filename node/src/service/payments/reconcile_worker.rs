@@ -22,10 +22,11 @@ use futures::{FutureExt, StreamExt};
 
 use super::UNDECIDED;
 use super::provider_reports::REQUEST_OWNS_ATTEMPT_MS;
-use super::reconcile::StepOutcome;
 use crate::payments::{NoResponse, pacer};
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Retry, Worker, leads};
+use crate::service::base::items::{Failed, Retry};
+use crate::service::base::replies::StepOutcome;
+use crate::service::base::workers::{PAUSE, Worker, leads};
 
 /// Maximum number of concurrent steps per group in each [`Lane`]. The pacer of the payment provider
 /// limits their rate.

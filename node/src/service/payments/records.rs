@@ -9,12 +9,10 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, MonthTakings,
-    People, Person, Read, RecordQuery, Records, Report, TicketFormat, TicketView, WriteContext,
-    Written,
+    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, MonthTakings, People,
+    Read, RecordQuery, Records, Report, TicketFormat, TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
@@ -28,17 +26,12 @@ use bytes::Bytes;
 use futures::future::join_all;
 
 use crate::new_id;
-use crate::process::blocking::blocking;
-use crate::service::catalog::events::check_role;
-use crate::service::shards::by_group;
-use crate::service::{Service, audited, refused, with_half_the_time};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::context::with_half_the_time;
+use crate::service::base::writes::{audited, refused};
 use matcher::Matcher;
 
-/// Scans that run at a time. More would take the cores from the sale.
-pub const SCANS_MAX: usize = 2;
-
-/// Accounts per query.
-const PEOPLE_BATCH: usize = 8_192;
 /// Longer than an election takes.
 const CATALOG_AGE_MS_MAX: u64 = 3_000;
 
@@ -81,7 +74,7 @@ impl Records for Service {
     async fn sellers(&self, cx: Context, mut users: Vec<UserId>) -> BackendResult<People> {
         users.sort_unstable();
         users.dedup();
-        let mut people = self.people(cx, users.clone()).await?;
+        let mut people = self.find_people(cx, users.clone()).await?;
         let cx = Context { freshness: Freshness::Local, ..with_half_the_time(cx) };
         let kept =
             join_all(users.iter().map(|&user| self.ask_user(cx, user).till_name(user))).await;
@@ -114,12 +107,7 @@ impl Records for Service {
     }
 
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
-        let groups = by_group(users, |user| self.user_group(*user));
-        Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users)))
-            .await
-            .into_iter()
-            .flatten()
-            .collect())
+        self.find_people(cx, users).await
     }
 
     async fn report(
@@ -233,61 +221,12 @@ impl Service {
         caller: Caller,
         event: EventId,
     ) -> BackendResult<EventView> {
-        Ok(self.event(self.for_catalog(cx), Some(caller), event).await?.value)
+        Ok(self.visible_event(self.for_catalog(cx), Some(caller), event).await?.value)
     }
 
     /// Reads this node's copy of the catalog if nothing fresher can be had.
     fn for_catalog(&self, cx: Context) -> Context {
         if self.is_catalog_stale() { Context { freshness: Freshness::Local, ..cx } } else { cx }
-    }
-
-    /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica
-    /// has, and else marks the names.
-    async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> People {
-        let mut people = People::with_capacity(users.len());
-        let cx = with_half_the_time(cx);
-        for batch in users.chunks(PEOPLE_BATCH) {
-            let mut read = self.ask(with_half_the_time(cx), group).people(batch.to_vec()).await;
-            if read.is_err() {
-                read = self
-                    .ask(Context { freshness: Freshness::Local, ..cx }, group)
-                    .people(batch.to_vec())
-                    .await;
-            }
-            match read {
-                Ok(known) => people.extend(
-                    known
-                        .value
-                        .into_iter()
-                        .map(|one| (one.user, Person { name: one.name, email: one.email })),
-                ),
-                Err(_) => people.extend(
-                    batch
-                        .iter()
-                        .map(|user| (*user, Person { name: "?".into(), email: String::new() })),
-                ),
-            }
-        }
-        people
-    }
-
-    /// Runs a scan of a sale on a blocking thread, once fewer than [`SCANS_MAX`] others run.
-    pub async fn scan_sale<T: Send + 'static>(
-        &self,
-        cx: Context,
-        scan: impl FnOnce() -> T + Send + 'static,
-    ) -> BackendResult<T> {
-        let waited = tokio::time::timeout_at(
-            cx.deadline.into(),
-            Arc::clone(&self.payments.sale_scans).acquire_owned(),
-        )
-        .await;
-        let permit = waited.ok().and_then(Result::ok).ok_or(Failure::Overloaded(1_000))?;
-        let scanned = blocking(move || {
-            let _permit = permit;
-            Ok(scan())
-        });
-        scanned.await.map_err(|_| Failure::Overloaded(1_000))
     }
 
     /// Finds tickets. The caller has checked who asks.
@@ -338,7 +277,8 @@ impl Service {
         let people = match &text {
             Some(_) => {
                 let sale = Arc::clone(&sale);
-                self.people(cx, self.scan_sale(cx, move || matcher::users_of(&sale)).await?).await?
+                self.find_people(cx, self.scan_sale(cx, move || matcher::users_of(&sale)).await?)
+                    .await?
             }
             None => People::new(),
         };

@@ -24,12 +24,15 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 
-use super::reconcile::StepOutcome;
 use crate::new_id;
 use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
-use crate::service::archive::reads::FoundOrder;
-use crate::service::catalog::events::check_role;
-use crate::service::{Service, audited, context_of_system, refused, some};
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::context::context_of_system;
+use crate::service::base::reads::some;
+use crate::service::base::replies::StepOutcome;
+use crate::service::base::writes::{audited, refused};
+use crate::service::views::records::FoundOrder;
 
 #[async_trait]
 impl Refunds for Service {

@@ -11,7 +11,8 @@ use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Now};
 
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker, context, leads};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{Worker, context, leads};
 
 /// The pause between two looks at the queues. drand publishes a value as often.
 const ROUND_PAUSE: Duration = Duration::from_secs(3);

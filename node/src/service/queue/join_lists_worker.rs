@@ -16,7 +16,8 @@ use futures::TryFutureExt;
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{JoinList, is_kept, tile_name};
 use crate::service::Service;
-use crate::service::workers::{Failed, Worker};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::Worker;
 
 const EVERY: Duration = Duration::from_secs(1);
 

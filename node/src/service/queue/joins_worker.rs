@@ -16,7 +16,7 @@ use futures::stream::{FuturesUnordered, StreamExt};
 
 use super::joins::Join;
 use crate::service::Service;
-use crate::service::workers::{Worker, context};
+use crate::service::base::workers::{Worker, context};
 
 /// The pause before a failed entry is proposed again.
 const RETRY: Duration = Duration::from_millis(100);

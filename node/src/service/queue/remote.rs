@@ -9,7 +9,7 @@ use boxoffice_ledger::limits::QUEUE_JOINS_MAX;
 use boxoffice_ledger::model::queue::QueueTerms;
 
 use crate::service::Service;
-use crate::service::workers::context;
+use crate::service::base::workers::context;
 
 /// The most queues whose terms a node keeps.
 pub const TERMS_MAX: usize = 1024;

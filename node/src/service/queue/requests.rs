@@ -8,18 +8,18 @@ use std::sync::Arc;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, MailClaim, Page,
     QueuePlace, QueueProof, QueueStatus, QueueTile, QueueView, Queues, Read, Revision, SaleRound,
-    SaleStage, WriteContext, Written,
+    WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::Account;
-use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
+use boxoffice_ledger::command::{QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::TILE;
 use boxoffice_ledger::model::pricing::PriceRange;
-use boxoffice_ledger::model::queue::drand::{self, Signature};
+use boxoffice_ledger::model::queue::drand::Signature;
 use boxoffice_ledger::model::queue::{
     BEACON_DELAY, CLOSE_DELAY, Commitment, Identity, QueueAction, QueueReason, QueueSession,
-    QueueTerms, commitment,
+    QueueTerms, commitment, drand,
 };
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{
@@ -32,9 +32,12 @@ use boxoffice_macros::async_trait;
 use crate::mail::Compose;
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{ID_BYTES, JoinLists, is_kept};
-use crate::service::catalog::events::{bad_cursor, invalid};
-use crate::service::mail::links::LinkRequest;
-use crate::service::{Applied, Service, audited, refused};
+use crate::service::Service;
+use crate::service::base::input::invalid;
+use crate::service::base::links::LinkRequest;
+use crate::service::base::pages::bad_cursor;
+use crate::service::base::writes::{Applied, audited, refused};
+use crate::service::views::sales::{check_sale_not_over, stage};
 use crate::texts::args;
 
 /// How late the beacon's value can be before people are told.
@@ -324,11 +327,10 @@ impl Queues for Service {
 
         // The browser does not send the part after the # to any server.
         let address: String = form_urlencoded::byte_serialize(email.as_bytes()).collect();
-        let link =
-            format!("{}/event/{event}/wait#email={address}&code={code}", self.mail.base_url());
+        let link = format!("{}/event/{event}/wait#email={address}&code={code}", self.base_url);
         let (first, rest) = code.split_at_checked(code.len() / 2).unwrap_or((code.as_str(), ""));
         let code = format!("{first} {rest}");
-        let email = self.mail.texts().email(email, "queue-code", &args!(name, code, link));
+        let email = self.texts.email(email, "queue-code", &args!(name, code, link));
         self.mail_soon(LinkRequest::Written(email), claim)
     }
 
@@ -408,23 +410,6 @@ impl Service {
     /// Whether the join list of an event is still kept.
     pub fn keeps_list(&self, event: EventId) -> bool {
         self.replicas.catalog.read().event(event).is_none_or(|event| is_kept(event, self.clock()))
-    }
-
-    /// When the sale of an event ends. Locks the catalog, so no ledger of events may be locked.
-    pub fn sale_end(&self, event: EventId) -> Timestamp {
-        self.replicas.catalog.read().event(event).map_or(Timestamp(u64::MAX), Event::sales_end)
-    }
-
-    /// Whether the sale of an event is over.
-    pub fn is_over(&self, event: EventId) -> bool {
-        let end = self.sale_end(event);
-        let now = self.clock();
-        self.seats(event).is_ok_and(|replica| {
-            replica
-                .read()
-                .event(event)
-                .is_some_and(|sale| check_sale_not_over(sale, end, now).is_err())
-        })
     }
 
     /// Whether early joining ends or has ended within [`CLOSE_DELAY`], and the list is still open.
@@ -649,21 +634,6 @@ fn check_close(terms: &QueueTerms, end: Timestamp, pointer: &str) -> BackendResu
     });
     let detail = "the queue's draw must take place before the end of the sale, or nobody could buy";
     if drawn_at >= end { Err(invalid(pointer, "out_of_range", detail)) } else { Ok(()) }
-}
-
-/// The stage of a sale that ends at this time.
-fn stage(sale: &EventSale, end: Timestamp, now: Timestamp) -> SaleStage {
-    SaleStage::at(sale.state(), sale.terms().opens_at, end, now).0
-}
-
-/// Fails once the sale is over.
-fn check_sale_not_over(sale: &EventSale, end: Timestamp, now: Timestamp) -> Result<(), Rejection> {
-    let state = match stage(sale, end, now) {
-        SaleStage::Closed => SaleState::Closed,
-        SaleStage::Cancelled => SaleState::Cancelled,
-        _ => return Ok(()),
-    };
-    Err(Rejection::SaleNotOpen { state, opens_at: None })
 }
 
 pub(super) fn queue_in(ledger: &SeatLedger, event: EventId) -> BackendResult<(&EventSale, &Queue)> {

@@ -13,7 +13,8 @@ use boxoffice_ledger::time::{Now, Timestamp};
 use boxoffice_raft::histogram::Durations;
 
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Worker, context, leads};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, context, leads};
 
 /// If more than one percent of the commits take longer, fewer people are let in.
 const SLOW_US: u64 = 50_000;

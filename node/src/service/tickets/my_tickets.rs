@@ -1,11 +1,9 @@
 //! A user's tickets and orders: from the user's group, and from the event groups as long as their
 //! outboxes have not delivered them.
 
-use std::collections::BTreeMap;
-
 use boxoffice_api::backend::{
-    BackendResult, Caller, Catalog, Context, EventView, Failure, Freshness, Page, Read,
-    TicketFilter, TicketFormat, TicketPage, TicketView, Tickets, When,
+    BackendResult, Caller, Context, Failure, Freshness, Page, Read, TicketFilter, TicketFormat,
+    TicketPage, TicketView, Tickets, When,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -16,12 +14,10 @@ use boxoffice_ledger::outcome::StateReason;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
-use crate::service::catalog::events::bad_cursor;
-use crate::service::catalog::venues::page_of;
-use crate::service::shards::{TicketEpoch, by_group};
-use crate::service::{Service, some, with_half_the_time};
-use crate::tickets::pass::Pass;
-use crate::tickets::{Printed, Symbol, pdf, svg};
+use crate::service::Service;
+use crate::service::base::context::with_half_the_time;
+use crate::service::base::pages::{bad_cursor, page_of};
+use crate::service::base::reads::some;
 
 #[async_trait]
 impl Tickets for Service {
@@ -150,35 +146,6 @@ pub struct Undelivered {
 }
 
 impl Service {
-    /// Draws tickets of one event, which must have their codes. An SVG shows only the first.
-    pub async fn draw(
-        &self,
-        cx: Context,
-        views: Vec<TicketView>,
-        format: TicketFormat,
-    ) -> BackendResult<Bytes> {
-        let event = views.first().and_then(|view| view.event.as_ref());
-        let event = &event.ok_or(Failure::NotFound("ticket"))?.event;
-        let id = event.id;
-        let plan = self.layout(cx, event.plan).await?;
-        let site = self.mail.site();
-        let texts = self.mail.texts().clone();
-        let drawn = tokio::task::spawn_blocking(move || {
-            let symbols = views.iter().map(|view| Symbol::of(view.code.as_ref()?));
-            let symbols: Vec<Symbol> = symbols.collect::<Option<_>>()?;
-            let print = |(view, symbol)| Printed::of(&texts, view, &plan, symbol);
-            let tickets: Vec<_> = views.iter().zip(&symbols).map(print).collect::<Option<_>>()?;
-            match format {
-                TicketFormat::Svg => svg::draw(tickets.first()?).map(String::into_bytes),
-                TicketFormat::Pdf => pdf::draw(&tickets, &site),
-            }
-        });
-        drawn.await.ok().flatten().map(Bytes::from).ok_or_else(|| {
-            tracing::error!(event = %id, "failed to render a ticket");
-            Failure::Overloaded(1000)
-        })
-    }
-
     fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {
         if filter.event.is_some_and(|event| event != ticket.event) {
             return false;
@@ -259,52 +226,6 @@ impl Service {
             .map(|records| records.into_iter().filter_map(ticket).collect()))
     }
 
-    /// Tickets with their events, and with their current states in the events' groups. Where no
-    /// holder responds, a ticket has the state that its owner's group knows.
-    pub async fn ticket_views(
-        &self,
-        cx: Context,
-        tickets: Vec<TicketRecord>,
-        pending: bool,
-    ) -> Vec<TicketView> {
-        self.try_ticket_views(Context { freshness: Freshness::Local, ..cx }, tickets, pending)
-            .await
-            .0
-    }
-
-    /// The same with the requested freshness. Also returns why a group did not respond.
-    async fn try_ticket_views(
-        &self,
-        cx: Context,
-        tickets: Vec<TicketRecord>,
-        pending: bool,
-    ) -> (Vec<TicketView>, Option<Failure>) {
-        let cx = with_half_the_time(cx);
-        let now = self.clock();
-        let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| {
-            TicketEpoch { event: ticket.event, ticket: ticket.id, epoch: ticket.epoch }
-        });
-        let asked = by_group(valid, |ticket| self.event_group(ticket.event)).into_iter().map(
-            |(group, tickets)| async move {
-                (self.ask(cx, group).ticket_states(tickets.clone()).await, tickets)
-            },
-        );
-        let mut states = BTreeMap::new();
-        let mut failure = None;
-        for (read, tickets) in futures::future::join_all(asked).await {
-            match read {
-                Ok(read) => states.extend(tickets.iter().map(|known| known.ticket).zip(read.value)),
-                Err(error) => failure = Some(error),
-            }
-        }
-        let view = |ticket: TicketRecord| {
-            let state =
-                states.get(&ticket.id).copied().flatten().unwrap_or_else(|| ticket.state(now));
-            TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
-        };
-        (tickets.into_iter().map(view).collect(), failure)
-    }
-
     /// The owner's group knows no scans, and may lack a transfer. So a linearizable read fails if
     /// the event's group does not respond.
     pub(super) async fn ticket_view(
@@ -318,21 +239,9 @@ impl Service {
             (mut views, _) => views.pop().ok_or(Failure::NotFound("ticket")),
         }
     }
-
-    /// Adds the code, if the ticket admits. Only its owner may see the result.
-    pub fn with_code(&self, mut view: TicketView) -> TicketView {
-        if let Some(EventView { event, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
-            view.code = Some(self.tickets.keyring.sign(&Pass::of(&view.ticket, event.doors())));
-        }
-        view
-    }
 }
 
 /// The newest version of a ticket in an outbox.
 fn newest_of(id: TicketId, waiting: Vec<TicketRecord>) -> Option<TicketRecord> {
     waiting.into_iter().filter(|ticket| ticket.id == id).max_by_key(|ticket| ticket.epoch)
-}
-
-fn admits(state: TicketState) -> bool {
-    matches!(state, TicketState::Issued | TicketState::CheckedIn | TicketState::CheckedOut)
 }

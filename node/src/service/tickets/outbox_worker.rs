@@ -15,7 +15,8 @@ use boxoffice_ledger::seats::SeatLedger;
 use tokio::time::Instant;
 
 use crate::service::Service;
-use crate::service::workers::{Failed, PAUSE, Worker, leads, wait_for_work, write};
+use crate::service::base::items::Failed;
+use crate::service::base::workers::{PAUSE, Worker, leads, wait_for_work, write};
 
 /// A command takes no more records from this size on, so that two commands fit into one entry. A
 /// ticket has about 150 bytes.

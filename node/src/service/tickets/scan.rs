@@ -20,10 +20,10 @@ use boxoffice_ledger::seats::Gate;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
 
-use crate::service::catalog::event_input::part_of;
-use crate::service::catalog::events::invalid;
-use crate::service::shards::TypedTicket;
-use crate::service::{Service, linearizable};
+use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::input::{invalid, part_of};
+use crate::service::base::replies::TypedTicket;
 use crate::tickets::keys::from_keyboard_input;
 
 /// When a new day of an event begins at its venue, for daily entry. Concerts end after midnight.
@@ -290,7 +290,7 @@ impl Gates for Service {
     }
 
     fn ticket_keys(&self) -> Vec<TicketKey> {
-        self.tickets.keyring.public().map(|(id, public)| TicketKey { id, public }).collect()
+        self.keyring.public().map(|(id, public)| TicketKey { id, public }).collect()
     }
 }
 
@@ -301,7 +301,7 @@ impl Service {
         match shown {
             ScanMethod::Ticket(ticket) => Some(Claim { event: event?, ticket: *ticket, epoch: 0 }),
             ScanMethod::Code(code) => {
-                let pass = self.tickets.keyring.verify(&from_keyboard_input(code))?;
+                let pass = self.keyring.verify(&from_keyboard_input(code))?;
                 Some(Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch })
             }
         }

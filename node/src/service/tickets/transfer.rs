@@ -9,19 +9,14 @@ use boxoffice_api::backend::{
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId};
 use boxoffice_ledger::model::orders::order_of;
-use boxoffice_ledger::model::tickets::{
-    OFFER_TTL, TicketAction, TicketOutcome, TicketRecord, TicketState,
-};
-use boxoffice_ledger::outcome::{Rejection, SeatOutcome, StateReason};
-use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::model::tickets::{OFFER_TTL, TicketAction, TicketOutcome, TicketRecord};
+use boxoffice_ledger::outcome::{Rejection, StateReason};
 use boxoffice_macros::async_trait;
 
 use crate::new_id;
-use crate::service::catalog::events::invalid;
-use crate::service::{Applied, Service, linearizable, refused, with_half_the_time};
-
-/// How many of an account's newest tickets are searched for offers.
-const OFFERS_MAX: usize = 1000;
+use crate::service::Service;
+use crate::service::base::context::{linearizable, with_half_the_time};
+use crate::service::base::input::invalid;
 
 /// How many codes a ticket can have had when its owner asks for another, plus one for each time
 /// that they ended all other access. So a thief cannot quietly reach the epoch from which offers
@@ -136,38 +131,6 @@ impl Transfers for Service {
 }
 
 impl Service {
-    /// Withdraws all offers of an account after all access to it has ended: an attacker may have
-    /// made them. Those that cannot be withdrawn now are refused when they are accepted.
-    pub async fn withdraw_all(&self, cx: Context, caller: Caller) {
-        let user = caller.user;
-        let now = self.clock();
-        let tickets = self
-            .ask_user(cx, user)
-            .tickets_of(user, OFFERS_MAX)
-            .await
-            .map(|read| read.value)
-            .unwrap_or_default();
-        let offered: Vec<_> = tickets
-            .iter()
-            .filter(|ticket| ticket.state(now) == TicketState::Offered)
-            .map(|ticket| (ticket.event, ticket.id))
-            .collect();
-        for (event, ticket) in offered {
-            let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
-            if self
-                .ticket_write(cx, event, request, TicketAction::Withdraw { ticket, user })
-                .await
-                .is_err()
-            {
-                tracing::debug!(
-                    %ticket,
-                    "failed to withdraw an offer from before all access to its owner's \
-                     account ended"
-                );
-            }
-        }
-    }
-
     /// Gives a ticket a new code.
     pub async fn reissue(
         &self,
@@ -255,26 +218,5 @@ impl Service {
             .await?
             .filter(|found| usize::from(ordinal) < found.value.order.tickets.len());
         found.map(|found| found.value.event).ok_or(Failure::NotFound("ticket"))
-    }
-
-    /// Writes an action on a ticket to its event's group.
-    pub async fn ticket_write(
-        &self,
-        cx: Context,
-        event: EventId,
-        request: Request,
-        action: TicketAction,
-    ) -> BackendResult<Applied<TicketOutcome>> {
-        let command = boxoffice_ledger::command::SeatCommand::Ticket { request, event, action };
-        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        match applied.outcome {
-            SeatOutcome::Ticket(outcome) => {
-                Ok(Applied { outcome, replayed: applied.replayed, revision: applied.revision })
-            }
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
-        }
     }
 }

@@ -9,10 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::time::Instant;
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, MailClaim, MailKeys};
+use boxoffice_api::backend::{BackendResult, Failure, MailClaim, MailKeys};
 use boxoffice_api::limits::connections::Block;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
 
-use crate::mail::{Email, SendError};
+use crate::mail::Email;
 use crate::service::Service;
 
 /// The most requests that a node keeps.
@@ -53,9 +55,19 @@ impl Link {
     }
 }
 
+/// The requests on their way from any area to the workers of `mail`.
+#[derive(Default)]
+pub struct LinkQueue {
+    pub requests: Mutex<Links>,
+    /// Notified when a request may be sent.
+    pub ready: Notify,
+    /// Notified when a request waits for the check of its mailbox's limits.
+    pub unchecked: Notify,
+}
+
 /// The requests that are not done, by their number.
 #[derive(Default)]
-pub(super) struct Links {
+pub struct Links {
     waiting: BTreeMap<u64, Link>,
     /// Those that have failed. They give way to new ones: anyone can ask for e-mails to addresses
     /// that the mail server refuses.
@@ -91,7 +103,8 @@ impl Links {
         {
             self.waiting.remove(&failed);
         }
-        let delay_ms = self.shares_of(from)[1] as u64 * DELAY_PER_PLACE_MS;
+        let [_, of_network] = self.shares_of(from);
+        let delay_ms = of_network as u64 * DELAY_PER_PLACE_MS;
         for block in from.into_iter().flat_map(Block::around) {
             *self.shares.entry(block).or_default() += 1;
         }
@@ -153,30 +166,15 @@ impl Service {
     /// # Errors
     /// [`Failure::Overloaded`] during a flood of requests.
     pub fn mail_soon(&self, link: LinkRequest, claim: Option<MailClaim>) -> BackendResult<()> {
-        self.mail.links.lock().add(link, claim)?;
-        let next = if claim.is_some() { &self.mail.claim_added } else { &self.mail.link_added };
+        self.links.requests.lock().add(link, claim)?;
+        let next = if claim.is_some() { &self.links.unchecked } else { &self.links.ready };
         next.notify_one();
         Ok(())
     }
 
     /// Fails with [`Failure::Overloaded`] unless this client may ask for the code of a queue now.
     pub fn check_room_for_code(&self, from: Option<IpAddr>) -> BackendResult<()> {
-        self.mail.links.lock().check_room(CODES_MAX, from)
-    }
-
-    /// Handles a request, and returns whether it has sent an e-mail. Runs in the sender, so that
-    /// the client cannot time it.
-    pub(super) async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
-        let link = self.mail.links.lock().get(number).cloned();
-        let message = match link {
-            Some(LinkRequest::Password(email)) => self.reset_email(cx, &email).await?,
-            Some(LinkRequest::Tickets(email)) => {
-                self.notify_guests_at(cx, &email).await.map(|()| None)?
-            }
-            Some(LinkRequest::Written(message)) => Some(message),
-            None => None,
-        };
-        self.mail.send(message).await
+        self.links.requests.lock().check_room(CODES_MAX, from)
     }
 }
 

@@ -4,6 +4,7 @@
 //! failure. A holder refuses a query that it cannot decode. So after the first release, a new query
 //! needs a new feature level, like a new command.
 
+use std::io;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision};
@@ -12,9 +13,10 @@ use boxoffice_ledger::level::Level;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_raft::peers::calls::{Answer, CallFailure, Messages};
 use bytes::Bytes;
+use futures::{StreamExt, stream};
 use minicbor::{Decode, Encode};
 
-use super::Ask;
+use super::ask::Ask;
 
 /// The holder's deadline is this much earlier than the caller's, so that a definite failure arrives
 /// in time.
@@ -225,4 +227,15 @@ pub fn unknown_query() -> Answer {
 fn encode(value: &impl Encode<()>) -> Bytes {
     // Writing to a vector cannot fail.
     minicbor::to_vec(value).unwrap_or_default().into()
+}
+
+/// The messages of an answer, for a thread that may block.
+pub fn blocking_messages(
+    more: Option<Messages>,
+) -> impl Iterator<Item = io::Result<Vec<u8>>> + Send + use<> {
+    let runtime = tokio::runtime::Handle::current();
+    let mut more = more.unwrap_or_else(|| stream::empty().boxed());
+    std::iter::from_fn(move || {
+        Some(runtime.block_on(more.next())?.map(Vec::from).map_err(io::Error::other))
+    })
 }

@@ -7,12 +7,14 @@ use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read};
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};
 use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, SeatLedger, Stub};
 
 use crate::archive::Unreadable;
 use crate::archive::order_cache::PastOrder;
-use crate::service::{Service, with_half_the_time};
+use crate::service::Service;
+use crate::service::base::context::with_half_the_time;
+use crate::service::base::writes::Applied;
 
 /// An order with its event.
 pub struct FoundOrder {
@@ -176,7 +178,7 @@ impl Service {
         if archived.is_empty() {
             return Ok(None);
         }
-        if let Some((stub, found)) = self.archive.files.cached_order(order, archived).await {
+        if let Some((stub, found)) = self.past_events.cached_order(order, archived).await {
             return Ok(Some((stub.event, found)));
         }
 
@@ -186,7 +188,7 @@ impl Service {
                 Ok(sale) => {
                     let Some(view) = sale.order(order) else { continue };
                     let found = PastOrder::of(&sale, &view.order);
-                    self.archive.files.cache_orders(stub.file.id, sale);
+                    self.past_events.cache_orders(stub.file.id, sale);
                     return Ok(Some((stub.event, found)));
                 }
                 // The order may be in the next file.
@@ -201,9 +203,22 @@ impl Service {
         let replicas = self.other_replicas(self.event_group(stub.event));
         let loaded = tokio::time::timeout_at(
             cx.deadline.into(),
-            Box::pin(self.archive.files.load(stub, codec, &replicas)),
+            Box::pin(self.past_events.load(stub, codec, &replicas)),
         )
         .await;
         loaded.map_err(|_| Failure::Overloaded(1_000))?.map_err(unreadable)
+    }
+
+    /// A view of an event's sale after a write.
+    pub async fn read_after_write<T>(
+        &self,
+        cx: Context,
+        event: EventId,
+        applied: &Applied<SeatOutcome>,
+        select: impl Fn(&EventSale) -> Option<T>,
+    ) -> BackendResult<T> {
+        let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
+        let sale = self.frozen_sale(fresh, event).await.map_err(|_| Failure::Unknown)?;
+        select(&sale.value).ok_or(Failure::Unknown)
     }
 }

@@ -40,7 +40,7 @@ impl Service {
     /// Use this instead of [`Service::clock`] to decide that something is old enough to be deleted.
     /// It is never later.
     pub fn retention_clock(&self) -> Timestamp {
-        self.cluster.retention.lock().now(self.clock(), self.steady(CATALOG))
+        self.base.retention.lock().now(self.clock(), self.steady(CATALOG))
     }
 }
 

@@ -2,115 +2,39 @@
 //! the history for backups.
 
 use std::io;
-use std::ops::Range;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{
-    BackendResult, Context, Failure, Freshness, MailKeys, Read, Revision,
-};
+use boxoffice_api::backend::{BackendResult, Failure, MailKeys, Read, Revision};
 use boxoffice_cluster_config::groups::GroupKind;
-use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::ids::{AttemptId, MediaHash, Request};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::journal::JournalRow;
 use boxoffice_ledger::requests::{Lookup, Requests};
-use boxoffice_macros::async_trait;
 use boxoffice_raft::group::membership::{MembershipStep, TargetMembers};
 use boxoffice_raft::group::status::Role;
-use boxoffice_raft::log::{Entry, EntryId};
+use boxoffice_raft::log::Entry;
 use boxoffice_raft::peers::calls::{CallFailure, Messages};
-use boxoffice_raft::time::stamp::Stamp;
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use minicbor::bytes::ByteVec;
-use minicbor::{Decode, Encode};
 use prost::Message;
 
 use super::Local;
-use super::wire::Streamed;
 use crate::backup::chain::{Snapshot, Source};
 use crate::changes::journal::JournalRows;
 use crate::process::blocking::blocking;
+use crate::service::base::replies::{
+    GroupMembers, JournalRange, SnapshotHead, WireEntry, WireEntryId,
+};
+use crate::service::base::wire::Streamed;
+use crate::service::base::writes::propose_failure;
 use crate::service::cluster::members::membership_failure;
-use crate::service::{Service, context_of_system, propose_failure};
 
 /// Bytes per read of the journal.
 const JOURNAL_BYTES: usize = 256 * 1024;
-
-/// The members of a group.
-#[derive(Clone, Debug, Encode, Decode)]
-pub struct GroupMembers {
-    /// The entry that has set them.
-    #[n(0)]
-    pub id: WireEntryId,
-    #[n(1)]
-    pub voters: Vec<u64>,
-    #[n(2)]
-    pub learners: Vec<u64>,
-    /// Whether the voters are being changed.
-    #[n(3)]
-    pub is_joint: bool,
-    #[n(4)]
-    pub leader: Option<u64>,
-}
-
-/// An [`EntryId`] in a query.
-#[derive(Clone, Copy, Debug, Encode, Decode)]
-pub struct WireEntryId {
-    #[n(0)]
-    term: u64,
-    #[n(1)]
-    node: u64,
-    #[n(2)]
-    index: u64,
-}
-
-impl From<EntryId> for WireEntryId {
-    fn from(EntryId { term, node, index }: EntryId) -> Self {
-        Self { term, node, index }
-    }
-}
-
-impl From<WireEntryId> for EntryId {
-    fn from(WireEntryId { term, node, index }: WireEntryId) -> Self {
-        Self { term, node, index }
-    }
-}
-
-/// An [`Entry`] in a query.
-#[derive(Encode, Decode)]
-pub struct WireEntry {
-    #[n(0)]
-    id: WireEntryId,
-    #[n(1)]
-    payload: ByteVec,
-}
-
-/// A [`Snapshot`] without its frames.
-#[derive(Encode, Decode)]
-pub struct SnapshotHead {
-    #[n(0)]
-    index: u64,
-    #[n(1)]
-    incarnation: u64,
-    #[n(2)]
-    digest: [u8; 16],
-    /// An encoded [`Stamp`].
-    #[n(3)]
-    stamp: ByteVec,
-}
-
-#[derive(Encode, Decode)]
-pub struct JournalRange {
-    /// The position before the oldest change.
-    #[n(0)]
-    pub oldest: ChangeId,
-    /// The position after the newest change.
-    #[n(1)]
-    pub newest: ChangeId,
-}
 
 impl Local<'_> {
     /// An answer that needs no particular state.
@@ -119,11 +43,7 @@ impl Local<'_> {
         Ok(Read { value, revision, age_ms })
     }
 
-    pub(super) async fn commit(
-        self,
-        needed: Level,
-        command: ByteVec,
-    ) -> BackendResult<Read<ByteVec>> {
+    pub async fn commit(self, needed: Level, command: ByteVec) -> BackendResult<Read<ByteVec>> {
         self.service.check_supported(self.cx, needed).await?;
         let proposed = self.service.group(self.group)?.propose_for(
             self.cx.request,
@@ -139,13 +59,13 @@ impl Local<'_> {
         Ok(Read { value: Vec::from(committed.reply).into(), revision, age_ms: 0 })
     }
 
-    pub(super) async fn position(self) -> BackendResult<Read<()>> {
+    pub async fn position(self) -> BackendResult<Read<()>> {
         let (revision, age_ms) = self.service.fresh(self.cx, self.group).await?;
         Ok(Read { value: (), revision, age_ms })
     }
 
     /// The position up to which a backup takes the log. A halted group has not applied all of it.
-    pub(super) async fn history_end(self) -> BackendResult<Read<()>> {
+    pub async fn history_end(self) -> BackendResult<Read<()>> {
         let Some(index) = self.service.group(self.group)?.halted_end() else {
             return self.position().await;
         };
@@ -153,11 +73,11 @@ impl Local<'_> {
         Ok(Read { value: (), revision: Revision { index, ..revision }, age_ms })
     }
 
-    pub(super) async fn is_sound(self) -> BackendResult<Read<bool>> {
+    pub async fn is_sound(self) -> BackendResult<Read<bool>> {
         self.done(self.service.check_invariants(self.group).await)
     }
 
-    pub(super) async fn request_is_new(self, request: Request) -> BackendResult<Read<bool>> {
+    pub async fn request_is_new(self, request: Request) -> BackendResult<Read<bool>> {
         let is_new = |requests: &Requests| requests.check(request) == Lookup::New;
         match self.service.counts.kind(self.group) {
             Some(GroupKind::Events) => self.seats(|ledger| is_new(ledger.requests())).await,
@@ -172,7 +92,7 @@ impl Local<'_> {
         }
     }
 
-    pub(super) async fn members(self) -> BackendResult<Read<GroupMembers>> {
+    pub async fn members(self) -> BackendResult<Read<GroupMembers>> {
         let status = self.service.group(self.group)?.status();
         let numbers = |nodes: Vec<NodeId>| nodes.iter().map(|node| node.0).collect();
         let leader = status.leader.filter(|_| status.role != Role::Stopped).map(|leader| leader.0);
@@ -187,7 +107,7 @@ impl Local<'_> {
         })
     }
 
-    pub(super) async fn change_members(
+    pub async fn change_members(
         self,
         from: WireEntryId,
         voters: Vec<u64>,
@@ -213,7 +133,7 @@ impl Local<'_> {
         })
     }
 
-    pub(super) async fn rebalance(self) -> BackendResult<Read<Option<u64>>> {
+    pub async fn rebalance(self) -> BackendResult<Read<Option<u64>>> {
         let group = self.service.group(self.group)?;
         let Some(to) = group.preferred_leader().filter(|to| group.leader() != Some(*to)) else {
             return self.done(None);
@@ -222,7 +142,7 @@ impl Local<'_> {
         self.done(Some(to.0))
     }
 
-    pub(super) async fn reset_time(self) -> BackendResult<Read<u64>> {
+    pub async fn reset_time(self) -> BackendResult<Read<u64>> {
         let group = self.service.group(self.group)?;
         let ahead_us = group.status().ahead_us;
         if ahead_us > 0 {
@@ -234,7 +154,7 @@ impl Local<'_> {
         self.done(ahead_us)
     }
 
-    pub(super) async fn journal(
+    pub async fn journal(
         self,
         after: ChangeId,
         marks_end: bool,
@@ -262,11 +182,11 @@ impl Local<'_> {
         self.done(tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?)
     }
 
-    pub(super) async fn images(self) -> BackendResult<Read<Vec<MediaHash>>> {
-        self.done(self.service.media.library().list().await)
+    pub async fn images(self) -> BackendResult<Read<Vec<MediaHash>>> {
+        self.done(self.service.images.list().await)
     }
 
-    pub(super) async fn reserve_provider_call(
+    pub async fn reserve_provider_call(
         self,
         endpoint: String,
         ahead: Duration,
@@ -274,23 +194,20 @@ impl Local<'_> {
         self.done(self.service.payments.pacer().reserve(&endpoint, ahead))
     }
 
-    pub(super) async fn admit_mail(self, keys: Vec<MailKeys>) -> BackendResult<Read<Vec<bool>>> {
+    pub async fn admit_mail(self, keys: Vec<MailKeys>) -> BackendResult<Read<Vec<bool>>> {
         self.done(keys.into_iter().map(|keys| self.service.mail.mailboxes().admit(keys)).collect())
     }
 
-    pub(super) async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {
+    pub async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {
         self.done(self.service.is_authorizing_here(attempt))
     }
 
-    pub(super) async fn missing_copies(
-        self,
-        images: Vec<MediaHash>,
-    ) -> BackendResult<Read<Vec<String>>> {
+    pub async fn missing_copies(self, images: Vec<MediaHash>) -> BackendResult<Read<Vec<String>>> {
         self.position().await?;
         self.done(Box::pin(self.service.missing_copies(self.cx, self.group, images)).await?)
     }
 
-    pub(super) async fn journal_range(self) -> BackendResult<Read<JournalRange>> {
+    pub async fn journal_range(self) -> BackendResult<Read<JournalRange>> {
         let newest = self.service.newest_change(self.group);
         self.done(JournalRange {
             oldest: self.service.feed.journal().oldest(self.group).unwrap_or(newest),
@@ -298,14 +215,14 @@ impl Local<'_> {
         })
     }
 
-    pub(super) async fn digest(self) -> BackendResult<Read<Option<[u8; 16]>>> {
+    pub async fn digest(self) -> BackendResult<Read<Option<[u8; 16]>>> {
         let position = self.history_end().await?;
         let group = self.service.group(self.group)?;
         let digest = group.digest_at(position.revision.index);
         Ok(position.map(|()| digest.map(u128::to_le_bytes)))
     }
 
-    pub(super) async fn snapshot(self) -> BackendResult<Streamed<Option<SnapshotHead>>> {
+    pub async fn snapshot(self) -> BackendResult<Streamed<Option<SnapshotHead>>> {
         self.history_end().await?;
         let snapshot = self
             .service
@@ -325,7 +242,7 @@ impl Local<'_> {
         Ok(Streamed { head: Some(head), more: Some(messages(frames)) })
     }
 
-    pub(super) async fn entries(
+    pub async fn entries(
         self,
         first: u64,
         end: u64,
@@ -361,74 +278,4 @@ pub(super) fn messages(
             .map_err(|_| CallFailure::Lost)
     });
     next.boxed()
-}
-
-/// The messages of an answer, for a thread that may block.
-pub fn blocking_messages(
-    more: Option<Messages>,
-) -> impl Iterator<Item = io::Result<Vec<u8>>> + Send + use<> {
-    let runtime = tokio::runtime::Handle::current();
-    let mut more = more.unwrap_or_else(|| stream::empty().boxed());
-    std::iter::from_fn(move || {
-        Some(runtime.block_on(more.next())?.map(Vec::from).map_err(io::Error::other))
-    })
-}
-
-/// The history of a group on another node, up to a revision.
-pub struct RemoteHistory {
-    pub service: Arc<Service>,
-    pub end: Revision,
-}
-
-impl RemoteHistory {
-    fn ask(&self) -> super::Ask<'_> {
-        self.service.ask_history(
-            Context { freshness: Freshness::AtLeast(self.end), ..context_of_system() },
-            GroupId(self.end.group),
-        )
-    }
-
-    fn error(&self, failure: &Failure) -> io::Error {
-        io::Error::other(format!("no holder of g{} sends its history: {failure:?}", self.end.group))
-    }
-}
-
-#[async_trait]
-impl Source for RemoteHistory {
-    async fn snapshot(&self) -> io::Result<Option<Snapshot>> {
-        let mut ask = self.ask();
-        // The holder may take a minute to write it.
-        ask.cx.deadline += Duration::from_secs(60);
-        let Streamed { head, more } =
-            ask.snapshot().await.map_err(|failure| self.error(&failure))?;
-        let Some(SnapshotHead { index, incarnation, digest, stamp }) = head else {
-            return Ok(None);
-        };
-        let stamp = Stamp::decode(&stamp[..]).map_err(io::Error::other)?;
-        let frames = Box::new(blocking_messages(more));
-        Ok(Some(Snapshot {
-            index,
-            incarnation,
-            digest: u128::from_le_bytes(digest),
-            stamp,
-            frames,
-        }))
-    }
-
-    async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
-        let read = self
-            .ask()
-            .entries(range.start, range.end, bytes_max)
-            .await
-            .map_err(|failure| self.error(&failure))?;
-        let purged = || {
-            io::Error::new(
-                io::ErrorKind::NotFound,
-                format!("entry {} of g{} is no longer in the log", range.start, self.end.group),
-            )
-        };
-        let entry =
-            |WireEntry { id, payload }| Entry { id: id.into(), payload: Vec::from(payload).into() };
-        Ok(read.value.ok_or_else(purged)?.into_iter().map(entry).collect())
-    }
 }

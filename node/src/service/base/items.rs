@@ -14,7 +14,7 @@ use futures::FutureExt;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::Worker;
+use super::workers::Worker;
 use crate::payments::NoResponse;
 use crate::problems::{Kind, Problem};
 use crate::service::Service;

@@ -7,7 +7,7 @@ use boxoffice_ledger::money::{Currency, Money};
 
 use crate::payments::Payable;
 use crate::service::Service;
-use crate::service::catalog::events::invalid;
+use crate::service::base::input::invalid;
 
 impl Service {
     /// The totals that the provider accepts, as limits of a hold. In a currency that it does not
@@ -15,8 +15,7 @@ impl Service {
     pub fn payable_totals(&self, currency: Currency) -> HoldBounds {
         // No total is at least 2 and at most 1.
         const NONE: Payable = Payable { least: 2, step: 1, most: 1 };
-        let Payable { least, step, most } =
-            self.payments.provider.payable(currency).unwrap_or(NONE);
+        let Payable { least, step, most } = self.views.provider.payable(currency).unwrap_or(NONE);
         HoldBounds {
             least_total: least,
             total_step: step,
@@ -27,7 +26,7 @@ impl Service {
 
     /// Why nothing can be sold in a currency; `None` if the provider supports it.
     pub fn currency_error(&self, currency: Currency) -> Option<String> {
-        let is_unsupported = self.payments.provider.payable(currency).is_none();
+        let is_unsupported = self.views.provider.payable(currency).is_none();
         is_unsupported.then(|| {
             format!(
                 "the payment provider does not support {}: use another currency, such \

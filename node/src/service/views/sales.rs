@@ -4,14 +4,18 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Context, EventView, Freshness, ManagedEvent, Read, SaleRound, SaleStage,
-    SaleView,
+    BackendResult, Caller, Context, EventView, Failure, Freshness, HoldView, ManagedEvent,
+    Progress, Read, SaleRound, SaleStage, SaleView,
 };
-use boxoffice_ledger::command::{EventStatus, SaleSummary};
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::command::{Event, EventStatus, SaleSummary};
+use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
+use boxoffice_ledger::states::SaleState;
+use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
-use crate::service::shards::Figures;
+use crate::service::base::replies::Figures;
 
 /// How long a page waits for another shard before it shows the catalog's copy.
 const HOLDER_TIME: Duration = Duration::from_secs(1);
@@ -131,4 +135,60 @@ impl Service {
             has_dynamic_pricing,
         }
     }
+
+    /// When the sale of an event ends. Locks the catalog, so no ledger of events may be locked.
+    pub fn sale_end(&self, event: EventId) -> Timestamp {
+        self.replicas.catalog.read().event(event).map_or(Timestamp(u64::MAX), Event::sales_end)
+    }
+
+    /// Whether the sale of an event is over.
+    pub fn is_over(&self, event: EventId) -> bool {
+        let end = self.sale_end(event);
+        let now = self.clock();
+        self.seats(event).is_ok_and(|replica| {
+            replica
+                .read()
+                .event(event)
+                .is_some_and(|sale| check_sale_not_over(sale, end, now).is_err())
+        })
+    }
+
+    /// A hold with the progress of its payment. Another buyer's hold is `NotFound`.
+    pub async fn own_hold(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<Read<HoldView>> {
+        let select = |ledger: &SeatLedger| {
+            let hold = ledger.hold(event, hold)?;
+            let payment = hold
+                .order
+                .and_then(|order| ledger.order(event, order))
+                .and_then(|view| Progress::of(&view.order));
+            Some(HoldView { hold, payment })
+        };
+        let found = self.find(cx, self.seats(event)?, select).await?;
+        found.filter(|found| found.value.hold.user == caller.user).ok_or(Failure::NotFound("hold"))
+    }
+}
+
+/// Fails once the sale is over.
+pub fn check_sale_not_over(
+    sale: &EventSale,
+    end: Timestamp,
+    now: Timestamp,
+) -> Result<(), Rejection> {
+    let state = match stage(sale, end, now) {
+        SaleStage::Closed => SaleState::Closed,
+        SaleStage::Cancelled => SaleState::Cancelled,
+        _ => return Ok(()),
+    };
+    Err(Rejection::SaleNotOpen { state, opens_at: None })
+}
+
+/// The stage of a sale that ends at this time.
+pub fn stage(sale: &EventSale, end: Timestamp, now: Timestamp) -> SaleStage {
+    SaleStage::at(sale.state(), sale.terms().opens_at, end, now).0
 }

@@ -4,227 +4,40 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Failure, Read};
 use boxoffice_cluster_config::ids::NodeId;
-use boxoffice_ledger::command::{Delivery, SaleSummary, SaleTerms};
+use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
 use boxoffice_ledger::model::merkle::{TILE, Tree};
-use boxoffice_ledger::model::orders::{Exchange, Order, Takings, TaxRate, Tender, order_of};
-use boxoffice_ledger::model::queue::{QueueTerms, pack};
-use boxoffice_ledger::model::ticket_types::TicketType;
+use boxoffice_ledger::model::orders::{Exchange, Order, order_of};
+use boxoffice_ledger::model::queue::pack;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
-use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::{
-    Counts, EventSale, Gate, ListedFile, QueueState, SeatLedger, Stub, WaitlistView,
-};
-use boxoffice_ledger::states::SaleState;
-use boxoffice_ledger::time::{Steady, Timestamp};
+use boxoffice_ledger::seats::{Counts, EventSale, Gate, ListedFile, QueueState, SeatLedger, Stub};
 use minicbor::bytes::ByteVec;
-use minicbor::{Decode, Encode};
 
 use super::Local;
-use super::of_groups::messages;
-use super::wire::Streamed;
+use super::groups::messages;
 use crate::archive::Unreadable;
-use crate::cluster::inspect::check::{self, Compared};
+use crate::cluster::inspect::check;
+use crate::cluster::inspect::check::Compared;
 use crate::payments::Origin;
-use crate::service::archive::reads::unreadable;
-use crate::service::payments::reconcile::StepOutcome;
-use crate::service::read_at;
+use crate::service::base::reads::read_at;
+use crate::service::base::replies::{
+    Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, GroupTakings, KeptList,
+    MapState, OrderBatch, PendingRefund, SaleFacts, StepOutcome, TicketEpoch, TypedTicket,
+    WaitlistEntry,
+};
+use crate::service::base::wire::Streamed;
+use crate::service::views::records::unreadable;
 
 /// How often the outbox is checked while a query waits for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a node may take to fetch and store an archive file.
 const COPY_TIME: Duration = Duration::from_secs(30);
 
-/// What the catalog's side needs to know of a sale.
-#[derive(Encode, Decode)]
-pub struct SaleFacts {
-    #[n(0)]
-    pub summary: SaleSummary,
-    /// The number of the round for new holds; `None` if the event is archived.
-    #[n(1)]
-    pub round: Option<u64>,
-    #[n(2)]
-    pub is_archived: bool,
-    /// The terms of its queue, while people can join it early.
-    #[n(3)]
-    pub joining: Option<QueueTerms>,
-    #[n(4)]
-    pub has_buyers: bool,
-    #[n(5)]
-    pub has_opened: bool,
-}
-
-/// A seat map without its plan, which is in the catalog.
-#[derive(Encode, Decode)]
-pub struct MapState {
-    #[n(0)]
-    pub layout: PlanHash,
-    #[n(1)]
-    pub states: ByteVec,
-    /// Sections in plan order, then areas.
-    #[n(2)]
-    pub counts: Vec<Counts>,
-    #[n(3)]
-    pub prices: Vec<u64>,
-    #[n(4)]
-    pub price_versions: Vec<u32>,
-    #[n(5)]
-    pub currency: Currency,
-    #[n(6)]
-    pub state: SaleState,
-    #[n(7)]
-    pub opens_at: Option<Timestamp>,
-    #[n(8)]
-    pub round: Option<u64>,
-}
-
-/// The numbers of a group's events and archive files.
-#[derive(Encode, Decode)]
-pub struct ArchiveCounts {
-    #[n(0)]
-    pub in_memory: usize,
-    #[n(1)]
-    pub archived: usize,
-    #[n(2)]
-    pub files: usize,
-    /// The events that can be archived now.
-    #[n(3)]
-    pub due: Vec<EventId>,
-    /// The events that are coming back.
-    #[n(4)]
-    pub recalling: Vec<EventId>,
-}
-
-#[derive(Encode, Decode)]
-pub struct CurrentTerms {
-    #[n(0)]
-    pub terms: SaleTerms,
-    #[n(1)]
-    pub area_capacities: Vec<u32>,
-}
-
-#[derive(Encode, Decode)]
-pub struct TypedTicket {
-    #[n(0)]
-    pub ticket: TicketRecord,
-    #[n(1)]
-    pub ticket_type: Option<TicketType>,
-}
-
-/// A ticket as an account knows it.
-#[derive(Clone, Encode, Decode)]
-pub struct TicketEpoch {
-    #[n(0)]
-    pub event: EventId,
-    #[n(1)]
-    pub ticket: TicketId,
-    #[n(2)]
-    pub epoch: u32,
-}
-
-/// The access to an event that staff have given out.
-#[derive(Default, Encode, Decode)]
-pub struct Grants {
-    #[n(0)]
-    pub promo_codes: Vec<String>,
-    #[n(1)]
-    pub gates: Vec<Gate>,
-}
-
-#[derive(Encode, Decode)]
-pub struct FoundOrder {
-    #[n(0)]
-    pub currency: Currency,
-    #[n(1)]
-    pub order: Order,
-    /// The time of the order's group.
-    #[n(2)]
-    pub now: Steady,
-}
-
-#[derive(Encode, Decode)]
-pub struct OrderBatch {
-    #[n(0)]
-    pub currency: Currency,
-    #[n(1)]
-    pub orders: Vec<Order>,
-}
-
-#[derive(Encode, Decode)]
-pub struct WaitlistEntry {
-    #[n(0)]
-    pub event: EventId,
-    #[n(1)]
-    pub view: WaitlistView,
-    #[n(2)]
-    pub is_sale_over: bool,
-}
-
-#[derive(Encode, Decode)]
-pub struct PendingRefund {
-    #[n(0)]
-    pub refund: RefundId,
-    #[n(1)]
-    pub event: EventId,
-    #[n(2)]
-    pub order: OrderId,
-    /// The provider's id of the payment.
-    #[n(3)]
-    pub reference: String,
-}
-
-/// A group's part of the takings of a month.
-#[derive(Encode, Decode)]
-pub struct GroupTakings {
-    /// No earlier month has takings; `None` = none has.
-    #[n(0)]
-    pub first_month: Option<u32>,
-    #[n(1)]
-    pub lines: Vec<(EventId, Option<Tender>, TaxRate, Takings)>,
-}
-
-/// A join list that is still stored.
-#[derive(Encode, Decode)]
-pub struct KeptList {
-    #[n(0)]
-    pub event: EventId,
-    /// Whether people can still use it.
-    #[n(1)]
-    pub is_needed: bool,
-}
-
-/// The figures of an event in the list of its staff.
-#[derive(Encode, Decode)]
-pub struct Figures {
-    #[n(0)]
-    pub summary: Option<SaleSummary>,
-    /// In minor units.
-    #[n(1)]
-    pub revenue: i64,
-    #[n(2)]
-    pub failed_refunds: usize,
-    #[n(3)]
-    pub open_disputes: usize,
-}
-
-/// What an account has in progress in an event group.
-#[derive(Encode, Decode)]
-pub struct Activity {
-    #[n(0)]
-    pub holds_seats: bool,
-    /// Whether tickets or orders for it wait in the outbox.
-    #[n(1)]
-    pub has_undelivered: bool,
-}
-
 impl Local<'_> {
-    pub(super) async fn seats<T>(
-        self,
-        select: impl FnOnce(&SeatLedger) -> T,
-    ) -> BackendResult<Read<T>> {
+    pub async fn seats<T>(self, select: impl FnOnce(&SeatLedger) -> T) -> BackendResult<Read<T>> {
         self.service.read(self.cx, self.service.seat_ledger(self.group)?, select).await
     }
 
@@ -242,7 +55,7 @@ impl Local<'_> {
         ledger.sale_round(event, self.service.times(self.group))
     }
 
-    pub(super) async fn sale(self, event: EventId) -> BackendResult<Read<Option<SaleFacts>>> {
+    pub async fn sale(self, event: EventId) -> BackendResult<Read<Option<SaleFacts>>> {
         self.seats(|ledger| {
             let summary = ledger.summary(event)?;
             let sale = ledger.event(event);
@@ -264,7 +77,7 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn current_terms(self, event: EventId) -> BackendResult<Read<CurrentTerms>> {
+    pub async fn current_terms(self, event: EventId) -> BackendResult<Read<CurrentTerms>> {
         let sale = self.service.frozen_sale(self.cx, event).await?;
         Ok(sale.map(|sale| CurrentTerms {
             terms: sale.current_terms(),
@@ -272,7 +85,7 @@ impl Local<'_> {
         }))
     }
 
-    pub(super) async fn waiting_users(
+    pub async fn waiting_users(
         self,
         event: EventId,
         after: Option<UserId>,
@@ -288,7 +101,7 @@ impl Local<'_> {
         }))
     }
 
-    pub(super) async fn figures(self, event: EventId) -> BackendResult<Read<Figures>> {
+    pub async fn figures(self, event: EventId) -> BackendResult<Read<Figures>> {
         self.seats(|ledger| {
             let revenue = ledger
                 .event(event)
@@ -306,7 +119,7 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn seat_states(
+    pub async fn seat_states(
         self,
         event: EventId,
         after: Option<u64>,
@@ -331,19 +144,15 @@ impl Local<'_> {
         self.service.find_in_memory(self.cx, event, select).await?.ok_or(Failure::NotFound("event"))
     }
 
-    pub(super) async fn plan_exists(self, plan: PlanHash) -> BackendResult<Read<bool>> {
+    pub async fn plan_exists(self, plan: PlanHash) -> BackendResult<Read<bool>> {
         self.seats(|ledger| ledger.has_plan(plan)).await
     }
 
-    pub(super) async fn hold(
-        self,
-        event: EventId,
-        hold: HoldId,
-    ) -> BackendResult<Read<Option<HoldInfo>>> {
+    pub async fn hold(self, event: EventId, hold: HoldId) -> BackendResult<Read<Option<HoldInfo>>> {
         self.seats(|ledger| ledger.hold(event, hold)).await
     }
 
-    pub(super) async fn ticket(
+    pub async fn ticket(
         self,
         event: EventId,
         ticket: TicketId,
@@ -359,7 +168,7 @@ impl Local<'_> {
         found.map_or_else(|| self.done(None), |found| Ok(found.map(Some)))
     }
 
-    pub(super) async fn gates(self, event: EventId) -> BackendResult<Read<Vec<Gate>>> {
+    pub async fn gates(self, event: EventId) -> BackendResult<Read<Vec<Gate>>> {
         let found = self
             .service
             .find_in_memory(self.cx, event, |ledger| Some(ledger.event(event)?.gates().to_vec()))
@@ -367,7 +176,7 @@ impl Local<'_> {
         found.ok_or(Failure::NotFound("event"))
     }
 
-    pub(super) async fn grants(self, event: EventId) -> BackendResult<Read<Grants>> {
+    pub async fn grants(self, event: EventId) -> BackendResult<Read<Grants>> {
         let of_sale = |sale: &EventSale| {
             let codes = sale
                 .promos()
@@ -378,7 +187,7 @@ impl Local<'_> {
         self.seats(|ledger| ledger.event(event).map(of_sale).unwrap_or_default()).await
     }
 
-    pub(super) async fn order(
+    pub async fn order(
         self,
         event: EventId,
         order: OrderId,
@@ -391,7 +200,7 @@ impl Local<'_> {
         }))
     }
 
-    pub(super) async fn exchange_quote(
+    pub async fn exchange_quote(
         self,
         buyer: UserId,
         tickets: Vec<TicketId>,
@@ -399,7 +208,7 @@ impl Local<'_> {
         self.service.quote_exchange_here(self.cx, buyer, &tickets).await
     }
 
-    pub(super) async fn orders_in_memory(
+    pub async fn orders_in_memory(
         self,
         orders: Vec<(EventId, OrderId)>,
     ) -> BackendResult<Read<Vec<(EventId, Order)>>> {
@@ -412,10 +221,7 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn events_with_orders(
-        self,
-        from: EventId,
-    ) -> BackendResult<Read<Vec<EventId>>> {
+    pub async fn events_with_orders(self, from: EventId) -> BackendResult<Read<Vec<EventId>>> {
         self.seats(|ledger| {
             let archived = ledger
                 .stubs()
@@ -432,11 +238,11 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn takings(self, month: u32) -> BackendResult<Read<GroupTakings>> {
+    pub async fn takings(self, month: u32) -> BackendResult<Read<GroupTakings>> {
         self.service.takings_in_group(self.cx, self.group, month).await
     }
 
-    pub(super) async fn orders_after(
+    pub async fn orders_after(
         self,
         event: EventId,
         after: OrderId,
@@ -458,11 +264,11 @@ impl Local<'_> {
         }))
     }
 
-    pub(super) async fn undelivered(self, user: UserId) -> BackendResult<Read<Vec<Delivery>>> {
+    pub async fn undelivered(self, user: UserId) -> BackendResult<Read<Vec<Delivery>>> {
         self.seats(|ledger| ledger.undelivered(user)).await
     }
 
-    pub(super) async fn ticket_states(
+    pub async fn ticket_states(
         self,
         tickets: Vec<TicketEpoch>,
     ) -> BackendResult<Read<Vec<Option<TicketState>>>> {
@@ -478,7 +284,7 @@ impl Local<'_> {
         self.seats(|ledger| tickets.into_iter().map(|ticket| state(ledger, ticket)).collect()).await
     }
 
-    pub(super) async fn past_ticket_state(
+    pub async fn past_ticket_state(
         self,
         event: EventId,
         ticket: TicketId,
@@ -489,18 +295,18 @@ impl Local<'_> {
         self.done(found.and_then(|(_, past)| past.tickets.get(usize::from(ordinal)).copied()))
     }
 
-    pub(super) async fn offers(self, email: String) -> BackendResult<Read<Vec<TicketRecord>>> {
+    pub async fn offers(self, email: String) -> BackendResult<Read<Vec<TicketRecord>>> {
         self.seats(|ledger| ledger.offers_to(&email)).await
     }
 
-    pub(super) async fn addressed_to(
+    pub async fn addressed_to(
         self,
         email: String,
     ) -> BackendResult<Read<Vec<(EventId, TicketId)>>> {
         self.seats(|ledger| ledger.tickets_addressed_to(&email)).await
     }
 
-    pub(super) async fn waitlists(self, user: UserId) -> BackendResult<Read<Vec<WaitlistEntry>>> {
+    pub async fn waitlists(self, user: UserId) -> BackendResult<Read<Vec<WaitlistEntry>>> {
         let entries = |ledger: &SeatLedger| -> Vec<_> {
             ledger
                 .events()
@@ -516,7 +322,7 @@ impl Local<'_> {
         Ok(found.map(|entries| entries.into_iter().map(entry).collect()))
     }
 
-    pub(super) async fn activity(self, user: UserId) -> BackendResult<Read<Activity>> {
+    pub async fn activity(self, user: UserId) -> BackendResult<Read<Activity>> {
         self.seats(|ledger| {
             let has_undelivered = ledger
                 .undelivered(user)
@@ -530,11 +336,11 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn recall(self, event: EventId) -> BackendResult<Read<()>> {
+    pub async fn recall(self, event: EventId) -> BackendResult<Read<()>> {
         Ok(Read { value: (), revision: self.service.recall(self.cx, event).await?, age_ms: 0 })
     }
 
-    pub(super) async fn await_deliveries(self) -> BackendResult<Read<()>> {
+    pub async fn await_deliveries(self) -> BackendResult<Read<()>> {
         let Read { value: sent, revision, age_ms } =
             self.seats(|ledger| ledger.outbox().cursors().collect::<Vec<_>>()).await?;
         let are_there = |ledger: &SeatLedger| {
@@ -553,7 +359,7 @@ impl Local<'_> {
         }
     }
 
-    pub(super) async fn reconcile(
+    pub async fn reconcile(
         self,
         event: EventId,
         order: OrderId,
@@ -565,7 +371,7 @@ impl Local<'_> {
         }
     }
 
-    pub(super) async fn check_bank(
+    pub async fn check_bank(
         self,
         event: EventId,
         order: OrderId,
@@ -580,11 +386,11 @@ impl Local<'_> {
         )
     }
 
-    pub(super) async fn live_attempt_exists(self) -> BackendResult<Read<bool>> {
+    pub async fn live_attempt_exists(self) -> BackendResult<Read<bool>> {
         self.seats(|ledger| !ledger.open_attempts(1, 0).is_empty()).await
     }
 
-    pub(super) async fn reconcile_all(self) -> BackendResult<Read<u64>> {
+    pub async fn reconcile_all(self) -> BackendResult<Read<u64>> {
         let attempts =
             self.seats(|ledger| ledger.open_attempts(usize::MAX, usize::MAX)).await?.value;
         let count = attempts.len() as u64;
@@ -594,7 +400,7 @@ impl Local<'_> {
         self.done(count)
     }
 
-    pub(super) async fn pending_refund(
+    pub async fn pending_refund(
         self,
         from: RefundId,
     ) -> BackendResult<Read<Option<PendingRefund>>> {
@@ -610,7 +416,7 @@ impl Local<'_> {
     }
 
     /// If no node has the whole list, nobody can use it any more.
-    pub(super) async fn queues(self) -> BackendResult<Read<Vec<KeptList>>> {
+    pub async fn queues(self) -> BackendResult<Read<Vec<KeptList>>> {
         let service = self.service;
         let group = service.group(self.group)?;
         if group.is_halted() && !group.is_frozen() {
@@ -635,7 +441,7 @@ impl Local<'_> {
         }))
     }
 
-    pub(super) async fn join_list(self, event: EventId) -> BackendResult<Streamed<Option<Tree>>> {
+    pub async fn join_list(self, event: EventId) -> BackendResult<Streamed<Option<Tree>>> {
         self.history_end().await?;
         let tree = self.service.tree_of(self.group, event).await;
         let list = self.service.lists().get(event);
@@ -645,7 +451,7 @@ impl Local<'_> {
         Ok(Streamed { head: tree, more: Some(messages(tiles)) })
     }
 
-    pub(super) async fn archive_counts(self) -> BackendResult<Read<ArchiveCounts>> {
+    pub async fn archive_counts(self) -> BackendResult<Read<ArchiveCounts>> {
         let found = self.seats(|ledger| (ledger.events().count(), ledger.stubs().clone())).await?;
         let due = self.service.due_for_archive(self.group);
         Ok(found.map(|(in_memory, stubs)| {
@@ -660,40 +466,34 @@ impl Local<'_> {
         }))
     }
 
-    pub(super) async fn archive_files(self, known: usize) -> BackendResult<Read<Vec<ListedFile>>> {
+    pub async fn archive_files(self, known: usize) -> BackendResult<Read<Vec<ListedFile>>> {
         let stubs = self.seats_for_backup(|ledger| ledger.stubs().clone()).await?;
         Ok(stubs.map(|stubs| {
             if stubs.files().count() == known { Vec::new() } else { stubs.files().collect() }
         }))
     }
 
-    pub(super) async fn archive_file(self, file: ListedFile) -> BackendResult<Read<ByteVec>> {
+    pub async fn archive_file(self, file: ListedFile) -> BackendResult<Read<ByteVec>> {
         self.done(Vec::from(self.service.archive_file(file).await.map_err(unreadable)?).into())
     }
 
-    pub(super) async fn copy_file(self, file: ListedFile, to: u64) -> BackendResult<Read<bool>> {
+    pub async fn copy_file(self, file: ListedFile, to: u64) -> BackendResult<Read<bool>> {
         self.done(match self.service.archive_file(file).await {
-            Ok(_) => self.service.archive.files().copy_to(NodeId(to), file.id, COPY_TIME).await,
+            Ok(_) => self.service.past_events.copy_to(NodeId(to), file.id, COPY_TIME).await,
             // No node takes this file with it when it leaves.
             Err(Unreadable::Lost) => true,
             Err(Unreadable::NoResponse) => false,
         })
     }
 
-    pub(super) async fn check_issued(
-        self,
-        records: Vec<Delivery>,
-    ) -> BackendResult<Read<Compared>> {
+    pub async fn check_issued(self, records: Vec<Delivery>) -> BackendResult<Read<Compared>> {
         self.seats(|ledger| {
             records.iter().filter_map(|record| check::compare_issued(record, ledger)).collect()
         })
         .await
     }
 
-    pub(super) async fn check_provisioned(
-        self,
-        events: Vec<EventId>,
-    ) -> BackendResult<Read<Compared>> {
+    pub async fn check_provisioned(self, events: Vec<EventId>) -> BackendResult<Read<Compared>> {
         self.seats(|ledger| {
             events.iter().map(|event| check::compare_provisioned(*event, ledger)).collect()
         })

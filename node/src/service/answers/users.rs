@@ -1,80 +1,32 @@
 //! The answers to the queries for user groups.
 
 use boxoffice_api::backend::{BackendResult, Failure, Read};
-use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity, Pointer};
+use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
 use boxoffice_ledger::model::tickets::TicketRecord;
-use boxoffice_ledger::time::{Now, Timestamp};
-use minicbor::{Decode, Encode};
+use boxoffice_ledger::time::Timestamp;
 
 use super::Local;
-use crate::cluster::inspect::check::{self, Compared, Expected};
+use crate::cluster::inspect::check;
+use crate::cluster::inspect::check::{Compared, Expected};
 use crate::process::blocking::blocking;
+use crate::service::base::replies::{
+    AccountState, AddressChange, AddressOwner, Contact, TokenState,
+};
 
 /// Accounts that are read at a time. Their group cannot apply entries meanwhile.
 const PEOPLE_BATCH: usize = 1_024;
 
-#[derive(Encode, Decode)]
-pub struct AccountState {
-    #[n(0)]
-    pub account: Option<Account>,
-    /// The times of the last entry of the account's group.
-    #[n(1)]
-    pub now: Now,
-}
-
-/// Who has an e-mail address.
-#[derive(Encode, Decode)]
-pub struct AddressOwner {
-    /// The account that still has it as its first address.
-    #[n(0)]
-    pub account: Option<Account>,
-    #[n(1)]
-    pub pointer: Option<Pointer>,
-}
-
-/// An address that points to an account.
-#[derive(Encode, Decode)]
-pub struct AddressChange {
-    #[n(0)]
-    pub email: String,
-    /// The number of the account's change to this address.
-    #[n(1)]
-    pub change: u32,
-}
-
-/// What a replica knows about an access token and its account.
-#[derive(Encode, Decode)]
-pub struct TokenState {
-    /// `None` if the replica cannot tell.
-    #[n(0)]
-    pub is_valid: Option<bool>,
-    /// `None` without an account.
-    #[n(1)]
-    pub email_confirmed: Option<bool>,
-}
-
-/// Who an account belongs to.
-#[derive(Encode, Decode)]
-pub struct Contact {
-    #[n(0)]
-    pub user: UserId,
-    #[n(1)]
-    pub name: String,
-    #[n(2)]
-    pub email: String,
-}
-
 impl Local<'_> {
-    pub(super) async fn accounts<T>(
+    pub async fn accounts<T>(
         self,
         select: impl FnOnce(&AccountLedger) -> T,
     ) -> BackendResult<Read<T>> {
         self.service.read(self.cx, self.service.account_ledger(self.group)?, select).await
     }
 
-    pub(super) async fn token_state(
+    pub async fn token_state(
         self,
         user: UserId,
         version: u32,
@@ -103,18 +55,14 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn demoted_since(
-        self,
-        user: UserId,
-        at: Timestamp,
-    ) -> BackendResult<Read<bool>> {
+    pub async fn demoted_since(self, user: UserId, at: Timestamp) -> BackendResult<Read<bool>> {
         let is_demoted = |account: &Account| {
             account.demoted_at > at || account.is_suspended || account.role < Role::Coordinator
         };
         self.accounts(|ledger| ledger.user(user).map_or(ledger.is_erased(user), is_demoted)).await
     }
 
-    pub(super) async fn account(self, user: UserId) -> BackendResult<Read<AccountState>> {
+    pub async fn account(self, user: UserId) -> BackendResult<Read<AccountState>> {
         self.accounts(|ledger| AccountState {
             account: ledger.user(user).cloned(),
             now: ledger.now(),
@@ -122,7 +70,7 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn address(self, email: String) -> BackendResult<Read<AddressOwner>> {
+    pub async fn address(self, email: String) -> BackendResult<Read<AddressOwner>> {
         self.accounts(|ledger| AddressOwner {
             account: ledger.user_by_email(&email).cloned(),
             pointer: ledger.pointer(&email),
@@ -130,10 +78,7 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn password_wait(
-        self,
-        name: String,
-    ) -> BackendResult<Read<Option<Timestamp>>> {
+    pub async fn password_wait(self, name: String) -> BackendResult<Read<Option<Timestamp>>> {
         let steady = self.service.steady(self.group);
         self.accounts(|ledger| {
             ledger.guesses().waits_until(&name, steady).map(|until| ledger.now().moment(until))
@@ -141,15 +86,15 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn reply_exists(self, request: Request) -> BackendResult<Read<bool>> {
+    pub async fn reply_exists(self, request: Request) -> BackendResult<Read<bool>> {
         self.accounts(|ledger| ledger.first_reply(request).is_some()).await
     }
 
-    pub(super) async fn identity(self) -> BackendResult<Read<ClusterIdentity>> {
+    pub async fn identity(self) -> BackendResult<Read<ClusterIdentity>> {
         self.accounts(|ledger| ledger.identity().clone()).await
     }
 
-    pub(super) async fn people(self, users: Vec<UserId>) -> BackendResult<Read<Vec<Contact>>> {
+    pub async fn people(self, users: Vec<UserId>) -> BackendResult<Read<Vec<Contact>>> {
         let position = self.position().await?;
         let mut people = Vec::with_capacity(users.len());
         for batch in users.chunks(PEOPLE_BATCH) {
@@ -167,36 +112,32 @@ impl Local<'_> {
         Ok(position.map(|()| people))
     }
 
-    pub(super) async fn till_name(self, user: UserId) -> BackendResult<Read<Option<String>>> {
+    pub async fn till_name(self, user: UserId) -> BackendResult<Read<Option<String>>> {
         self.accounts(|ledger| ledger.till_name(user).map(String::from)).await
     }
 
     /// Roles have no index, so this scans a frozen copy, and the group goes on applying entries.
-    pub(super) async fn staff(self) -> BackendResult<Read<Vec<Account>>> {
+    pub async fn staff(self) -> BackendResult<Read<Vec<Account>>> {
         let Read { value: frozen, revision, age_ms } = self.accounts(AccountLedger::clone).await?;
         let staff = blocking(move || Ok(frozen.staff().cloned().collect())).await;
         Ok(Read { value: staff.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
     }
 
-    pub(super) async fn count_recipients(self, event: EventId) -> BackendResult<Read<u64>> {
+    pub async fn count_recipients(self, event: EventId) -> BackendResult<Read<u64>> {
         let Read { value: frozen, revision, age_ms } = self.accounts(AccountLedger::clone).await?;
         let count = blocking(move || Ok(frozen.recipients_of(event).len() as u64)).await;
         Ok(Read { value: count.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
     }
 
-    pub(super) async fn guests_at(
-        self,
-        email: String,
-        limit: usize,
-    ) -> BackendResult<Read<Vec<Account>>> {
+    pub async fn guests_at(self, email: String, limit: usize) -> BackendResult<Read<Vec<Account>>> {
         self.accounts(|ledger| ledger.guests_at(&email).take(limit).cloned().collect()).await
     }
 
-    pub(super) async fn all_guests_at(self, email: String) -> BackendResult<Read<Vec<Account>>> {
+    pub async fn all_guests_at(self, email: String) -> BackendResult<Read<Vec<Account>>> {
         self.accounts(|ledger| ledger.all_guests_at(&email).into_iter().cloned().collect()).await
     }
 
-    pub(super) async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<AddressChange>>> {
+    pub async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<AddressChange>>> {
         self.accounts(|ledger| {
             ledger
                 .pointers_to(user)
@@ -207,7 +148,7 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn tickets_of(
+    pub async fn tickets_of(
         self,
         user: UserId,
         limit: usize,
@@ -215,17 +156,14 @@ impl Local<'_> {
         self.accounts(|ledger| ledger.tickets_of(user, None).take(limit).collect()).await
     }
 
-    pub(super) async fn orders_of(
-        self,
-        user: UserId,
-    ) -> BackendResult<Read<Vec<(EventId, OrderId)>>> {
+    pub async fn orders_of(self, user: UserId) -> BackendResult<Read<Vec<(EventId, OrderId)>>> {
         self.accounts(|ledger| {
             ledger.orders_of(user, None).map(|order| (order.event, order.id)).collect()
         })
         .await
     }
 
-    pub(super) async fn event_of_order(
+    pub async fn event_of_order(
         self,
         user: UserId,
         order: OrderId,
@@ -233,10 +171,7 @@ impl Local<'_> {
         self.accounts(|ledger| ledger.order(user, order).map(|order| order.event)).await
     }
 
-    pub(super) async fn check_delivered(
-        self,
-        records: Vec<Expected>,
-    ) -> BackendResult<Read<Compared>> {
+    pub async fn check_delivered(self, records: Vec<Expected>) -> BackendResult<Read<Compared>> {
         self.accounts(|ledger| {
             records.iter().filter_map(|record| check::compare_delivered(record, ledger)).collect()
         })

@@ -23,19 +23,19 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::peers::calls::Answer;
 use minicbor::bytes::ByteVec;
 
-use super::of_events::{
-    Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, GroupTakings, KeptList,
-    MapState, OrderBatch, PendingRefund, SaleFacts, TicketEpoch, TypedTicket, WaitlistEntry,
+use super::ask::Ask;
+use super::replies::{
+    AccountState, Activity, AddressChange, AddressOwner, ArchiveCounts, Contact, CurrentTerms,
+    Figures, FoundOrder, Grants, GroupMembers, GroupTakings, JournalRange, KeptList, MapState,
+    OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome, TicketEpoch, TokenState,
+    TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders, WirePlace, WireResponse,
 };
-use super::of_groups::{GroupMembers, JournalRange, SnapshotHead, WireEntry, WireEntryId};
-use super::of_queues::WirePlace;
-use super::of_users::{AccountState, AddressChange, AddressOwner, Contact, TokenState};
-use super::wire::{self, Streamed};
-use super::{Ask, Local, WireHeaders, WireResponse};
+use super::wire;
+use super::wire::Streamed;
 use crate::changes::journal::JournalRows;
 use crate::cluster::inspect::check::{Compared, Expected};
 use crate::service::Service;
-use crate::service::payments::reconcile::StepOutcome;
+use crate::service::answers::Local;
 
 /// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another holder if its
 /// answer is lost, unless it is marked `once`.
@@ -63,7 +63,7 @@ macro_rules! queries {
         )*}
 
         /// Answers the query of another node.
-        pub(super) async fn answer(service: &Service, group: GroupId, request: &[u8]) -> Answer {
+        pub async fn answer(service: &Service, group: GroupId, request: &[u8]) -> Answer {
             let Some(wire::Query { number, cx, arguments }) = wire::open(request) else {
                 return wire::unknown_query();
             };

@@ -1,0 +1,93 @@
+//! Reads and writes of accounts in any user group.
+
+use boxoffice_api::backend::{BackendResult, Context, Freshness, People, Person, Read};
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::{Account, AccountLedger};
+use boxoffice_ledger::command::AccountCommand;
+use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::outcome::AccountOutcome;
+use boxoffice_ledger::time::Now;
+use futures::future::join_all;
+
+use super::context::{linearizable, with_half_the_time};
+use super::groups::by_group;
+use super::reads::some;
+use super::replies::AccountState;
+use super::writes::Applied;
+use crate::service::Service;
+
+/// Accounts per query.
+const PEOPLE_BATCH: usize = 8_192;
+
+impl Service {
+    /// Writes a command to the group of an account.
+    pub async fn write_account(
+        &self,
+        cx: Context,
+        user: UserId,
+        command: &AccountCommand,
+    ) -> BackendResult<Applied<AccountOutcome>> {
+        self.write::<AccountLedger>(cx, self.user_group(user), command).await
+    }
+
+    /// An account, confirmed by a quorum.
+    pub async fn account_now(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
+        Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.account)
+    }
+
+    /// Like [`Service::find`], for a part of an account in any shard. `select` also gets the times
+    /// of its group.
+    pub async fn find_in_account<T>(
+        &self,
+        cx: Context,
+        user: UserId,
+        select: impl Fn(Account, Now) -> Option<T>,
+    ) -> BackendResult<Option<Read<T>>> {
+        let select = |AccountState { account, now }| select(account?, now);
+        let found = some(self.ask_user(cx, user).account(user).await?.map(select));
+        if found.is_some() || cx.freshness.is_linearizable() {
+            return Ok(found);
+        }
+        Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(select)))
+    }
+
+    /// The names and addresses of accounts, with one series of queries for each group.
+    pub async fn find_people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
+        let groups = by_group(users, |user| self.user_group(*user));
+        Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users)))
+            .await
+            .into_iter()
+            .flatten()
+            .collect())
+    }
+
+    /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica
+    /// has, and else marks the names.
+    async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> People {
+        let mut people = People::with_capacity(users.len());
+        let cx = with_half_the_time(cx);
+        for batch in users.chunks(PEOPLE_BATCH) {
+            let mut read = self.ask(with_half_the_time(cx), group).people(batch.to_vec()).await;
+            if read.is_err() {
+                read = self
+                    .ask(Context { freshness: Freshness::Local, ..cx }, group)
+                    .people(batch.to_vec())
+                    .await;
+            }
+            match read {
+                Ok(known) => people.extend(
+                    known
+                        .value
+                        .into_iter()
+                        .map(|one| (one.user, Person { name: one.name, email: one.email })),
+                ),
+                Err(_) => people.extend(
+                    batch
+                        .iter()
+                        .map(|user| (*user, Person { name: "?".into(), email: String::new() })),
+                ),
+            }
+        }
+        people
+    }
+}

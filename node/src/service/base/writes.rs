@@ -1,0 +1,190 @@
+//! The path of every command to its group, and of its outcome back to the caller.
+
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, Failure, Freshness, Revision, WriteContext, Written,
+};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::command::{Audited, SeatCommand};
+use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::tickets::{TicketAction, TicketOutcome};
+use boxoffice_ledger::outcome::{CatalogOutcome, Rejection, SeatOutcome};
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_raft::error::ProposeError;
+
+use super::context::linearizable;
+use crate::service::Service;
+
+/// A ledger's reply to a command, with its revision.
+pub struct Applied<O> {
+    pub outcome: O,
+    /// Whether this is the stored reply to an earlier request with the same id.
+    pub replayed: bool,
+    pub revision: Revision,
+}
+
+impl<O> Applied<O> {
+    /// The same revision with another value.
+    pub fn written<T>(&self, value: T) -> Written<T> {
+        Written { value, revision: self.revision, replayed: self.replayed }
+    }
+}
+
+impl Service {
+    /// Proposes a command to a group, and returns the ledger's reply. If the command needs an event
+    /// that is archived, this brings the event back and repeats the command.
+    pub async fn write<M: Machine>(
+        &self,
+        cx: Context,
+        group: GroupId,
+        command: &M::Command,
+    ) -> BackendResult<Applied<M::Outcome>> {
+        loop {
+            let applied = self.propose::<M>(cx, group, command).await?;
+            let Some(event) = M::event_to_recall(command, &applied.outcome) else {
+                return Ok(applied);
+            };
+            // Few calls get here. Without the box, the futures of all would be large enough for it.
+            Box::pin(self.ask_event(cx, event).recall(event)).await?;
+        }
+    }
+
+    /// All commands of this node take this path. It refuses those that some members of the group do
+    /// not support yet.
+    pub async fn propose<M: Machine>(
+        &self,
+        cx: Context,
+        group: GroupId,
+        command: &M::Command,
+    ) -> BackendResult<Applied<M::Outcome>> {
+        let committed = self
+            .ask(cx, group)
+            .commit(M::needed_level(command), M::encode_command(command).into())
+            .await?;
+        let reply = M::decode_reply(&committed.value).map_err(|error| {
+            tracing::error!(%group, %error, "failed to decode an answer of the ledger");
+            Failure::Unknown
+        })?;
+        Ok(Applied {
+            outcome: reply.outcome,
+            replayed: reply.replayed,
+            revision: committed.revision,
+        })
+    }
+
+    /// Writes a command of staff to an event's group, with an entry in the audit trail.
+    pub async fn staff_write(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        command: SeatCommand,
+    ) -> BackendResult<Written<()>> {
+        let command = SeatCommand::Audited(audited(write.cx, write.caller, command));
+        let applied = self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?;
+        match applied.outcome {
+            SeatOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
+            _ => Ok(applied.written(())),
+        }
+    }
+
+    /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request
+    /// would be invalid by now.
+    pub async fn refuse_if_new(
+        &self,
+        cx: Context,
+        group: GroupId,
+        request: Request,
+        refusal: Failure,
+    ) -> BackendResult<()> {
+        if self.ask(linearizable(cx), group).request_is_new(request).await?.value {
+            Err(refusal)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Writes an action on a ticket to its event's group.
+    pub async fn ticket_write(
+        &self,
+        cx: Context,
+        event: EventId,
+        request: Request,
+        action: TicketAction,
+    ) -> BackendResult<Applied<TicketOutcome>> {
+        let command = boxoffice_ledger::command::SeatCommand::Ticket { request, event, action };
+        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        match applied.outcome {
+            SeatOutcome::Ticket(outcome) => {
+                Ok(Applied { outcome, replayed: applied.replayed, revision: applied.revision })
+            }
+            SeatOutcome::Rejected(rejection) => {
+                refused(rejection, applied.revision, applied.replayed)
+            }
+            _ => Err(Failure::Unknown),
+        }
+    }
+
+    /// The id of a stored object, once this node has applied the write.
+    pub async fn wait_for_stored(
+        &self,
+        cx: Context,
+        applied: &Applied<CatalogOutcome>,
+    ) -> BackendResult<u128> {
+        match &applied.outcome {
+            CatalogOutcome::Stored { id, .. } => {
+                // A node that is behind would respond with the object as it was before. The retry
+                // gets the new one.
+                self.fresh(
+                    Context { freshness: Freshness::AtLeast(applied.revision), ..cx },
+                    CATALOG,
+                )
+                .await
+                .map_err(|_| Failure::Unknown)?;
+                Ok(*id)
+            }
+            CatalogOutcome::Rejected(rejection) => {
+                refused(rejection.clone(), applied.revision, applied.replayed)
+            }
+            CatalogOutcome::Done => Err(Failure::Unknown),
+        }
+    }
+}
+
+/// Wraps a privileged command with its caller, for the audit trail.
+pub fn audited<C>(cx: Context, caller: Caller, command: C) -> Audited<C> {
+    let address = cx.from.map(|address| address.to_string()).unwrap_or_default();
+    Audited {
+        actor: caller.user,
+        address,
+        version: cx.grant.and_then(|grant| grant.version),
+        command: Box::new(command),
+    }
+}
+
+/// Translates a failed proposal for the caller.
+pub fn propose_failure(error: ProposeError) -> Failure {
+    match error {
+        ProposeError::NoLeader | ProposeError::Halted | ProposeError::ShuttingDown => {
+            Failure::NoQuorum(1000)
+        }
+        ProposeError::Overloaded => Failure::Overloaded(100),
+        ProposeError::DiskFull => Failure::Overloaded(5000),
+        ProposeError::TooLarge => Failure::Invalid(vec![boxoffice_api::backend::Problem {
+            pointer: String::new(),
+            code: "too_large",
+            detail: "the request is too large for one log entry: split it".into(),
+        }]),
+        ProposeError::Unknown => Failure::Unknown,
+    }
+}
+
+/// Translates a ledger's rejection for the caller.
+pub fn refused<T>(rejection: Rejection, revision: Revision, replayed: bool) -> BackendResult<T> {
+    match rejection {
+        Rejection::RequestsFull => Err(Failure::Overloaded(60_000)),
+        other => Err(Failure::Rejected(other, revision).replayed(replayed)),
+    }
+}

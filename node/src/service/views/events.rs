@@ -1,0 +1,120 @@
+//! Events with their venues and performers, their seating plans, and their seat maps.
+
+use std::sync::Arc;
+
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, EventView, Failure, Freshness, Read, SaleRound, SaleStage,
+    SeatMap, SectionCount,
+};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{Event, EventStatus, Role};
+use boxoffice_ledger::ids::{EventId, PlanHash};
+use boxoffice_ledger::model::plan::Plan;
+
+use crate::service::Service;
+
+impl Service {
+    /// An event with its newest sale. A draft is `NotFound`, unless the caller manages events.
+    pub async fn visible_event(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        id: EventId,
+    ) -> BackendResult<Read<EventView>> {
+        let found =
+            self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, id)).await?;
+        let may_see = |event: &Event| {
+            event.status != EventStatus::Draft
+                || caller.is_some_and(|caller| caller.role >= Role::Coordinator)
+        };
+        let visible =
+            found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
+        let sale = self.newest_sale(cx, id).await?;
+        Ok(visible.map(|view| EventView { sale, ..view }))
+    }
+
+    /// An event with its venue and performers, without its sale.
+    pub fn listing(&self, catalog: &CatalogLedger, id: EventId) -> Option<EventView> {
+        let event = catalog.event(id)?;
+        let venue = Arc::new(catalog.venue(event.venue)?.clone());
+        let performers = event
+            .performers
+            .iter()
+            .filter_map(|id| catalog.performer(*id).cloned())
+            .map(Arc::new)
+            .collect();
+        Some(EventView {
+            sale: None,
+            event: Arc::new(event.clone()),
+            venue,
+            performers,
+            media_base: self.images.base(),
+        })
+    }
+
+    /// The event of a sale. It exists, so a catalog that lacks it is behind.
+    pub fn view_of_sale(&self, event: EventId) -> BackendResult<EventView> {
+        self.listing(&self.replicas.catalog.read(), event).ok_or(Failure::NoQuorum(1_000))
+    }
+
+    /// A seating plan. A quorum confirms that there is none.
+    pub async fn find_layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
+        let found = self
+            .find(cx, &self.replicas.catalog, |catalog| {
+                catalog.plan(hash).map(|index| Arc::clone(index.plan()))
+            })
+            .await?;
+        found.map(|found| found.value).ok_or(Failure::NotFound("layout"))
+    }
+
+    /// The seats of an event in any shard.
+    pub async fn current_seat_map(&self, cx: Context, id: EventId) -> BackendResult<Read<SeatMap>> {
+        self.seat_map_after(cx, id, None).await?.ok_or(Failure::NotFound("event"))
+    }
+
+    /// The seats of an event in any shard, unless the replica that is asked has applied nothing
+    /// after this index.
+    pub async fn seat_map_after(
+        &self,
+        cx: Context,
+        id: EventId,
+        after: Option<u64>,
+    ) -> BackendResult<Option<Read<SeatMap>>> {
+        let Read { value: Some(sale), revision, age_ms } =
+            self.ask_event(cx, id).seat_states(id, after).await?
+        else {
+            return Ok(None);
+        };
+        let plan =
+            self.find_layout(Context { freshness: Freshness::Local, ..cx }, sale.layout).await?;
+        let names = plan
+            .sections
+            .iter()
+            .map(|section| &section.name)
+            .chain(plan.areas.iter().map(|area| &area.name));
+        let counts = names
+            .zip(sale.counts)
+            .map(|(name, count)| SectionCount {
+                section: name.clone(),
+                available: count.available,
+                held: count.held,
+                sold: count.sold,
+                capacity: count.total(),
+            })
+            .collect();
+        let value = SeatMap {
+            event: id,
+            layout: sale.layout,
+            states: Vec::from(sale.states).into(),
+            counts,
+            prices: sale.prices,
+            price_versions: sale.price_versions,
+            currency: sale.currency,
+            state: sale.state,
+            stage: SaleStage::at(sale.state, sale.opens_at, self.sale_end(id), self.clock()),
+            round: sale.round.map(|number| SaleRound { incarnation: revision.incarnation, number }),
+            plan,
+        };
+        Ok(Some(Read { value, revision, age_ms }))
+    }
+}

@@ -1,0 +1,164 @@
+//! Tickets as their holders get them: with their states and codes, and drawn for pages and e-mails.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use boxoffice_api::backend::{
+    BackendResult, Context, EventView, Failure, Freshness, TicketFormat, TicketView,
+};
+use boxoffice_ledger::ids::{OrderId, UserId};
+use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
+use bytes::Bytes;
+
+use crate::mail::{MailedTicket, notices};
+use crate::process::blocking::in_background;
+use crate::service::Service;
+use crate::service::base::context::with_half_the_time;
+use crate::service::base::groups::by_group;
+use crate::service::base::replies::TicketEpoch;
+use crate::tickets::pass::Pass;
+use crate::tickets::{Printed, Symbol, pdf, svg};
+
+/// Maximum number of codes in an e-mail: those of the largest order.
+pub const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
+
+impl Service {
+    /// Tickets with their events, and with their current states in the events' groups. Where no
+    /// holder responds, a ticket has the state that its owner's group knows.
+    pub async fn ticket_views(
+        &self,
+        cx: Context,
+        tickets: Vec<TicketRecord>,
+        pending: bool,
+    ) -> Vec<TicketView> {
+        self.try_ticket_views(Context { freshness: Freshness::Local, ..cx }, tickets, pending)
+            .await
+            .0
+    }
+
+    /// The same with the requested freshness. Also returns why a group did not respond.
+    pub async fn try_ticket_views(
+        &self,
+        cx: Context,
+        tickets: Vec<TicketRecord>,
+        pending: bool,
+    ) -> (Vec<TicketView>, Option<Failure>) {
+        let cx = with_half_the_time(cx);
+        let now = self.clock();
+        let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| {
+            TicketEpoch { event: ticket.event, ticket: ticket.id, epoch: ticket.epoch }
+        });
+        let asked = by_group(valid, |ticket| self.event_group(ticket.event)).into_iter().map(
+            |(group, tickets)| async move {
+                (self.ask(cx, group).ticket_states(tickets.clone()).await, tickets)
+            },
+        );
+        let mut states = BTreeMap::new();
+        let mut failure = None;
+        for (read, tickets) in futures::future::join_all(asked).await {
+            match read {
+                Ok(read) => states.extend(tickets.iter().map(|known| known.ticket).zip(read.value)),
+                Err(error) => failure = Some(error),
+            }
+        }
+        let view = |ticket: TicketRecord| {
+            let state =
+                states.get(&ticket.id).copied().flatten().unwrap_or_else(|| ticket.state(now));
+            TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
+        };
+        (tickets.into_iter().map(view).collect(), failure)
+    }
+
+    /// Adds the code, if the ticket admits. Only its owner may see the result.
+    pub fn with_code(&self, mut view: TicketView) -> TicketView {
+        if let Some(EventView { event, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
+            view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.doors())));
+        }
+        view
+    }
+
+    /// Draws tickets of one event, which must have their codes. An SVG shows only the first.
+    pub async fn draw(
+        &self,
+        cx: Context,
+        views: Vec<TicketView>,
+        format: TicketFormat,
+    ) -> BackendResult<Bytes> {
+        let event = views.first().and_then(|view| view.event.as_ref());
+        let event = &event.ok_or(Failure::NotFound("ticket"))?.event;
+        let id = event.id;
+        let plan = self.find_layout(cx, event.plan).await?;
+        let site = Arc::clone(&self.site);
+        let texts = self.texts.clone();
+        let drawn = tokio::task::spawn_blocking(move || {
+            let symbols = views.iter().map(|view| Symbol::of(view.code.as_ref()?));
+            let symbols: Vec<Symbol> = symbols.collect::<Option<_>>()?;
+            let print = |(view, symbol)| Printed::of(&texts, view, &plan, symbol);
+            let tickets: Vec<_> = views.iter().zip(&symbols).map(print).collect::<Option<_>>()?;
+            match format {
+                TicketFormat::Svg => svg::draw(tickets.first()?).map(String::into_bytes),
+                TicketFormat::Pdf => pdf::draw(&tickets, &site),
+            }
+        });
+        drawn.await.ok().flatten().map(Bytes::from).ok_or_else(|| {
+            tracing::error!(event = %id, "failed to render a ticket");
+            Failure::Overloaded(1000)
+        })
+    }
+
+    /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the
+    /// shop's copy before the event.
+    pub async fn mailed_orders(
+        &self,
+        cx: Context,
+        user: UserId,
+        orders: &[OrderId],
+    ) -> BackendResult<Vec<MailedTicket>> {
+        let tickets: Vec<TicketRecord> = {
+            let accounts = self.account_ledger(self.user_group(user))?.read();
+            orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
+        };
+        self.draw_for_mail(cx, tickets).await
+    }
+
+    pub async fn draw_for_mail(
+        &self,
+        cx: Context,
+        tickets: Vec<TicketRecord>,
+    ) -> BackendResult<Vec<MailedTicket>> {
+        let site = Arc::clone(&self.site);
+        let texts = self.texts.clone();
+        let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
+        let drawn = in_background(move || {
+            views
+                .into_iter()
+                .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &site))
+                .collect()
+        });
+        drawn.await.map_err(|_| Failure::Overloaded(1_000))
+    }
+
+    /// The first [`MAILED_TICKETS_MAX`] tickets that have a code, each with the plan of its event.
+    pub fn views_with_plans(
+        &self,
+        tickets: Vec<TicketView>,
+    ) -> Vec<(TicketView, Option<Arc<Plan>>)> {
+        let with_plan = |view: TicketView| {
+            let catalog = self.replicas.catalog.read();
+            let plan = view
+                .event
+                .as_ref()
+                .and_then(|event| catalog.plan(event.event.plan))
+                .map(|index| Arc::clone(index.plan()));
+            (view, plan)
+        };
+        let views = tickets.into_iter().map(|view| self.with_code(view));
+        views.filter(|view| view.code.is_some()).take(MAILED_TICKETS_MAX).map(with_plan).collect()
+    }
+}
+
+pub fn admits(state: TicketState) -> bool {
+    matches!(state, TicketState::Issued | TicketState::CheckedIn | TicketState::CheckedOut)
+}
