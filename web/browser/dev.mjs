@@ -1,5 +1,5 @@
-// A new `boxoffice dev --empty`, for tests that begin where a new organiser does. It sets the
-// variables that cluster.mjs reads.
+// A new `boxoffice dev`. By default it is empty, for tests that begin where a new organiser does.
+// It sets the variables that cluster.mjs reads.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,12 +9,15 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 /** Returns what `dev` prints when it is ready, `stop` and `providerSums`. */
-export async function startDev(staff = { email: "", password: "" }, environment = {}) {
+export async function startDev(
+  staff = { email: "", password: "" },
+  { environment = {}, hasDemo = false } = {},
+) {
   const folder = await mkdtemp(join(tmpdir(), "boxoffice-console-"));
   const data = join(folder, "data");
   const child = spawn(
     process.env.BOXOFFICE,
-    ["dev", "--empty", "--port", "0", "--data-dir", data],
+    ["dev", ...(hasDemo ? [] : ["--empty"]), "--port", "0", "--data-dir", data],
     { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, ...environment } },
   );
   const exited = once(child, "exit");

@@ -46,6 +46,18 @@ export async function logIn(page, { email, password = PASSWORD }, next = "/ticke
   await page.waitForURL((url) => url.pathname !== "/login");
 }
 
+/** Waits for a heading that contains a text. */
+export const heading = (page, name) => page.locator("h1, h2", { hasText: name }).first().waitFor();
+
+/** Clicks the button or link with exactly this text. */
+export const press = (page, name) =>
+  page
+    .locator("main, dialog")
+    .getByText(name, { exact: true })
+    .and(page.locator("a, button"))
+    .last()
+    .click();
+
 /** A script for `addInitScript`, which removes the functions that iOS 15 lacks. */
 export function removeNewFunctions() {
   const ofArrays = "at findLast findLastIndex toReversed toSorted toSpliced with";

@@ -56,11 +56,8 @@ export function filmCode(file, code) {
   );
 }
 
-/**
- * Walks through the states of a gate for the screenshot sheet. It creates an event, so it
- * needs the staff account.
- */
-export async function gateStates(page, shoot) {
+/** Creates an event whose doors are open. Returns it, and the `code` of a student's ticket. */
+export async function ticketAtDoor() {
   const ticket_types = [{ name: "Student", percent_bps: 5000, gate_note: "Check student card" }];
   const event = await createEvent({
     starts_at: new Date(Date.now() + 3_600_000).toISOString(),
@@ -72,6 +69,15 @@ export async function gateStates(page, shoot) {
     "a code",
     async () => (await call("GET", `/user/ticket/${tickets[0]}`, fan)).code,
   );
+  return { event, code };
+}
+
+/**
+ * Walks through the states of a gate for the screenshot sheet. It creates an event, so it
+ * needs the staff account.
+ */
+export async function gateStates(page, shoot) {
+  const { event, code } = await ticketAtDoor();
   const show = async (selector, name) => (
     await page.locator(selector).first().waitFor(),
     shoot(name)

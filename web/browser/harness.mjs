@@ -10,7 +10,7 @@ import { PNG } from "pngjs";
 
 import { launch, openPage, removeNewFunctions } from "./devices.mjs";
 
-export { DESKTOP, PHONE } from "./devices.mjs";
+export { DESKTOP, heading, PHONE, press } from "./devices.mjs";
 
 const AXE = readFileSync(new URL("../node_modules/axe-core/axe.min.js", import.meta.url), "utf8");
 
@@ -83,18 +83,6 @@ export async function assertAccessible(page) {
   const width = await page.evaluate(() => document.documentElement.scrollWidth);
   assert.ok(width <= page.viewportSize().width, `${page.url()} scrolls sideways`);
 }
-
-/** Waits for a heading that contains a text. */
-export const heading = (page, name) => page.locator("h1, h2", { hasText: name }).first().waitFor();
-
-/** Clicks the button or link with exactly this text. */
-export const press = (page, name) =>
-  page
-    .locator("main, dialog")
-    .getByText(name, { exact: true })
-    .and(page.locator("a, button"))
-    .last()
-    .click();
 
 /** What a scanner reads from the screen. */
 export async function scan(page, code = ".pass:not([aria-hidden=true]) .code svg") {

@@ -7,31 +7,21 @@ import { request } from "node:http";
 import { eventually } from "./cluster.mjs";
 import { startDev } from "./dev.mjs";
 import { assertAccessible, DESKTOP, heading, PHONE, press, scenario } from "./harness.mjs";
+import { killLeader, moreSeatsAreSold, nodes, startRush } from "./touring.mjs";
 
 /** A scenario that begins with a rush on a new cluster. */
 const tour = (name, screen, environment, body) =>
   scenario(name, async (device) => {
-    const dev = await startDev(undefined, environment);
+    const dev = await startDev(undefined, { environment });
     try {
       const page = await device(screen);
       await page.goto(dev.tour);
-      await press(page, "Start a rush");
-      await page.getByText("Join the queue", { exact: true }).waitFor();
+      await startRush(page);
       await body(page, dev, device);
     } finally {
       await dev.stop();
     }
   });
-
-const nodes = (page, role, count) =>
-  eventually(role, async () => (await page.locator(`[data-role="${role}"]`).count()) === count);
-
-const soldSeats = async (page) => parseInt(await page.locator(".key.sold").innerText());
-
-async function moreSeatsAreSold(page) {
-  const before = await soldSeats(page);
-  await eventually("sales", async () => (await soldSeats(page)) > before + 10);
-}
 
 /** Presses "Check", and returns the result. */
 async function check(page) {
@@ -70,13 +60,7 @@ tour(
 
     const prices = await page.locator(".prices").innerText();
     await moreSeatsAreSold(page);
-    await eventually("a kill between elections", async () => {
-      const [response] = await Promise.all([
-        page.waitForResponse("**/kill-leader"),
-        press(page, "Kill the leader"),
-      ]);
-      return response.ok();
-    });
+    await killLeader(page);
     await page.getByText(/Bookings paused for [\d.]+ s/).waitFor();
     await nodes(page, "Down", 1);
     await moreSeatsAreSold(page);
