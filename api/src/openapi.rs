@@ -93,17 +93,15 @@ fn describe(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, route: 
     if !operation.description.is_empty() {
         described["description"] = operation.description.into();
     }
-    if let Some((required, content)) = request_body(schemas, route) {
-        let description = format!("At most {} bytes.", route.body_max);
-        described["requestBody"] =
-            json!({"required": required, "description": description, "content": content});
+    if let Some(body) = request_body(schemas, route) {
+        described["requestBody"] = body;
     }
     described
 }
 
-/// Whether the route's request body is required, and its schemas by media type.
-fn request_body(schemas: &mut Schemas, route: &Route) -> Option<(bool, Value)> {
-    Some(match route.body_kind {
+/// `None` if the route takes no body.
+fn request_body(schemas: &mut Schemas, route: &Route) -> Option<Value> {
+    let (required, content) = match route.body_kind {
         BodyKind::Json | BodyKind::JsonOrCsv => {
             let schema = (route.operation.body.as_ref()?.schema)(schemas);
             let mut content =
@@ -115,7 +113,9 @@ fn request_body(schemas: &mut Schemas, route: &Route) -> Option<(bool, Value)> {
         }
         BodyKind::Form => (true, json!({"application/x-www-form-urlencoded": {}})),
         BodyKind::Image => (true, json!({"image/jpeg": {}, "image/png": {}, "image/webp": {}})),
-    })
+    };
+    let description = format!("At most {} bytes.", route.body_max);
+    Some(json!({"required": required, "description": description, "content": content}))
 }
 
 /// The problems that follow from a route's method, access and path.

@@ -114,21 +114,24 @@ pub(super) fn point(part: &Located<'_>, x: f64, y: f64, problems: &mut Problems)
     Point { x: (x * 100.0).round() as i32, y: (y * 100.0).round() as i32 }
 }
 
-/// Parses "#RRGGBB" or "#RGB". Otherwise returns a default color, which depends on `position`, and
-/// `false`.
-pub(super) fn color(text: Option<&str>, position: usize) -> (u32, bool) {
-    let fallback = (PALETTE[position % PALETTE.len()], false);
-    let Some(digits) = text.and_then(|text| text.strip_prefix('#')) else { return fallback };
+/// Parses "#RRGGBB" or "#RGB".
+pub(super) fn color(text: Option<&str>) -> Option<u32> {
+    let digits = text?.strip_prefix('#')?;
     match (digits.len(), u32::from_str_radix(digits, 16)) {
-        (6, Ok(rgb)) if !digits.starts_with('+') => (rgb, true),
+        (6, Ok(rgb)) if !digits.starts_with('+') => Some(rgb),
         (3, Ok(rgb)) if !digits.starts_with('+') => {
             let red = rgb >> 8;
             let green = rgb >> 4 & 0xF;
             let blue = rgb & 0xF;
-            (red * 0x11_0000 + green * 0x1100 + blue * 0x11, true)
+            Some(red * 0x11_0000 + green * 0x1100 + blue * 0x11)
         }
-        _ => fallback,
+        _ => None,
     }
+}
+
+/// For the level at this position in the plan. Neighbours differ.
+pub(super) fn default_color(position: usize) -> u32 {
+    PALETTE[position % PALETTE.len()]
 }
 
 /// Adds a notice that something was left out or set by default.
@@ -404,11 +407,12 @@ mod tests {
 
     #[test]
     fn colors() {
-        assert_eq!(color(Some("#87A9CD"), 0), (0x87A9CD, true));
-        assert_eq!(color(Some("#fa0"), 0), (0xFFAA00, true));
+        assert_eq!(color(Some("#87A9CD")), Some(0x87A9CD));
+        assert_eq!(color(Some("#fa0")), Some(0xFFAA00));
         for odd in [None, Some(""), Some("red"), Some("#12345"), Some("#+12345"), Some("#gggggg")] {
-            assert_eq!(color(odd, 7), (PALETTE[1], false), "{odd:?}");
+            assert_eq!(color(odd), None, "{odd:?}");
         }
+        assert_eq!(default_color(7), PALETTE[1]);
     }
 
     #[test]

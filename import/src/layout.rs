@@ -69,8 +69,8 @@ fn read_levels(list: &Located<'_>, problems: &mut Problems) -> Vec<Level> {
         level.expect_object(problems);
         let written = level.field("color");
         let text = written.text(problems);
-        let (color, is_valid) = draft::color(text, position);
-        if text.is_some() && !is_valid {
+        let color = draft::color(text);
+        if text.is_some() && color.is_none() {
             problems.add(Code::WrongType, || {
                 (written.pointer(), "A color must have the form #RRGGBB.".to_owned())
             });
@@ -78,7 +78,7 @@ fn read_levels(list: &Located<'_>, problems: &mut Problems) -> Vec<Level> {
         levels.push(Level {
             name: name(&level.field("name"), problems)
                 .unwrap_or_else(|| format!("Level {}", position + 1)),
-            color,
+            color: color.unwrap_or(draft::default_color(position)),
         });
     }
     if levels.is_empty() {

@@ -102,8 +102,7 @@ fn read_categories(
             });
             continue;
         };
-        let (color, given) = draft::color(category.field("color").text(problems), levels.len());
-        if !given {
+        let color = draft::color(category.field("color").text(problems)).unwrap_or_else(|| {
             add_notice(
                 notices,
                 category.pointer(),
@@ -111,7 +110,8 @@ fn read_categories(
                     "The category {name:?} has no color in the form #RRGGBB. A default is used."
                 ),
             );
-        }
+            draft::default_color(levels.len())
+        });
         let index = LevelIndex(levels.len() as u16);
         if categories.insert(name.clone(), index).is_some() {
             problems.add(Code::DuplicateCategory, || {

@@ -126,8 +126,7 @@ fn read_categories(
         };
         let name =
             category.field("label").label(problems).unwrap_or_else(|| format!("Category {key}"));
-        let (color, given) = draft::color(category.field("color").text(problems), levels.len());
-        if !given {
+        let color = draft::color(category.field("color").text(problems)).unwrap_or_else(|| {
             add_notice(
                 notices,
                 category.pointer(),
@@ -135,7 +134,8 @@ fn read_categories(
                     "The category {name:?} has no color in the form #RRGGBB. A default is used."
                 ),
             );
-        }
+            draft::default_color(levels.len())
+        });
         let read = Category {
             level: LevelIndex(levels.len() as u16),
             accessible: category.field("accessible").flag(problems),

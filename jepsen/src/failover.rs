@@ -170,19 +170,21 @@ async fn round(
         .iter()
         .for_each(|times| times.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clear());
 
-    // Waits until bookings succeed again.
-    wait_until_back(&watches[0], Instant::now()).await?;
+    let [bookings, events, searches, maps] = watches else {
+        anyhow::bail!("expected four watches")
+    };
+    wait_until_back(bookings, Instant::now()).await?;
     let from = Instant::now();
     match by {
         LeaderLoss::Kill => cluster.kill(leader),
         LeaderLoss::Partition => cut(cluster, leader, true),
     }
 
-    let took = wait_until_back(&watches[0], from).await?;
+    let took = wait_until_back(bookings, from).await?;
     tokio::time::sleep(AFTER).await;
     let to = Instant::now();
-    let gaps: Vec<f64> =
-        watches.iter().map(|times| longest_gap(times, from, to).as_secs_f64()).collect();
+    let [bookings_gap, events_gap, searches_gap, maps_gap] =
+        [bookings, events, searches, maps].map(|times| longest_gap(times, from, to).as_secs_f64());
     let healed = Instant::now();
     match by {
         LeaderLoss::Kill => cluster.spawn(leader)?,
@@ -190,14 +192,14 @@ async fn round(
     }
     cluster.wait_ready(&cluster.nodes()).await?;
     tokio::time::sleep(AFTER).await;
-    let after = longest_gap(&watches[0], healed, Instant::now()).as_secs_f64();
+    let after = longest_gap(bookings, healed, Instant::now()).as_secs_f64();
     Ok(json!({
         "leader": leader,
         "again_s": took.as_secs_f64(),
-        "booking_gap_s": gaps[0],
-        "event_gap_s": gaps[1],
-        "search_gap_s": gaps[2],
-        "map_gap_s": gaps[3],
+        "booking_gap_s": bookings_gap,
+        "event_gap_s": events_gap,
+        "search_gap_s": searches_gap,
+        "map_gap_s": maps_gap,
         "gap_after_return_s": after,
     }))
 }

@@ -8,7 +8,7 @@ use tantivy::postings::BlockSegmentPostings;
 use tantivy::{DocId, SegmentReader, TERMINATED};
 
 use crate::postings::{PartPostings, Source};
-use crate::weights::{Weight, Weights};
+use crate::weights::{ANY_GRADE, Weight, Weights};
 
 /// Cost of a lookup of one event in one list, and of reading one event in a scan of a whole list.
 /// The unit is the cost of clearing the mark of one event. These are estimates.
@@ -161,7 +161,7 @@ impl Source {
                 while !list.docs().is_empty() {
                     // The list has no frequencies if all grades have the same weight.
                     if list.freqs().is_empty() {
-                        list.docs().iter().for_each(|doc| visit(*doc, weights[0]));
+                        list.docs().iter().for_each(|doc| visit(*doc, weights[ANY_GRADE]));
                     }
                     for (&doc, &grade) in list.docs().iter().zip(list.freqs()) {
                         visit(doc, weights[(grade as usize).min(weights.len() - 1)]);
@@ -190,7 +190,7 @@ impl Source {
                             .iter()
                             .map(|grade| graded[(*grade as usize).min(graded.len() - 1)]),
                     );
-                    weights.resize(docs.len(), graded[0]);
+                    weights.resize(docs.len(), graded[ANY_GRADE]);
                     list.advance();
                 }
             }

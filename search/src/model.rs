@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use tempfile::TempDir;
 
 use crate::rank::{Ranking, packed, score};
-use crate::weights::{EMPTY_QUERY, Grade, PAIR, TYPED, UNFINISHED, WHOLE_NAME, Weight};
+use crate::weights::{ANY_GRADE, EMPTY_QUERY, Grade, PAIR, TYPED, UNFINISHED, WHOLE_NAME, Weight};
 use crate::{Availability, EventDoc, Index, Query, text};
 
 const NOW: u64 = 1_780_000_000_000_000;
@@ -94,9 +94,13 @@ fn weight(event: &EventDoc, query: &Query) -> Option<Weight> {
     sum += asked
         .windows(2)
         .filter(|two| pairs.contains(&text::pair(&two[0], &two[1])))
-        .map(|_| PAIR[0])
+        .map(|_| PAIR[ANY_GRADE])
         .sum::<Weight>();
-    sum += if !asked.is_empty() && asked == text::cut(&event.name) { WHOLE_NAME[0] } else { 0 };
+    sum += if !asked.is_empty() && asked == text::cut(&event.name) {
+        WHOLE_NAME[ANY_GRADE]
+    } else {
+        0
+    };
     let city = query.city.as_ref().is_none_or(|city| {
         format!(" {} ", crate::fold(&event.city)).contains(&format!(" {} ", crate::fold(city)))
     });

@@ -14,7 +14,8 @@ use crate::dates::Days;
 use crate::query::{Part, whole_name};
 use crate::schema::{Fields, STARTS_AT, STARTS_LOCAL, id_text};
 use crate::weights::{
-    DATE, ENDING, FILTER, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED, WHOLE_NAME, Weight, Weights,
+    ANY_GRADE, DATE, ENDING, FILTER, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED, WHOLE_NAME,
+    Weight, Weights,
 };
 use crate::words::{ENDING_LETTERS_MIN, HEAD_LETTERS_MIN};
 use crate::{Query, text};
@@ -374,7 +375,7 @@ impl Lookup<'_> {
             };
             part_postings.sources.push(Source::Listed {
                 docs: (0..segment.max_doc()).filter(fits).collect(),
-                weight: DATE[0],
+                weight: DATE[ANY_GRADE],
             });
         }
         Ok(())

@@ -31,6 +31,8 @@ pub(crate) enum Grade {
 
 /// The weight of a word by its grade. No grade is 0.
 pub(crate) type Weights = [Weight; 6];
+/// The index into [`Weights`] that are the same for all grades.
+pub(crate) const ANY_GRADE: usize = 0;
 
 /// The word matches exactly.
 pub(crate) const TYPED: Weights = [0, EXACT + 10, EXACT + 30, EXACT + 50, EXACT + 70, EXACT + 80];
@@ -62,13 +64,13 @@ mod tests {
     #[test]
     fn weights_never_add_up_to_an_exact_word() {
         let words = QUERY_WORDS_MAX as Weight;
-        let best = words * TYPED[Grade::Name as usize] + words * PAIR[0];
+        let best = words * TYPED[Grade::Name as usize] + words * PAIR[ANY_GRADE];
         assert_eq!(
             (best >> EXACT_SHIFT, usize::from(best >> EXACT_SHIFT)),
             (words, QUERY_WORDS_MAX)
         );
         assert!(
-            best < Weight::MAX - WHOLE_NAME[0],
+            best < Weight::MAX - WHOLE_NAME[ANY_GRADE],
             "one is left to tell what counts nothing from what is not there"
         );
     }

@@ -9,7 +9,9 @@ use boxoffice_ledger::command::{Role, Scope, Scopes};
 
 use super::{Access, Route, Verb};
 use crate::auth::api_key;
-use crate::backend::{Caller, Context, Failure, Freshness, Grant, TokenStatus, unproved_session};
+use crate::backend::{
+    Caller, Context, Failure, Freshness, Grant, TokenCheck, TokenStatus, unproved_session,
+};
 use crate::http::error::{Code, HttpProblem};
 use crate::state::{App, AppState};
 
@@ -207,7 +209,8 @@ async fn check_token_status(
     proof: Proof,
 ) -> Result<Option<bool>, HttpProblem> {
     let Who::Person(grant) = who else { return Ok(None) };
-    let (mut standing, email_confirmed) = app.backend.token_status(*cx, grant).await?;
+    let TokenCheck { status: mut standing, email_confirmed } =
+        app.backend.token_status(*cx, grant).await?;
     // Tokens issued with the cluster's secret have no account version that a quorum could confirm.
     let is_proved = proof != Proof::ByQuorum || grant.version.is_none();
     if standing == TokenStatus::Unsure || (standing == TokenStatus::Good && !is_proved) {

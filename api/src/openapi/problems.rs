@@ -87,7 +87,7 @@ fn whole(schemas: &mut Schemas, code: Code) -> Value {
 }
 
 /// The schema of a problem with any code, and with these members from [`more`].
-fn any_problem(more: &[(&str, bool, Value)]) -> Value {
+fn any_problem(more: &[Member]) -> Value {
     let text = json!({"type": "string"});
     let mut members = json!({
         "type": text,
@@ -105,9 +105,9 @@ fn any_problem(more: &[(&str, bool, Value)]) -> Value {
     });
     let mut required =
         vec!["type", "title", "status", "detail", "instance", "code", "request_id", "retryable"];
-    for (name, always, schema) in more {
+    for Member { name, is_required, schema } in more {
         members[name] = schema.clone();
-        required.extend(always.then_some(name));
+        required.extend(is_required.then_some(name));
     }
     json!({
         "type": "object",
@@ -117,77 +117,86 @@ fn any_problem(more: &[(&str, bool, Value)]) -> Value {
     })
 }
 
-/// The members that only problems with this code have, as (name, required, schema).
-fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
+/// A field of a problem's JSON object.
+struct Member {
+    name: &'static str,
+    is_required: bool,
+    schema: Value,
+}
+
+/// The members that only problems with this code have.
+fn more(schemas: &mut Schemas, code: Code) -> Vec<Member> {
+    let required = |name, schema| Member { name, is_required: true, schema };
+    let optional = |name, schema| Member { name, is_required: false, schema };
     let text = || json!({"type": "string"});
     let count = || json!({"type": "integer", "minimum": 0});
     match code {
         Code::ValidationFailed => {
             vec![
-                ("errors", true, list::<ErrorSchema>(schemas)),
-                ("errors_total", false, count()),
-                ("fix", false, text()),
+                required("errors", list::<ErrorSchema>(schemas)),
+                optional("errors_total", count()),
+                optional("fix", text()),
             ]
         }
         Code::SeatUnavailable => vec![
-            ("conflicts", true, list::<ConflictSchema>(schemas)),
-            ("areas", false, list::<AreaSchema>(schemas)),
-            ("alternatives", true, list::<AlternativeSchema>(schemas)),
+            required("conflicts", list::<ConflictSchema>(schemas)),
+            optional("areas", list::<AreaSchema>(schemas)),
+            required("alternatives", list::<AlternativeSchema>(schemas)),
         ],
-        Code::OrphanSeats => vec![("seats", true, list::<SeatSchema>(schemas))],
-        Code::AddressLimit | Code::CardLimit => vec![("limit", true, count())],
-        Code::LimitReached => vec![("limit", true, count()), ("current", true, count())],
-        Code::PriceChanged => vec![("total", true, schemas::response::<MoneyOut>(schemas))],
+        Code::OrphanSeats => vec![required("seats", list::<SeatSchema>(schemas))],
+        Code::AddressLimit | Code::CardLimit => vec![required("limit", count())],
+        Code::LimitReached => vec![required("limit", count()), required("current", count())],
+        Code::PriceChanged => vec![required("total", schemas::response::<MoneyOut>(schemas))],
         Code::SaleNotOpen => {
             let opens_at = schemas::response::<Rfc3339>(schemas);
             vec![
-                ("state", true, schemas::response::<Named<SaleStage>>(schemas)),
-                ("opens_at", false, opens_at),
+                required("state", schemas::response::<Named<SaleStage>>(schemas)),
+                optional("opens_at", opens_at),
             ]
         }
         Code::NotYourTurn | Code::NotInQueue => {
-            vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))]
+            vec![required("reason", schemas::response::<Named<QueueReason>>(schemas))]
         }
         Code::WrongState => {
-            vec![("reason", false, schemas::response::<Named<StateReason>>(schemas))]
+            vec![optional("reason", schemas::response::<Named<StateReason>>(schemas))]
         }
         Code::ErasureRefused => {
-            vec![("reason", true, schemas::response::<Named<Obstacle>>(schemas))]
+            vec![required("reason", schemas::response::<Named<Obstacle>>(schemas))]
         }
         Code::InvalidSaleTransition => {
-            vec![("state", true, schemas::response::<Named<SaleState>>(schemas))]
+            vec![required("state", schemas::response::<Named<SaleState>>(schemas))]
         }
         Code::HoldExpired | Code::HoldEnded => {
-            vec![("state", true, schemas::response::<Named<HoldState>>(schemas))]
+            vec![required("state", schemas::response::<Named<HoldState>>(schemas))]
         }
-        Code::VersionMismatch => vec![("current", false, count())],
-        Code::FieldFrozen => vec![("pointer", true, text())],
+        Code::VersionMismatch => vec![optional("current", count())],
+        Code::FieldFrozen => vec![required("pointer", text())],
         Code::VenueOccupied => vec![
-            ("event", true, text()),
-            ("name", true, text()),
-            ("starts_at", true, schemas::response::<Rfc3339>(schemas)),
-            ("time_zone", true, text()),
+            required("event", text()),
+            required("name", text()),
+            required("starts_at", schemas::response::<Rfc3339>(schemas)),
+            required("time_zone", text()),
         ],
-        Code::AmountMismatch => vec![("expected", true, count())],
-        Code::TooSoon => vec![("retry_at", true, schemas::response::<Rfc3339>(schemas))],
+        Code::AmountMismatch => vec![required("expected", count())],
+        Code::TooSoon => vec![required("retry_at", schemas::response::<Rfc3339>(schemas))],
         Code::PaymentDeclined => vec![
-            ("decline_code", true, text()),
-            ("hold", false, schemas::response::<HoldOut>(schemas)),
+            required("decline_code", text()),
+            optional("hold", schemas::response::<HoldOut>(schemas)),
         ],
         Code::TicketTypeRefused => vec![
-            ("reason", true, schemas::response::<Named<TypeReason>>(schemas)),
-            ("ticket_type", true, text()),
+            required("reason", schemas::response::<Named<TypeReason>>(schemas)),
+            required("ticket_type", text()),
         ],
         Code::PromoRefused => {
             let reason = schemas::response::<Named<PromoReason>>(schemas);
-            vec![("reason", true, reason), ("errors", true, list::<ErrorSchema>(schemas))]
+            vec![required("reason", reason), required("errors", list::<ErrorSchema>(schemas))]
         }
         Code::TicketRefused => {
             let reason = schemas::response::<Named<ScanReason>>(schemas);
             vec![
-                ("reason", true, reason),
-                ("used_at", false, schemas::response::<Rfc3339>(schemas)),
-                ("used_gate", false, text()),
+                required("reason", reason),
+                optional("used_at", schemas::response::<Rfc3339>(schemas)),
+                optional("used_gate", text()),
             ]
         }
         _ => Vec::new(),

@@ -261,11 +261,17 @@ struct Report {
     read: usize,
     created: u64,
     existing: u64,
-    venues: [u64; 2],
-    performers: [u64; 2],
+    venues: Counts,
+    performers: Counts,
     skipped: Vec<Value>,
     /// The files from which no event could be read.
     unusable: Vec<String>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Counts {
+    created: u64,
+    reused: u64,
 }
 
 impl Report {
@@ -279,8 +285,8 @@ impl Report {
         self.created += number(&response["created"]);
         self.existing += number(&response["existing"]);
         for (counts, name) in [(&mut self.venues, "venues"), (&mut self.performers, "performers")] {
-            counts[0] += number(&response[name]["created"]);
-            counts[1] += number(&response[name]["reused"]);
+            counts.created += number(&response[name]["created"]);
+            counts.reused += number(&response[name]["reused"]);
         }
 
         for ((file, listing), line) in
@@ -299,7 +305,7 @@ impl Report {
     }
 
     fn json(&self) -> Value {
-        let counts = |[created, reused]: [u64; 2]| json!({"created": created, "reused": reused});
+        let counts = |Counts { created, reused }| json!({"created": created, "reused": reused});
         json!({
             "object": "import_report",
             "read": self.read,
@@ -315,8 +321,11 @@ impl Report {
         println!("read       {}", self.read);
         println!("created    {}", self.created);
         println!("existing   {}", self.existing);
-        println!("venues     {} created, {} reused", self.venues[0], self.venues[1]);
-        println!("performers {} created, {} reused", self.performers[0], self.performers[1]);
+        println!("venues     {} created, {} reused", self.venues.created, self.venues.reused);
+        println!(
+            "performers {} created, {} reused",
+            self.performers.created, self.performers.reused
+        );
         println!("skipped    {}", self.skipped.len());
         for skip in &self.skipped {
             let text = |name: &str| skip[name].as_str().unwrap_or_default();

@@ -20,8 +20,11 @@ Exit codes:
   9    a check found no violation, but could not check everything
   130  interrupted";
 
+const FAILED: u8 = 1;
+const NOT_FOUND: u8 = 3;
 /// The command conflicts with the state of the cluster.
 pub const CONFLICT: u8 = 4;
+const NOT_PERMITTED: u8 = 5;
 /// The command was not executed.
 pub const UNAVAILABLE: u8 = 6;
 /// The command may have been executed.
@@ -76,18 +79,18 @@ fn of(error: &anyhow::Error) -> ExitCode {
         ClientError::Refused { status, .. } => of_status(*status),
         ClientError::Unavailable(_) => UNAVAILABLE,
         ClientError::Unknown => OUTCOME_UNKNOWN,
-        ClientError::Response(_) => 1,
+        ClientError::Response(_) => FAILED,
     })
 }
 
 fn of_status(status: u16) -> u8 {
     match status {
-        404 => 3,
+        404 => NOT_FOUND,
         402 | 409 | 410 | 412 => CONFLICT,
-        401 | 403 => 5,
+        401 | 403 => NOT_PERMITTED,
         429 | 503 => UNAVAILABLE,
         504 => OUTCOME_UNKNOWN,
-        _ => 1,
+        _ => FAILED,
     }
 }
 

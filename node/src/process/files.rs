@@ -30,7 +30,7 @@ pub fn for_clients(wanted: [usize; 2]) -> [usize; 2] {
 
 /// Gives both limits what they want, or else a proportional share of `room`.
 fn share(room: usize, wanted: [usize; 2]) -> [usize; 2] {
-    let all = wanted[0].saturating_add(wanted[1]);
+    let all = wanted.into_iter().fold(0, usize::saturating_add);
     let part = |one: usize| (one as u128 * room as u128 / all.max(1) as u128) as usize;
     if all <= room { wanted } else { wanted.map(|one| part(one).max(1)) }
 }

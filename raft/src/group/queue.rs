@@ -151,6 +151,12 @@ struct WaitingCommands {
     pace: Option<(Duration, Instant)>,
 }
 
+struct Inserted {
+    /// The command's number, for [`Queue::withdraw`].
+    sequence: u64,
+    is_held_with_others: bool,
+}
+
 /// The result of [`Queue::drain`].
 pub enum Drained {
     /// No command waits.
@@ -197,7 +203,8 @@ impl Queue {
         proposal: Proposal,
     ) -> Result<(u64, oneshot::Receiver<Outcome>), ProposeError> {
         let (caller, receiver) = oneshot::channel();
-        let (sequence, is_held_with_others) = self.insert(proposal, ReplyTo::Caller(caller))?;
+        let Inserted { sequence, is_held_with_others } =
+            self.insert(proposal, ReplyTo::Caller(caller))?;
         // The batcher sets a timer for the first command that is held back.
         if !is_held_with_others {
             self.wake_batcher();
@@ -215,8 +222,7 @@ impl Queue {
         self.wake_batcher();
     }
 
-    /// Returns the command's number, and whether it is held back behind others.
-    fn insert(&self, proposal: Proposal, reply: ReplyTo) -> Result<(u64, bool), ProposeError> {
+    fn insert(&self, proposal: Proposal, reply: ReplyTo) -> Result<Inserted, ProposeError> {
         let Proposal { command, deadline, request, span, resets_time } = proposal;
         if command.len() > self.command_bytes_max {
             return Err(ProposeError::TooLarge);
@@ -241,7 +247,8 @@ impl Queue {
             resets_time,
             reply,
         });
-        Ok((sequence, inner.hold_until.is_some() && inner.commands.len() > 1))
+        let is_held_with_others = inner.hold_until.is_some() && inner.commands.len() > 1;
+        Ok(Inserted { sequence, is_held_with_others })
     }
 
     fn wake_batcher(&self) {

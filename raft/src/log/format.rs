@@ -44,6 +44,18 @@ pub(super) const CHECKPOINT_RECORD: usize = 6 + 17 + 8 + 3 * 24;
 
 const MAGIC: u32 = u32::from_le_bytes(*b"BXL1");
 
+/// The first byte of a record.
+mod kind {
+    pub const ENTRIES: u8 = 1;
+    pub const MOVED_ENTRIES: u8 = 2;
+    pub const VOTE: u8 = 3;
+    pub const TRUNCATE: u8 = 4;
+    pub const PURGE: u8 = 5;
+    pub const COMMITTED: u8 = 6;
+    pub const DROP: u8 = 7;
+    pub const CHECKPOINT: u8 = 8;
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FrameKind {
     /// The state of all groups, first in each segment.
@@ -163,7 +175,7 @@ impl FrameBuilder {
     pub fn entries(&mut self, group: u32, entries: &[Entry], moved: bool) {
         let first = entries[0].id;
         let bytes: usize = entries.iter().map(|entry| ENTRY_HEADER + entry.payload.len()).sum();
-        self.begin(if moved { 2 } else { 1 }, group);
+        self.begin(if moved { kind::MOVED_ENTRIES } else { kind::ENTRIES }, group);
         self.id(first);
         self.u32(u32::try_from(entries.len()).expect("a frame holds fewer entries"));
         self.u32(u32::try_from(bytes).expect("a frame is smaller than 4 GiB"));
@@ -179,34 +191,34 @@ impl FrameBuilder {
     }
 
     pub fn vote(&mut self, group: u32, vote: Vote) {
-        self.begin(3, group);
+        self.begin(kind::VOTE, group);
         self.vote_fields(vote);
     }
 
     /// Adds the removal of all entries from this index on.
     pub fn truncate(&mut self, group: u32, from: u64) {
-        self.begin(4, group);
+        self.begin(kind::TRUNCATE, group);
         self.u64(from);
     }
 
     pub fn purge(&mut self, group: u32, upto: EntryId) {
-        self.begin(5, group);
+        self.begin(kind::PURGE, group);
         self.id(upto);
     }
 
     pub fn committed(&mut self, group: u32, id: EntryId) {
-        self.begin(6, group);
+        self.begin(kind::COMMITTED, group);
         self.id(id);
     }
 
     /// Adds the removal of the group.
     pub fn drop_group(&mut self, group: u32) {
-        self.begin(7, group);
+        self.begin(kind::DROP, group);
     }
 
     /// Adds the state of a group to a checkpoint.
     pub fn checkpoint(&mut self, group: u32, state: &GroupCheckpoint) {
-        self.begin(8, group);
+        self.begin(kind::CHECKPOINT, group);
         let ids = [state.purged, state.last, state.committed];
         let bits = u8::from(state.vote.is_some()) | u8::from(state.first.is_some()) << 1;
         let bits = ids
@@ -332,7 +344,7 @@ fn record(reader: &mut Reader<'_>) -> Option<Record> {
     let kind = reader.u8()?;
     let group = reader.u32()?;
     Some(match kind {
-        1 | 2 => {
+        kind::ENTRIES | kind::MOVED_ENTRIES => {
             let first = reader.id()?;
             let count = reader.u32()?;
             let bytes = reader.u32()? as usize;
@@ -344,14 +356,14 @@ fn record(reader: &mut Reader<'_>) -> Option<Record> {
             if count == 0 || reader.at - start != bytes {
                 return None;
             }
-            Record::Entries { group, moved: kind == 2, first, count, start }
+            Record::Entries { group, moved: kind == kind::MOVED_ENTRIES, first, count, start }
         }
-        3 => Record::Vote { group, vote: reader.vote()? },
-        4 => Record::Truncate { group, from: reader.u64()? },
-        5 => Record::Purge { group, upto: reader.id()? },
-        6 => Record::Committed { group, id: reader.id()? },
-        7 => Record::Drop { group },
-        8 => {
+        kind::VOTE => Record::Vote { group, vote: reader.vote()? },
+        kind::TRUNCATE => Record::Truncate { group, from: reader.u64()? },
+        kind::PURGE => Record::Purge { group, upto: reader.id()? },
+        kind::COMMITTED => Record::Committed { group, id: reader.id()? },
+        kind::DROP => Record::Drop { group },
+        kind::CHECKPOINT => {
             let bits = reader.u8()?;
             let mut state = GroupCheckpoint::default();
             if bits & 1 != 0 {

@@ -42,6 +42,14 @@ pub enum TokenStatus {
     Over,
 }
 
+/// What one replica knows about an access token and its account.
+#[derive(Clone, Copy, Debug)]
+pub struct TokenCheck {
+    pub status: TokenStatus,
+    /// `None` if the replica does not know the account.
+    pub email_confirmed: Option<bool>,
+}
+
 /// The client that logs in, for the list of sessions.
 #[derive(Clone, Debug, Default)]
 pub struct Visitor {
@@ -194,17 +202,12 @@ pub trait Identity: Send + Sync + 'static {
         write: WriteContext,
         device: Option<&str>,
     ) -> BackendResult<Written<Option<String>>>;
-    /// Whether a token may still be used, by what one replica has applied, and whether the
-    /// account's address is confirmed, if the replica knows the account. Cheap enough for every
+    /// Whether a token may still be used, by what one replica has applied. Cheap enough for every
     /// request.
     ///
     /// # Errors
     /// `NoQuorum` if the account is in another shard, and no holder responds.
-    async fn token_status(
-        &self,
-        cx: Context,
-        grant: &Grant,
-    ) -> BackendResult<(TokenStatus, Option<bool>)>;
+    async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenCheck>;
 
     /// Like [`Identity::token_status`], but confirmed by a quorum.
     async fn confirmed_token_status(

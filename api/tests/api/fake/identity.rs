@@ -141,12 +141,9 @@ impl Identity for Fake {
         self.written(device.map(|_| "device-3".into()))
     }
 
-    async fn token_status(
-        &self,
-        _: Context,
-        _: &Grant,
-    ) -> BackendResult<(TokenStatus, Option<bool>)> {
-        Ok((self.inner.lock().standing.unwrap_or(TokenStatus::Good), None))
+    async fn token_status(&self, _: Context, _: &Grant) -> BackendResult<TokenCheck> {
+        let status = self.inner.lock().standing.unwrap_or(TokenStatus::Good);
+        Ok(TokenCheck { status, email_confirmed: None })
     }
 
     async fn confirmed_token_status(&self, _: Context, _: &Grant) -> BackendResult<TokenStatus> {
