@@ -1,11 +1,16 @@
-//! The Markdown files: their links resolve, and a reader can find every page.
+//! The Markdown files: their links resolve, a reader can find every page, and a script takes their
+//! pictures.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 
-use super::source::{files, none, root};
+use super::source::{files, none, read, root};
 
 /// The page from which all others in its folder must be reachable.
 const START: &str = "docs/README.md";
+/// Has a line that starts with `picture("NAME"` for each file `NAME.png` in [`IMAGES`].
+const PICTURES: &str = "web/browser/pictures.mjs";
+const IMAGES: &str = "docs/images";
 
 #[test]
 fn every_link_resolves() {
@@ -25,6 +30,27 @@ fn every_link_resolves() {
     none(&complaints);
 }
 
+/// Released programs name these sections, so their headings stay when their text moves.
+#[test]
+fn the_sections_that_releases_print_exist() {
+    let pages = pages();
+    for (page, anchor) in [
+        ("docs/archive.md", "a-file-is-lost"),
+        ("docs/backup.md", "a-broken-invariant"),
+        ("docs/backup.md", "backups-fail"),
+        ("docs/backup.md", "with-shards"),
+        ("docs/emergencies.md", "a-majority-is-lost-for-good"),
+        ("docs/members.md", "a-dead-node"),
+        ("docs/one-server.md", "grow-to-three-nodes"),
+        ("docs/operations.md", "a-halted-group"),
+        ("docs/operations.md", "damaged-files"),
+        ("docs/operations.md", "replicas-that-differ"),
+        ("docs/payments.md", "monitoring"),
+    ] {
+        assert!(has_anchor(&pages[page], anchor), "{page} has no heading #{anchor}");
+    }
+}
+
 #[test]
 fn every_page_is_reachable_from_the_start_page() {
     let mut unreached = pages();
@@ -41,6 +67,40 @@ fn every_page_is_reachable_from_the_start_page() {
             .map(|path| format!("{path}: no link leads here from {START}"))
             .collect::<Vec<_>>(),
     );
+}
+
+#[test]
+fn the_script_takes_exactly_the_pictures_that_pages_show() {
+    let shown: BTreeSet<String> =
+        pages().iter().flat_map(|(path, text)| pictures(path, text)).collect();
+    let taken: BTreeSet<String> = read(&root().join(PICTURES))
+        .lines()
+        .filter_map(|line| line.strip_prefix("picture(\"")?.split_once('"'))
+        .map(|(name, _)| format!("{IMAGES}/{name}.png"))
+        .collect();
+    let stored: BTreeSet<String> = fs::read_dir(root().join(IMAGES))
+        .expect("the folder is there")
+        .map(|entry| entry.expect("a readable folder").file_name())
+        .map(|name| format!("{IMAGES}/{}", name.display()))
+        .collect();
+
+    let mut complaints = Vec::new();
+    for path in shown.difference(&taken) {
+        complaints.push(format!("{path}: a page shows it, so add it to {PICTURES}"));
+    }
+    for path in taken.difference(&stored) {
+        complaints.push(format!("{path} does not exist: run scripts/pictures"));
+    }
+    for path in taken.union(&stored).filter(|path| !shown.contains(*path)) {
+        complaints.push(format!("{path}: no page shows it, so delete it, also in {PICTURES}"));
+    }
+    none(&complaints);
+}
+
+#[test]
+fn pictures_are_found_in_markdown_and_in_html() {
+    let text = "![a](b.png) [c](d.md) <img alt=\"e\" src=\"../f.png\">\n```\n![g](h.png)\n```";
+    assert_eq!(pictures("docs/a.md", text), ["docs/b.png", "f.png"]);
 }
 
 #[test]
@@ -75,6 +135,18 @@ fn links<'a>(page: &str, text: &'a str) -> Vec<(String, Option<&'a str>)> {
         .map(split)
         .map(|(file, anchor)| (resolve(page, file), anchor))
         .collect()
+}
+
+/// The files that a page shows with `![]()` or `<img>`, as paths from the root.
+fn pictures(page: &str, text: &str) -> Vec<String> {
+    let mut found = Vec::new();
+    for (start, before, after) in [("![", "](", ')'), ("<img ", "src=\"", '"')] {
+        let targets = prose(text)
+            .flat_map(|line| line.split(start).skip(1))
+            .filter_map(|rest| rest.split_once(before)?.1.split_once(after));
+        found.extend(targets.map(|(file, _)| resolve(page, file)));
+    }
+    found
 }
 
 /// The path from the root of a file that `page` links to. An empty name means the page itself.
