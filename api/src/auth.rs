@@ -3,9 +3,9 @@
 //!
 //! Signing keys have epochs. The newest key signs, and older keys stay valid until their last token
 //! has expired. The key after the newest is already valid, so a node that has not learned of a
-//! rotation accepts tokens from the nodes that have. One more key is for holders of the cluster's
-//! secret (the command line), who do not know the epoch. Its tokens end with the next rotation, by
-//! their time of issue. It is the only one that a restored copy shares with its original.
+//! rotation accepts tokens from the nodes that have. One more key is for clients with the cluster's
+//! secret (the command line), which do not know the epoch. Its tokens end with the next rotation,
+//! by their time of issue. It is the only one that a restored copy shares with its original.
 //!
 //! The signature of a token is verified once. The result is cached until the token expires, so the
 //! hot path costs one hash and one look-up.
@@ -52,7 +52,7 @@ const CLOCK_SKEW_S: u64 = 60;
 pub struct Tokens {
     cluster: String,
     secret: [u8; 32],
-    /// The key for holders of the cluster's secret.
+    /// The key for clients with the cluster's secret.
     standing: SigningKey,
     /// The key for what queues publish. It is never rotated, because a saved state must stay
     /// evidence for months. No token is valid with it.
@@ -137,8 +137,8 @@ impl Tokens {
         Ok(true)
     }
 
-    /// Issues a token for this caller, signed with the key for holders of the cluster's secret. It
-    /// is valid for `ttl` from `now_us` (microseconds since the Unix epoch), or until the next
+    /// Issues a token for this caller, signed with the key for clients with the cluster's secret.
+    /// It is valid for `ttl` from `now_us` (microseconds since the Unix epoch), or until the next
     /// rotation. The account need not exist.
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
         self.sign(

@@ -181,8 +181,8 @@ impl Hub {
         Ok((read.revision, read.value))
     }
 
-    /// Reads a map in another shard. Another holder may be behind the previous one, so only a newer
-    /// map counts.
+    /// Reads a map in another shard. Another replica may be behind the previous one, so only a
+    /// newer map counts.
     async fn poll(&self, event: EventId, after: u64) -> BackendResult<Option<feed::Loaded>> {
         Ok(self
             .backend()?

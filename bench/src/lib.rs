@@ -240,11 +240,11 @@ fn run_once(
         threads: args.threads,
         run,
     };
-    let (group, holder) = runtime.block_on(cluster.holder_of(&event))?;
+    let (group, replica) = runtime.block_on(cluster.replica_of(&event))?;
     let before = runtime.block_on(Cost::read(&nodes))?;
     let own_before = booking::report::own_cpu_us()?;
     let tally = booking::load::run(&workload, &Arc::default())?;
-    runtime.block_on(booking::report::wait_for_deliveries(&holder, group))?;
+    runtime.block_on(booking::report::wait_for_deliveries(&replica, group))?;
     let own_cpu_us = booking::report::own_cpu_us()?.saturating_sub(own_before);
     let cost = runtime.block_on(Cost::read(&nodes))?.since(before);
     let violations =

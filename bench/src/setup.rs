@@ -79,7 +79,7 @@ impl Cluster {
     ///
     /// # Errors
     /// When no endpoint holds the group, or a node does not respond.
-    pub async fn holder_of(&self, event: &str) -> anyhow::Result<(GroupId, Client)> {
+    pub async fn replica_of(&self, event: &str) -> anyhow::Result<(GroupId, Client)> {
         let group = self.config.groups.of_event_slot(EventId::parse(event)?.slot().number());
         for node in self.clients(Role::Operator)? {
             if node.get("/status").await?["groups"]

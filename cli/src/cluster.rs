@@ -31,7 +31,7 @@ use clap::{Args, Subcommand};
 
 use super::connection::Connection;
 use super::terminal::output::Output;
-use coverage::HOLDERS_MIN;
+use coverage::REPLICAS_MIN;
 
 /// The interval at which a command polls while it waits.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -166,8 +166,8 @@ async fn member(client: &Client, node: u64) -> anyhow::Result<MemberView> {
         .with_context(|| format!("there is no node {node}"))
 }
 
-/// Warns if a group of `leaving` would be left with too few active holders.
-async fn warn_about_holders(client: &Client, leaving: &MemberView) -> anyhow::Result<()> {
+/// Warns if a group of `leaving` would be left with too few active replicas.
+async fn warn_about_replicas(client: &Client, leaving: &MemberView) -> anyhow::Result<()> {
     if leaving.is_front() || !matches!(leaving.state.0, MemberState::Active | MemberState::Draining)
     {
         return Ok(());
@@ -175,7 +175,7 @@ async fn warn_about_holders(client: &Client, leaving: &MemberView) -> anyhow::Re
     let counts = coverage::read_counts(client).await?;
     let members = client.members().await?;
     let shard: Shard = leaving.shard.parse().map_err(anyhow::Error::msg)?;
-    let short = coverage::short_of_holders(
+    let short = coverage::short_of_replicas(
         counts.of_shard(shard),
         members.iter().filter(|member| member.node != leaving.node),
     );
@@ -183,8 +183,8 @@ async fn warn_about_holders(client: &Client, leaving: &MemberView) -> anyhow::Re
         let node = leaving.node;
         let groups = coverage::names(&short);
         eprintln!(
-            "warning: without n{node}, fewer than {HOLDERS_MIN} active nodes hold {groups}, so one \
-             failure stops these groups"
+            "warning: without n{node}, fewer than {REPLICAS_MIN} active nodes hold {groups}, so \
+             one failure stops these groups"
         );
     }
     Ok(())

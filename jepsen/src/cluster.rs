@@ -430,7 +430,7 @@ impl Cluster {
     pub async fn leader(&self, group: u64) -> Option<u64> {
         // A partitioned node may still consider itself the leader. The newest term is right.
         let mut newest = None;
-        for node in self.holders(group) {
+        for node in self.data_nodes(group) {
             let Some(status) = self.get_as_operator(node, "/status").await else { continue };
             let leads =
                 |line: &&Value| line["group"].as_u64() == Some(group) && line["role"] == "leader";

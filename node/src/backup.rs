@@ -15,7 +15,7 @@
 //!   archive/<file>         the files of archived events, shared likewise
 //! target --> replay through the ledgers, up to a time --> verify: invariants, digests
 //!                                                     '-> restore: the same snapshot of a group in
-//!                                                         the new data directories of its holders
+//!                                                         the new data directories of its nodes
 //! ```
 //! A backup does not interrupt the cluster: snapshots are existing files, and the log is read while
 //! it is written.

@@ -20,7 +20,7 @@ use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
 use boxoffice_raft::peers::address_book::{check_level, is_prepared};
 use boxoffice_raft::peers::blobs::Blobs;
 use boxoffice_raft::peers::bootstrap::shard_of;
-use boxoffice_raft::peers::calls::Holder;
+use boxoffice_raft::peers::calls::CallHandler;
 use boxoffice_raft::state_machine::Machines;
 use boxoffice_raft::storage::data_dir::check_format;
 use futures::future::BoxFuture;
@@ -264,7 +264,7 @@ pub(crate) fn assemble(
         answers: Default::default(),
     });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
-    raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);
+    raft.calls().serve(Arc::downgrade(&service) as Weak<dyn CallHandler>);
     service
         .payments
         .pacer()

@@ -650,7 +650,7 @@ pub struct HandOver {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandedOver {}
-/// A request to a holder of a group, from a node of another shard. Only the application knows its content.
+/// A request to a replica of a group, from a node of another shard. Only the application knows its content.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Call {
     #[prost(uint32, tag = "1")]
@@ -660,7 +660,7 @@ pub struct Call {
     /// The latest time of any entry that the sender has seen.
     #[prost(fixed64, tag = "3")]
     pub observed_us: u64,
-    /// Whether a holder without a leader should answer too.
+    /// Whether a replica without a leader should answer too.
     #[prost(bool, tag = "4")]
     pub insists: bool,
     /// Instead of a request: asks for the next piece of this answer.

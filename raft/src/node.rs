@@ -153,10 +153,10 @@ impl RaftNode {
         self.inner.groups.values().map(|core| Group { core: core.clone() }).collect()
     }
 
-    /// If a group has halted for all nodes: the holder that knows most of its committed log. This
+    /// If a group has halted for all nodes: the replica that knows most of its committed log. This
     /// also works for groups of other shards.
-    pub fn halted_holder(&self, id: GroupId) -> Option<NodeId> {
-        halts::halted_holder(&self.inner.peers, id, self.inner.groups.get(&id).map(AsRef::as_ref))
+    pub fn halted_replica(&self, id: GroupId) -> Option<NodeId> {
+        halts::halted_replica(&self.inner.peers, id, self.inner.groups.get(&id).map(AsRef::as_ref))
     }
 
     /// The peer that last reported that it leads a group. This also works for a group that has
@@ -191,7 +191,7 @@ impl RaftNode {
         self.inner.handler.blobs.open(blobs);
     }
 
-    /// Calls to the holders of groups that this node does not have, and the answers to theirs.
+    /// Calls to the replicas of groups that this node does not have, and the answers to theirs.
     pub fn calls(&self) -> &Arc<Calls> {
         &self.inner.handler.calls
     }
@@ -237,7 +237,7 @@ impl RaftNode {
                 .filter(|peer| inner.peers.health(*peer, ALIVE).is_some())
                 .map(NodeId)
                 .collect(),
-            settings: inner.peers.settings().compare(&inner.peers.other_holders()),
+            settings: inner.peers.settings().compare(&inner.peers.other_data_nodes()),
             refused: inner.peers.refusals().counts(),
             clock_offset_us: inner.handler.time.own_offset_us(),
             stamps_refused: inner.handler.time.refused(),
@@ -349,7 +349,8 @@ impl Inner {
         );
         let (listener, address) = bind(options.listen).await?;
         peers.apply_book();
-        let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.other_holders().len() + 1));
+        let time =
+            Arc::new(ClusterTime::new(env.clock.clone(), peers.other_data_nodes().len() + 1));
         let building = Arc::new(Semaphore::new(1));
         let housekeeping = Arc::new(Notify::new());
         let every = SnapshotEvery {

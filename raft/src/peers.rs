@@ -197,10 +197,10 @@ impl PeerClient {
 
     /// The other members that count towards a majority of clocks, settings or copies: all but front
     /// nodes.
-    pub fn other_holders(&self) -> Vec<NodeId> {
-        let mut holders = self.book.current().holders(CATALOG);
-        holders.retain(|node| node.0 != self.node);
-        holders
+    pub fn other_data_nodes(&self) -> Vec<NodeId> {
+        let mut nodes = self.book.current().data_nodes(CATALOG);
+        nodes.retain(|node| node.0 != self.node);
+        nodes
     }
 
     pub fn book(&self) -> &StoredAddressBook {

@@ -7,13 +7,13 @@ const PLOT_SECONDS = 120;
 
 /** @param {State} state */
 export function Nodes({ nodes, group, story }) {
-  const holders = nodes.filter((node) => node.groups?.some((one) => one.group === group));
+  const replicas = nodes.filter((node) => node.groups?.some((one) => one.group === group));
   return html`<ul class="nodes">
     ${nodes.map(({ id, pid, groups }) => {
       const led = groups?.filter((one) => one.role === "leader") ?? [];
       const replica = groups?.find((one) => one.group === group);
       let role = replica?.role === "leader" ? "Leader" : "Follower";
-      if (holders.length < 2) role = "No quorum";
+      if (replicas.length < 2) role = "No quorum";
       if (!replica) role = "Other shard";
       if (!groups) role = pid ? "Not ready" : "Down";
       return html`<li data-role=${role}>

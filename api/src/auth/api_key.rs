@@ -17,10 +17,10 @@ pub fn is_key(text: &str) -> bool {
 }
 
 /// The account that a key acts for, and the key's scopes. `None` if the key is not valid.
-pub async fn holder(
+pub async fn owner(
     backend: &dyn Backend,
     cx: Context,
     text: &str,
 ) -> BackendResult<Option<(Caller, Scopes)>> {
-    if text.len() > KEY_BYTES_MAX { Ok(None) } else { backend.key_holder(cx, text).await }
+    if text.len() > KEY_BYTES_MAX { Ok(None) } else { backend.key_owner(cx, text).await }
 }

@@ -2,7 +2,7 @@
 //! look-up. Nothing about them is stored.
 //!
 //! ```text
-//!  identity pass   its holder is one person   } kind (1 byte), person or account (16),
+//!  identity pass   its owner is one person    } kind (1 byte), person or account (16),
 //!  session pass    an account has entered     } MAC that also covers the event (32):
 //!                                             } 66 characters in base64url
 //! ```
@@ -68,12 +68,12 @@ pub enum Pass {
 }
 
 impl Pass {
-    /// The holder of an identity pass.
+    /// The owner of an identity pass.
     pub fn person(self) -> Option<PersonId> {
         self.identity().map(|(person, _)| person)
     }
 
-    /// The holder of an identity pass, and how they proved who they are.
+    /// The owner of an identity pass, and how they proved who they are.
     pub fn identity(self) -> Option<(PersonId, Identity)> {
         match self {
             Self::Email(person) => Some((person, Identity::Mail)),
@@ -178,8 +178,8 @@ impl Passes {
     }
 }
 
-/// The holder of an identity pass. Only a node can tell whether the pass is valid.
-pub fn holder(text: &str) -> Option<PersonId> {
+/// The owner of an identity pass. Only a node can tell whether the pass is valid.
+pub fn owner(text: &str) -> Option<PersonId> {
     decoded(text)?.1.person()
 }
 
@@ -245,7 +245,7 @@ mod tests {
         {
             let text = one.issue(EVENT, pass);
             assert_eq!((text.len(), node.read(EVENT, &text)), (66, Some(pass)));
-            assert_eq!(holder(&text), (!matches!(pass, Pass::Session(_))).then_some(PersonId(5)));
+            assert_eq!(owner(&text), (!matches!(pass, Pass::Session(_))).then_some(PersonId(5)));
             assert_eq!((node.read(OTHER, &text), stranger.read(EVENT, &text)), (None, None));
             for place in 0..text.len() {
                 let mut bytes = text.clone().into_bytes();

@@ -26,7 +26,7 @@ pub struct SigningKey {
 }
 
 impl SigningKey {
-    /// The key for holders of the cluster's secret.
+    /// The key for clients with the cluster's secret.
     pub fn cluster_key(secret: &[u8; 32]) -> Result<Self, KeyError> {
         Self::of_seed(&blake3::derive_key("boxoffice 2026 access token ed25519 seed", secret))
     }

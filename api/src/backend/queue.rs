@@ -201,7 +201,7 @@ pub trait Queues: Send + Sync + 'static {
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>>;
     async fn queue_draw(&self, cx: Context, event: EventId) -> BackendResult<Read<DrawView>>;
     /// The terms of a queue. A node that does not hold the event keeps them for a second, and
-    /// longer while no holder responds.
+    /// longer while no replica responds.
     async fn queue_terms(&self, cx: Context, event: EventId) -> BackendResult<QueueTerms>;
     /// A tile of the join list.
     async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<QueueTile>;

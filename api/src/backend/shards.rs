@@ -48,10 +48,10 @@ pub trait Shards: Send + Sync + 'static {
     /// calls work on every node.
     fn holds(&self, owner: Owner) -> bool;
 
-    /// Lets a holder of the owner's group respond to a request from the context's address.
+    /// Lets a replica of the owner's group respond to a request from the context's address.
     ///
     /// # Errors
-    /// `NoQuorum` if no holder has executed it, and `Unknown` if one may have executed a request
+    /// `NoQuorum` if no replica has executed it, and `Unknown` if one may have executed a request
     /// that is not a GET.
     async fn forward(
         &self,

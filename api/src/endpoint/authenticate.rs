@@ -101,7 +101,7 @@ async fn find(
 ) -> Result<Who, HttpProblem> {
     Ok(match bearer(headers)? {
         Some(text) if api_key::is_key(text) => {
-            let (caller, scopes) = Box::pin(api_key::holder(&*app.backend, *cx, text))
+            let (caller, scopes) = Box::pin(api_key::owner(&*app.backend, *cx, text))
                 .await?
                 .ok_or_else(HttpProblem::unauthenticated)?;
             Who::Program(caller, scopes)

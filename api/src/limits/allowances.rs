@@ -26,7 +26,7 @@ const CREDIT_MAX: f64 = 10.0;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Charge {
-    /// Something that every holder stores, such as a guest, an account or an API key.
+    /// Something that every replica stores, such as a guest, an account or an API key.
     Record,
     /// A hold, and its order if that is free or fails.
     Hold,

@@ -1,8 +1,8 @@
-//! Forwards a request to a holder of its group, if this node is none. The holder runs the whole
+//! Forwards a request to a replica of its group, if this node has none. That node runs the whole
 //! pipeline, so handlers know nothing of it.
 //!
 //! Public responses are kept for a moment, with one call in flight for each. So all nodes serve a
-//! popular event, not only its holders.
+//! popular event, not only those of its shard.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ use crate::http::headers::{self, AGE_MS};
 use crate::pages::page_cache::{KEPT_FOR, SharedResponse};
 use crate::state::{App, AppState, REQUEST_ID};
 
-/// How long after a request's deadline its holder may still respond: a payment records the
+/// How long after a request's deadline the replica may still respond: a payment records the
 /// provider's answer then.
 const GRACE: Duration = Duration::from_secs(3);
 
@@ -87,7 +87,7 @@ fn owner_in_path(pattern: &str, path: &str) -> Option<Owner> {
     }
 }
 
-/// The response of a holder, or a recent copy of it. `id` is the request's id.
+/// The response of a replica, or a recent copy of it. `id` is the request's id.
 pub async fn respond(
     app: &AppState,
     route: &Route,
@@ -167,7 +167,7 @@ pub async fn respond(
 }
 
 /// What selects a public response. Other spellings of a request have the same key, so that they
-/// neither reach the holder nor displace other responses.
+/// neither reach the replica nor displace other responses.
 fn cache_key(uri: &Uri, coding: Coding) -> blake3::Hash {
     let path = percent_encoding::percent_decode_str(uri.path()).decode_utf8_lossy();
     let mut query = Vec::from_iter(form_urlencoded::parse(uri.query().unwrap_or("").as_bytes()));

@@ -53,7 +53,7 @@ impl Cost {
 }
 
 /// Waits until the outbox of a group is empty. Deliveries belong to the cost of a sale, even if
-/// they take place after it. `operator` is a client of a holder of the group.
+/// they take place after it. `operator` is a client of a node that has the group.
 pub async fn wait_for_deliveries(operator: &Client, group: GroupId) -> anyhow::Result<()> {
     let since = Instant::now();
     let metric = format!("boxoffice_outbox_waiting_records{{group=\"{}\"}}", group.0);

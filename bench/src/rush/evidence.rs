@@ -178,19 +178,19 @@ impl Books {
 pub async fn digests(nodes: &[Client], counts: GroupCounts) -> (Vec<Digests>, Vec<String>) {
     let mut all = Vec::new();
     let mut missing = Vec::new();
-    let mut holders = BTreeMap::<u32, Vec<&Client>>::new();
+    let mut replicas = BTreeMap::<u32, Vec<&Client>>::new();
     for node in nodes {
         match node.status().await {
             Ok(status) => status
                 .groups
                 .iter()
-                .for_each(|group| holders.entry(group.group).or_default().push(node)),
+                .for_each(|group| replicas.entry(group.group).or_default().push(node)),
             Err(error) => missing.push(error.to_string()),
         }
     }
 
     for GroupId(group) in counts.all() {
-        match common_digest(&holders.remove(&group).unwrap_or_default(), group).await {
+        match common_digest(&replicas.remove(&group).unwrap_or_default(), group).await {
             Ok(digests) => all.push(digests),
             Err(error) => missing.push(format!("group {group}: {error}")),
         }
@@ -198,10 +198,10 @@ pub async fn digests(nodes: &[Client], counts: GroupCounts) -> (Vec<Digests>, Ve
     (all, missing)
 }
 
-/// The digests of a group at the newest index that all its holders have. It includes everything
+/// The digests of a group at the newest index that all its replicas have. It includes everything
 /// that any of them had applied before.
 async fn common_digest(nodes: &[&Client], group: u32) -> anyhow::Result<Digests> {
-    ensure!(!nodes.is_empty(), "no holder responds");
+    ensure!(!nodes.is_empty(), "no replica responds");
     let since = Instant::now();
     let mut least = None;
     loop {

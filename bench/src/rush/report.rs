@@ -159,7 +159,7 @@ impl Outcome {
         }
 
         let join = format!(
-            "{:.1} us of CPU on all nodes, {:.1} on the holders, {:.1} bytes of log on each",
+            "{:.1} us of CPU on all nodes, {:.1} on the replicas, {:.1} bytes of log on each",
             self.join_cpu_us, self.join_holders_cpu_us, self.join_log_bytes
         );
         facts.extend([

@@ -185,16 +185,16 @@ fn read_histories(
     Ok((cluster, cluster_id, groups))
 }
 
-/// Warns of groups for which the directories are no majority of the active holders.
+/// Warns of groups for which the directories are not a majority of the active replicas.
 fn warn_of_minorities(configs: &[Config], counts: GroupCounts, members: &Members) {
     let is_minority = |group: &GroupId| {
-        let holders: Vec<u64> = members
+        let replicas: Vec<u64> = members
             .active()
             .filter(|one| Shard::from_pair(one.shard).holds(*group))
             .map(|one| one.node)
             .collect();
-        let read = configs.iter().filter(|config| holders.contains(&config.node.0)).count();
-        !holders.is_empty() && read * 2 <= holders.len()
+        let read = configs.iter().filter(|config| replicas.contains(&config.node.0)).count();
+        !replicas.is_empty() && read * 2 <= replicas.len()
     };
     let groups: Vec<u32> = counts.all().filter(is_minority).map(|group| group.0).collect();
     if !groups.is_empty() {

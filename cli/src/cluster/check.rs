@@ -131,10 +131,10 @@ async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     );
     let mut alone = Vec::new();
     for GroupId(group) in counts.all() {
-        let holders: Vec<&Reached> =
+        let replicas: Vec<&Reached> =
             survey.nodes.iter().filter(|node| coverage::holds(&node.status, group)).collect();
-        alone.extend((holders.len() == 1).then_some(group));
-        match compare_replicas(&holders, group).await {
+        alone.extend((replicas.len() == 1).then_some(group));
+        match compare_replicas(&replicas, group).await {
             Ok(looked) => report.add(looked),
             Err(why) => report.unchecked.push(format!("the replicas of group {group}: {why}")),
         }
@@ -181,7 +181,7 @@ async fn with_timeout<T>(
     })
 }
 
-/// Compares the digests of a group on its holders, at the last index that all have applied. Returns
+/// Compares the digests of a group's replicas, at the last index that all have applied. Returns
 /// the reason when that is not possible.
 async fn compare_replicas(nodes: &[&Reached], group: u32) -> Result<Finding, String> {
     let mut looked =

@@ -12,8 +12,8 @@ use futures::future::join_all;
 
 use crate::connection::Connection;
 
-/// With fewer active holders, a group does not survive the loss of one.
-pub const HOLDERS_MIN: usize = 3;
+/// With fewer active replicas, a group does not survive the loss of one.
+pub const REPLICAS_MIN: usize = 3;
 
 /// A node that responded.
 pub struct Reached {
@@ -87,7 +87,7 @@ pub async fn other_members(
         return Ok(Vec::new());
     };
     let members = client.members().await.unwrap_or_else(|error| {
-        eprintln!("warning: cannot look up the holders of {}: {error}", names(&missing));
+        eprintln!("warning: cannot look up the replicas of {}: {error}", names(&missing));
         Vec::new()
     });
     let is_asked = |member: &MemberView| {
@@ -131,11 +131,11 @@ pub fn missing<'a>(nodes: impl IntoIterator<Item = &'a NodeView>) -> Vec<u32> {
 
 /// What to tell people about groups that are [`missing`], if there are any.
 pub fn describe_missing(groups: &[u32]) -> Option<String> {
-    (!groups.is_empty()).then(|| format!("no holder of {} responds", names(groups)))
+    (!groups.is_empty()).then(|| format!("no replica of {} responds", names(groups)))
 }
 
-/// The groups that fewer than [`HOLDERS_MIN`] active members hold.
-pub fn short_of_holders<'a>(
+/// The groups that fewer than [`REPLICAS_MIN`] active members hold.
+pub fn short_of_replicas<'a>(
     groups: impl Iterator<Item = GroupId>,
     members: impl IntoIterator<Item = &'a MemberView>,
 ) -> Vec<u32> {
@@ -144,7 +144,7 @@ pub fn short_of_holders<'a>(
         .filter(|member| member.state.0 == MemberState::Active && !member.is_front());
     let shards: Vec<Shard> = active.filter_map(|member| member.shard.parse().ok()).collect();
     groups
-        .filter(|group| shards.iter().filter(|shard| shard.holds(*group)).count() < HOLDERS_MIN)
+        .filter(|group| shards.iter().filter(|shard| shard.holds(*group)).count() < REPLICAS_MIN)
         .map(|group| group.0)
         .collect()
 }
@@ -156,8 +156,8 @@ pub fn has_shards<'a>(shards: impl IntoIterator<Item = &'a str>) -> bool {
 }
 
 /// The cluster's total of a figure that each node has for its own event and user groups, such as
-/// the tickets sold. No group is counted twice; of several holders, the one with the highest figure
-/// counts.
+/// the tickets sold. No group is counted twice; of several replicas, the one with the highest
+/// figure counts.
 pub fn total<'a>(figures: impl IntoIterator<Item = (&'a NodeView, f64)>) -> f64 {
     let mut figures: Vec<(&NodeView, f64)> = figures.into_iter().collect();
     figures.sort_by(|left, right| right.1.total_cmp(&left.1));

@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use super::{member, wait_for_member, warn_about_holders};
+use super::{member, wait_for_member, warn_about_replicas};
 use crate::connection::Connection;
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, Consent, definite_result};
@@ -45,7 +45,7 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
     let (wanted, verb) = if args.undo { ("active", "undrain") } else { ("draining", "drain") };
     if now.state.0.into_str() != wanted {
         if !args.undo {
-            warn_about_holders(&client, &now).await?;
+            warn_about_replicas(&client, &now).await?;
         }
         let what = format!(
             "{verb} n{node}, which leads {} groups and votes in {}",

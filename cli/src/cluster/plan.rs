@@ -111,7 +111,7 @@ fn settled(members: &[MemberView]) -> anyhow::Result<Vec<(u64, Shard)>> {
 }
 
 /// The steps after which `copies` nodes hold each of `shards` shards, and no node has another
-/// shard. A node is removed as soon as all its groups have `copies` other holders, so that its
+/// shard. A node is removed as soon as all its groups have `copies` other replicas, so that its
 /// machine can be reused.
 fn plan(counts: GroupCounts, nodes: &[(u64, Shard)], shards: u32, copies: usize) -> Vec<Step> {
     let mut old: Vec<(u64, Shard)> =
@@ -120,7 +120,7 @@ fn plan(counts: GroupCounts, nodes: &[(u64, Shard)], shards: u32, copies: usize)
         nodes.iter().map(|(_, shard)| *shard).filter(|shard| shard.count() == shards).collect();
     let mut steps = Vec::new();
     loop {
-        let holders = |group| {
+        let replicas = |group| {
             old.iter()
                 .map(|(_, shard)| shard)
                 .chain(&new)
@@ -129,7 +129,7 @@ fn plan(counts: GroupCounts, nodes: &[(u64, Shard)], shards: u32, copies: usize)
         };
         let spare = old
             .iter()
-            .position(|(_, shard)| counts.of_shard(*shard).all(|group| holders(group) > copies));
+            .position(|(_, shard)| counts.of_shard(*shard).all(|group| replicas(group) > copies));
         let nodes_of = |shard: &Shard| new.iter().filter(|other| *other == shard).count();
         let short =
             Shard::all(shards).filter(|shard| nodes_of(shard) < copies).min_by_key(nodes_of);

@@ -10,7 +10,7 @@ use boxoffice_ledger::model::members::MemberState;
 use clap::Args;
 use serde_json::json;
 
-use super::{member, wait_for_member, warn_about_holders};
+use super::{member, wait_for_member, warn_about_replicas};
 use crate::connection::Connection;
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, Consent, definite_result};
@@ -49,7 +49,7 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     let node = args.node;
     let now = member(&client, node).await?;
     if now.state.0 != MemberState::Removed {
-        warn_about_holders(&client, &now).await?;
+        warn_about_replicas(&client, &now).await?;
         let health = if now.reachable { "reachable" } else { "unreachable" };
         let unless = if args.force { "" } else { ", unless it has the last copy of some data" };
         let what = format!(

@@ -19,7 +19,7 @@ use crate::terminal::output::{Output, level, table_without};
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Queries all nodes, and prints their status. The exit code is that of a violation if a node does
-/// not respond or is expelled, or if no holder of a group responds. Front nodes may be off.
+/// not respond or is expelled, or if no replica of a group responds. Front nodes may be off.
 ///
 /// # Errors
 /// When no node of the cluster responds.

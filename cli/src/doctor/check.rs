@@ -23,7 +23,6 @@ pub enum Check {
     FreeSpace,
     FrontNode,
     GroupTime,
-    Holders,
     Leaders,
     LogSync,
     MailRate,
@@ -43,6 +42,7 @@ pub enum Check {
     PublishableKey,
     Reachable,
     Ready,
+    Replicas,
     Restore,
     Search,
     Settings,
@@ -64,7 +64,7 @@ impl Check {
             Self::Ready => "a-node-is-not-ready",
             Self::Member | Self::FrontNode => "a-node-is-down",
             Self::Leaders => "a-majority-is-down",
-            Self::Holders => "a-group-has-too-few-nodes",
+            Self::Replicas => "a-group-has-too-few-nodes",
             Self::Disk | Self::FreeSpace | Self::DiskSync | Self::LogSync => {
                 "a-disk-is-full-or-slow"
             }

@@ -47,7 +47,7 @@ pub async fn check_cluster(
     let active = members.iter().filter(|member| member.state.0 == MemberState::Active);
     let (off, active): (Vec<_>, Vec<_>) =
         active.partition(|member| member.is_front() && !member.reachable);
-    let holders = active.iter().filter(|member| !member.is_front()).count();
+    let data_nodes = active.iter().filter(|member| !member.is_front()).count();
     let asked = active.into_iter().map(async |member| {
         let name = format!("n{}", member.node);
         match Client::new(vec![member.http.clone()], target.token.clone()) {
@@ -103,7 +103,7 @@ pub async fn check_cluster(
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
         findings.extend(super::on_sale::check(
             config,
-            holders as u32,
+            data_nodes as u32,
             events.ok().and_then(Result::ok).as_ref(),
         ));
     }

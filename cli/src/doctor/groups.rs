@@ -1,12 +1,12 @@
-//! Checks of every configured group: it has a leader, a holder that responds, and enough holders to
-//! survive the loss of one.
+//! Checks of every configured group: it has a leader, a replica that responds, and enough replicas
+//! to survive the loss of one.
 
 use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
 use boxoffice_node::problems::Kind;
 
 use super::{Check, Finding, Verdict};
-use crate::cluster::coverage::{self, HOLDERS_MIN, names};
+use crate::cluster::coverage::{self, REPLICAS_MIN, names};
 
 const ALL: &str = "the cluster";
 const LEADERS_ADVICE: &str =
@@ -31,15 +31,15 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
         true => (Verdict::Ok, format!("all {} groups have a leader", groups.len())),
         false => (Verdict::Fail, format!("no leader for {}", names(&without))),
     };
-    let holders = check_holders(
+    let replicas = check_replicas(
         &coverage::missing(nodes.iter().copied()),
-        &coverage::short_of_holders(counts.all(), members),
+        &coverage::short_of_replicas(counts.all(), members),
         members.iter().any(|member| !member.gone && is_on_this_machine(&member.peer)),
     );
     let mut problems = nodes.iter().flat_map(|node| &node.problems);
     let has_halt = problems.any(|problem| problem.kind == Kind::GroupHalted.into_str());
     let advice = if has_halt { "see the problem group_halted" } else { LEADERS_ADVICE };
-    let mut findings = vec![Finding::new(verdict, Check::Leaders, ALL, detail, advice), holders];
+    let mut findings = vec![Finding::new(verdict, Check::Leaders, ALL, detail, advice), replicas];
     // The nodes report this only after minutes, and a backup needs every shard.
     if !coverage::missing(nodes.iter().copied()).is_empty() {
         let advice = "start the shard's nodes; if their disks may be lost, pause all sales";
@@ -54,25 +54,25 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
     findings
 }
 
-fn check_holders(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Finding {
+fn check_replicas(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Finding {
     if let Some(detail) = coverage::describe_missing(missing) {
         return Finding::new(
             Verdict::Fail,
-            Check::Holders,
+            Check::Replicas,
             ALL,
             detail,
             "start their nodes; the other checks do not cover these groups",
         );
     }
     let (verdict, detail) = match short.is_empty() {
-        true => (Verdict::Ok, format!("every group has at least {HOLDERS_MIN} active holders")),
+        true => (Verdict::Ok, format!("every group has at least {REPLICAS_MIN} active replicas")),
         false => {
-            (Verdict::Warn, format!("fewer than {HOLDERS_MIN} active nodes hold {}", names(short)))
+            (Verdict::Warn, format!("fewer than {REPLICAS_MIN} active nodes hold {}", names(short)))
         }
     };
     let advice =
         if is_on_loopback { MOVE_ADVICE } else { "one failure stops these groups; add nodes" };
-    Finding::new(verdict, Check::Holders, ALL, detail, advice)
+    Finding::new(verdict, Check::Replicas, ALL, detail, advice)
 }
 
 #[cfg(test)]
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn every_configured_group_needs_a_leader_and_three_holders() {
+    fn every_configured_group_needs_a_leader_and_three_replicas() {
         let mut members: Vec<MemberView> = (1..=6)
             .zip(["1/2", "2/2"].repeat(3))
             .map(|(node, shard)| member(node, shard))
@@ -99,13 +99,13 @@ mod tests {
         let second = status(2, "2/2");
         assert_eq!(
             found(&members, &[&first, &second]),
-            ["ok all 5 groups have a leader", "ok every group has at least 3 active holders"]
+            ["ok all 5 groups have a leader", "ok every group has at least 3 active replicas"]
         );
         assert_eq!(
             found(&members, &[&first]),
             [
                 "fail no leader for g2 g4",
-                "fail no holder of g2 g4 responds",
+                "fail no replica of g2 g4 responds",
                 "fail new sales have no backup"
             ]
         );

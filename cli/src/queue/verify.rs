@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, anyhow};
-use boxoffice_api::auth::pass::holder;
+use boxoffice_api::auth::pass;
 use boxoffice_api::beacon::BeaconKey;
 use boxoffice_api::client::{OwnPlace, QueueAudit, QueueCloseTime, QueueDraw};
 use boxoffice_ledger::ids::PersonId;
@@ -84,7 +84,7 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn read_pass(file: &str) -> anyhow::Result<PersonId> {
-    holder(input::secret(file)?.trim())
+    pass::owner(input::secret(file)?.trim())
         .with_context(|| format!("{file} has no pass from POST /event/{{id}}/queue/pass"))
 }
 

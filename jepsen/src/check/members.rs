@@ -1,4 +1,4 @@
-//! Checks the registry at the end: every configured group has holders, all expected nodes have the
+//! Checks the registry at the end: every configured group has replicas, all expected nodes have the
 //! groups of their shard and no others, and removed nodes are gone.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -54,8 +54,8 @@ pub fn violations(seen: &Value) -> Vec<String> {
     for group in groups.all() {
         match expected.values().filter(|shard| shard.holds(group)).count() {
             0 => found.push(format!("no node holds group {group}")),
-            holders @ 1..=2 => votes += holders,
-            holders => votes += (holders - 1 + holders % 2).min(VOTERS_MAX),
+            copies @ 1..=2 => votes += copies,
+            copies => votes += (copies - 1 + copies % 2).min(VOTERS_MAX),
         }
     }
 

@@ -40,10 +40,10 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
     }
 
     for group in cluster.groups().all() {
-        // Any other node would pass the question on to a holder.
-        let holders: Vec<u64> =
-            cluster.holders(group).into_iter().filter(|node| nodes.contains(node)).collect();
-        if holders.is_empty() {
+        // Any other node would pass the question on to a replica.
+        let replicas: Vec<u64> =
+            cluster.data_nodes(group).into_iter().filter(|node| nodes.contains(node)).collect();
+        if replicas.is_empty() {
             verdict.anomalies.push(Anomaly::new(
                 "wrong_groups",
                 format!("no node holds group {group}"),
@@ -51,7 +51,7 @@ pub async fn check(cluster: &Cluster, nodes: &[u64]) -> Verdict {
             ));
             continue;
         }
-        match compare_group(cluster, &holders, group).await {
+        match compare_group(cluster, &replicas, group).await {
             Ok(()) => verdict.count("groups with equal replicas", 1),
             Err(Some(differ)) => {
                 verdict.anomalies.push(Anomaly::new("replicas_differ", differ, Vec::new()))

@@ -27,7 +27,7 @@ impl Cluster {
     }
 
     /// The members that must have a replica of a group.
-    pub fn holders(&self, group: u64) -> Vec<u64> {
+    pub fn data_nodes(&self, group: u64) -> Vec<u64> {
         self.nodes().into_iter().filter(|node| self.shard(*node).holds(group)).collect()
     }
 

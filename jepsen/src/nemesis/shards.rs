@@ -15,7 +15,7 @@ use crate::history::Kind;
 use crate::recorder::Details;
 
 /// How long a read is repeated until it has the promised status. Nodes need some time to notice
-/// that the holders are gone.
+/// that the shard's nodes are gone.
 const READ_MAX: Duration = Duration::from_secs(15);
 const PAUSE: Duration = Duration::from_millis(100);
 

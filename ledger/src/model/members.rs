@@ -197,7 +197,7 @@ pub enum MemberCommand {
         request: Request,
         #[n(1)]
         node: u64,
-        /// The number of event and user groups. Each must keep an active holder.
+        /// The number of event and user groups. Each must keep an active replica.
         #[n(2)]
         groups: u8,
     },
@@ -216,7 +216,7 @@ pub enum MemberCommand {
         request: Request,
         #[n(1)]
         node: u64,
-        /// The number of event and user groups. Each must keep an active holder.
+        /// The number of event and user groups. Each must keep an active replica.
         #[n(2)]
         groups: u8,
     },

@@ -66,7 +66,7 @@ pub struct EventSale {
     /// Seats and places by the payment card that pays or paid for them.
     pub(crate) cards: CowMap<u64, u32>,
     /// The number of users who hold seats or places.
-    pub(crate) holders: u32,
+    pub(crate) users_holding: u32,
     /// Those users, if the event has a queue.
     pub(crate) holding: CowSet<UserId>,
     /// The sum of [`Order::net`] over all orders. It wraps, so that changes can be taken back
@@ -129,7 +129,7 @@ impl EventSale {
             dead: CowSet::new(),
             origins: CowMap::new(),
             cards: CowMap::new(),
-            holders: 0,
+            users_holding: 0,
             holding: CowSet::new(),
             revenue: 0,
             movement_days: BTreeSet::new(),

@@ -286,7 +286,7 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
         "the seats of people do not match those of their accounts"
     );
     must!(
-        sale.holding.iter().eq(sale.holders_in_queue().iter()),
+        sale.holding.iter().eq(sale.holding_in_queue().iter()),
         "the users who hold seats do not match the holds"
     );
     check_book(sale)?;
@@ -461,8 +461,12 @@ fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Chec
         expected.len(),
         sale.users.len()
     );
-    let holders = expected.values().filter(|count| count.held > 0).count();
-    must!(sale.holders as usize == holders, "{holders} users hold seats, not {}", sale.holders);
+    let holding = expected.values().filter(|count| count.held > 0).count();
+    must!(
+        sale.users_holding as usize == holding,
+        "{holding} users hold seats, not {}",
+        sale.users_holding
+    );
     for (user, count) in expected {
         must!(
             sale.users.get(user) == Some(count),

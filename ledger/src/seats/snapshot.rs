@@ -165,7 +165,7 @@ fn finish_event(mut sale: EventSale) -> Result<EventSale, CodecError> {
     sale.derive_prices();
     sale.derive_cards();
     sale.persons.totals = sale.person_totals();
-    sale.holding = sale.holders_in_queue();
+    sale.holding = sale.holding_in_queue();
     Ok(sale)
 }
 
@@ -316,7 +316,7 @@ fn read_hold(sale: &mut EventSale, hold: Hold) -> Result<(), CodecError> {
             }
         }
         let count = sale.users.get_or_insert_with(hold.user, Default::default);
-        sale.holders += u32::from(count.held == 0);
+        sale.users_holding += u32::from(count.held == 0);
         count.held = count.held.saturating_add(hold.items.count());
         sale.count_origin(hold.origin, hold.items.count().into());
     }

@@ -146,8 +146,8 @@ impl Transaction<'_> {
         if is_empty {
             self.sale.users.remove(&user);
         }
-        self.sale.holders =
-            self.sale.holders.saturating_add(holds.into()).saturating_sub(held.into());
+        self.sale.users_holding =
+            self.sale.users_holding.saturating_add(holds.into()).saturating_sub(held.into());
         if self.sale.queue.is_some() && holds != held {
             _ = if holds { self.sale.holding.insert(user) } else { self.sale.holding.remove(user) };
         }

@@ -51,7 +51,7 @@ fn place() -> Choice {
 }
 
 #[test]
-fn a_holder_can_pay_after_ten_thousand_refused_holds() {
+fn a_hold_can_be_paid_after_ten_thousand_refused_holds() {
     let mut script = sale(1000);
     script.run("hold A1 user=1 id=h1");
     for key in 0..10_000 {

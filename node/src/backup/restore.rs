@@ -1,5 +1,5 @@
 //! Creates a new cluster from a backup: writes the same snapshot of each group into the data
-//! directories of its holders.
+//! directories of its replicas.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -117,7 +117,7 @@ impl Plan {
     ///
     /// # Errors
     /// When the configuration of a node is missing, the address of one is not known, or a group
-    /// would have no holder.
+    /// would have no replica.
     pub fn founders(&self, old: &Members) -> anyhow::Result<Vec<Founder>> {
         let nodes: BTreeSet<u64> = self.configs.iter().map(|config| config.node.0).collect();
         let listed = self.configs.first().map(|first| first.members.as_slice()).unwrap_or_default();
@@ -152,7 +152,7 @@ impl Plan {
             .configs
             .iter()
             .flat_map(|config| config.groups.all())
-            .find(|group| book.holders(*group).is_empty())
+            .find(|group| book.data_nodes(*group).is_empty())
         {
             bail!(
                 "none of the nodes would hold group {group}: add the nodes of its shard to --into, \
@@ -196,7 +196,7 @@ impl Plan {
         self.configs.iter().try_for_each(|config| self.begin(config, &book))?;
         for group in stored.counts().all() {
             let (summary, mut frozen) = state.freeze(group, restored_at).await?;
-            let members = book.holders(group);
+            let members = book.data_nodes(group);
             for Config { cluster, data_dir, .. } in
                 self.configs.iter().filter(|config| members.contains(&config.node))
             {

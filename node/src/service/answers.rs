@@ -15,14 +15,14 @@ use boxoffice_api::server::api::Api;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_macros::async_trait;
-use boxoffice_raft::peers::calls::{Answer, Holder};
+use boxoffice_raft::peers::calls::{Answer, CallHandler};
 use bytes::Bytes;
 
 use super::Service;
 use super::base::queries;
 use super::cluster::readiness::of_replica;
 
-/// A holder whose replica is older lets the caller try the others first, in milliseconds.
+/// A node whose replica is older lets the caller try the others first, in milliseconds.
 const READY_AGE_MS: u64 = 1_500;
 /// How long a stopping node waits for its answers, and then for the last one to be sent.
 const DRAIN_TIME: (Duration, Duration) = (Duration::from_secs(8), Duration::from_millis(50));
@@ -36,7 +36,7 @@ pub struct State {
     answering: tokio::sync::RwLock<()>,
 }
 
-/// A query that has reached a holder of its group.
+/// A query that has reached a replica of its group.
 #[derive(Clone, Copy)]
 pub struct Local<'a> {
     pub service: &'a Service,
@@ -54,7 +54,7 @@ impl Service {
 }
 
 #[async_trait]
-impl Holder for Service {
+impl CallHandler for Service {
     /// A node that is joining may lack data, and one that is removed may stop getting it. One that
     /// is drained is the last choice.
     fn accepts(&self, group: GroupId, insists: bool) -> bool {

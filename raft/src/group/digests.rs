@@ -73,7 +73,7 @@ impl Comparison {
                         "replica differs from a peer's"
                     );
                 }
-                if is_outvoted(&others, book.holders(core.id).len()) {
+                if is_outvoted(&others, book.data_nodes(core.id).len()) {
                     core.halt(format!(
                         "at index {}: this replica's digest differs from that of a majority",
                         own.index

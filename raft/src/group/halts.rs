@@ -25,23 +25,23 @@ pub fn state_of(core: &GroupCore) -> ReplicaState {
     }
 }
 
-/// If a group has halted for all nodes: the holder that knows most of its committed log. `own` is
+/// If a group has halted for all nodes: the replica that knows most of its committed log. `own` is
 /// this node's replica.
-pub fn halted_holder(
+pub fn halted_replica(
     peers: &PeerClient,
     group: GroupId,
     own: Option<&GroupCore>,
 ) -> Option<NodeId> {
     let mut replicas = peers.replicas_of(group);
     replicas.extend(own.map(|core| (core.node, state_of(core))));
-    let holders = peers.book().current().holders(group);
-    replicas.retain(|(node, _)| holders.contains(node));
-    judge(&replicas, holders.len())
+    let data_nodes = peers.book().current().data_nodes(group);
+    replicas.retain(|(node, _)| data_nodes.contains(node));
+    judge(&replicas, data_nodes.len())
 }
 
 /// Whether the group has halted for all nodes.
 pub fn is_shared(core: &GroupCore) -> bool {
-    halted_holder(&core.peers, core.id, Some(core)).is_some()
+    halted_replica(&core.peers, core.id, Some(core)).is_some()
 }
 
 /// Updates [`GroupCore::is_halted`] after a round of pings.
@@ -51,8 +51,8 @@ pub fn refresh(core: &GroupCore) {
 
 /// A replica that halted alone lacks what the others committed later, and must not be mistaken for
 /// the group's history when they are down. So a majority must report, and none may be ahead of it.
-fn judge(replicas: &[(NodeId, ReplicaState)], holders: usize) -> Option<NodeId> {
-    if replicas.len() * 2 <= holders || replicas.iter().any(|(_, replica)| replica.is_leader) {
+fn judge(replicas: &[(NodeId, ReplicaState)], node_count: usize) -> Option<NodeId> {
+    if replicas.len() * 2 <= node_count || replicas.iter().any(|(_, replica)| replica.is_leader) {
         return None;
     }
     let rank = |(node, replica): &&(NodeId, ReplicaState)| {
@@ -69,7 +69,7 @@ mod tests {
     #[test]
     fn a_group_has_halted_for_all_only_if_no_replica_got_further() {
         // The committed index of each node that responds, and whether it halted or leads.
-        for (reports, holders, expected) in [
+        for (reports, node_count, expected) in [
             (&[(9, 'h')][..], 1, Some(1)),
             (&[(8, '-'), (9, 'h'), (9, 'h')], 3, Some(2)),
             (&[(9, 'h'), (10, 'h')], 3, Some(2)),
@@ -85,7 +85,7 @@ mod tests {
                 is_leader: role == 'l',
             };
             let replicas: Vec<_> = (1..).map(NodeId).zip(reports.iter().map(state)).collect();
-            assert_eq!(judge(&replicas, holders), expected.map(NodeId), "{reports:?}");
+            assert_eq!(judge(&replicas, node_count), expected.map(NodeId), "{reports:?}");
         }
     }
 }

@@ -187,7 +187,7 @@ pub async fn fetch_from_any(core: &Arc<GroupCore>, index_min: u64) {
             .peers
             .book()
             .current()
-            .holders(core.id)
+            .data_nodes(core.id)
             .into_iter()
             .filter(|peer| *peer != core.node)
             .map(|peer| peer.0)

@@ -140,7 +140,7 @@ async fn reconcile(core: &Arc<GroupCore>) -> io::Result<()> {
     if let Some(purged) = state.purged
         && covered.is_none_or(|covered| covered.index < purged.index)
     {
-        if core.peers.book().current().holders(core.id).into_iter().eq([core.node]) {
+        if core.peers.book().current().data_nodes(core.id).into_iter().eq([core.node]) {
             return Err(io::Error::other(
                 "its snapshot is damaged or missing, and no other node has one: restore a backup, \
                  see docs/backup.md",

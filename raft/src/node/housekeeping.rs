@@ -88,7 +88,7 @@ pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Ar
         responses.retain(|(peer, _)| !book.is_front(NodeId(*peer)));
         comparison.end(&own, &responses, &book);
         groups.iter().for_each(|core| halts::refresh(core));
-        time.set_members(peers.other_holders().len() + 1);
+        time.set_members(peers.other_data_nodes().len() + 1);
         time.correct();
     }
 }

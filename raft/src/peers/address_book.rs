@@ -45,7 +45,7 @@ impl AddressBook {
 
     /// The members whose shard has a group, ascending, without front nodes. Those that are joining
     /// or leaving may lack its data.
-    pub fn holders(&self, group: GroupId) -> Vec<NodeId> {
+    pub fn data_nodes(&self, group: GroupId) -> Vec<NodeId> {
         let holds = |node: &NodeId| !self.is_front(*node) && self.shard_of(*node).holds(group);
         self.members.keys().copied().filter(holds).collect()
     }

@@ -52,7 +52,7 @@ pub struct BlobPeers {
 impl BlobPeers {
     /// The other nodes, without front nodes.
     pub fn others(&self) -> Vec<NodeId> {
-        self.peers.other_holders()
+        self.peers.other_data_nodes()
     }
 
     /// How many of [`Self::others`] must have a file of this node, so that a majority has it. The
@@ -64,8 +64,8 @@ impl BlobPeers {
 
     /// How many of them must lack a file that this node lacks, so that no majority can have it.
     pub fn misses_needed(&self) -> usize {
-        let holders = self.peers.book().current().holders(CATALOG).len();
-        self.others().len().saturating_sub(holders / 2)
+        let data_nodes = self.peers.book().current().data_nodes(CATALOG).len();
+        self.others().len().saturating_sub(data_nodes / 2)
     }
 
     /// Reads a piece of at most [`PIECE_BYTES_MAX`] bytes from a peer. `None` if the peer does not

@@ -1,4 +1,4 @@
-//! Calls between shards: a node sends a request to any holder of a group that it does not have.
+//! Calls between shards: a node sends a request to any replica of a group that it does not have.
 //! Only the application knows the content.
 //!
 //! An answer is a sequence of messages of any size. The caller pulls it piece by piece, so an
@@ -27,12 +27,12 @@ use crate::time::ClusterTime;
 
 /// The largest piece of an answer, in bytes.
 const PIECE_BYTES_MAX: usize = 1024 * 1024;
-/// How long a holder may take for a further piece, and how long it keeps an answer that nobody
+/// How long a replica may take for a further piece, and how long it keeps an answer that nobody
 /// continues.
 const PIECE_TIME: Duration = Duration::from_secs(60);
-/// The most unfinished answers that a holder keeps. Further ones replace the oldest.
+/// The most unfinished answers that a replica keeps. Further ones replace the oldest.
 const UNFINISHED_MAX: usize = 256;
-/// A holder that has not responded to pings for this long is tried last, and a call to it is given
+/// A replica that has not responded to pings for this long is tried last, and a call to it is given
 /// up after [`PATIENCE`].
 const ALIVE: Duration = Duration::from_millis(2_200);
 const PATIENCE: Duration = Duration::from_millis(700);
@@ -40,18 +40,18 @@ const PATIENCE: Duration = Duration::from_millis(700);
 /// Why a call has no answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CallFailure {
-    /// No holder has executed the request, and none will.
-    #[error("no holder of the group responds")]
-    NoHolder,
-    /// A holder may have executed the request.
-    #[error("the answer of a holder was lost")]
+    /// No replica has executed the request, and none will.
+    #[error("no replica of the group responds")]
+    NoReplica,
+    /// A replica may have executed the request.
+    #[error("the answer of a replica was lost")]
     Lost,
 }
 
 /// Messages that follow the first one of an answer. An error ends them.
 pub type Messages = BoxStream<'static, Result<Bytes, CallFailure>>;
 
-/// What a holder answers.
+/// What a replica answers.
 pub struct Answer {
     pub first: Bytes,
     pub more: Option<Messages>,
@@ -59,9 +59,9 @@ pub struct Answer {
 
 /// Answers the calls of other shards.
 #[async_trait]
-pub trait Holder: Send + Sync + 'static {
+pub trait CallHandler: Send + Sync + 'static {
     /// Whether this node should answer for a group now. Unless the caller `insists`, it may still
-    /// try other holders.
+    /// try other replicas.
     fn accepts(&self, group: GroupId, insists: bool) -> bool;
 
     async fn answer(self: Arc<Self>, group: GroupId, request: Bytes) -> Answer;
@@ -71,7 +71,7 @@ pub trait Holder: Send + Sync + 'static {
 pub struct Calls {
     peers: Arc<PeerClient>,
     time: Arc<ClusterTime>,
-    holder: OnceLock<(Weak<dyn Holder>, Handle)>,
+    handler: OnceLock<(Weak<dyn CallHandler>, Handle)>,
     /// The rest of each answer that is being sent, and when its last piece was.
     unfinished: Mutex<BTreeMap<u64, (Answer, Instant)>>,
     last_answer: AtomicU64,
@@ -83,17 +83,17 @@ impl Calls {
         Self {
             peers,
             time,
-            holder: OnceLock::new(),
+            handler: OnceLock::new(),
             unfinished: Mutex::default(),
             last_answer: 0.into(),
             sent: 0.into(),
         }
     }
 
-    /// Answers calls with `holder`, as long as it exists. It runs on the caller's runtime, so that
+    /// Answers calls with `handler`, as long as it exists. It runs on the caller's runtime, so that
     /// it cannot delay heartbeats.
-    pub fn serve(&self, holder: Weak<dyn Holder>) {
-        let _ = self.holder.set((holder, Handle::current()));
+    pub fn serve(&self, handler: Weak<dyn CallHandler>) {
+        let _ = self.handler.set((handler, Handle::current()));
     }
 
     /// The number of calls that this node has sent.
@@ -101,9 +101,10 @@ impl Calls {
         self.sent.load(Relaxed)
     }
 
-    /// Sends a request to another holder of a group, and to the next one if it is refused. If it is
-    /// lost, that is only done if it `can_repeat`. A node keeps to one holder as long as that
-    /// responds quickly, and nodes spread over the holders. With `only`, no other holder is tried.
+    /// Sends a request to another replica of a group, and to the next one if it is refused. If it
+    /// is lost, that is only done if it `can_repeat`. A node keeps to one replica as long as that
+    /// responds quickly, and nodes spread over the replicas. With `only`, no other replica is
+    /// tried.
     pub async fn call(
         self: &Arc<Self>,
         group: GroupId,
@@ -114,8 +115,8 @@ impl Calls {
     ) -> Result<Answer, CallFailure> {
         let own = self.peers.identity().node;
         let book = self.peers.book().current();
-        let mut holders: Vec<u64> = book
-            .holders(group)
+        let mut replicas: Vec<u64> = book
+            .data_nodes(group)
             .into_iter()
             .filter(|node| *node != own)
             .map(|node| node.0)
@@ -125,12 +126,12 @@ impl Calls {
             .keys()
             .filter(|node| **node < own && !book.shard_of(**node).holds(group))
             .count();
-        let first = place % holders.len().max(1);
-        holders.rotate_left(first);
-        holders.retain(|node| only.is_none_or(|only| only.0 == *node));
-        holders.sort_by_cached_key(|node| self.peers.is_slow(*node));
+        let first = place % replicas.len().max(1);
+        replicas.rotate_left(first);
+        replicas.retain(|node| only.is_none_or(|only| only.0 == *node));
+        replicas.sort_by_cached_key(|node| self.peers.is_slow(*node));
         let (alive, silent): (Vec<u64>, Vec<u64>) =
-            holders.into_iter().partition(|node| self.peers.is_alive(*node, ALIVE));
+            replicas.into_iter().partition(|node| self.peers.is_alive(*node, ALIVE));
         let tries = alive
             .iter()
             .map(|node| (*node, false))
@@ -162,7 +163,7 @@ impl Calls {
                 Err(failure) => return Err(failure),
             }
         }
-        Err(CallFailure::NoHolder)
+        Err(CallFailure::NoReplica)
     }
 
     async fn send(
@@ -190,7 +191,7 @@ impl Calls {
                 deadline.saturating_duration_since(Instant::now()),
             ) => reply?,
             () = silence => {
-                return Err(CallError::Lost("the holder responds to no pings".to_owned()));
+                return Err(CallError::Lost("the replica responds to no pings".to_owned()));
             }
         };
         let reply::Body::CallPiece(piece) = reply else {
@@ -238,14 +239,14 @@ impl Calls {
     /// Responds to a peer.
     pub(crate) async fn handle(&self, call: proto::Call) -> Result<reply::Body, proto::Refused> {
         let not_ready = || refusal(Reason::NotReady, "this node does not answer for the group now");
-        let (holder, runtime) = self.holder.get().ok_or_else(not_ready)?;
+        let (handler, runtime) = self.handler.get().ok_or_else(not_ready)?;
         self.time.observe(call.observed_us);
         let (answer, is_first) = if call.continues == 0 {
-            let holder = holder
+            let handler = handler
                 .upgrade()
-                .filter(|holder| holder.accepts(GroupId(call.group), call.insists))
+                .filter(|handler| handler.accepts(GroupId(call.group), call.insists))
                 .ok_or_else(not_ready)?;
-            (runtime.spawn(holder.answer(GroupId(call.group), call.request)).await.ok(), true)
+            (runtime.spawn(handler.answer(GroupId(call.group), call.request)).await.ok(), true)
         } else {
             let rest = self.unfinished.lock().remove(&call.continues).ok_or_else(not_ready)?.0;
             (runtime.spawn(next_message(rest)).await.ok().flatten(), false)

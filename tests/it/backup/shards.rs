@@ -80,17 +80,13 @@ async fn a_cluster_with_two_shards_is_restored_with_three() {
 
     let second = other_with_shards(3, THREE_SHARDS, &first);
     json_of(&["restore", "--from", &from, "--into", &configs(&second)]);
-    for (holder, (Sold { queue, .. }, file)) in (1..).zip(sold.iter().zip(&files)) {
+    for (home, (Sold { queue, .. }, file)) in (1..).zip(sold.iter().zip(&files)) {
         for node in 1..=3 {
             let paths = [
                 archive::path_of(&second, node, file),
                 second.data_dir(node).join("queues").join(&queue.event),
             ];
-            assert_eq!(
-                paths.each_ref().map(|path| path.exists()),
-                [node == holder; 2],
-                "{paths:?}"
-            );
+            assert_eq!(paths.each_ref().map(|path| path.exists()), [node == home; 2], "{paths:?}");
         }
     }
     assert_eq!(
@@ -118,7 +114,7 @@ async fn a_cluster_with_two_shards_is_restored_with_three() {
     backups_need_every_shard(&second, &place.path().join("rescue").display().to_string()).await;
 }
 
-/// Stops the only holder of group 2, and then the other nodes.
+/// Stops the only node with group 2, and then the other nodes.
 async fn backups_need_every_shard(cluster: &Cluster, rescue: &str) {
     cluster.stop(2).expect("it stops when asked to");
     let failed = cluster.command(&["backup", "create"]);

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::run::Caller;
 
 /// What commands say when shard 2/2 is down.
-const MISSING: &str = "no holder of g2 g4 responds";
+const MISSING: &str = "no replica of g2 g4 responds";
 
 #[test]
 fn init_gives_the_founders_their_shards_in_turn() {
@@ -45,7 +45,7 @@ async fn commands_cover_all_shards_and_fail_without_one() {
         ..Caller::default()
     };
     reports_cover_all_groups(&admin);
-    changes_of_members_keep_three_holders(&admin);
+    changes_of_members_keep_three_replicas(&admin);
 
     [2, 4, 6].into_iter().for_each(|node| cluster.kill(node));
     let commands: [(&[&str], i32); 8] = [
@@ -153,7 +153,7 @@ fn reports_cover_all_groups(admin: &Caller) {
     );
 }
 
-fn changes_of_members_keep_three_holders(admin: &Caller) {
+fn changes_of_members_keep_three_replicas(admin: &Caller) {
     let nothing = admin.run(&["cluster", "plan", "--shards", "2"]);
     assert!(
         nothing.code == 0 && nothing.out.is_empty() && nothing.err.starts_with("nothing to do"),

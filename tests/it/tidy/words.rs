@@ -122,6 +122,19 @@ const RELEASE: &str = "#[ignore = \"release campaign\"]";
 /// Folders of one machine.
 const MACHINE_PATHS: [&str; 4] = ["/work/", "/root/", "/home/", "/tmp/"];
 
+/// Code about nodes and groups, as the start of a path.
+const CLUSTER_CODE: [&str; 9] = [
+    "raft/",
+    "api/src/server",
+    "cli/src/backup",
+    "cli/src/cluster",
+    "jepsen/src/cluster",
+    "node/src/backup",
+    "node/src/service/backup",
+    "node/src/service/base",
+    "node/src/service/cluster",
+];
+
 fn is_tidy(path: &str) -> bool {
     path.starts_with("tests/it/tidy/")
 }
@@ -226,6 +239,19 @@ fn the_ledger_is_pure() {
                 "{path}: names {word}: the ledger has no clock, chance, float, I/O or hash order"
             )
         }));
+    }
+    none(&complaints);
+}
+
+#[test]
+fn a_node_is_not_called_a_holder() {
+    let mut complaints = Vec::new();
+    for (path, text) in rust_files() {
+        if CLUSTER_CODE.iter().any(|start| path.starts_with(start))
+            && text.to_lowercase().replace("placeholder", "").contains("holder")
+        {
+            complaints.push(format!("{path}: a holder owns a ticket; say replica or node"));
+        }
     }
     none(&complaints);
 }

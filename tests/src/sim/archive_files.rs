@@ -93,7 +93,7 @@ pub async fn check_repair(world: &World) {
 pub fn lose_some(world: &World, rng: &Rng, group: GroupId) {
     let files = world.up_with(group).first().map(|node| listed(world, *node)).unwrap_or_default();
     let founders: Vec<u64> =
-        world.holders(group).into_iter().filter(|node| *node <= world.options.nodes).collect();
+        world.data_nodes(group).into_iter().filter(|node| *node <= world.options.nodes).collect();
     let victims =
         if world.options.may_lose_a_node() { 1 } else { founders.len().saturating_sub(1) };
     for node in

@@ -1,7 +1,7 @@
 //! Simulated clients. They hold, extend, release, buy and refund contested seats through any node,
 //! read seat maps and orders, and repeat requests with the same key. Some holds are sent through
 //! several nodes, and some of these copies are late. There is no HTTP that could forward a request,
-//! so a client picks among the holders of its group.
+//! so a client picks among the replicas of its group.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -223,7 +223,7 @@ impl Client {
     /// Reads a seat map. It must include every write that was acknowledged before.
     async fn read(&mut self) {
         let Some(event) = self.event() else { return };
-        let Some(node) = any_holder(&self.world, &self.rng, event.slot()) else { return };
+        let Some(node) = any_replica(&self.world, &self.rng, event.slot()) else { return };
         let asked_us = self.world.trace.now_us();
         let group = self.world.event_group(event).0;
         let known = self.history.acknowledged(group);
@@ -279,7 +279,7 @@ impl Client {
         let Some((mut intent, first)) = self.acknowledged.get(place).cloned() else { return };
         let is_other = self.rng.per_mille(200);
         intent.request.fingerprint += u64::from(is_other);
-        let Some(node) = any_holder(&self.world, &self.rng, intent.op.slot()) else { return };
+        let Some(node) = any_replica(&self.world, &self.rng, intent.op.slot()) else { return };
         let second = attempt(&self.world, &self.rng, &intent, node).await;
         let wrong = |what: String| {
             self.world
@@ -299,7 +299,7 @@ impl Client {
 }
 
 /// One of the running nodes that hold the events of a slot.
-pub fn any_holder(world: &World, rng: &Rng, slot: Slot) -> Option<u64> {
+pub fn any_replica(world: &World, rng: &Rng, slot: Slot) -> Option<u64> {
     rng.pick(&world.up_with(world.counts().of_event_slot(slot.number())))
 }
 
@@ -312,7 +312,7 @@ pub async fn read_order(
     hold: HoldId,
     order: OrderId,
 ) -> bool {
-    let Some(node) = any_holder(world, rng, order.slot()) else { return false };
+    let Some(node) = any_replica(world, rng, order.slot()) else { return false };
     let cx = context(rng, Freshness::Linearizable);
     let acknowledged = history.refunds(hold);
     match world
@@ -430,7 +430,7 @@ pub async fn settle(
 ) -> Option<Done> {
     let mut is_unknown = false;
     for _ in 0..tries {
-        let response = match any_holder(world, rng, intent.op.slot()) {
+        let response = match any_replica(world, rng, intent.op.slot()) {
             Some(node) => attempt(world, rng, intent, node).await,
             None => Some(Err(Failure::NoQuorum(0))),
         };

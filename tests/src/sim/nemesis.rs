@@ -170,8 +170,8 @@ impl Nemesis {
         }
 
         let up = self.world.up();
-        let holders = past.holders();
-        let Some((asked, other)) = self.rng.pick(&holders).zip(self.rng.pick(&holders)) else {
+        let replicas = past.data_nodes();
+        let Some((asked, other)) = self.rng.pick(&replicas).zip(self.rng.pick(&replicas)) else {
             return;
         };
         tokio::spawn(async move { past.archive_or_recall(asked).await });

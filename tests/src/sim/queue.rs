@@ -17,7 +17,7 @@ use jepsen::queue::{Draw, Published};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
-use super::client::{any_holder, context};
+use super::client::{any_replica, context};
 use super::rng::Rng;
 use super::stage;
 use super::world::World;
@@ -96,12 +96,12 @@ impl Queue {
         })
     }
 
-    fn holders(&self, world: &World) -> Vec<u64> {
+    fn data_nodes(&self, world: &World) -> Vec<u64> {
         world.up_with(world.event_group(self.event))
     }
 
     async fn join(&self, world: &World, rng: &Rng, person: PersonId) {
-        let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
+        let Some(node) = any_replica(world, rng, self.event.slot()) else { return };
         let cx = context(rng, Freshness::Local);
         let event = self.event;
         let from = world.trace.now_us();
@@ -130,7 +130,7 @@ impl Queue {
         person: PersonId,
         user: UserId,
     ) -> Option<BackendResult<()>> {
-        let node = any_holder(world, rng, self.event.slot())?;
+        let node = any_replica(world, rng, self.event.slot())?;
         let cx = context(rng, Freshness::Local);
         let event = self.event;
         let from = world.trace.now_us();
@@ -149,7 +149,7 @@ impl Queue {
     }
 
     async fn poll(&self, world: &World, rng: &Rng) {
-        let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
+        let Some(node) = any_replica(world, rng, self.event.slot()) else { return };
         let cx = context(rng, Freshness::Local);
         let event = self.event;
         let Some(Ok(read)) =
@@ -209,7 +209,7 @@ impl Queue {
     /// Whether early joining has ended by the cluster's time. With a node missing and a wrong
     /// clock, that can be an hour behind.
     async fn should_be_closed(&self, world: &World, rng: &Rng) -> bool {
-        let node = self.holders(world).first().copied().unwrap_or(1);
+        let node = self.data_nodes(world).first().copied().unwrap_or(1);
         let event = self.event;
         let draw = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
@@ -224,7 +224,7 @@ impl Queue {
     }
 
     async fn is_open(&self, world: &World, rng: &Rng) -> bool {
-        let node = self.holders(world).first().copied().unwrap_or(1);
+        let node = self.data_nodes(world).first().copied().unwrap_or(1);
         let event = self.event;
         let queue = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
@@ -235,14 +235,14 @@ impl Queue {
         })
     }
 
-    /// Reads everything that is public, and the join list of each holder. `None` = a node does not
+    /// Reads everything that is public, and the join list of each replica. `None` = a node does not
     /// respond in time.
     async fn record(&self, world: &World, rng: &Rng) -> Option<Record> {
         let event = self.event;
         let cx = || context(rng, Freshness::Linearizable);
         let mut lists = Vec::new();
         let mut record = Record::default();
-        for node in self.holders(world) {
+        for node in self.data_nodes(world) {
             let entries = retry(world, node, |backend| {
                 let cx = cx();
                 async move { backend.queue_entries(cx, event, ENTRIES_MAX, None).await }

@@ -36,11 +36,11 @@ where
     T: Send + 'static,
     F: Future<Output = BackendResult<T>> + Send + 'static,
 {
-    retry_on_holder(world, CATALOG, call).await
+    retry_on_replica(world, CATALOG, call).await
 }
 
-/// Repeats a call on one holder of a group after the other until it succeeds.
-pub async fn retry_on_holder<T, F>(
+/// Repeats a call on one replica of a group after the other until it succeeds.
+pub async fn retry_on_replica<T, F>(
     world: &World,
     group: GroupId,
     call: impl Fn(Arc<dyn Backend>) -> F,
@@ -50,7 +50,7 @@ where
     F: Future<Output = BackendResult<T>> + Send + 'static,
 {
     loop {
-        for node in world.holders(group) {
+        for node in world.data_nodes(group) {
             match world.ask(node, &call).await {
                 Some(Ok(done)) => return done,
                 Some(Err(failure)) => world.trace.log(|| format!("not yet: {failure:?}")),
@@ -127,7 +127,7 @@ pub async fn put_on_sale(
 
     for event in events.clone() {
         let shared = rng.clone();
-        retry_on_holder(world, world.event_group(event), move |backend| {
+        retry_on_replica(world, world.event_group(event), move |backend| {
             let cx = context(&shared, Freshness::Linearizable);
             async move { backend.seat_map(cx, event).await }
         })
@@ -144,7 +144,7 @@ pub async fn queue(world: &World, event: EventId) -> Hash {
     let soon = Timestamp(BEGIN_US + world.trace.now_us() + rng.range(1_000_000, 5_000_000));
     let request = fresh_request(&rng);
     let terms = terms(if rng.per_mille(400) { Timestamp(0) } else { soon });
-    let created = retry_on_holder(world, world.event_group(event), move |backend| {
+    let created = retry_on_replica(world, world.event_group(event), move |backend| {
         let cx = context(&rng, Freshness::Local);
         let terms = terms.clone();
         async move {

@@ -31,7 +31,7 @@ use super::{archive_files, stage};
 const TIMEOUT: Duration = Duration::from_secs(180);
 /// How long a message may arrive after its sender gave up, including clients' late copies.
 const LATE: Duration = Duration::from_secs(11);
-/// The fewest holders and voters that a group may have in the end.
+/// The fewest replicas and voters that a group may have in the end.
 const COPIES_MIN: usize = 3;
 
 /// Resolves unknown outcomes, waits until no work is left, and checks all invariants.
@@ -267,28 +267,28 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
 }
 
 /// What is wrong with the places of a group, given its running replicas. It needs enough voters,
-/// and replicas on exactly its holders.
+/// and replicas on exactly the nodes of its shard.
 fn misplaced(
     world: &World,
     group: GroupId,
     replicas: &[GroupStatus],
     away: &[u64],
 ) -> Option<String> {
-    let holders = world.holders(group);
-    let expected = holders.iter().filter(|holder| !away.contains(holder)).count();
-    if replicas.len() != expected || holders.len() < COPIES_MIN {
+    let data_nodes = world.data_nodes(group);
+    let expected = data_nodes.iter().filter(|node| !away.contains(node)).count();
+    if replicas.len() != expected || data_nodes.len() < COPIES_MIN {
         return Some(format!(
-            "{group} runs on {} nodes, and its holders are {holders:?}",
+            "{group} runs on {} nodes, and its data nodes are {data_nodes:?}",
             replicas.len()
         ));
     }
     replicas.iter().find_map(|GroupStatus { voters, learners, .. }| {
         let members: BTreeSet<u64> = voters.iter().chain(learners).map(|member| member.0).collect();
-        let is_right = voters.len() >= COPIES_MIN && members.iter().eq(&holders);
+        let is_right = voters.len() >= COPIES_MIN && members.iter().eq(&data_nodes);
         (!is_right).then(|| {
             format!(
-                "{group} has voters {voters:?} and learners {learners:?}, but its holders are \
-                 {holders:?}"
+                "{group} has voters {voters:?} and learners {learners:?}, but its data nodes are \
+                 {data_nodes:?}"
             )
         })
     })

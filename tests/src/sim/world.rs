@@ -150,7 +150,7 @@ impl World {
     }
 
     /// The machines in use whose shard has a group, running or not.
-    pub fn holders(&self, group: GroupId) -> Vec<u64> {
+    pub fn data_nodes(&self, group: GroupId) -> Vec<u64> {
         self.shards
             .lock()
             .iter()
@@ -189,7 +189,7 @@ impl World {
     /// them.
     pub fn up_with(&self, group: GroupId) -> Vec<u64> {
         let live = self.live.lock();
-        self.holders(group).into_iter().filter(|node| live.contains_key(node)).collect()
+        self.data_nodes(group).into_iter().filter(|node| live.contains_key(node)).collect()
     }
 
     /// A running node that leads a group, by its own account.

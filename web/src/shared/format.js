@@ -304,7 +304,7 @@ export const reentryText = ({ reentry, times = 1 }) =>
 export const venueText = ({ name, city }) => [name, city].filter(Boolean).join(", ");
 
 /**
- * Whether only holders of a code can buy now.
+ * Whether only people with a code can buy now.
  * @param {Parameters<typeof saleState>[0] & {sale?: {presale?: Record<string, string>}}} event
  * @param {number} now
  */

@@ -206,7 +206,7 @@ pub trait Identity: Send + Sync + 'static {
     /// request.
     ///
     /// # Errors
-    /// `NoQuorum` if the account is in another shard, and no holder responds.
+    /// `NoQuorum` if the account is in another shard, and no replica responds.
     async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenCheck>;
 
     /// Like [`Identity::token_status`], but confirmed by a quorum.
@@ -273,7 +273,7 @@ pub trait Identity: Send + Sync + 'static {
     ) -> BackendResult<Written<()>>;
     /// The account that a key acts for, and the key's scopes, as this node knows them. `None` if
     /// the key is not valid.
-    async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>>;
+    async fn key_owner(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>>;
 
     /// The cluster's id, once it has one, and its valid signing keys in ascending order. The last
     /// one signs. Cheap.

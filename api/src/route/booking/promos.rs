@@ -235,8 +235,8 @@ struct PromoBody {
     amount: Option<AmountBody>,
     #[schemars(length(max = ALLOCATION_CHARS_MAX))]
     allocation: Option<String>,
-    /// Whether its holders can buy from `from` on, before the event's `on_sale_at`. With a queue,
-    /// it needs an allocation.
+    /// Whether people with this code can buy from `from` on, before the event's `on_sale_at`. With
+    /// a queue, it needs an allocation.
     #[serde(default)]
     presale: bool,
     /// Most orders with the code.

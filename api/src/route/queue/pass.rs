@@ -342,7 +342,7 @@ struct QueuePassOut {
     object: &'static str,
     /// Send it in the header `Boxoffice-Pass`.
     pass: String,
-    /// The id of its holder in the join list.
+    /// The id of its owner in the join list.
     person: Text<PersonId>,
 }
 

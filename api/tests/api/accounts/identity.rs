@@ -170,7 +170,7 @@ async fn a_key_does_what_its_scopes_say_and_no_more() {
         assert_eq!(held.status.as_u16(), 201, "{}", held.text);
     }
     assert_eq!(
-        app.fake.writes().iter().filter(|call| *call == "key_holder").count(),
+        app.fake.writes().iter().filter(|call| *call == "key_owner").count(),
         2,
         "asked each time"
     );
@@ -346,7 +346,7 @@ async fn a_new_signing_key_signs_and_old_tokens_stay_valid() {
     assert_eq!(
         keys.len(),
         5,
-        "the old, the new, the next, the secret holder's, and the one for queues"
+        "the old, the new, the next, the command line's, and the one for queues"
     );
     assert!(
         keys.iter()

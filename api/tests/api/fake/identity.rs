@@ -239,8 +239,8 @@ impl Identity for Fake {
         self.stub()
     }
 
-    async fn key_holder(&self, _: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
-        self.enter("key_holder")?;
+    async fn key_owner(&self, _: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
+        self.enter("key_owner")?;
         let caller = Caller { user: UserId::new(5, Slot::new(1), 1), role: Role::Customer };
         Ok((text == KEY).then(|| (caller, Scopes::from_iter([Scope::Book]))))
     }

@@ -120,10 +120,10 @@ pub struct Digests {
     pub by_node: Vec<String>,
 }
 
-/// Checks that all holders of a group have the same state. `missing` has the groups that could not
+/// Checks that all replicas of a group have the same state. `missing` has the groups that could not
 /// be compared, with the reasons.
 pub fn replicas(digests: &[Digests], missing: &[String]) -> Check {
-    let mut check = Check::new("replicas", "all holders of a group have the same digest");
+    let mut check = Check::new("replicas", "all replicas of a group have the same digest");
     for Digests { group, index, by_node } in digests {
         let is_same = by_node.windows(2).all(|pair| pair[0] == pair[1]);
         check.expect(is_same, || format!("group {group} at index {index}: {}", by_node.join(", ")));

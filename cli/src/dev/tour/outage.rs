@@ -17,7 +17,7 @@ use crate::dev::demo::rush;
 const RETRY: Duration = Duration::from_millis(50);
 const SEARCH_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Which holders of the shown event to kill. One always survives.
+/// Which nodes of the shown event's shard to kill. One always survives.
 #[derive(PartialEq)]
 pub enum Victims {
     Leader,
@@ -47,17 +47,17 @@ impl Tour {
         let event = self.event_on_sale().await?;
         let _switching = self.switching.lock().await;
         let group = self.group();
-        let mut holders = Vec::new();
+        let mut replicas = Vec::new();
         for status in self.statuses().await?.into_iter().flatten() {
             let replica = status.groups.iter().find(|replica| replica.group == group);
-            holders.extend(replica.map(|replica| (replica.role != "leader", status.node)));
+            replicas.extend(replica.map(|replica| (replica.role != "leader", status.node)));
         }
-        holders.sort();
-        ensure!(holders.len() > 1, "Only one node is left. Start the others again.");
-        let count = if victims == Victims::Leader { 1 } else { holders.len() - 1 };
-        let (is_follower, _) = holders[0];
+        replicas.sort();
+        ensure!(replicas.len() > 1, "Only one node is left. Start the others again.");
+        let count = if victims == Victims::Leader { 1 } else { replicas.len() - 1 };
+        let (is_follower, _) = replicas[0];
         ensure!(victims != Victims::Leader || !is_follower, "An election is running. Try again.");
-        let killed: Vec<u64> = holders[..count].iter().map(|(_, node)| *node).collect();
+        let killed: Vec<u64> = replicas[..count].iter().map(|(_, node)| *node).collect();
         ensure!(
             killed.iter().all(|node| self.cluster.pid(*node).is_some()),
             "You started a node by hand. Stop it, and start it again here."
@@ -66,7 +66,7 @@ impl Tour {
         let begun = Instant::now();
         let outage = Outage {
             killed,
-            has_quorum: holders.len() - count > 1,
+            has_quorum: replicas.len() - count > 1,
             at_ms: now_ms(),
             ..Outage::default()
         };

@@ -129,7 +129,7 @@ impl PastEvents {
     }
 
     /// Archives the events once more, so that the final reads use their files. Checks that the
-    /// holders of each event have its files, or can fetch them, and that no other node does.
+    /// nodes of each event's shard have its files, or can fetch them, and that no other node does.
     pub async fn end(&self, shared: &Arc<Shared>) -> Verdict {
         let mut verdict = Verdict::default();
         let since = Instant::now();
@@ -157,14 +157,16 @@ impl PastEvents {
         }
 
         for (file, group) in newest {
-            let holders = shared.cluster.holders(group);
+            let replicas = shared.cluster.data_nodes(group);
             let mut with_file = self.nodes(shared);
             with_file.retain(|node| has_file(&shared.cluster, *node, &file));
             *verdict.counts.entry("archive files looked up on all nodes".into()).or_default() += 1;
-            if !with_file.iter().eq(holders.iter().filter(|node| shared.cluster.is_running(**node)))
+            if !with_file
+                .iter()
+                .eq(replicas.iter().filter(|node| shared.cluster.is_running(**node)))
             {
                 let detail = format!(
-                    "{file} is on the nodes {with_file:?}, but {holders:?} hold group {group}"
+                    "{file} is on the nodes {with_file:?}, but {replicas:?} hold group {group}"
                 );
                 verdict.anomalies.push(Anomaly::new("archive_file_misplaced", detail, Vec::new()));
             }

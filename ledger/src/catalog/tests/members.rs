@@ -148,7 +148,7 @@ fn an_invitation_expires_and_the_last_active_node_stays() {
 }
 
 #[test]
-fn every_group_keeps_an_active_holder_and_only_removed_nodes_are_gone() {
+fn every_group_keeps_an_active_replica_and_only_removed_nodes_are_gone() {
     let shards = [(1, 1), (1, 2), (2, 4), (4, 4)];
     let founders =
         (1..).zip(shards).map(|(node, shard)| Founder { shard, ..founder(node) }).collect();

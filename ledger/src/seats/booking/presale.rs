@@ -1,4 +1,5 @@
-//! Presales: a code lets its holders buy before a scheduled sale opens. Every other rule applies.
+//! Presales: a code lets those who have it buy before a scheduled sale opens. Every other rule
+//! applies.
 
 use crate::model::promos::{Presale, PromoTerms};
 use crate::outcome::Rejection;

@@ -3,7 +3,7 @@
 //! ```text
 //!  levels    policy, price, version, changes          records: in the digest and in snapshots
 //!  uses      held and sold places of each level       } derived, only for events with `levels`
-//!  holders   places that each account holds, by level }
+//!  held_by   places that each account holds, by level }
 //! ```
 
 use alloc::vec::Vec;
@@ -34,7 +34,7 @@ pub(crate) struct PriceBook {
     /// By level; empty if `levels` is empty.
     pub(crate) uses: Vec<Use>,
     /// Places in live holds by level and account; never zero.
-    pub(crate) holders: CowMap<(u16, UserId), u32>,
+    pub(crate) held_by: CowMap<(u16, UserId), u32>,
 }
 
 /// The price of a level.
@@ -225,13 +225,13 @@ impl PriceBook {
     pub(crate) fn update_held(&mut self, user: UserId, level: LevelIndex, count: u32, more: bool) {
         let Some(uses) = self.uses.get_mut(usize::from(level.0)) else { return };
         let key = (level.0, user);
-        let held = self.holders.get_or_insert_with(key, || 0);
+        let held = self.held_by.get_or_insert_with(key, || 0);
         let before = (*held).min(HELD_WEIGHT);
         *held = if more { held.saturating_add(count) } else { held.saturating_sub(count) };
         let after = (*held).min(HELD_WEIGHT);
         uses.weighted = uses.weighted.saturating_sub(before).saturating_add(after);
         if *held == 0 {
-            self.holders.remove(&key);
+            self.held_by.remove(&key);
         }
     }
 
@@ -386,7 +386,7 @@ impl EventSale {
     /// Recomputes the uses from seats and holds, if the event has price records.
     pub(crate) fn derive_prices(&mut self) {
         self.prices.uses = Vec::new();
-        self.prices.holders = CowMap::new();
+        self.prices.held_by = CowMap::new();
         if self.prices.is_fixed() {
             return;
         }

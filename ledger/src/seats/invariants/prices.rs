@@ -25,7 +25,7 @@ pub(super) fn check(sale: &EventSale) -> Check {
         book.uses
     );
     must!(
-        fresh.prices.holders.sorted() == book.holders.sorted(),
+        fresh.prices.held_by.sorted() == book.held_by.sorted(),
         "the places that an account has of a price level do not match"
     );
     for (number, level) in book.levels.iter().enumerate() {

@@ -37,8 +37,8 @@ pub(super) fn check_hold(sale: &EventSale, hold: &Hold) -> Check {
 
 /// An order has the buyer, the total and the types of its hold.
 pub(super) fn check_order_of(hold: &Hold, order: &Order) -> Check {
-    let holder = order.in_person.as_ref().map_or(order.user, |sale| sale.seller);
-    must!(order.hold == hold.id && holder == hold.user, "its order belongs to another hold");
+    let hold_owner = order.in_person.as_ref().map_or(order.user, |sale| sale.seller);
+    must!(order.hold == hold.id && hold_owner == hold.user, "its order belongs to another hold");
     must!(
         !hold.is_in_person() || order.in_person.is_some(),
         "it was made at the box office, but paid online"

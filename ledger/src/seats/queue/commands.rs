@@ -144,7 +144,7 @@ impl Transaction<'_> {
         let queue = Queue::new(terms.clone(), commitment, self.now.clock);
         self.digest.add(hash_queue(self.sale.id, &queue));
         self.sale.queue = Some(Arc::new(queue));
-        self.sale.holding = self.sale.holders_in_queue();
+        self.sale.holding = self.sale.holding_in_queue();
         self.changes.push(Change::Queue { event: self.sale.id });
         DONE
     }
@@ -244,7 +244,7 @@ impl Transaction<'_> {
     fn delete_queue_if_empty(&mut self) {
         let Some(queue) = self.sale.queue.take_if(|queue| queue.list.count() == 0) else { return };
         queue.hashes(self.sale.id).for_each(|hash| self.digest.remove(hash));
-        self.sale.holding = self.sale.holders_in_queue();
+        self.sale.holding = self.sale.holding_in_queue();
         self.sale.waitlist.is_outdated = true;
     }
 

@@ -33,8 +33,8 @@ pub struct Inside {
 
 impl EventSale {
     /// The number of users who hold seats or places.
-    pub fn holders(&self) -> u32 {
-        self.holders
+    pub fn users_holding(&self) -> u32 {
+        self.users_holding
     }
 
     /// Everyone who is inside, those of the most crowded networks first. Reads all entries of the
@@ -58,7 +58,7 @@ impl EventSale {
     }
 
     /// The users who hold seats, if the event has a queue. Reads all users.
-    pub(crate) fn holders_in_queue(&self) -> CowSet<UserId> {
+    pub(crate) fn holding_in_queue(&self) -> CowSet<UserId> {
         let mut users = CowSet::new();
         if self.queue.is_some() {
             self.users
@@ -119,7 +119,7 @@ impl EventSale {
             beyond_part(by_network(active.into_iter()), queue.terms.active_max);
         AdmissionInputs {
             free,
-            holding: self.holders,
+            holding: self.users_holding,
             uncounted_active: beyond_active.saturating_add(idle.len() as u32),
             uncounted_choosing: beyond_part(by_network(choosing), buyers_for(free)),
             drawn: queue.distinct(),
@@ -207,7 +207,7 @@ impl Transaction<'_> {
     pub(crate) fn mark_sold_out(&mut self) {
         let is_new = self.sale.queue().is_some_and(|queue| queue.waitlist_from != Some(0));
         let has_sold_all = |sale: &EventSale| {
-            sale.holders() == 0 && sale.totals.sold > 0 && sale.ordinary_free() == 0
+            sale.users_holding() == 0 && sale.totals.sold > 0 && sale.ordinary_free() == 0
         };
         if is_new && has_sold_all(self.sale) && self.check_on_sale(None).is_ok() {
             self.change_queue(|queue| queue.waitlist_from = Some(0));

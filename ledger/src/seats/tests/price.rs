@@ -106,7 +106,7 @@ fn damage_to_prices_in_memory_is_noticed() {
     wound(|sale| sale.prices.levels.truncate(1));
     wound(|sale| sale.prices.uses[0].sold += 1);
     wound(|sale| sale.prices.uses[0].weighted += 1);
-    wound(|sale| assert!(sale.prices.holders.remove(&(0, USER)).is_some()));
+    wound(|sale| assert!(sale.prices.held_by.remove(&(0, USER)).is_some()));
 }
 
 #[test]

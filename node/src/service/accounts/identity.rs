@@ -195,8 +195,8 @@ impl Identity for Service {
         self.revoke_key(cx, caller, key).await
     }
 
-    async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
-        self.key_holder(cx, text).await
+    async fn key_owner(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
+        self.key_owner(cx, text).await
     }
 
     fn signing_epochs(&self) -> (Option<ClusterId>, Vec<KeyEpoch>) {

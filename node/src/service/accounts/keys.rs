@@ -87,7 +87,7 @@ impl Service {
     }
 
     /// The account and the scopes of a key. Finds keys that another node has just created, too.
-    pub(super) async fn key_holder(
+    pub(super) async fn key_owner(
         &self,
         cx: Context,
         text: &str,

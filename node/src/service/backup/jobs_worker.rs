@@ -1,7 +1,7 @@
 //! Makes full backups when they are due or requested, and extends the newest one with later log
 //! entries. This runs on the leader of the catalog, which reads the groups of other shards from
-//! their holders. A slow or unreachable target delays nothing else: the backup falls behind, and an
-//! error is logged.
+//! their replicas. A slow or unreachable target delays nothing else: the backup falls behind, and
+//! an error is logged.
 //!
 //! After each round the catalog records how far the backup is, and every node keeps its log from
 //! there on.
@@ -123,7 +123,7 @@ async fn watch_dir(service: &Service) {
 
 /// Whether this node leads the catalog, or stands in because the catalog has halted.
 fn makes_backups(service: &Service) -> bool {
-    leads_catalog(service) || service.raft.halted_holder(CATALOG) == Some(service.node)
+    leads_catalog(service) || service.raft.halted_replica(CATALOG) == Some(service.node)
 }
 
 /// Makes and extends backups whenever that is this node's duty.

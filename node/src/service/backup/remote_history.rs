@@ -33,14 +33,17 @@ impl RemoteHistory {
     }
 
     fn error(&self, failure: &Failure) -> io::Error {
-        io::Error::other(format!("no holder of g{} sends its history: {failure:?}", self.end.group))
+        io::Error::other(format!(
+            "no replica of g{} sends its history: {failure:?}",
+            self.end.group
+        ))
     }
 }
 
 #[async_trait]
 impl Source for RemoteHistory {
     async fn snapshot(&self) -> io::Result<Option<Snapshot>> {
-        // The holder may take a minute to write it.
+        // The replica may take a minute to write it.
         let ask = self.ask(Duration::from_secs(60));
         let Streamed { head, more } =
             ask.snapshot().await.map_err(|failure| self.error(&failure))?;

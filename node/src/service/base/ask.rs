@@ -14,7 +14,7 @@ pub struct Ask<'a> {
     pub(super) service: &'a Service,
     pub(super) cx: Context,
     pub(super) group: GroupId,
-    /// The holder that must answer; `None` = any.
+    /// The replica that must answer; `None` = any.
     pub(super) node: Option<NodeId>,
 }
 
@@ -27,17 +27,17 @@ impl Ask<'_> {
 
 impl Service {
     /// Starts a query. Its answer is as fresh as the context requires, and fails with `NoQuorum` if
-    /// no holder responds.
+    /// no replica responds.
     pub fn ask(&self, cx: Context, group: GroupId) -> Ask<'_> {
         Ask { service: self, cx, group, node: None }
     }
 
-    /// Starts a query to one holder, about something that is not replicated.
+    /// Starts a query to one replica, about something that is not replicated.
     pub fn ask_node(&self, cx: Context, group: GroupId, node: NodeId) -> Ask<'_> {
         Ask { service: self, cx, group, node: Some(node) }
     }
 
-    /// Starts a query to the leader of a group if this node knows it, and else to any holder.
+    /// Starts a query to the leader of a group if this node knows it, and else to any replica.
     pub fn ask_leader(&self, cx: Context, group: GroupId) -> Ask<'_> {
         Ask {
             service: self,
@@ -47,11 +47,11 @@ impl Service {
         }
     }
 
-    /// Starts a query for a backup. If the group has halted, it goes to a holder that has all of
+    /// Starts a query for a backup. If the group has halted, it goes to a replica that has all of
     /// its committed log.
     pub fn ask_history(&self, cx: Context, group: GroupId) -> Ask<'_> {
         let leader = || self.raft.reported_leader(group).filter(|_| self.is_halted(group));
-        Ask { service: self, cx, group, node: self.raft.halted_holder(group).or_else(leader) }
+        Ask { service: self, cx, group, node: self.raft.halted_replica(group).or_else(leader) }
     }
 
     /// Starts a query to the group of an event.

@@ -61,8 +61,8 @@ impl Service {
         self.groups.contains_key(&group)
     }
 
-    /// This node's replica of the seat ledger of an event. Only for code that runs on a holder; all
-    /// other code uses [`Service::ask`]. Fails with `NoQuorum` if the group has halted.
+    /// This node's replica of the seat ledger of an event. Only for code that runs in the event's
+    /// shard; all other code uses [`Service::ask`]. Fails with `NoQuorum` if the group has halted.
     #[track_caller]
     pub fn seats(&self, event: EventId) -> BackendResult<&Replica<SeatLedger>> {
         self.seat_ledger(self.event_group(event))
@@ -113,15 +113,15 @@ impl Service {
         Ok(own)
     }
 
-    /// The holders of a group that are neither joining nor removed, without front nodes.
-    pub fn settled_holders(&self, group: GroupId) -> Vec<NodeId> {
+    /// The data nodes of a group that are neither joining nor removed.
+    pub fn settled_replicas(&self, group: GroupId) -> Vec<NodeId> {
         let catalog = self.replicas.catalog.read();
-        let holders = catalog
+        let replicas = catalog
             .members()
             .present()
             .filter(|member| !member.is_front())
             .filter(|member| member.state != MemberState::Joining && member.holds(group.0));
-        holders.map(|member| NodeId(member.node)).collect()
+        replicas.map(|member| NodeId(member.node)).collect()
     }
 
     /// The other nodes that have a replica of a group, with or without a vote.

@@ -1,5 +1,5 @@
 //! Everything that a node can ask of a group. Each line becomes a method of [`Ask`], which the
-//! method of [`Local`] with the same name answers, on this node or on a holder.
+//! method of [`Local`] with the same name answers, here or on a node of the group's shard.
 
 use std::time::Duration;
 
@@ -37,7 +37,7 @@ use crate::cluster::inspect::check::{Compared, Expected};
 use crate::service::Service;
 use crate::service::answers::Local;
 
-/// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another holder if its
+/// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another replica if its
 /// answer is lost, unless it is marked `once`.
 macro_rules! queries {
     ($(
@@ -118,16 +118,16 @@ queries! {
     /// The log entries from `first` on, up to the revision of the context. `None` if they are
     /// purged.
     14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<WireEntry>>>;
-    /// What the group needs outside its ledger, and this holder does not have; for people. The
+    /// What the group needs outside its ledger, and this node does not have; for people. The
     /// catalog also needs `images`.
     15 fn missing_copies(images: Vec<MediaHash>) -> Read<Vec<String>>;
-    /// The images that this holder stores.
+    /// The images that this node stores.
     16 fn images() -> Read<Vec<MediaHash>>;
     /// See [`Pacer::reserve`](crate::payments::pacer::Pacer::reserve).
     17 fn reserve_provider_call(endpoint: String, ahead: Duration) -> Read<Option<Duration>>;
     /// Counts e-mails towards the limits of their mailboxes. Returns which may be sent.
     18 [once] fn admit_mail(keys: Vec<MailKeys>) -> Read<Vec<bool>>;
-    /// Whether this holder is waiting for the provider to authorize an attempt.
+    /// Whether this node is waiting for the provider to authorize an attempt.
     19 fn is_authorizing(attempt: AttemptId) -> Read<bool>;
     /// Checks all invariants of a replica. Returns whether they are known to hold.
     90 fn is_sound() -> Read<bool>;

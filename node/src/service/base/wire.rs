@@ -1,7 +1,7 @@
 //! The encoding of queries and their answers: CBOR, derived from their types.
 //!
 //! A query is its number, the caller's context and its arguments. An answer is a value or a
-//! failure. A holder refuses a query that it cannot decode. So after the first release, a new query
+//! failure. A node refuses a query that it cannot decode. So after the first release, a new query
 //! needs a new feature level, like a new command.
 
 use std::io;
@@ -18,8 +18,8 @@ use minicbor::{Decode, Encode};
 
 use super::ask::Ask;
 
-/// The holder's deadline is this much earlier than the caller's, so that a definite failure arrives
-/// in time.
+/// The receiver's deadline is this much earlier than the caller's, so that a definite failure
+/// arrives in time.
 const RESPONSE_MARGIN: Duration = Duration::from_millis(100);
 
 /// A value that can be sent.
@@ -148,7 +148,7 @@ impl From<WireFailure> for Failure {
 }
 
 impl Ask<'_> {
-    /// Sends a query to a holder. One that must run only `once` is not sent to another holder if
+    /// Sends a query to a replica. One that must run only `once` is not sent to another replica if
     /// its answer is lost.
     pub(super) async fn send<R: Reply>(
         self,
@@ -170,7 +170,7 @@ impl Ask<'_> {
             .await
         {
             Ok(answer) => answer,
-            Err(CallFailure::NoHolder) => return Err(Failure::NoQuorum(1000)),
+            Err(CallFailure::NoReplica) => return Err(Failure::NoQuorum(1000)),
             Err(CallFailure::Lost) => return Err(lost()),
         };
         let answer: Result<R::Head, WireFailure> = minicbor::decode(&first).map_err(|_| lost())?;

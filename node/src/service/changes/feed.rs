@@ -1,5 +1,5 @@
 //! The change feed: which groups a client follows, and from which position. The changes come from
-//! the journal of any holder.
+//! the journal of any replica.
 
 use boxoffice_api::backend::{
     After, BackendResult, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context,
@@ -191,7 +191,7 @@ impl Service {
         Ok(Ok(stretch))
     }
 
-    /// A node that started from a snapshot lacks older changes. They are gone only if every holder
+    /// A node that started from a snapshot lacks older changes. They are gone only if every replica
     /// says so.
     async fn read_journal(&self, cx: Context, after: ChangeId) -> BackendResult<JournalRows> {
         let group = GroupId(after.group);
@@ -199,7 +199,7 @@ impl Service {
             Ok(rows) => return Ok(Ok(rows)),
             gone => Ok(gone),
         };
-        for node in self.settled_holders(group) {
+        for node in self.settled_replicas(group) {
             match self.ask_node(cx, group, node).journal(after, true).await.map(|read| read.value) {
                 Ok(Ok(rows)) => return Ok(Ok(rows)),
                 Ok(Err(_)) => {}

@@ -23,7 +23,7 @@ impl Service {
     ) -> BackendResult<BTreeSet<String>> {
         let groups: Vec<GroupId> = self
             .followable_groups()
-            .filter(|group| self.settled_holders(*group).contains(&node))
+            .filter(|group| self.settled_replicas(*group).contains(&node))
             .collect();
         let found = try_join_all(
             groups.into_iter().map(|group| self.last_copies_of(linearizable(cx), node, group)),
@@ -51,9 +51,9 @@ impl Service {
             ))
         };
         let others: Vec<NodeId> =
-            self.settled_holders(group).into_iter().filter(|other| *other != node).collect();
+            self.settled_replicas(group).into_iter().filter(|other| *other != node).collect();
 
-        // The catalog refuses to remove the only holder.
+        // The catalog refuses to remove the only replica.
         let mut nowhere = others.is_empty().then(BTreeSet::new);
         for other in others {
             let Some(missing) = missing_on(other).await else { continue };

@@ -36,7 +36,7 @@ use crate::service::base::replies::GroupMembers;
 use crate::service::base::writes::{Applied, audited, refused};
 
 /// How long the list of members waits for another shard.
-const HOLDER_TIME: Duration = Duration::from_millis(1_500);
+const REPLICA_TIME: Duration = Duration::from_millis(1_500);
 
 #[async_trait]
 impl Membership for Service {
@@ -293,10 +293,10 @@ impl Service {
         u8::try_from(self.counts.events + self.counts.users).unwrap_or(u8::MAX)
     }
 
-    /// The members of each group of which a holder responds soon. Operators look at this during an
+    /// The members of each group of which a replica responds soon. Operators look at this during an
     /// outage.
     async fn members_of_groups(&self, cx: Context) -> BTreeMap<GroupId, GroupMembers> {
-        let cx = Context { deadline: cx.deadline.min(Instant::now() + HOLDER_TIME), ..cx };
+        let cx = Context { deadline: cx.deadline.min(Instant::now() + REPLICA_TIME), ..cx };
         let asked = self.counts.all().map(|group| async move {
             Some((group, self.ask(cx, group).members().await.ok()?.value))
         });

@@ -23,7 +23,7 @@ use crate::service::base::workers::{PAUSE, Worker, context, leads_catalog, write
 
 /// Steps in one group before the next group has its turn.
 const STEPS_MAX: usize = 8;
-/// How long a holder in another shard may take for a step.
+/// How long a node in another shard may take for a step.
 const STEP_TIME: Duration = Duration::from_secs(15);
 /// While nothing is to be done and the registry stays the same, this many rounds are skipped.
 const IDLE_ROUNDS: u32 = 40;
@@ -151,7 +151,7 @@ async fn converge(
     later: &BTreeSet<NodeId>,
     needs_proof: bool,
 ) -> Result<BTreeSet<NodeId>, String> {
-    let no_holder = |_| "none of its nodes responds".to_owned();
+    let no_replica = |_| "none of its nodes responds".to_owned();
     for step in 0..STEPS_MAX {
         if !leads_catalog(service) {
             break;
@@ -159,7 +159,7 @@ async fn converge(
         // The group refuses a step unless it still has these members. So they are read first, and
         // the target is at least as new as that of the step that has set them, even if another node
         // leads the catalog by now.
-        let known = service.ask(context(), group).members().await.map_err(no_holder)?.value;
+        let known = service.ask(context(), group).members().await.map_err(no_replica)?.value;
         service.barrier(context(), CATALOG).await.map_err(|_| "the catalog has no quorum")?;
         let Placement { voters, mut members } =
             target_members(service.replicas.catalog.read().members(), group)
@@ -177,7 +177,7 @@ async fn converge(
             .ask(cx, group)
             .change_members(known.id, voters, members)
             .await
-            .map_err(no_holder)?
+            .map_err(no_replica)?
             .value?
         {
             return Ok(behind.into_iter().map(NodeId).collect());

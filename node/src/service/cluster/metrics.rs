@@ -250,7 +250,7 @@ impl Service {
         [
             Metric::counter(
                 "shard_calls",
-                "Calls of this node to holders of groups in other shards",
+                "Calls of this node to replicas of groups in other shards",
                 self.raft.calls().sent(),
             ),
             Metric::counter(

@@ -22,7 +22,7 @@ use crate::service::base::workers::{context, write};
 /// Files per call, so that other changes of the members get their turn.
 const FILES_PER_CALL: usize = 256;
 const CONCURRENCY: usize = 8;
-/// How long a holder may take to fetch a file and to let the node store it.
+/// How long an existing replica may take to fetch a file and to let the node store it.
 const TIMEOUT: Duration = Duration::from_secs(40);
 
 /// The files that each joining node still needs. A new leader starts over; a node does not fetch

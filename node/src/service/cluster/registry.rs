@@ -31,19 +31,20 @@ pub struct Placement {
 /// a different set, so that votes and leaders spread. `None` while none is active.
 pub fn target_members(members: &Members, group: GroupId) -> Option<Placement> {
     let voters = voters(&candidates(members, group), group);
-    let holders =
+    let replicas =
         members.present().filter(|member| member.holds(group.0)).map(|member| NodeId(member.node));
-    (!voters.is_empty()).then(|| Placement { voters, members: holders.collect() })
+    (!voters.is_empty()).then(|| Placement { voters, members: replicas.collect() })
 }
 
-/// The active holders of a group. Their shards take turns, so that the voters of the catalog are in
-/// as many shards as possible.
+/// The active data nodes of a group. Their shards take turns, so that the voters of the catalog are
+/// in as many shards as possible.
 fn candidates(members: &Members, group: GroupId) -> Vec<NodeId> {
     let mut seen = BTreeMap::<(u32, u32), u32>::new();
     let mut turn =
         |member: &Member| *seen.entry(member.shard).and_modify(|count| *count += 1).or_default();
-    let holders = members.active().filter(|member| member.holds(group.0));
-    let ordered: BTreeSet<(u32, u64)> = holders.map(|member| (turn(member), member.node)).collect();
+    let replicas = members.active().filter(|member| member.holds(group.0));
+    let ordered: BTreeSet<(u32, u64)> =
+        replicas.map(|member| (turn(member), member.node)).collect();
     ordered.into_iter().map(|(_, node)| NodeId(node)).collect()
 }
 

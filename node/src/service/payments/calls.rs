@@ -18,7 +18,7 @@ use crate::service::base::context::context_of_system;
 
 /// The most calls of a node. Further payments are queued in the ledger.
 const CALLS_MAX: usize = 512;
-/// A holder that takes longer to answer counts as having no call.
+/// A node that takes longer to answer counts as having no call.
 const ANSWER_TIME: Duration = Duration::from_millis(500);
 /// New payments line up behind a queued one that has waited this long, in milliseconds. A younger
 /// one may be at the provider already.
@@ -50,13 +50,13 @@ impl Service {
         self.payments.calls.lock().contains(&attempt)
     }
 
-    /// Whether a holder of the event has a call for an attempt. A wrong "no" only wastes a call:
-    /// the attempt's id is its idempotency key at the provider.
+    /// Whether a node of the event's shard has a call for an attempt. A wrong "no" only wastes a
+    /// call: the attempt's id is its idempotency key at the provider.
     pub(super) async fn is_authorizing(&self, event: EventId, attempt: AttemptId) -> bool {
         let cx = Context { deadline: Instant::now() + ANSWER_TIME, ..context_of_system() };
         let group = self.event_group(event);
-        let holders = self.settled_holders(group).into_iter();
-        let asked = holders.map(|node| self.ask_node(cx, group, node).is_authorizing(attempt));
+        let replicas = self.settled_replicas(group).into_iter();
+        let asked = replicas.map(|node| self.ask_node(cx, group, node).is_authorizing(attempt));
         self.is_authorizing_here(attempt)
             || join_all(asked).await.into_iter().flatten().any(|answer| answer.value)
     }

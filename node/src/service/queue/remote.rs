@@ -1,5 +1,5 @@
-//! The way into a queue on a node that does not hold its event, such as a front node. The holders
-//! get one call for hundreds of people.
+//! The way into a queue on a node that does not hold its event, such as a front node. The event's
+//! replicas get one call for hundreds of people.
 
 use std::time::{Duration, Instant};
 
@@ -44,7 +44,7 @@ impl Service {
         }
     }
 
-    /// Lets a holder add people in this order. Returns their places once those are committed.
+    /// Lets a replica add people in this order. Returns their places once those are committed.
     pub(super) async fn pass_on_joins(
         &self,
         event: EventId,

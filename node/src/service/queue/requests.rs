@@ -137,7 +137,7 @@ impl Queues for Service {
         self.event_to_manage(cx, caller, event).await?;
         let status = |queue: &Queue, sale: &EventSale| QueueStatus {
             entered: queue.entered(),
-            holding: sale.holders(),
+            holding: sale.users_holding(),
             bypasses: queue.bypasses(),
             voided: queue.voided(),
         };

@@ -1,5 +1,5 @@
 //! The state of sales, as events show it. Lists use this node's replica of a sale, or else the
-//! catalog's copy, which is about a second old. The page of one event asks a holder.
+//! catalog's copy, which is about a second old. The page of one event asks a replica.
 
 use std::time::{Duration, Instant};
 
@@ -18,7 +18,7 @@ use crate::service::Service;
 use crate::service::base::replies::Figures;
 
 /// How long a page waits for another shard before it shows the catalog's copy.
-const HOLDER_TIME: Duration = Duration::from_secs(1);
+const REPLICA_TIME: Duration = Duration::from_secs(1);
 
 impl Service {
     /// Whether seats of an event can be held now.
@@ -51,7 +51,7 @@ impl Service {
         Some(self.sale_of(summary, index))
     }
 
-    /// The sale of an event from a holder. If none responds, and the context allows it, this falls
+    /// The sale of an event from a replica. If none responds, and the context allows it, this falls
     /// back to [`Service::sale_view`].
     pub async fn newest_sale(&self, cx: Context, id: EventId) -> BackendResult<Option<SaleView>> {
         if self
@@ -68,7 +68,7 @@ impl Service {
         let may_be_old = !cx.freshness.is_linearizable()
             && cx.freshness.at_least().all(|revision| revision.group != group.0);
         let deadline =
-            if may_be_old { cx.deadline.min(Instant::now() + HOLDER_TIME) } else { cx.deadline };
+            if may_be_old { cx.deadline.min(Instant::now() + REPLICA_TIME) } else { cx.deadline };
         match self.ask(Context { deadline, ..cx }, group).sale(id).await {
             Ok(Read { value, revision, .. }) => Ok(value.map(|facts| SaleView {
                 round: facts

@@ -26,7 +26,7 @@ pub const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
 
 impl Service {
     /// Tickets with their events, and with their current states in the events' groups. Where no
-    /// holder responds, a ticket has the state that its owner's group knows.
+    /// replica responds, a ticket has the state that its owner's group knows.
     pub async fn ticket_views(
         &self,
         cx: Context,

@@ -72,7 +72,7 @@ impl Past {
         }
         past.orders = history.purchases(buyer);
         let rng = past.rng.clone();
-        stage::retry_on_holder(world, world.event_group(event), |backend| {
+        stage::retry_on_replica(world, world.event_group(event), |backend| {
             move_start(backend, rng.clone(), event, in_ms(world, 500))
         })
         .await;
@@ -88,7 +88,7 @@ impl Past {
         let mut late = Vec::new();
         while !stop.load(Ordering::Relaxed) {
             sleep(Duration::from_millis(rng.range(1, world.options.think_ms))).await;
-            let Some(node) = rng.pick(&self.holders()) else { continue };
+            let Some(node) = rng.pick(&self.data_nodes()) else { continue };
             let cx = context(rng, Freshness::Local);
             match rng.below(20) {
                 0 => drop(
@@ -138,7 +138,7 @@ impl Past {
     }
 
     /// The running nodes that hold the event's group.
-    pub fn holders(&self) -> Vec<u64> {
+    pub fn data_nodes(&self) -> Vec<u64> {
         self.world.up_with(self.world.event_group(self.event))
     }
 

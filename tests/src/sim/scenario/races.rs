@@ -52,12 +52,12 @@ async fn repeat_old_commands(past: &Past) {
         sleep(PAUSE).await;
     }
     refund_and_settle(past).await;
-    past.propose(any_holder(past), &old).await;
+    past.propose(any_replica(past), &old).await;
     past.read().await;
     archive(past).await;
-    past.propose(any_holder(past), &old).await;
+    past.propose(any_replica(past), &old).await;
     if let Some(Err(Failure::ArchiveUnreadable { is_lost: true })) =
-        past.recall(any_holder(past), context(&past.rng, Freshness::Local)).await
+        past.recall(any_replica(past), context(&past.rng, Freshness::Local)).await
     {
         world.trace.violation(
             "archive_file_lost",
@@ -72,15 +72,15 @@ async fn repeat_old_commands(past: &Past) {
 async fn while_archiving(past: &Past, meanwhile: impl Future<Output = ()>) {
     let world = &past.world;
     refund_and_settle(past).await;
-    let node = any_holder(past);
-    let holders = past.holders();
+    let node = any_replica(past);
+    let replicas = past.data_nodes();
     world.net.stall(
         node,
-        holders
+        replicas
             .iter()
-            .chain(&holders)
+            .chain(&replicas)
             .copied()
-            .skip_while(|holder| *holder != node)
+            .skip_while(|replica| *replica != node)
             .nth(1)
             .unwrap_or(node),
     );
@@ -99,12 +99,12 @@ async fn while_archiving(past: &Past, meanwhile: impl Future<Output = ()>) {
     past.read().await;
 }
 
-fn any_holder(past: &Past) -> u64 {
-    past.rng.pick(&past.holders()).unwrap_or(1)
+fn any_replica(past: &Past) -> u64 {
+    past.rng.pick(&past.data_nodes()).unwrap_or(1)
 }
 
 async fn archive(past: &Past) {
-    while !past.archive(any_holder(past), context(&past.rng, Freshness::Local)).await
+    while !past.archive(any_replica(past), context(&past.rng, Freshness::Local)).await
         && !past.world.trace.is_broken()
     {
         sleep(4 * PAUSE).await;
@@ -119,7 +119,7 @@ async fn refund_and_settle(past: &Past) {
         ledger.outbox_targets().is_empty()
             && ledger.event(past.event).is_none_or(|sale| sale.check_settled(ledger.at()).is_ok())
     };
-    while past.holders().into_iter().any(|node| past.inspect(node, is_settled) != Some(true))
+    while past.data_nodes().into_iter().any(|node| past.inspect(node, is_settled) != Some(true))
         && !past.world.trace.is_broken()
     {
         sleep(PAUSE).await;
@@ -132,7 +132,7 @@ async fn add_node(past: &Past) {
     let rng = &past.rng;
     let node = world.options.nodes + 1;
     let group = world.event_group(past.event);
-    let token = members::invite(world, rng, node, world.shard_of(world.holders(group)[0])).await;
+    let token = members::invite(world, rng, node, world.shard_of(world.data_nodes(group)[0])).await;
     members::start(world, rng, members::join(world, rng, node, &token).await).await;
     let votes = || {
         world.inspect(node, |live| {

@@ -31,10 +31,10 @@ const TRIES: u32 = 50;
 pub async fn run(world: &World, history: &History) -> Option<()> {
     let rng = Rng::new(world.options.seed, "skew");
     let event = *stage::put_on_sale(world, "between shards", 1, 1, 0).await.first()?;
-    let sellers = world.holders(world.event_group(event));
+    let sellers = world.data_nodes(world.event_group(event));
     let mut users = (0..2).map(|slot| UserId::new(0, Slot::new(slot), u128::from(rng.next())));
-    let user = users.find(|user| world.holders(world.user_group(*user)) != sellers)?;
-    let receivers = world.holders(world.user_group(user));
+    let user = users.find(|user| world.data_nodes(world.user_group(*user)) != sellers)?;
+    let receivers = world.data_nodes(world.user_group(user));
     // Only the time in the reply orders the acknowledgement after the delivery, and only that in
     // the call the delivery after the order.
     let (ahead, behind) =

@@ -23,10 +23,10 @@ impl Names {
         for venue in catalog.venues() {
             if self.venue_versions.insert(venue.id, venue.version) != Some(venue.version) {
                 let name = place(&venue.name, &venue.city, &venue.time_zone);
-                let holder = self.venue(&name).and_then(|id| catalog.venue(id));
-                if holder.is_none_or(|holder| {
-                    place(&holder.name, &holder.city, &holder.time_zone) != name
-                }) {
+                let known = self.venue(&name).and_then(|id| catalog.venue(id));
+                if known
+                    .is_none_or(|known| place(&known.name, &known.city, &known.time_zone) != name)
+                {
                     self.venues.insert(name, venue.id);
                 }
             }
