@@ -182,7 +182,7 @@ impl Tokens {
         let now_s = now_us / 1_000_000;
         let mut name = [0_u8; 16];
         getrandom::fill(&mut name)
-            .map_err(|_| KeyError(jsonwebtoken::errors::ErrorKind::InvalidToken.into()))?;
+            .map_err(|_invalid| KeyError(jsonwebtoken::errors::ErrorKind::InvalidToken.into()))?;
         let header = Header { kid: Some(key.id.clone()), ..Header::new(Algorithm::EdDSA) };
         let claims = Claims {
             iss: self.cluster.clone(),

@@ -58,8 +58,10 @@ impl FromStr for BeaconKey {
     type Err = BeaconKeyError;
 
     fn from_str(text: &str) -> Result<Self, BeaconKeyError> {
-        let bytes = hex_bytes(text).map_err(|_| BeaconKeyError)?;
-        min_sig::PublicKey::key_validate(&bytes).map(|_| Self(bytes)).map_err(|_| BeaconKeyError)
+        let bytes = hex_bytes(text).map_err(|_invalid| BeaconKeyError)?;
+        min_sig::PublicKey::key_validate(&bytes)
+            .map(|_| Self(bytes))
+            .map_err(|_invalid| BeaconKeyError)
     }
 }
 

@@ -178,7 +178,7 @@ impl Client {
     ) -> Result<T, ClientError> {
         match ask(self.clone()).await {
             Err(refused @ ClientError::Refused { status: 401, .. }) if self.token.is_some() => {
-                ask(Self { token: None, ..self.clone() }).await.map_err(|_| refused)
+                ask(Self { token: None, ..self.clone() }).await.map_err(|_also_refused| refused)
             }
             response => response,
         }
@@ -394,7 +394,7 @@ async fn receive(response: reqwest::Response) -> Result<Received, ClientError> {
     let status = response.status();
     let is_lines =
         response.headers().get("content-type").is_some_and(|media| media == "application/x-ndjson");
-    let bytes = response.bytes().await.map_err(|_| ClientError::Unknown)?;
+    let bytes = response.bytes().await.map_err(|_disconnected| ClientError::Unknown)?;
     if status == StatusCode::GATEWAY_TIMEOUT {
         return Err(ClientError::Unknown);
     }

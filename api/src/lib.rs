@@ -12,6 +12,7 @@
 pub mod auth;
 pub mod backend;
 pub mod beacon;
+pub mod bugs;
 pub mod cache;
 pub mod changes;
 pub mod client;

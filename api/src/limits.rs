@@ -300,7 +300,7 @@ impl Limits {
         }
         let permit = Arc::clone(&self.sockets)
             .try_acquire_owned()
-            .map_err(|_| full("Too many live connections are open on this node."))?;
+            .map_err(|_full| full("Too many live connections are open on this node."))?;
         Ok(SocketPermit { _permit: permit, _share: share })
     }
 

@@ -73,7 +73,7 @@ impl<T: Copy + Into<&'static str>> Serialize for Named<T> {
 impl<'de, T: FromStr> Deserialize<'de> for Named<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = String::deserialize(deserializer)?;
-        name.parse().map(Self).map_err(|_| D::Error::custom(format!("unknown name {name}")))
+        name.parse().map(Self).map_err(|_invalid| D::Error::custom(format!("unknown name {name}")))
     }
 }
 

@@ -203,7 +203,7 @@ fn measure(
     ending.send_replace(Some(Arc::new(verify::states(&map, args.seats as usize)?)));
     let mut parts = Vec::new();
     for thread in reading {
-        parts.push(thread.join().map_err(|_| anyhow::anyhow!("a reading thread panicked"))??);
+        parts.push(thread.join().map_err(|_panic| anyhow::anyhow!("a reading thread panicked"))??);
     }
     let lost = readers.lost.load(Ordering::Relaxed);
     let differing: usize = parts.iter().map(|part| part.differing).sum();
@@ -313,7 +313,7 @@ fn take(
     part: &RefCell<Part>,
 ) -> anyhow::Result<()> {
     let text = text.context("the node closed the socket")?;
-    let delta = map.take(text).map_err(|_| {
+    let delta = map.take(text).map_err(|_invalid| {
         anyhow::anyhow!("a gap after revision {}: {}", map.rev, String::from_utf8_lossy(text))
     })?;
     if let Some(delta) = delta {

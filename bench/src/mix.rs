@@ -213,7 +213,7 @@ impl Reading {
 
     fn stop(self) -> anyhow::Result<Reads> {
         self.stop.store(true, Ordering::Relaxed);
-        self.thread.join().map_err(|_| anyhow::anyhow!("the reading thread panicked"))?
+        self.thread.join().map_err(|_panic| anyhow::anyhow!("the reading thread panicked"))?
     }
 }
 

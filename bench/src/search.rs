@@ -297,7 +297,9 @@ fn open_loop(args: &SearchArgs, index: &Index, queries: &Arc<Vec<Query>>) -> any
     std::thread::scope(|scope| {
         let threads: Vec<_> = (0..args.threads.max(1)).map(|_| scope.spawn(one)).collect();
         for thread in threads {
-            times.add(thread.join().map_err(|_| anyhow::anyhow!("a search thread panicked"))??)?;
+            times.add(
+                thread.join().map_err(|_panic| anyhow::anyhow!("a search thread panicked"))??,
+            )?;
         }
         Ok(times)
     })

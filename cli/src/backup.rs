@@ -174,7 +174,8 @@ fn parse_time(text: &str) -> Result<u64, String> {
     let at: jiff::Timestamp = text
         .parse()
         .map_err(|error| format!("expected a time such as 2026-11-26T10:00:00Z: {error}"))?;
-    u64::try_from(at.as_microsecond()).map_err(|_| "the time must be after 1970".to_owned())
+    u64::try_from(at.as_microsecond())
+        .map_err(|_out_of_range| "the time must be after 1970".to_owned())
 }
 
 /// What a restored cluster waits for before it sells, from the response to `GET /backup`.

@@ -242,7 +242,7 @@ fn name_and_value(text: &str) -> Result<(String, String), String> {
 
 fn name_and_count(text: &str) -> Result<(String, u64), String> {
     let (name, count) = name_and_value(text)?;
-    Ok((name, count.parse().map_err(|_| "expected NAME=COUNT")?))
+    Ok((name, count.parse().map_err(|_invalid| "expected NAME=COUNT")?))
 }
 
 fn main() -> ExitCode {

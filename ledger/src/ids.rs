@@ -68,7 +68,7 @@ fn write_base32(value: u128, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         *place = ALPHABET[(rest & 31) as usize];
         rest >>= 5;
     }
-    f.write_str(core::str::from_utf8(&text).map_err(|_| fmt::Error)?)
+    f.write_str(core::str::from_utf8(&text).map_err(|_invalid| fmt::Error)?)
 }
 
 fn read_base32(text: &str) -> Result<u128, IdError> {

@@ -186,7 +186,9 @@ impl Archive {
         else {
             return Ok(None);
         };
-        blocking(move || Ok(is_file(id, &file).then_some(file))).await.map_err(|_| NoResponse)
+        blocking(move || Ok(is_file(id, &file).then_some(file)))
+            .await
+            .map_err(|_reported| NoResponse)
     }
 
     /// The event in a stub's newest file.

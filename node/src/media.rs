@@ -23,6 +23,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Failure, MediaFile, Problem, StoredMedia};
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_ledger::ids::MediaHash;
@@ -79,7 +80,7 @@ pub async fn restore(
     store
         .write(Name { hash, width: None }, bytes)
         .await
-        .map_err(|_| anyhow::anyhow!("cannot write image {hash}"))
+        .map_err(|_not_written| anyhow::anyhow!("cannot write image {hash}"))
 }
 
 pub struct Library {
@@ -148,7 +149,10 @@ impl Library {
         let stored =
             StoredMedia { hash: hash_of(&bytes), media_type, width, height, bytes: bytes.len() };
         let name = Name { hash: stored.hash, width: None };
-        self.store.write(name, bytes.into()).await.map_err(|_| Failure::Overloaded(5_000))?;
+        self.store
+            .write(name, bytes.into())
+            .await
+            .map_err(|_not_written| Failure::Overloaded(5_000))?;
         self.copy(stored.hash).await?;
         Ok(stored)
     }
@@ -178,7 +182,7 @@ impl Library {
         };
         let bytes = tokio::time::timeout_at(deadline.into(), bytes)
             .await
-            .map_err(|_| Failure::Overloaded(1_000))??;
+            .map_err(|_elapsed| Failure::Overloaded(1_000))??;
         let found = bytes
             .and_then(|bytes| Some(MediaFile { media_type: picture::media_type(&bytes)?, bytes }));
         found.ok_or(Failure::NotFound("image"))
@@ -344,17 +348,18 @@ impl Library {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> BackendResult<T> {
         let busy = || Failure::Overloaded(1_000);
-        let _place = self.waiting.try_acquire().map_err(|_| busy())?;
+        let _place = self.waiting.try_acquire().map_err(|_full| busy())?;
         let room =
             tokio::time::timeout_at(deadline.into(), Arc::clone(&self.room).acquire_owned()).await;
-        let permit = room.map_err(|_| busy())?.map_err(|_| busy())?;
+        let permit = room.map_err(|_elapsed| busy())?.map_err(|_closed| busy())?;
         let done = tokio::task::spawn_blocking(move || {
             let _permit = permit; // Held until the work is done, even if the caller has gone.
             work()
         });
-        done.await.map_err(|error| {
-            tracing::error!(%error, "drawing an image panicked");
-            refused(Fault::Damaged)
+        // A file that makes a decoder panic will do so again.
+        bugs::joined(done).await.map_err(|failure| match failure {
+            Failure::Internal => refused(Fault::Damaged),
+            other => other,
         })
     }
 }

@@ -346,7 +346,7 @@ impl Group {
                 return Ok(newest.last.index);
             }
             let raft = core.raft().ok_or(SnapshotError::NotRunning)?;
-            raft.trigger().snapshot().await.map_err(|_| SnapshotError::NotRunning)?;
+            raft.trigger().snapshot().await.map_err(|_stopped| SnapshotError::NotRunning)?;
             if Instant::now() >= deadline {
                 return Err(SnapshotError::Deadline);
             }

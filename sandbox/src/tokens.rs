@@ -40,7 +40,7 @@ pub fn create(form: &Form) -> Result<Value, ApiError> {
         return paypal();
     }
     let id = format!("{}_{}", Draft::id("ctoken"), form.required(NUMBER)?.replace(' ', ""));
-    retrieve(&id).map_err(|_| ApiError::incorrect_number())
+    retrieve(&id).map_err(|_not_found| ApiError::incorrect_number())
 }
 
 /// `POST /v1/test_helpers/confirmation_tokens`, from one of Stripe's test payment methods.

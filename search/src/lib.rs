@@ -186,7 +186,7 @@ impl FromStr for Cursor {
         let id = part()?;
         let now_us = part()?;
         let effort = part()?;
-        let short = |number: u128| u64::try_from(number).map_err(|_| InvalidCursor);
+        let short = |number: u128| u64::try_from(number).map_err(|_out_of_range| InvalidCursor);
         let efforts = [Effort::AllWords, Effort::TypingErrors, Effort::FewerWords];
         let effort =
             efforts.into_iter().find(|known| *known as u128 == effort).ok_or(InvalidCursor)?;

@@ -31,8 +31,9 @@ pub struct PeerFiles {
 pub(crate) fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     let bad = || TlsError::Content { path: path.to_owned(), what: "a certificate" };
     let text = fs::read(path).map_err(|error| TlsError::Read { path: path.to_owned(), error })?;
-    let all: Vec<_> =
-        CertificateDer::pem_slice_iter(&text).collect::<Result<_, _>>().map_err(|_| bad())?;
+    let all: Vec<_> = CertificateDer::pem_slice_iter(&text)
+        .collect::<Result<_, _>>()
+        .map_err(|_invalid| bad())?;
     if all.is_empty() { Err(bad()) } else { Ok(all) }
 }
 
@@ -43,8 +44,10 @@ pub(crate) fn read_key(path: &Path) -> Result<PrivateKeyDer<'static>, TlsError> 
         return Err(TlsError::Exposed { path: path.to_owned() });
     }
     let text = fs::read(path).map_err(unreadable)?;
-    PrivateKeyDer::from_pem_slice(&text)
-        .map_err(|_| TlsError::Content { path: path.to_owned(), what: "a private key" })
+    PrivateKeyDer::from_pem_slice(&text).map_err(|_may_quote_the_key| TlsError::Content {
+        path: path.to_owned(),
+        what: "a private key",
+    })
 }
 
 /// The metadata that shows whether a file has changed.

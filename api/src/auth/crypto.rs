@@ -27,8 +27,13 @@ pub fn install() {
 /// # Errors
 /// If the library refuses the seed.
 pub fn public(seed: &[u8; 32]) -> Result<[u8; 32]> {
-    let pair = Ed25519KeyPair::from_seed_unchecked(seed).map_err(|_| ErrorKind::InvalidEddsaKey)?;
-    let bytes = pair.public_key().as_ref().try_into().map_err(|_| ErrorKind::InvalidEddsaKey)?;
+    let pair =
+        Ed25519KeyPair::from_seed_unchecked(seed).map_err(|_invalid| ErrorKind::InvalidEddsaKey)?;
+    let bytes = pair
+        .public_key()
+        .as_ref()
+        .try_into()
+        .map_err(|_wrong_length| ErrorKind::InvalidEddsaKey)?;
     Ok(bytes)
 }
 
@@ -36,7 +41,7 @@ fn signer(algorithm: &Algorithm, key: &EncodingKey) -> Result<Box<dyn JwtSigner>
     only_eddsa(*algorithm)?;
     // Keys are created from a seed alone, so there is no public key to compare with.
     let pair = Ed25519KeyPair::from_pkcs8_maybe_unchecked(key.as_bytes())
-        .map_err(|_| ErrorKind::InvalidEddsaKey)?;
+        .map_err(|_invalid| ErrorKind::InvalidEddsaKey)?;
     Ok(Box::new(Ed25519Signer(pair)))
 }
 
@@ -68,7 +73,7 @@ struct Ed25519Verifier(UnparsedPublicKey<Vec<u8>>);
 
 impl Verifier<Vec<u8>> for Ed25519Verifier {
     fn verify(&self, message: &[u8], signature: &Vec<u8>) -> std::result::Result<(), Error> {
-        self.0.verify(message, signature).map_err(|_| Error::new())
+        self.0.verify(message, signature).map_err(|_mismatch| Error::new())
     }
 }
 

@@ -243,6 +243,8 @@ pub enum Failure {
     ChangesGone(Vec<boxoffice_ledger::model::change::ChangeId>),
     /// A bug: the call needs a group that this node does not have.
     Misrouted,
+    /// Any other bug. The node that found it has logged the cause.
+    Internal,
     /// The call may or may not have taken effect. Retry with the same key.
     Unknown,
 }

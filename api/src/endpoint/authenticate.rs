@@ -291,7 +291,7 @@ pub fn cross_site() -> HttpProblem {
 
 fn bearer(headers: &HeaderMap) -> Result<Option<&str>, HttpProblem> {
     let Some(value) = headers.get(header::AUTHORIZATION) else { return Ok(None) };
-    let text = value.to_str().map_err(|_| HttpProblem::unauthenticated())?;
+    let text = value.to_str().map_err(|_invalid| HttpProblem::unauthenticated())?;
     match text.split_once(' ') {
         Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Ok(Some(token.trim())),
         _ => Err(HttpProblem::unauthenticated()),

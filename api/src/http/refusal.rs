@@ -115,6 +115,7 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, RETRY_SHORTLY).after_ms(ms),
         Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, RETRY_SHORTLY).after_ms(ms),
         Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),
+        Failure::Internal => HttpProblem::new(Code::Internal, "An unexpected error occurred."),
         Failure::Misrouted => HttpProblem::new(
             Code::Internal,
             "The request reached a node that does not have its data.",

@@ -86,7 +86,7 @@ async fn repair(
 
 async fn check(app: &App, repair: bool, query: CheckQuery) -> JsonResult<ArchiveCheck> {
     let after = query.cursor.as_deref().map(EventId::parse).transpose();
-    let after = after.map_err(|_| {
+    let after = after.map_err(|_invalid| {
         HttpProblem::field("?cursor", "invalid", "must be the next_cursor of an earlier response")
     })?;
     Ok(JsonResponse::new(app.backend.check_archive(repair, after).await?))

@@ -12,11 +12,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::backend::{Caller, Context, EventView, ImageType, Read, WIDTHS};
+use crate::bugs;
 use crate::endpoint::extract::{Path, Query, RawBody, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
-use crate::http::error::{Code, HttpProblem};
+use crate::http::error::HttpProblem;
 use crate::http::headers;
 use crate::http::json::{Named, Text};
 use crate::pages::poster::Poster;
@@ -139,12 +140,8 @@ async fn poster_preview(
 ) -> HttpResult {
     let found = app.backend.event(cx, caller, event).await?;
     let poster = Poster::of(&found.value.event);
-    let drawn = tokio::task::spawn_blocking(move || poster.png()).await;
-    Ok(poster_response(
-        &found,
-        "image/png",
-        drawn.map_err(|_| HttpProblem::new(Code::Internal, "The poster could not be drawn."))?,
-    ))
+    let drawn = tokio::task::spawn_blocking(move || poster.png());
+    Ok(poster_response(&found, "image/png", bugs::joined(drawn).await?))
 }
 
 fn poster_response(found: &Read<EventView>, media_type: &'static str, drawing: Bytes) -> Response {

@@ -28,7 +28,7 @@ use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::http::error::Code::{
     AdmissionRequired, NotInQueue, NotYourTurn, SaleNotOpen, WrongState,
 };
-use crate::http::error::{Code, HttpProblem};
+use crate::http::error::HttpProblem;
 use crate::http::json::{Named, Rfc3339, Text};
 use crate::http::refusal::state_refused;
 use crate::state::App;
@@ -102,8 +102,7 @@ async fn show(
 
 /// The response if the state or the terms of a queue cannot be signed.
 pub fn not_signed(error: KeyError) -> HttpProblem {
-    tracing::error!(%error, "failed to sign the record of a queue");
-    HttpProblem::new(Code::Internal, "The response could not be signed.")
+    crate::bugs::internal(format_args!("cannot sign the record of a queue: {error}")).into()
 }
 
 async fn join(

@@ -17,8 +17,9 @@ use tracing::field::Empty;
 
 use super::cors;
 use crate::backend::{Context, Freshness};
+use crate::bugs;
 use crate::endpoint::{Class, Verb};
-use crate::http::error::{Code, HttpProblem};
+use crate::http::error::HttpProblem;
 use crate::http::headers::set_vary;
 use crate::state::{AppState, REQUEST_ID};
 
@@ -102,8 +103,7 @@ impl Exchange {
     ) -> impl Future<Output = Outcome> {
         AssertUnwindSafe(work).catch_unwind().map(move |caught| {
             caught.unwrap_or_else(|_| {
-                tracing::error!(request_id = ?self.id, "request handler panicked");
-                Err(HttpProblem::new(Code::Internal, "An unexpected error occurred."))
+                Err(bugs::internal(format_args!("request {:?} panicked", self.id)).into())
             })
         })
     }

@@ -193,7 +193,8 @@ pub fn run(workload: &Workload, progress: &Arc<Progress>) -> std::io::Result<Tal
             .collect();
         for part in parts {
             tally.merge(
-                part.join().map_err(|_| std::io::Error::other("a generator thread panicked"))??,
+                part.join()
+                    .map_err(|_panic| std::io::Error::other("a generator thread panicked"))??,
             );
         }
         Ok(tally)

@@ -60,7 +60,7 @@ impl Connection {
         if self.stream.is_none() {
             match timeout(CONNECT_TIMEOUT, TcpStream::connect(&self.address)).await {
                 Ok(Ok(stream)) => {
-                    stream.set_nodelay(true).map_err(|_| Lost::NotSent)?;
+                    stream.set_nodelay(true).map_err(|_disconnected| Lost::NotSent)?;
                     self.stream = Some(stream);
                 }
                 _ => return Err(Lost::NotSent),
@@ -176,7 +176,7 @@ impl Head {
 
         let empty = matches!(status, 204 | 304);
         let body = if empty { 0 } else { body.ok_or(io::ErrorKind::InvalidData)? };
-        let status = u16::try_from(status).map_err(|_| io::ErrorKind::InvalidData)?;
+        let status = u16::try_from(status).map_err(|_out_of_range| io::ErrorKind::InvalidData)?;
         Ok(Some(Self { status, bytes: end + 4, body, close }))
     }
 }

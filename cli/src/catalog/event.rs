@@ -91,7 +91,7 @@ pub struct ImportArgs {
     /// they are refused.
     #[arg(
         long,
-        value_parser = |text: &str| text.parse::<DateOrder>().map_err(|_| "must be dmy or mdy")
+        value_parser = |text: &str| text.parse::<DateOrder>().map_err(|_bad| "must be dmy or mdy")
     )]
     date_order: Option<DateOrder>,
     /// Maximum number of tickets per user; 0 = no limit.

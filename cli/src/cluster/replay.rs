@@ -55,12 +55,12 @@ fn until(text: &str) -> Result<Until, String> {
     if let Ok(index) = text.parse() {
         return Ok(Until::Index(index));
     }
-    let at: jiff::Timestamp = text
-        .parse()
-        .map_err(|_| "expected an index, or a time such as 2026-11-26T09:59:00Z".to_owned())?;
+    let at: jiff::Timestamp = text.parse().map_err(|_invalid| {
+        "expected an index, or a time such as 2026-11-26T09:59:00Z".to_owned()
+    })?;
     u64::try_from(at.as_microsecond())
         .map(Until::Time)
-        .map_err(|_| "the time must be after 1970".to_owned())
+        .map_err(|_invalid| "the time must be after 1970".to_owned())
 }
 
 /// Replays a group.

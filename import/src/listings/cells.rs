@@ -129,11 +129,11 @@ fn offset(text: &str) -> Option<Offset> {
 pub fn moment(day: Date, (time, offset): Clock, zone: &TimeZone) -> Result<u64, &'static str> {
     let zone = offset.map_or_else(|| zone.clone(), TimeZone::fixed);
     let at = zone.to_ambiguous_timestamp(day.to_datetime(time)).unambiguous();
-    let at = at.map_err(|_| {
+    let at = at.map_err(|_invalid| {
         "is skipped or repeated when the clocks change: add its offset from UTC, as in \
          02:30:00+02:00"
     })?;
-    u64::try_from(at.as_microsecond()).map_err(|_| "is before 1970")
+    u64::try_from(at.as_microsecond()).map_err(|_out_of_range| "is before 1970")
 }
 
 /// Separates the number in a price from its currency. The currency is `None` if there is no sign,
@@ -211,7 +211,7 @@ pub fn amount(text: &str, decimals: u32) -> Result<u64, &'static str> {
     if !is_grouped || fraction.len() > places || !all.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(INVALID);
     }
-    all.parse().map_err(|_| "is too large")
+    all.parse().map_err(|_out_of_range| "is too large")
 }
 
 /// The digits at the start of a text, and the rest.

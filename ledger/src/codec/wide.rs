@@ -14,8 +14,10 @@ pub fn encode<C, W: Write>(
 }
 
 pub fn decode<C>(decoder: &mut Decoder<'_>, _: &mut C) -> Result<u128, Error> {
-    let bytes =
-        decoder.bytes()?.try_into().map_err(|_| Error::message("an id of invalid length"))?;
+    let bytes = decoder
+        .bytes()?
+        .try_into()
+        .map_err(|_wrong_length| Error::message("an id of invalid length"))?;
     Ok(u128::from_be_bytes(bytes))
 }
 

@@ -250,7 +250,8 @@ fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWrite
 
 fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, CodecError> {
     let sale = ledger.new_sale(record.event, record.plan, &record.terms);
-    let mut sale = sale.map_err(|_| CodecError::broken("an event that does not match its plan"))?;
+    let mut sale =
+        sale.map_err(|_mismatch| CodecError::broken("an event that does not match its plan"))?;
     sale.head.state = record.state;
     sale.head.receipts = record.receipts;
     sale.round = record.round;

@@ -9,6 +9,8 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 use argon2::password_hash::phc::{Output, PasswordHash};
 use argon2::{Algorithm, Argon2, Block, Params, PasswordHasher, Version};
+use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_api::bugs;
 use parking_lot::Mutex;
 
 /// Memory in KiB, passes, lanes: the minimum that OWASP recommends for Argon2id.
@@ -28,10 +30,6 @@ pub struct Passwords {
     decoy: String,
 }
 
-/// The queue is full.
-#[derive(Debug)]
-pub struct Busy;
-
 impl Passwords {
     /// Starts one thread fewer than there are cores, but at least one. They stop when this value is
     /// dropped.
@@ -50,13 +48,15 @@ impl Passwords {
     }
 
     /// Hashes a password. The result is in PHC string format.
-    pub async fn hash(&self, password: String) -> Result<String, Busy> {
-        self.run(move || hash_now(&password)).await?.ok_or(Busy)
+    pub async fn hash(&self, password: String) -> BackendResult<String> {
+        self.run(move || hash_now(&password))
+            .await?
+            .ok_or_else(|| bugs::internal("cannot hash a password"))
     }
 
     /// Whether the password matches. Without a hash the result is always false, after the same
     /// amount of work.
-    pub async fn verify(&self, password: String, hash: Option<String>) -> Result<bool, Busy> {
+    pub async fn verify(&self, password: String, hash: Option<String>) -> BackendResult<bool> {
         let known = hash.is_some();
         let hash = hash.unwrap_or_else(|| self.decoy.clone());
         let fits = self.run(move || verify_now(&password, &hash) == Some(true)).await?;
@@ -66,7 +66,7 @@ impl Passwords {
     async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, Busy> {
+    ) -> BackendResult<T> {
         let (sender, receiver) = tokio::sync::oneshot::channel();
         let job = Box::new(move || {
             // The caller has gone: do not spend a core on it.
@@ -74,8 +74,8 @@ impl Passwords {
                 let _ = sender.send(work());
             }
         });
-        self.queue.try_send(job).map_err(|_| Busy)?;
-        receiver.await.map_err(|_| Busy)
+        self.queue.try_send(job).map_err(|_full| Failure::Overloaded(1000))?;
+        receiver.await.map_err(|_dropped| bugs::internal("hashing a password panicked"))
     }
 }
 

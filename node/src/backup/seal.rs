@@ -94,7 +94,7 @@ impl Sealer<'_> {
                 Aad::from(self.name.as_bytes()),
                 &mut body,
             );
-            sealed.map_err(|_| io::Error::other("cannot encrypt a chunk"))?;
+            sealed.map_err(|_unspecified| io::Error::other("cannot encrypt a chunk"))?;
         }
         self.number += 1;
         let length = body.len() as u32 | if is_last { LAST } else { 0 };
@@ -130,7 +130,7 @@ impl<'a> ObjectWriter<'a> {
     pub fn new(name: &str, key: Option<&Key>, sink: Sink<'a>) -> io::Result<Self> {
         let mut salt = [0; SALT_BYTES];
         if key.is_some() {
-            getrandom::fill(&mut salt).map_err(|_| {
+            getrandom::fill(&mut salt).map_err(|_unavailable| {
                 io::Error::other("cannot get random bytes from the operating system")
             })?;
         }
@@ -226,7 +226,9 @@ impl Unsealer<'_> {
                 &mut self.chunk,
             );
             let length = opened
-                .map_err(|_| damaged(&self.name, "it was changed, or encrypted with another key"))?
+                .map_err(|_mismatch| {
+                    damaged(&self.name, "it was changed, or encrypted with another key")
+                })?
                 .len();
             self.chunk.truncate(length);
         }

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::ids::{BackupId, Slot};
 use bytes::Bytes;
@@ -18,6 +19,7 @@ use tokio::sync::{mpsc, oneshot};
 use super::disk;
 use super::seal::{Key, ObjectWriter, Sealed};
 use crate::new_id;
+use crate::process::blocking::task_error;
 use crate::process::disk_space::{LEFT_FREE, has_free};
 
 /// Pieces of an object that wait to be uploaded; size of an upload's parts; concurrent parts.
@@ -107,7 +109,8 @@ impl Target {
     async fn check_writable(&self) -> anyhow::Result<()> {
         if let Some(folder) = self.folder.clone() {
             // A network disk can hang.
-            tokio::task::spawn_blocking(move || disk::check_folder(&folder)).await??;
+            let checked = tokio::task::spawn_blocking(move || disk::check_folder(&folder));
+            bugs::joined(checked).await.map_err(task_error)??;
         }
         self.check_room()
     }
@@ -173,7 +176,9 @@ impl Target {
         let own_name = name.to_owned();
         let outcome = run_in_background(move || {
             let mut sink = |piece: Bytes| {
-                pieces.blocking_send(piece).map_err(|_| io::Error::other("the upload was aborted"))
+                pieces
+                    .blocking_send(piece)
+                    .map_err(|_closed| io::Error::other("the upload was aborted"))
             };
             ObjectWriter::new(&own_name, key.as_ref(), &mut sink).and_then(|mut writer| {
                 fill(&mut writer)?;

@@ -5,11 +5,13 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
+use boxoffice_api::bugs;
 use boxoffice_macros::async_trait;
 
 use super::message::{Sender, recipient};
 use super::{Email, Mailer, SendError};
 use crate::new_id;
+use crate::process::blocking::task_error;
 
 pub struct FileMailer {
     dir: PathBuf,
@@ -28,9 +30,9 @@ impl Mailer for FileMailer {
     async fn send(&self, email: Email) -> Result<(), SendError> {
         let dir = self.dir.clone();
         let message = self.sender.message(&recipient(&email)?, &email, true)?;
-        let written = tokio::task::spawn_blocking(move || write(&dir, &message))
-            .await
-            .unwrap_or_else(|error| Err(io::Error::other(error)));
+        let written = tokio::task::spawn_blocking(move || write(&dir, &message));
+        let written =
+            bugs::joined(written).await.unwrap_or_else(|failure| Err(task_error(failure)));
         written.map_err(|error| {
             SendError::Unavailable(format!("cannot write to {}: {error}", self.dir.display()))
         })

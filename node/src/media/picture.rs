@@ -113,7 +113,7 @@ pub fn scale_down(kept: &[u8], width: u32) -> Result<Option<Picture>, Fault> {
 
 /// The pixels in the colours of the file, and the conversion that they need.
 fn decode(file: &[u8]) -> Result<(DynamicImage, Orientation, Option<ToSrgb>), Fault> {
-    let format = image::guess_format(file).map_err(|_| Fault::NotAnImage)?;
+    let format = image::guess_format(file).map_err(|_invalid| Fault::NotAnImage)?;
     if !matches!(format, ImageFormat::Jpeg | ImageFormat::Png | ImageFormat::WebP) {
         return Err(Fault::NotAnImage);
     }

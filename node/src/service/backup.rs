@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::machine::Violation;
@@ -21,6 +22,7 @@ use parking_lot::Mutex;
 
 use crate::backup::location::Location;
 use crate::backup::status::SharedStatus;
+use crate::process::blocking::task_error;
 use crate::process::secret::fingerprint;
 
 pub struct State {
@@ -48,6 +50,7 @@ impl State {
     pub async fn location(&self) -> anyhow::Result<Location> {
         let config = self.config.clone();
         let data_dir = self.data_dir.clone();
-        tokio::task::spawn_blocking(move || Location::of_config(&config, &data_dir)).await?
+        let found = tokio::task::spawn_blocking(move || Location::of_config(&config, &data_dir));
+        bugs::joined(found).await.map_err(task_error)?
     }
 }

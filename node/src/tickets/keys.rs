@@ -101,8 +101,9 @@ impl Key {
             "boxoffice 2026 ticket code ed25519 seed",
             &[&secret[..], &epoch.to_be_bytes()[..]].concat(),
         );
-        let pair = Ed25519KeyPair::from_seed_unchecked(&seed).map_err(|_| KeyError)?;
-        let public: [u8; 32] = pair.public_key().as_ref().try_into().map_err(|_| KeyError)?;
+        let pair = Ed25519KeyPair::from_seed_unchecked(&seed).map_err(|_invalid| KeyError)?;
+        let public: [u8; 32] =
+            pair.public_key().as_ref().try_into().map_err(|_wrong_length| KeyError)?;
         let hash = blake3::hash(&public);
         let [a, b, c, d, ..] = *hash.as_bytes();
         Ok(Self { id: [a, b, c, d], pair, public })

@@ -151,7 +151,7 @@ impl RaftLogStorage<Config> for LogStore {
         );
         saved
             .await
-            .map_err(|_| io::Error::other("the log stopped before it stored the vote"))?
+            .map_err(|_stopped| io::Error::other("the log stopped before it stored the vote"))?
             .map_err(to_io)
     }
 

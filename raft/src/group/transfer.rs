@@ -38,7 +38,7 @@ impl Group {
         }
         // Only a new response shows that the target is alive.
         core.followers_applied.lock().remove(&to.0);
-        raft.trigger().heartbeat().await.map_err(|_| TransferError::NotRunning)?;
+        raft.trigger().heartbeat().await.map_err(|_stopped| TransferError::NotRunning)?;
         let applied = || core.followers_applied.lock().get(&to.0).copied();
         wait_for(CATCH_UP_MAX, || {
             applied().is_some_and(|applied| self.applied().saturating_sub(applied) <= BEHIND_MAX)
@@ -64,7 +64,10 @@ impl Group {
         let transfer = async {
             wait_for(CATCH_UP_MAX, || is_committed() || is_stored()).await?;
             wait_for(HOLD_MAX, is_stored).await?;
-            raft.trigger().transfer_leader(to.0).await.map_err(|_| TransferError::NotRunning)?;
+            raft.trigger()
+                .transfer_leader(to.0)
+                .await
+                .map_err(|_stopped| TransferError::NotRunning)?;
             match timeout(TAKE_OVER_MAX, leadership.wait_for(|now| now.leader == Some(to))).await {
                 Ok(Ok(_)) => Ok(()),
                 Ok(Err(_)) | Err(_) => Err(TransferError::Deadline),

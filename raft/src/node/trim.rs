@@ -50,7 +50,7 @@ async fn trim(group: &Group, end: u64) -> Result<(), SnapshotError> {
             break;
         }
         let raft = core.raft().ok_or(SnapshotError::NotRunning)?;
-        raft.trigger().purge_log(bound).await.map_err(|_| SnapshotError::NotRunning)?;
+        raft.trigger().purge_log(bound).await.map_err(|_stopped| SnapshotError::NotRunning)?;
         sleep(PURGE_POLL).await;
     }
 

@@ -192,7 +192,10 @@ impl BlobServer {
             .get()
             .and_then(Weak::upgrade)
             .ok_or_else(|| refusal(Reason::NotReady, "this node does not serve files yet"))?;
-        let hash = hash.as_ref().try_into().map_err(|_| refusal(Reason::Other, "invalid hash"))?;
+        let hash = hash
+            .as_ref()
+            .try_into()
+            .map_err(|_wrong_length| refusal(Reason::Other, "invalid hash"))?;
         Ok((blobs, hash))
     }
 }

@@ -203,7 +203,9 @@ impl Calls {
 
     async fn next_piece(&self, node: u64, rest: u64) -> Result<proto::CallPiece, CallFailure> {
         let call = proto::Call { continues: rest, ..proto::Call::default() };
-        self.send(node, call, Instant::now() + PIECE_TIME).await.map_err(|_| CallFailure::Lost)
+        self.send(node, call, Instant::now() + PIECE_TIME)
+            .await
+            .map_err(|_disconnected| CallFailure::Lost)
     }
 
     /// The message that starts with this piece, and the number of what follows it.

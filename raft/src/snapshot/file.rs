@@ -110,7 +110,7 @@ impl Reader {
 
         let head = reader.read_frame()?.ok_or_else(|| damaged("the header is missing"))?;
         reader.head = SnapshotHead::decode(head.as_slice())
-            .map_err(|_| damaged("the header is malformed"))?;
+            .map_err(|_damaged| damaged("the header is malformed"))?;
         Ok(reader)
     }
 

@@ -101,8 +101,9 @@ impl Peers for GrpcPeers {
         session
             .frames
             .try_send(frame)
-            .map_err(|_| PeerError::NotSent("the stream is full or closed".to_owned()))?;
-        let reply = receiver.await.map_err(|_| PeerError::Lost("the stream broke".to_owned()))?;
+            .map_err(|_full| PeerError::NotSent("the stream is full or closed".to_owned()))?;
+        let reply =
+            receiver.await.map_err(|_closed| PeerError::Lost("the stream broke".to_owned()))?;
         drop(waiting);
         Ok(PeerReply(reply))
     }
@@ -271,7 +272,7 @@ impl Link {
         let outgoing = futures::stream::poll_fn(move |context| outgoing.poll_recv(context));
         let opened = tokio::time::timeout(CONNECT_MAX, stub.exchange(outgoing)).await;
         let responses = opened
-            .map_err(|_| "the peer does not respond".to_owned())?
+            .map_err(|_elapsed| "the peer does not respond".to_owned())?
             .map_err(|status| status.to_string())?;
         let session = Session { frames, waiting: Mutex::new(HashMap::new()) };
         Ok((Arc::new(session), responses.into_inner()))

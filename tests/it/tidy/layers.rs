@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
-    wire beacon backend config cache layout http metrics limits auth changes pages live state \
+    wire beacon backend bugs config cache layout http metrics limits auth changes pages live state \
         endpoint
     pages::assets pages::page_response route pages::shop client openapi server fuzz
 ";

@@ -74,9 +74,9 @@ impl QueueKeys {
             .ok_or(SignatureError::Wrong)?;
         UnparsedPublicKey::new(&ED25519, public)
             .verify(signed.as_bytes(), &signature)
-            .map_err(|_| SignatureError::Wrong)?;
+            .map_err(|_mismatch| SignatureError::Wrong)?;
         let value: Value = serde_json::from_str(&format!("{signed}}}"))
-            .map_err(|_| SignatureError::OtherObject)?;
+            .map_err(|_invalid| SignatureError::OtherObject)?;
         if value["object"] != object {
             return Err(SignatureError::OtherObject);
         }
@@ -85,7 +85,7 @@ impl QueueKeys {
         if value["event"] != event {
             return Err(SignatureError::OtherEvent);
         }
-        Ok((serde_json::from_value(value).map_err(|_| SignatureError::OtherObject)?, &key.x))
+        Ok((serde_json::from_value(value).map_err(|_invalid| SignatureError::OtherObject)?, &key.x))
     }
 }
 

@@ -134,9 +134,9 @@ impl Visitor<'_> for IndexOrText {
     }
 
     fn visit_u64<E: serde::de::Error>(self, value: u64) -> Result<AreaRef, E> {
-        u32::try_from(value)
-            .map(AreaRef::Index)
-            .map_err(|_| E::invalid_value(serde::de::Unexpected::Unsigned(value), &self))
+        u32::try_from(value).map(AreaRef::Index).map_err(|_out_of_range| {
+            E::invalid_value(serde::de::Unexpected::Unsigned(value), &self)
+        })
     }
 
     fn visit_str<E: serde::de::Error>(self, value: &str) -> Result<AreaRef, E> {

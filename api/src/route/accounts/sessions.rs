@@ -17,6 +17,7 @@ use crate::auth::password;
 use crate::backend::{
     Account, Caller, Context, Failure, Grant, OpenedSession, SessionView, Visitor, WriteContext,
 };
+use crate::bugs;
 use crate::endpoint::authenticate::{
     DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cookie_prefix, cross_site, same_origin,
 };
@@ -217,7 +218,7 @@ pub fn token_response(
         app.config.now_us(),
     );
     let token =
-        token.map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
+        token.map_err(|error| bugs::internal(format_args!("cannot sign a token: {error}")))?;
     let mut out = SessionOut::new(&token, ttl.as_secs(), account, session);
     if let Some(opened) = refresh {
         out = out.with_refresh(opened);

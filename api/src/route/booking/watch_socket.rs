@@ -178,7 +178,7 @@ impl Reader {
             Some(Ok(Message::Close(_)) | Err(_)) | None => return Err(End::Gone),
         };
         let bad = || End::Close(BAD_MESSAGE, "expected {\"type\":\"subscribe\",\"since\":...}");
-        let asked: Subscribe = serde_json::from_str(text.as_str()).map_err(|_| bad())?;
+        let asked: Subscribe = serde_json::from_str(text.as_str()).map_err(|_invalid| bad())?;
         let all = asked.sections.is_none_or(|sections| sections == ["all"]);
         if asked.kind != "subscribe" || !all {
             return Err(bad());

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::backend::{Context, Problem, Revision, VenueInput, WriteContext, Written};
+use crate::bugs;
 use crate::endpoint::extract::{IfMatch, Json, Paging, Path, Query, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::schemas::SchemaOf;
@@ -225,9 +226,8 @@ impl PlanQuery {
 pub async fn read_plan(upload: Bytes, fix: Fix) -> HttpResult<Result<Imported, ImportError>> {
     let read = tokio::task::spawn_blocking(move || {
         boxoffice_import::read_plan(&text::normalize_json(&upload), fix)
-    })
-    .await;
-    let read = read.map_err(|_| HttpProblem::new(Code::Internal, "The plan could not be read."))?;
+    });
+    let read = bugs::joined(read).await?;
     if let Ok(Err(problems)) = read.as_ref().map(|imported| imported.plan.validate()) {
         let problems: Vec<Problem> = problems
             .iter()

@@ -156,8 +156,9 @@ async fn follow(
 impl ChangeQuery {
     fn filter(&self) -> HttpResult<ChangeFilter> {
         let event = self.event.as_deref().map(str::parse).transpose();
-        let event = event
-            .map_err(|_| HttpProblem::field("?event", "invalid", "must be the id of an event"))?;
+        let event = event.map_err(|_invalid| {
+            HttpProblem::field("?event", "invalid", "must be the id of an event")
+        })?;
         let types: Vec<String> =
             self.types.iter().flat_map(|names| names.split(',')).map(str::to_owned).collect();
         if types.iter().any(|name| !KINDS.contains(&name.as_str())) {

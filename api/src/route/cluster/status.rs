@@ -7,6 +7,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::backend::{Caller, Metric, NodeView};
+use crate::bugs;
 use crate::endpoint::extract::ClientAddress;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::{NO_SCOPE, OPERATE, OPERATOR, OPTIONAL, PUBLIC, Routes};
@@ -86,7 +87,7 @@ async fn metrics(
     let text = app
         .metrics
         .text(node_metrics)
-        .map_err(|_| HttpProblem::new(Code::Internal, "The metrics could not be encoded."))?;
+        .map_err(|error| bugs::internal(format_args!("cannot encode the metrics: {error}")))?;
     Ok(with_media_type(crate::metrics::CONTENT_TYPE, text))
 }
 

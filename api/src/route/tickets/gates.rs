@@ -15,12 +15,12 @@ use serde_json::{Value, json};
 use super::my_tickets::{JwkOut, key_list};
 use crate::auth::TTL_MAX;
 use crate::backend::{Caller, Context, GateInput, GateView, TicketKey, WriteContext};
+use crate::bugs;
 use crate::endpoint::extract::{Json, Path, PathParam};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
-use crate::http::error::{Code, HttpProblem};
 use crate::http::headers;
 use crate::http::json::{Rfc3339, Text};
 use crate::route::catalog::event_terms::{EntryTermsOut, TicketTypeOut};
@@ -146,7 +146,7 @@ async fn create_token(
     let token = app
         .tokens
         .issue_for_scans(user, ttl, now.0)
-        .map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;
+        .map_err(|error| bugs::internal(format_args!("cannot sign a token: {error}")))?;
     let fields = [("event", event.to_string()), ("gate", gate.clone()), ("token", token.clone())];
     let page = format!(
         "/gate#{}",

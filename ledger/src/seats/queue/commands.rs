@@ -167,15 +167,17 @@ impl Transaction<'_> {
         if queue.draw.as_ref() == Some(&draw) {
             return DONE_BEFORE;
         }
-        self.check_step_due(QueueStep::Draw).map_err(|_| match (&queue.closing, &queue.draw) {
-            (None, _) => wrong("the draw is not due: people can still join early"),
-            (_, Some(_)) => wrong("the draw has already taken place"),
-            (Some(Closing { early: 0, .. }), _) => {
-                wrong("there is no draw, because nobody joined early")
+        self.check_step_due(QueueStep::Draw).map_err(|_not_due| {
+            match (&queue.closing, &queue.draw) {
+                (None, _) => wrong("the draw is not due: people can still join early"),
+                (_, Some(_)) => wrong("the draw has already taken place"),
+                (Some(Closing { early: 0, .. }), _) => {
+                    wrong("there is no draw, because nobody joined early")
+                }
+                _ => wrong(
+                    "the draw is not due: the beacon's value counts from a minute after the close",
+                ),
             }
-            _ => wrong(
-                "the draw is not due: the beacon's value counts from a minute after the close",
-            ),
         })?;
         if !queue.is_valid(&draw) {
             return Err(wrong(

@@ -145,7 +145,7 @@ impl Reader {
             return Err(damaged());
         }
 
-        let row = decode_row(body).map_err(|_| damaged())?;
+        let row = decode_row(body).map_err(|_damaged| damaged())?;
         self.at += HEAD + length;
         Ok(Some(StoredRow { row, begins, ends: begins + (HEAD + length) as u64 }))
     }

@@ -10,8 +10,8 @@ use reqwest::Url;
 /// # Errors
 /// What the URL must be, for people.
 pub fn check_url(text: &str, allow_private: bool) -> Result<Url, &'static str> {
-    let url =
-        Url::parse(text).map_err(|_| "an absolute URL, such as https://shop.example/changes")?;
+    let url = Url::parse(text)
+        .map_err(|_invalid| "an absolute URL, such as https://shop.example/changes")?;
     match url.scheme() {
         "https" => {}
         "http" if allow_private => {}

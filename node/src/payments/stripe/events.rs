@@ -51,7 +51,7 @@ pub fn receive(
     now_s: u64,
 ) -> Result<Option<ProviderEvent>, Refused> {
     signature::verify(secrets, signature, body, now_s)?;
-    let message: Value = serde_json::from_slice(body).map_err(|_| Refused::Malformed)?;
+    let message: Value = serde_json::from_slice(body).map_err(|_invalid| Refused::Malformed)?;
     let id = message["id"].as_str().ok_or(Refused::Malformed)?;
     Ok(event(id, &message["data"]["object"], cluster))
 }

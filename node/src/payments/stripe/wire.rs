@@ -221,7 +221,10 @@ impl Wire {
         path: &str,
         request: reqwest::RequestBuilder,
     ) -> Result<ApiResponse, NoResponse> {
-        let request = request.headers(self.headers.clone()).build().map_err(|_| NoResponse)?;
+        let request = request
+            .headers(self.headers.clone())
+            .build()
+            .map_err(|_may_quote_the_key| NoResponse)?;
         let endpoint = endpoint(request.method().as_str(), path);
         let is_read = request.method().is_safe();
         let is_new_payment = !is_read && path == INTENTS;

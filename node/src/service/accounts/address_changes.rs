@@ -54,9 +54,7 @@ impl Service {
             EmailCommand::Ask { email: email.clone(), token: self.credentials.hash(&token) };
         let applied =
             self.write_account(cx, user, &AccountCommand::Email { user, command }).await?;
-        if let AccountOutcome::Rejected(rejection) = applied.outcome {
-            return refused(rejection, applied.revision, applied.replayed);
-        }
+        applied.check()?;
 
         let link = format!("{}/#/email/{token}", self.base_url);
         self.mail_soon(
@@ -130,7 +128,7 @@ impl Service {
     ) -> BackendResult<Written<String>> {
         let Named { user, object } =
             self.credentials.read(Kind::Undo, token).ok_or(Failure::LinkExpired)?;
-        let link = u64::try_from(object).map_err(|_| Failure::LinkExpired)?;
+        let link = u64::try_from(object).map_err(|_out_of_range| Failure::LinkExpired)?;
         let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
 
         // A retry finds the new password in place, and the link used.

@@ -5,6 +5,7 @@ use boxoffice_api::backend;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, NewAccount, WriteContext, Written,
 };
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, ClusterIdentity};
@@ -18,7 +19,7 @@ use super::users::derived_request;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::linearizable;
-use crate::service::base::writes::{Applied, audited, refused};
+use crate::service::base::writes::{Applied, audited};
 
 impl Service {
     /// The group that stores what exists once per cluster.
@@ -54,10 +55,7 @@ impl Service {
         match applied.outcome {
             AccountOutcome::Done => Ok(Some(applied)),
             AccountOutcome::Rejected(Rejection::WrongState { .. }) => Ok(None),
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 
@@ -111,10 +109,7 @@ impl Service {
             AccountOutcome::Rejected(Rejection::WrongState { .. }) => {
                 return Err(Failure::LinkExpired);
             }
-            AccountOutcome::Rejected(rejection) => {
-                return refused(rejection, applied.revision, applied.replayed);
-            }
-            _ => return Err(Failure::Unknown),
+            _ => return Err(applied.failure()),
         }
 
         let command = AccountCommand::SetRole {
@@ -145,6 +140,8 @@ impl Service {
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         // The caller's next request must see the rotation.
         let epoch = self.wait_for_stored(cx, &applied).await?;
-        Ok(applied.written(u32::try_from(epoch).map_err(|_| Failure::Unknown)?))
+        Ok(applied.written(
+            u32::try_from(epoch).map_err(|_overflow| bugs::unknown("an epoch is too large"))?,
+        ))
     }
 }

@@ -28,7 +28,7 @@ use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::groups::by_group;
 use crate::service::base::replies::AddressChange;
-use crate::service::base::writes::{Applied, audited, refused};
+use crate::service::base::writes::{Applied, audited, refused, unconfirmed};
 
 impl Service {
     /// Erases an account, with the guests that were the same person. The audit trail names `admin`.
@@ -45,7 +45,7 @@ impl Service {
         self.close_account(cx, account, admin).await?;
         self.resume_erasure(cx, account.id).await.map_err(|failure| match failure {
             Failure::Rejected(..) => failure,
-            _ => Failure::Unknown,
+            other => unconfirmed(other),
         })
     }
 
@@ -62,7 +62,7 @@ impl Service {
         }
         let mut others = self.all_guests_at(cx, &guest.email).await?;
         others.retain(|other| other.id != guest.id);
-        self.erase_unneeded_guests(cx, &others).await.map_err(|_| Failure::Unknown)?;
+        self.erase_unneeded_guests(cx, &others).await.map_err(unconfirmed)?;
         Ok(Written { value: (), revision: self.erase(cx, guest, admin).await?, replayed: false })
     }
 
@@ -124,12 +124,8 @@ impl Service {
             .write_after_reads::<AccountLedger>(cx, self.user_group(account.id), &command)
             .await?;
         boxoffice_raft::crash_point!("erasure.after_close");
-        match applied.outcome {
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(()),
-        }
+        applied.check()?;
+        Ok(())
     }
 
     /// Returns the account once its erasure is decided; `None` if it is gone already. Fails if it

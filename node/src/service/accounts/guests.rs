@@ -225,12 +225,8 @@ impl Service {
     ) -> BackendResult<()> {
         let applied =
             self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?;
-        match applied.outcome {
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(()),
-        }
+        applied.check()?;
+        Ok(())
     }
 
     async fn guest_session(
@@ -261,10 +257,7 @@ impl Service {
             AccountOutcome::Rejected(
                 Rejection::VersionMismatch { .. } | Rejection::NotFound { .. },
             ) => Err(Failure::LinkExpired),
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::accounts::credentials::{Kind, Named};
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::replies::AccountState;
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::audited;
 
 impl Service {
     /// Creates a key. A repeated request gets the same text, which is derived from the request, and
@@ -46,10 +46,7 @@ impl Service {
                 Ok(applied.written(KeyView { key: Some(text), ..KeyView::new(*key, new) }))
             }
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => Err(Failure::LoggedOut),
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection.clone(), applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 
@@ -78,12 +75,8 @@ impl Service {
         let applied = self
             .write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command)))
             .await?;
-        match applied.outcome {
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied.written(())),
-        }
+        applied.check()?;
+        Ok(applied.written(()))
     }
 
     /// The account and the scopes of a key. Finds keys that another node has just created, too.

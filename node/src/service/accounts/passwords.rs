@@ -99,9 +99,7 @@ impl Service {
             PasswordCommand::AskReset { token: self.credentials.hash(&token), email: email.into() };
         let applied =
             self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
-        if let AccountOutcome::Rejected(rejection) = applied.outcome {
-            return refused(rejection, applied.revision, applied.replayed);
-        }
+        applied.check()?;
         let link = format!("{}/#/reset/{token}", self.base_url);
         Ok(Some(self.texts.email(account.email.to_string(), "reset", &args!(link))))
     }

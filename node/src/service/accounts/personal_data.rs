@@ -9,14 +9,12 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
 use boxoffice_ledger::ids::UserId;
-use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_macros::async_trait;
 
 use crate::mail::Compose;
 use crate::service::Service;
 use crate::service::base::links::LinkRequest;
 use crate::service::base::replies::FoundOrder;
-use crate::service::base::writes::refused;
 
 /// The limit of a page that has all items. Lists read one item more.
 const ALL: usize = usize::MAX - 1;
@@ -32,12 +30,8 @@ impl PersonalData for Service {
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         let command = AccountCommand::Rename { request, user: caller.user, name: name.clone() };
         let applied = self.write_account(cx, caller.user, &command).await?;
-        match applied.outcome {
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied.written(backend::Account { name, ..self.account_view(&account) })),
-        }
+        applied.check()?;
+        Ok(applied.written(backend::Account { name, ..self.account_view(&account) }))
     }
 
     async fn export(&self, cx: Context, caller: Caller) -> BackendResult<Read<Export>> {

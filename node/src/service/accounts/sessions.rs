@@ -16,7 +16,7 @@ use crate::accounts::passwords;
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::replies::AccountState;
-use crate::service::base::writes::{Applied, refused};
+use crate::service::base::writes::Applied;
 
 /// How many of an account's newest tickets are searched for offers.
 const OFFERS_MAX: usize = 1000;
@@ -77,10 +77,7 @@ impl Service {
             ) => {
                 return Err(Failure::BadCredentials);
             }
-            AccountOutcome::Rejected(rejection) => {
-                return refused(rejection, applied.revision, applied.replayed);
-            }
-            _ => return Err(Failure::Unknown),
+            _ => return Err(applied.failure()),
         }
         self.rehash_if_weak(cx, &account, password).await;
         let device = Some(self.new_device(account.id, account.version, device.as_deref()));
@@ -135,10 +132,7 @@ impl Service {
                 return Err(Failure::LoggedOut);
             }
             AccountOutcome::Rejected(Rejection::NotFound { .. }) => return Err(Failure::LoggedOut),
-            AccountOutcome::Rejected(rejection) => {
-                return refused(rejection, applied.revision, applied.replayed);
-            }
-            _ => return Err(Failure::Unknown),
+            _ => return Err(applied.failure()),
         }
 
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
@@ -212,12 +206,8 @@ impl Service {
         self.find_in_account(cx, user, select).await?.ok_or(Failure::NotFound("session"))?;
         let command = AccountCommand::Session { user, command: SessionCommand::End { session } };
         let applied = self.write_account(cx, user, &command).await?;
-        match applied.outcome {
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied.written(())),
-        }
+        applied.check()?;
+        Ok(applied.written(()))
     }
 
     /// Ends all sessions of the caller, and all other access to the account. Returns the new
@@ -247,10 +237,7 @@ impl Service {
     ) -> BackendResult<u32> {
         let version = match &applied.outcome {
             AccountOutcome::VersionRaised { version } => *version,
-            AccountOutcome::Rejected(rejection) => {
-                return refused(rejection.clone(), applied.revision, applied.replayed);
-            }
-            _ => return Err(Failure::Unknown),
+            _ => return Err(applied.failure()),
         };
         if !applied.replayed {
             self.withdraw_all(cx, caller).await;

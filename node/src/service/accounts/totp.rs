@@ -7,6 +7,7 @@
 use boxoffice_api::backend::{
     self, BackendResult, Caller, Context, Failure, SecondFactors, TotpKey, WriteContext, Written,
 };
+use boxoffice_api::bugs;
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccessCommand, AccountCommand, Totp};
 use boxoffice_ledger::ids::{SessionId, UserId};
@@ -39,7 +40,9 @@ impl SecondFactors for Service {
         }
         Ok(TotpKey {
             secret: generator.secret().to_base32(),
-            uri: generator.to_url().map_err(|_| Failure::Unknown)?,
+            uri: generator
+                .to_url()
+                .map_err(|_may_name_the_user| bugs::unknown("invalid TOTP parameters"))?,
         })
     }
 
@@ -115,6 +118,9 @@ impl Service {
         let named = builder
             .with_issuer(Some(&*self.accounts.issuer))
             .with_account_name(account.email.replace(':', " "));
-        named.with_skew(1).build().map_err(|_| Failure::Unknown)
+        named
+            .with_skew(1)
+            .build()
+            .map_err(|_may_name_the_user| bugs::internal("invalid TOTP parameters"))
     }
 }

@@ -11,19 +11,12 @@ use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
-use crate::accounts::passwords::Busy;
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::linearizable;
 use crate::service::base::replies::AddressOwner;
 use crate::service::base::writes::{Applied, audited, refused};
-
-impl From<Busy> for Failure {
-    fn from(_: Busy) -> Self {
-        Self::Overloaded(1000)
-    }
-}
 
 impl Service {
     /// The parts of an account that callers see.
@@ -84,10 +77,7 @@ impl Service {
             AccountOutcome::Registered { user } => {
                 Ok(applied.written(backend::Account::new(*user, email, name, role)))
             }
-            AccountOutcome::Rejected(rejection) => {
-                refused(rejection.clone(), applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 
@@ -141,7 +131,7 @@ impl Service {
         let personal: Vec<&str> = former.chain([account.name.as_str(), &*account.email]).collect();
         match password::problem(&new, &personal) {
             Some(problem) => Err(Failure::Invalid(vec![problem])),
-            None => Ok(self.accounts.passwords.hash(new).await?),
+            None => self.accounts.passwords.hash(new).await,
         }
     }
 

@@ -82,7 +82,7 @@ impl Local<'_> {
         let ForwardedResponse { status, headers, body, stream } =
             api.respond_to_peer(request, from).await.ok_or(Failure::Unknown)?;
         let more = stream.map(|stream| {
-            stream.map_err(|_| boxoffice_raft::peers::calls::CallFailure::Lost).boxed()
+            stream.map_err(|_disconnected| boxoffice_raft::peers::calls::CallFailure::Lost).boxed()
         });
         Ok(Streamed {
             head: ResponseHead { status, headers: to_wire(headers), body: body.into() },

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Failure, MailKeys, Read, Revision};
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::ids::{AttemptId, MediaHash, Request};
@@ -179,7 +180,7 @@ impl Local<'_> {
             }
             Ok(batch)
         };
-        self.done(tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?)
+        self.done(bugs::joined(tokio::task::spawn_blocking(read)).await?)
     }
 
     pub async fn images(self) -> BackendResult<Read<Vec<MediaHash>>> {
@@ -274,8 +275,10 @@ pub(super) fn messages(
         let next =
             blocking(move || Ok(items.next().transpose()?.map(|item| (Bytes::from(item), items))))
                 .await;
-        next.inspect_err(|error| tracing::warn!(%error, "failed to read a file for a backup"))
-            .map_err(|_| CallFailure::Lost)
+        next.map_err(|error| {
+            tracing::warn!(%error, "failed to read a file for a backup");
+            CallFailure::Lost
+        })
     });
     next.boxed()
 }

@@ -1,6 +1,6 @@
 //! The answers to the queries for user groups.
 
-use boxoffice_api::backend::{BackendResult, Failure, Read};
+use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
@@ -10,7 +10,7 @@ use boxoffice_ledger::time::Timestamp;
 use super::Local;
 use crate::cluster::inspect::check;
 use crate::cluster::inspect::check::{Compared, Expected};
-use crate::process::blocking::blocking;
+use crate::process::blocking::compute;
 use crate::service::base::replies::{
     AccountState, AddressChange, AddressOwner, Contact, TokenState,
 };
@@ -119,14 +119,14 @@ impl Local<'_> {
     /// Roles have no index, so this scans a frozen copy, and the group goes on applying entries.
     pub async fn staff(self) -> BackendResult<Read<Vec<Account>>> {
         let Read { value: frozen, revision, age_ms } = self.accounts(AccountLedger::clone).await?;
-        let staff = blocking(move || Ok(frozen.staff().cloned().collect())).await;
-        Ok(Read { value: staff.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
+        let value = compute(move || frozen.staff().cloned().collect()).await?;
+        Ok(Read { value, revision, age_ms })
     }
 
     pub async fn count_recipients(self, event: EventId) -> BackendResult<Read<u64>> {
         let Read { value: frozen, revision, age_ms } = self.accounts(AccountLedger::clone).await?;
-        let count = blocking(move || Ok(frozen.recipients_of(event).len() as u64)).await;
-        Ok(Read { value: count.map_err(|_| Failure::Overloaded(1_000))?, revision, age_ms })
+        let value = compute(move || frozen.recipients_of(event).len() as u64).await?;
+        Ok(Read { value, revision, age_ms })
     }
 
     pub async fn guests_at(self, email: String, limit: usize) -> BackendResult<Read<Vec<Account>>> {

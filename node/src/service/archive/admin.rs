@@ -16,6 +16,7 @@ use futures::future::try_join_all;
 
 use crate::backup;
 use crate::service::Service;
+use crate::service::base::writes::unconfirmed;
 
 /// The most events in each list of the status.
 const LISTED_MAX: usize = 100;
@@ -171,7 +172,7 @@ impl Service {
         event: EventId,
         revision: Revision,
     ) -> BackendResult<Written<ArchivedEvent>> {
-        self.barrier(cx, self.event_group(event)).await.map_err(|_| Failure::Unknown)?;
+        self.barrier(cx, self.event_group(event)).await.map_err(unconfirmed)?;
         let ledger = self.seats(event)?.read();
         if !ledger.has_event(event) {
             return Err(Failure::NotFound("event"));

@@ -20,7 +20,7 @@ use futures::future::join_all;
 use crate::archive::Unreadable;
 use crate::archive::files::{FILE_BYTES_MAX, Files, pack, unpack};
 use crate::backup::restore::format_time;
-use crate::process::blocking::blocking;
+use crate::process::blocking::{blocking, compute};
 use crate::queue::join_list::is_kept;
 use crate::service::Service;
 use crate::service::base::writes::refused;
@@ -246,9 +246,10 @@ impl Service {
                     .await
                     .map_err(unreadable)?;
                 let bytes = stub.file.bytes;
-                content = blocking(move || unpack(&file, bytes))
-                    .await
-                    .map_err(|_| unreadable(Unreadable::Lost))?;
+                content = compute(move || unpack(&file, bytes)).await?.map_err(|error| {
+                    tracing::debug!(%error, "failed to unpack an archive file");
+                    unreadable(Unreadable::Lost)
+                })?;
             }
             let offsets = (from..content.len()).step_by(PLAN_CHUNK_BYTES).take(PIECES_AT_ONCE);
             let piece = |offset: usize| {

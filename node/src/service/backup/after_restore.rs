@@ -15,7 +15,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{AccountCommand, CatalogCommand};
 use boxoffice_ledger::model::backup::{BackupCommand, LostOrder, Recovery};
 use boxoffice_ledger::model::orders::OpenAttempt;
-use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
+use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -132,12 +132,8 @@ impl Restores for Service {
             CatalogCommand::BackupStatus(BackupCommand::Activate { incarnation }),
         ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
-        match applied.outcome {
-            CatalogOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied.written(())),
-        }
+        applied.check()?;
+        Ok(applied.written(()))
     }
 }
 

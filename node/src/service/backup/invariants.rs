@@ -1,7 +1,8 @@
 //! Finds broken invariants while the node runs, and pauses the sales that they affect once an
 //! operator has loaded such a state.
 
-use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_api::backend::BackendResult;
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -16,6 +17,7 @@ use crate::replica::Replica;
 use crate::service::Service;
 use crate::service::base::context::{context_of_system, linearizable};
 use crate::service::base::workers::write;
+use crate::service::base::writes::unconfirmed;
 
 impl Service {
     /// Checks a copy of this node's ledger of a group, and that its newest snapshot loads, on a
@@ -81,7 +83,7 @@ impl Service {
             write::<CatalogLedger>(self, group, &CatalogLedger::pulse()).await?;
         }
         catch_up().await?;
-        self.group(group)?.snapshot_now().await.map_err(|_| Failure::Unknown)?;
+        self.group(group)?.snapshot_now().await.map_err(unconfirmed)?;
         self.replicas.accepted.mark_paused(group);
         Ok(())
     }
@@ -103,14 +105,17 @@ async fn violations<M: Machine>(
         }
     };
     let checked = run_in_background(check).ok()?.await;
-    Some(checked.unwrap_or_else(|_| vec![Violation::of_group("its check panicked".into())]))
+    Some(checked.unwrap_or_else(|_dropped| {
+        bugs::report("a check of invariants panicked");
+        vec![Violation::of_group("its check panicked".into())]
+    }))
 }
 
 /// A file that cannot be read is no bug of a rule, and is reported as damaged instead.
 fn why_unloadable<M: Machine>(snapshot: &Base) -> Option<Violation> {
     let mut is_damaged = false;
     let mut frames =
-        snapshot.frames().ok()?.map_while(|frame| frame.map_err(|_| is_damaged = true).ok());
+        snapshot.frames().ok()?.map_while(|frame| frame.map_err(|_damaged| is_damaged = true).ok());
     let error = M::read_snapshot(&mut frames).err()?;
     (!is_damaged).then(|| Violation::of_group(format!("its snapshot cannot be loaded: {error}")))
 }

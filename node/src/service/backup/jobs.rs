@@ -27,7 +27,7 @@ use crate::problems::{Kind, Problem};
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::{context_of_system, linearizable};
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::audited;
 
 /// After this long without a leader of the catalog, backups count as stopped.
 const LEADERLESS_MS: u64 = 5 * 60 * 1000;
@@ -66,10 +66,7 @@ impl Backups for Service {
                 tracing::info!(user = %caller.user, backup = %BackupId(id), "backup requested");
                 Ok(applied.written(BackupId(id)))
             }
-            CatalogOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            CatalogOutcome::Done => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 
@@ -177,7 +174,10 @@ impl Service {
                 continue;
             }
             let ask = self.ask_history(cx, group);
-            let end = ask.digest().await.map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
+            let end = ask
+                .digest()
+                .await
+                .map_err(|failure| anyhow::anyhow!("{group} has no quorum ({failure:?})"))?;
             let own = self.groups.get(&group).filter(|_| ask.is_local());
             let history: Arc<dyn Source> = match own {
                 Some(own) => Arc::new(own.clone()),

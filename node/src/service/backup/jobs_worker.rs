@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::Context;
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -33,6 +34,7 @@ use crate::backup::restore::format_time;
 use crate::backup::retention::{Abandoned, forget_old};
 use crate::backup::target::Target;
 use crate::backup::{chain, disk, lists, location, media, reading};
+use crate::process::blocking::task_error;
 use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::replies::KeptList;
@@ -100,7 +102,9 @@ async fn watch_dir(service: &Service) {
         let claim_disk = move || {
             disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1))
         };
-        let Ok(found) = tokio::task::spawn_blocking(claim_disk).await else { continue };
+        let Ok(found) = bugs::joined(tokio::task::spawn_blocking(claim_disk)).await else {
+            continue;
+        };
         let is_own = matches!(found, Ok(true));
         let failure = found.err().map(|error| format!("{error:#}"));
         let before = jobs.status.now();
@@ -232,12 +236,9 @@ impl LeaderState {
             let config = service.backup.config.clone();
             let data_dir = service.backup.data_dir.clone();
             let cluster_id = service.about_backups()?.cluster_id;
-            self.target = Some(
-                tokio::task::spawn_blocking(move || {
-                    location::open_own(&config, &data_dir, cluster_id)
-                })
-                .await??,
-            );
+            let open = move || location::open_own(&config, &data_dir, cluster_id);
+            let opened = bugs::joined(tokio::task::spawn_blocking(open)).await;
+            self.target = Some(opened.map_err(task_error)??);
         }
         if let (Some(target), Some(chain)) = (&self.target, &self.chain) {
             // Without its manifest, a backup cannot be restored, however many rounds are added.
@@ -353,7 +354,7 @@ impl LeaderState {
             let nothing = CatalogCommand::BackupStatus(BackupCommand::Shipped(Vec::new()));
             write::<CatalogLedger>(service, CATALOG, &nothing)
                 .await
-                .map_err(|_| anyhow::anyhow!("the catalog has no quorum"))?;
+                .map_err(|failure| anyhow::anyhow!("the catalog has no quorum ({failure:?})"))?;
         }
 
         let cut = service.cut_for_backup().await?;
@@ -553,7 +554,7 @@ async fn add_archive_files(
             .ask_history(linearizable(context()), group)
             .archive_files(known.len())
             .await
-            .map_err(|_| no_quorum(group))?
+            .map_err(|_unavailable| no_quorum(group))?
             .value;
         if !new.is_empty() {
             *known = new;
@@ -616,7 +617,7 @@ async fn add_lists(
                 .ask_history(linearizable(context()), group)
                 .queues()
                 .await
-                .map_err(|_| no_quorum(group))?
+                .map_err(|_unavailable| no_quorum(group))?
                 .value,
         );
     }
@@ -647,7 +648,7 @@ async fn add_list(
         .ask_history(linearizable(context()), service.event_group(event))
         .join_list(event)
         .await
-        .map_err(|_| no_quorum(service.event_group(event)))?;
+        .map_err(|_unavailable| no_quorum(service.event_group(event)))?;
     let (Some(tree), mut tiles) = (list.head, blocking_messages(list.more)) else { return Ok(()) };
     let read =
         move |_| Ok(tiles.next().transpose()?.and_then(|tile| unpack(&tile)).unwrap_or_default());

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 
 use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use boxoffice_ledger::accounts::AccountLedger;
@@ -138,11 +139,7 @@ impl Service {
     #[track_caller]
     pub fn misrouted(&self, group: GroupId) -> Failure {
         self.base.misrouted.fetch_add(1, Relaxed);
-        tracing::error!(
-            %group,
-            at = %std::panic::Location::caller(),
-            "a group of another shard was expected on this node"
-        );
+        bugs::report(format_args!("a group of another shard was expected on this node: {group}"));
         Failure::Misrouted
     }
 

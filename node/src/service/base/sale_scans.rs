@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use boxoffice_api::backend::{BackendResult, Context, Failure};
 
-use crate::process::blocking::blocking;
+use crate::process::blocking::compute;
 use crate::service::Service;
 
 /// Scans that run at a time. More would take the cores from the sale.
@@ -23,10 +23,10 @@ impl Service {
         )
         .await;
         let permit = waited.ok().and_then(Result::ok).ok_or(Failure::Overloaded(1_000))?;
-        let scanned = blocking(move || {
+        compute(move || {
             let _permit = permit;
-            Ok(scan())
-        });
-        scanned.await.map_err(|_| Failure::Overloaded(1_000))
+            scan()
+        })
+        .await
     }
 }

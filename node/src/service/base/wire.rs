@@ -8,6 +8,7 @@ use std::io;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision};
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::outcome::Rejection;
@@ -21,6 +22,9 @@ use super::ask::Ask;
 /// The receiver's deadline is this much earlier than the caller's, so that a definite failure
 /// arrives in time.
 const RESPONSE_MARGIN: Duration = Duration::from_millis(100);
+
+/// Stands for [`Failure::Internal`] in `NotReady`, because 0.1.0 cannot decode a new variant.
+const INTERNAL: &str = "A node of another shard had an internal error.";
 
 /// A value that can be sent.
 pub trait Value: Encode<()> + for<'b> Decode<'b, ()> {}
@@ -116,6 +120,7 @@ impl From<Failure> for WireFailure {
             Failure::Overloaded(ms) => Self::Overloaded(ms),
             Failure::Gone => Self::Gone,
             Failure::Unknown => Self::Unknown,
+            Failure::Internal => Self::NotReady(INTERNAL.into()),
             other => Self::NotReady(format!("A node of another shard has failed: {other:?}")),
         }
     }
@@ -137,6 +142,7 @@ impl From<WireFailure> for Failure {
                 let mut known = (1..=Level::newest().0).filter_map(|level| Level(level).version());
                 Self::Upgrading(known.find(|known| *known == version).unwrap_or_default())
             }
+            WireFailure::NotReady(why) if why == INTERNAL => Self::Internal,
             WireFailure::NotReady(why) => Self::NotReady(why),
             WireFailure::ArchiveUnreadable(is_lost) => Self::ArchiveUnreadable { is_lost },
             WireFailure::NoQuorum(ms) => Self::NoQuorum(ms),
@@ -173,7 +179,10 @@ impl Ask<'_> {
             Err(CallFailure::NoReplica) => return Err(Failure::NoQuorum(1000)),
             Err(CallFailure::Lost) => return Err(lost()),
         };
-        let answer: Result<R::Head, WireFailure> = minicbor::decode(&first).map_err(|_| lost())?;
+        let answer: Result<R::Head, WireFailure> = minicbor::decode(&first).map_err(|error| {
+            bugs::report(format_args!("cannot decode the answer to query {number}: {error}"));
+            if once { Failure::Unknown } else { Failure::Internal }
+        })?;
         Ok(R::join(answer?, more))
     }
 }

@@ -1,15 +1,18 @@
 //! The path of every command to its group, and of its outcome back to the caller.
 
+use std::fmt::Debug;
+
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, Revision, WriteContext, Written,
 };
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::{Audited, SeatCommand};
 use boxoffice_ledger::ids::{EventId, Request};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::tickets::{TicketAction, TicketOutcome};
-use boxoffice_ledger::outcome::{CatalogOutcome, Rejection, SeatOutcome};
+use boxoffice_ledger::outcome::{AccountOutcome, CatalogOutcome, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_raft::error::ProposeError;
 
@@ -29,6 +32,62 @@ impl<O> Applied<O> {
     pub fn written<T>(&self, value: T) -> Written<T> {
         Written { value, revision: self.revision, replayed: self.replayed }
     }
+}
+
+impl<O: Outcome> Applied<O> {
+    /// Fails if the ledger rejected the command.
+    pub fn check(&self) -> BackendResult<()> {
+        let Some(rejection) = self.outcome.as_rejection() else { return Ok(()) };
+        refused(rejection.clone(), self.revision, self.replayed)
+    }
+
+    /// For all outcomes that the caller does not handle. Any but a rejection is reported as a bug,
+    /// and gives `Unknown`.
+    #[track_caller]
+    pub fn failure(&self) -> Failure {
+        match self.check() {
+            Err(failure) => failure,
+            Ok(()) => bugs::unknown(format_args!("unexpected outcome {}", variant(&self.outcome))),
+        }
+    }
+}
+
+/// What a ledger replies to a command.
+pub trait Outcome: Debug {
+    fn as_rejection(&self) -> Option<&Rejection> {
+        None
+    }
+}
+
+impl Outcome for TicketOutcome {}
+
+impl Outcome for AccountOutcome {
+    fn as_rejection(&self) -> Option<&Rejection> {
+        if let Self::Rejected(rejection) = self { Some(rejection) } else { None }
+    }
+}
+
+impl Outcome for CatalogOutcome {
+    fn as_rejection(&self) -> Option<&Rejection> {
+        if let Self::Rejected(rejection) = self { Some(rejection) } else { None }
+    }
+}
+
+impl Outcome for SeatOutcome {
+    fn as_rejection(&self) -> Option<&Rejection> {
+        if let Self::Rejected(rejection) = self { Some(rejection) } else { None }
+    }
+}
+
+/// Gives `Unknown` for a step that failed after a write, as in a failover. This is not a bug.
+pub fn unconfirmed(cause: impl Debug) -> Failure {
+    tracing::debug!(cause = %variant(&cause), "a step after a write failed");
+    Failure::Unknown
+}
+
+/// Only the name: the fields may contain personal data and secrets.
+fn variant(value: &impl Debug) -> String {
+    format!("{value:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
 }
 
 impl Service {
@@ -63,8 +122,7 @@ impl Service {
             .commit(M::needed_level(command), M::encode_command(command).into())
             .await?;
         let reply = M::decode_reply(&committed.value).map_err(|error| {
-            tracing::error!(%group, %error, "failed to decode an answer of the ledger");
-            Failure::Unknown
+            bugs::unknown(format_args!("cannot decode a reply of {group}: {error}"))
         })?;
         Ok(Applied {
             outcome: reply.outcome,
@@ -82,12 +140,8 @@ impl Service {
     ) -> BackendResult<Written<()>> {
         let command = SeatCommand::Audited(audited(write.cx, write.caller, command));
         let applied = self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?;
-        match applied.outcome {
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied.written(())),
-        }
+        applied.check()?;
+        Ok(applied.written(()))
     }
 
     /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request
@@ -120,10 +174,7 @@ impl Service {
             SeatOutcome::Ticket(outcome) => {
                 Ok(Applied { outcome, replayed: applied.replayed, revision: applied.revision })
             }
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 
@@ -142,13 +193,10 @@ impl Service {
                     CATALOG,
                 )
                 .await
-                .map_err(|_| Failure::Unknown)?;
+                .map_err(unconfirmed)?;
                 Ok(*id)
             }
-            CatalogOutcome::Rejected(rejection) => {
-                refused(rejection.clone(), applied.revision, applied.replayed)
-            }
-            CatalogOutcome::Done => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 }

@@ -2,7 +2,7 @@
 //! payment provider is not involved.
 
 use boxoffice_api::backend::{
-    BackendResult, BoxOffice, Context, Failure, HoldInput, InPersonSale, Payment, Person, Read,
+    BackendResult, BoxOffice, Context, HoldInput, InPersonSale, Payment, Person, Read,
     WriteContext, Written,
 };
 use boxoffice_ledger::command::{HoldBounds, PaymentCommand, ReservationAction, Role, SeatCommand};
@@ -17,7 +17,7 @@ use super::hold::hold_of;
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::input::check_same_slot;
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::audited;
 
 impl Service {
     /// The hold is neither shed nor bound to a sale round: someone is standing at the counter.
@@ -108,10 +108,7 @@ impl BoxOffice for Service {
             SeatOutcome::Confirmed(confirmation) => {
                 Ok(applied.written(Payment::Confirmed(confirmation.clone())))
             }
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection.clone(), applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 

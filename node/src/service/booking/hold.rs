@@ -21,7 +21,7 @@ use crate::booking::overload::{Arrival, HoldPermit, Pace};
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::input::{check_same_slot, invalid};
-use crate::service::base::writes::{Applied, refused};
+use crate::service::base::writes::Applied;
 
 /// Holds per event group that may wait for the log although nothing is left.
 pub const SOLD_OUT_HOLDS_MAX: usize = 256;
@@ -288,7 +288,7 @@ impl Service {
         }
         let permit =
             self.booking.sold_out_holds.get(&group).map(Semaphore::try_acquire).transpose();
-        permit.map_err(|_| Failure::Overloaded(1_000))
+        permit.map_err(|_full| Failure::Overloaded(1_000))
     }
 
     /// Limits on this caller's hold that do not follow from the event's terms.
@@ -338,7 +338,6 @@ pub(super) fn hold_of(applied: Applied<SeatOutcome>) -> BackendResult<Written<Ho
         SeatOutcome::Hold(info) => {
             Ok(Written { value: info, revision: applied.revision, replayed: applied.replayed })
         }
-        SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
-        _ => Err(Failure::Unknown),
+        _ => Err(applied.failure()),
     }
 }

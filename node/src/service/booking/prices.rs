@@ -10,13 +10,12 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_macros::async_trait;
 
 use crate::service::Service;
 use crate::service::base::input::invalid;
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::audited;
 
 #[async_trait]
 impl Pricing for Service {
@@ -90,9 +89,7 @@ impl Pricing for Service {
             SeatCommand::SetPolicy { request, event, level, policy, reason, price },
         ));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        if let SeatOutcome::Rejected(rejection) = applied.outcome {
-            return refused(rejection, applied.revision, applied.replayed);
-        }
+        applied.check()?;
         let view = self.read_after_write(cx, event, &applied, |sale| Some(view(sale))).await?;
         Ok(applied.written(self.with_stage(view)))
     }

@@ -4,6 +4,7 @@ use boxoffice_api::backend::{
     AllocationInput, BackendResult, Caller, Context, Failure, Freshness, Page, PromoView,
     Promotions, Read, WriteContext, Written,
 };
+use boxoffice_api::bugs;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::promos::PromoAction;
@@ -13,7 +14,7 @@ use boxoffice_macros::async_trait;
 
 use crate::service::Service;
 use crate::service::base::pages::bad_cursor;
-use crate::service::base::writes::{Applied, audited, refused};
+use crate::service::base::writes::{Applied, audited};
 
 #[async_trait]
 impl Promotions for Service {
@@ -25,7 +26,7 @@ impl Promotions for Service {
     ) -> BackendResult<Written<PromoView>> {
         let WriteContext { cx, .. } = write;
         let (PromoAction::Create { code, .. } | PromoAction::Change { code, .. }) = &action else {
-            return Err(Failure::Unknown);
+            return Err(bugs::internal("a promo action has no code"));
         };
         let code = code.clone();
         let applied = self.promo_write(write, event, action).await?;
@@ -45,7 +46,8 @@ impl Promotions for Service {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<PromoView>>> {
-        let from: usize = cursor.map_or(Ok(0), |text| text.parse().map_err(|_| bad_cursor()))?;
+        let from: usize =
+            cursor.map_or(Ok(0), |text| text.parse().map_err(|_invalid| bad_cursor()))?;
         self.read_own_sale(cx, caller, event, "event", |sale| {
             let items: Vec<PromoView> =
                 sale.promos().skip(from).take(limit).map(|found| view(sale, found)).collect();
@@ -109,12 +111,8 @@ impl Service {
             SeatCommand::Promo { request, event, action },
         ));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        match applied.outcome {
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied),
-        }
+        applied.check()?;
+        Ok(applied)
     }
 
     /// Reads the sale of an event that the caller may manage.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision, SeatMap};
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
@@ -68,8 +69,7 @@ impl Service {
         let feed = self.feed.clone();
         let applied = now.index;
         let read = move || before(feed.journal(), id, group, revision.index, applied);
-        let before =
-            tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?;
+        let before = bugs::joined(tokio::task::spawn_blocking(read)).await?;
         let Some(before) = before else { return Err(self.changes_gone(cx, vec![group]).await) };
         undo_changes(&mut map, &before);
         Ok(Read { value: map, revision: Revision { index: revision.index, ..now }, age_ms })

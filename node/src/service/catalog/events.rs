@@ -32,7 +32,7 @@ use crate::service::base::context::linearizable;
 use crate::service::base::input::invalid;
 use crate::service::base::pages::{bad_cursor, page_of};
 use crate::service::base::replies::CurrentTerms;
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::{audited, unconfirmed};
 
 #[async_trait]
 impl Events for Service {
@@ -357,10 +357,7 @@ impl Events for Service {
             SeatOutcome::Rejected(Rejection::InvalidSaleTransition {
                 state: SaleState::Cancelled,
             }) if cancels => SaleState::Cancelled,
-            SeatOutcome::Rejected(rejection) => {
-                return refused(rejection.clone(), applied.revision, applied.replayed);
-            }
-            _ => return Err(Failure::Unknown),
+            _ => return Err(applied.failure()),
         };
         crash_point!("event.after_sale");
         if cancels {
@@ -384,10 +381,7 @@ impl Events for Service {
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match &applied.outcome {
             SeatOutcome::Blocked { revoked } => Ok(applied.written(revoked.clone())),
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection.clone(), applied.revision, applied.replayed)
-            }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 }
@@ -406,7 +400,7 @@ impl Service {
             let put = self.put_event(WriteContext { request, ..write }, event, false).await;
             let Err(failure) = put else { break };
             let newest = self.event_to_manage(linearizable(write.cx), write.caller, id).await;
-            event = newest.map_err(|_| Failure::Unknown)?;
+            event = newest.map_err(unconfirmed)?;
             if event.version == version {
                 return Err(failure);
             }

@@ -302,9 +302,7 @@ impl Import<'_> {
                     .service
                     .write::<CatalogLedger>(self.cx, CATALOG, &CatalogCommand::PlanChunk(chunk))
                     .await?;
-                if let CatalogOutcome::Rejected(rejection) = applied.outcome {
-                    return refused(rejection, applied.revision, applied.replayed);
-                }
+                applied.check()?;
             }
         }
         Ok(())

@@ -8,6 +8,7 @@ use boxoffice_api::backend::{
     FoundEvent, Read, Revision, SaleStage, Search, SearchQuery, SearchResults, Suggestion,
     SuggestionKind,
 };
+use boxoffice_api::bugs;
 use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::EventStatus;
@@ -34,7 +35,7 @@ impl Search for Service {
     ) -> BackendResult<Read<SearchResults>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
         let after = cursor
-            .map(|text| text.parse::<search::Cursor>().map_err(|_| bad_cursor()))
+            .map(|text| text.parse::<search::Cursor>().map_err(|_invalid| bad_cursor()))
             .transpose()?;
         let index = self.catalog.search.index.clone();
         let on_sale = query.filter.on_sale;
@@ -188,8 +189,7 @@ fn index_query(query: &SearchQuery, now: Timestamp) -> search::Query {
 async fn blocking<T: Send + 'static>(
     ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static,
 ) -> BackendResult<T> {
-    let reply =
-        tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
+    let reply = bugs::joined(tokio::task::spawn_blocking(ask)).await?;
     reply.map_err(|error| {
         tracing::error!(%error, "search failed");
         Failure::Overloaded(RETRY_AFTER_MS)

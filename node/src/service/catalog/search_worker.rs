@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::SaleStage;
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus};
@@ -23,6 +24,7 @@ use boxoffice_search::{Availability, EventDoc, Fingerprints, LocalDay, SearchErr
 
 use crate::catalog::event_lists::local_time;
 use crate::feed::Unindexed;
+use crate::process::blocking::task_error;
 use crate::service::Service;
 use crate::service::base::items::Failed;
 use crate::service::base::workers::{Worker, wait_for_work};
@@ -253,7 +255,9 @@ impl Indexer {
 async fn joined<T>(
     task: tokio::task::JoinHandle<Result<T, SearchError>>,
 ) -> Result<T, SearchError> {
-    task.await.unwrap_or_else(|error| Err(SearchError::Index(error.to_string())))
+    bugs::joined(task)
+        .await
+        .map_err(|failure| SearchError::Index(task_error(failure).to_string()))?
 }
 
 /// All events that searches can find, each in its state when the iterator reaches it. The catalog

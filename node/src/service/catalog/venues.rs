@@ -12,7 +12,6 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{BlobChunk, CatalogCommand, Performer, Role, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, VenueId};
 use boxoffice_ledger::model::plan::{Plan, encode_plan};
-use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_macros::async_trait;
 use parking_lot::MutexGuard;
 
@@ -22,7 +21,7 @@ use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::input::invalid;
 use crate::service::base::pages::{bad_cursor, page_of};
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::audited;
 
 /// The slot in the ids of venues and performers, which are all in the catalog.
 const CATALOG_SLOT: Slot = Slot::new(0);
@@ -44,7 +43,7 @@ impl Catalog for Service {
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<Arc<Venue>>>> {
         let after =
-            cursor.map(|text| VenueId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+            cursor.map(|text| VenueId::parse(text).map_err(|_invalid| bad_cursor())).transpose()?;
         let rest = |catalog: &CatalogLedger| {
             let rest =
                 catalog.venues().skip_while(|venue| after.is_some_and(|after| venue.id <= after));
@@ -110,9 +109,7 @@ impl Catalog for Service {
                 let applied = self
                     .write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::PlanChunk(chunk))
                     .await?;
-                if let CatalogOutcome::Rejected(rejection) = applied.outcome {
-                    return refused(rejection, applied.revision, applied.replayed);
-                }
+                applied.check()?;
             }
         }
         Ok(hash)
@@ -141,8 +138,9 @@ impl Catalog for Service {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<Arc<Performer>>>> {
-        let after =
-            cursor.map(|text| PerformerId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+        let after = cursor
+            .map(|text| PerformerId::parse(text).map_err(|_invalid| bad_cursor()))
+            .transpose()?;
         let rest = |catalog: &CatalogLedger| {
             let rest =
                 catalog.performers().skip_while(|one| after.is_some_and(|after| one.id <= after));

@@ -27,7 +27,7 @@ use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::input::invalid;
-use crate::service::base::writes::{Applied, refused};
+use crate::service::base::writes::{Applied, unconfirmed};
 
 #[async_trait]
 impl WebhookAdmin for Service {
@@ -305,12 +305,8 @@ impl Service {
     ) -> BackendResult<Applied<CatalogOutcome>> {
         let applied =
             self.write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::Webhook(command)).await?;
-        match applied.outcome {
-            CatalogOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied),
-        }
+        applied.check()?;
+        Ok(applied)
     }
 
     /// A webhook after a write; with its secret if `shows`.
@@ -321,10 +317,10 @@ impl Service {
         shows: bool,
     ) -> BackendResult<Written<WebhookView>> {
         let CatalogOutcome::Stored { id, .. } = applied.outcome else {
-            return Err(Failure::Unknown);
+            return Err(applied.failure());
         };
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
-        self.fresh(fresh, CATALOG).await.map_err(|_| Failure::Unknown)?;
+        self.fresh(fresh, CATALOG).await.map_err(unconfirmed)?;
         let catalog = self.replicas.catalog.read();
         let hook = catalog.webhooks().get(WebhookId(id)).ok_or(Failure::NotFound("webhook"))?;
         let secret = shows.then(|| self.changes.secrets.text(hook.id, hook.secret_epoch));

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use boxoffice_api::backend::{
     BackendResult, Context, Failure, Finding, Freshness, GroupCheck, Inspection, LogPage, Read,
 };
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::machine::Machine;
@@ -34,7 +35,7 @@ impl Inspection for Service {
         let group = GroupId(group);
         let kind = self.counts.kind(group).ok_or(Failure::NotFound("group"))?;
         let handle = self.group(group)?;
-        let _one = CHECKING.try_acquire().map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
+        let _one = CHECKING.try_acquire().map_err(|_full| Failure::Overloaded(RETRY_AFTER_MS))?;
         let index = handle.applied();
         let (at, digest, findings) = match kind {
             GroupKind::Catalog => self.check_catalog().await?,
@@ -64,9 +65,7 @@ impl Inspection for Service {
                 entries.collect(),
             ))
         };
-        let page = tokio::task::spawn_blocking(read)
-            .await
-            .map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
+        let page = bugs::joined(tokio::task::spawn_blocking(read)).await?;
         page.map_err(|error| {
             tracing::error!(
                 group,
@@ -159,5 +158,5 @@ impl Service {
 async fn elsewhere<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> BackendResult<T> {
-    tokio::task::spawn_blocking(work).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))
+    bugs::joined(tokio::task::spawn_blocking(work)).await
 }

@@ -1,6 +1,6 @@
 //! Finalizes an upgrade, by raising the feature level of the catalog.
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, Upgrade};
+use boxoffice_api::backend::{BackendResult, Context, Upgrade};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -14,7 +14,7 @@ use futures::future::join_all;
 use super::members::wrong_state;
 use super::registry::store_book;
 use crate::service::Service;
-use crate::service::base::writes::refused;
+use crate::service::base::writes::{refused, unconfirmed};
 
 impl Service {
     /// Asks the members what they support, and raises the catalog's level to the highest answer.
@@ -57,7 +57,7 @@ impl Service {
             }
         }
         // The stored book is what keeps an older build from starting.
-        self.barrier(cx, CATALOG).await.map_err(|_| Failure::Unknown)?;
+        self.barrier(cx, CATALOG).await.map_err(unconfirmed)?;
         store_book(self);
         Ok(upgrade)
     }

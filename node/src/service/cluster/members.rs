@@ -9,6 +9,7 @@ use boxoffice_api::backend::{
     Invited, Joined, MemberView, Membership, NewLeader, Read, Revision, TimeReset, Upgrade,
     WriteContext, Written,
 };
+use boxoffice_api::bugs;
 use boxoffice_api::wire;
 use boxoffice_api::wire::Rfc3339;
 use boxoffice_cluster_config::addresses::check_reachable;
@@ -33,7 +34,7 @@ use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::input::invalid;
 use crate::service::base::replies::GroupMembers;
-use crate::service::base::writes::{Applied, audited, refused};
+use crate::service::base::writes::{Applied, audited};
 
 /// How long the list of members waits for another shard.
 const REPLICA_TIME: Duration = Duration::from_millis(1_500);
@@ -352,12 +353,13 @@ impl Service {
                     CATALOG,
                 )
                 .await?;
-                Ok((u64::try_from(*id).map_err(|_| Failure::Unknown)?, applied))
+                Ok((
+                    u64::try_from(*id)
+                        .map_err(|_overflow| bugs::unknown("a node id is too large"))?,
+                    applied,
+                ))
             }
-            CatalogOutcome::Rejected(rejection) => {
-                refused(rejection.clone(), applied.revision, applied.replayed)
-            }
-            CatalogOutcome::Done => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 

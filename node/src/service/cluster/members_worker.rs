@@ -160,7 +160,10 @@ async fn converge(
         // the target is at least as new as that of the step that has set them, even if another node
         // leads the catalog by now.
         let known = service.ask(context(), group).members().await.map_err(no_replica)?.value;
-        service.barrier(context(), CATALOG).await.map_err(|_| "the catalog has no quorum")?;
+        service
+            .barrier(context(), CATALOG)
+            .await
+            .map_err(|_unavailable| "the catalog has no quorum")?;
         let Placement { voters, mut members } =
             target_members(service.replicas.catalog.read().members(), group)
                 .ok_or("it has no active node")?;

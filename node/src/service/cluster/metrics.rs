@@ -1,6 +1,7 @@
 //! This node's metrics. Values are read on request; counters start with the process.
 
 use boxoffice_api::backend::{Metric, Sample, Values};
+use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
@@ -85,6 +86,7 @@ impl Service {
         all.extend(self.of_payments());
         all.extend(self.of_levels());
         all.extend(self.of_shards());
+        all.push(Metric::counter("bugs", "Bugs that this node has logged", bugs::count()));
         all.extend(self.of_backups());
         all.extend(self.of_archive());
         all.extend(of_process());

@@ -5,6 +5,7 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::Context;
+use boxoffice_api::bugs;
 use boxoffice_ledger::states::AttemptState;
 
 use crate::payments::Origin;
@@ -62,7 +63,7 @@ impl Service {
             *last = Some(Instant::now());
             service.reconcile(&open).await
         });
-        tokio::time::timeout_at(cx.deadline.into(), checking)
+        tokio::time::timeout_at(cx.deadline.into(), bugs::joined(checking))
             .await
             .ok()
             .and_then(Result::ok)

@@ -158,8 +158,7 @@ impl Payments for Service {
                 .await;
                 Box::pin(authorize(call, begun, charge)).await
             }
-            SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 }

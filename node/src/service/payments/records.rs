@@ -18,7 +18,7 @@ use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, order_of};
 use boxoffice_ledger::model::tickets::TicketState;
-use boxoffice_ledger::outcome::{CatalogOutcome, StateReason};
+use boxoffice_ledger::outcome::StateReason;
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_macros::async_trait;
@@ -29,7 +29,7 @@ use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::with_half_the_time;
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::audited;
 use matcher::Matcher;
 
 /// Longer than an election takes.
@@ -348,11 +348,7 @@ impl Service {
             CatalogCommand::Exported { request, event, what: what.into() },
         ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
-        match applied.outcome {
-            CatalogOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied.written(())),
-        }
+        applied.check()?;
+        Ok(applied.written(()))
     }
 }

@@ -31,7 +31,7 @@ use crate::service::base::access::check_role;
 use crate::service::base::context::context_of_system;
 use crate::service::base::reads::some;
 use crate::service::base::replies::StepOutcome;
-use crate::service::base::writes::{audited, refused};
+use crate::service::base::writes::audited;
 use crate::service::views::records::FoundOrder;
 
 #[async_trait]
@@ -137,10 +137,7 @@ impl Refunds for Service {
         crash_point!("payment.after_refund_begin");
         match &applied.outcome {
             SeatOutcome::Voided { .. } => (),
-            SeatOutcome::Rejected(rejection) => {
-                return refused(rejection.clone(), applied.revision, applied.replayed);
-            }
-            _ => return Err(Failure::Unknown),
+            _ => return Err(applied.failure()),
         }
 
         // This node may not have applied the write yet.
@@ -226,7 +223,9 @@ impl Service {
         self.record_refunds(event, order, reports).await?;
 
         // The refund may have shrunk or ended meanwhile, also under another leader.
-        self.barrier(context_of_system(), self.event_group(event)).await.map_err(|_| NoResponse)?;
+        self.barrier(context_of_system(), self.event_group(event))
+            .await
+            .map_err(|_unavailable| NoResponse)?;
         let current =
             self.seats(event).ok().and_then(|seats| seats.read().open_refund(event, order, id));
         let Some(open) = current.filter(|open| open.refund.is_unsent()) else {
@@ -362,7 +361,9 @@ impl Service {
             )
             .await;
         crash_point!("payment.after_record");
-        if let SeatOutcome::Rejected(rejection) = written.map_err(|_| NoResponse)?.outcome {
+        if let SeatOutcome::Rejected(rejection) =
+            written.map_err(|_unavailable| NoResponse)?.outcome
+        {
             tracing::error!(
                 %event,
                 ?rejection,

@@ -30,7 +30,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
 
 use crate::mail::Compose;
-use crate::process::blocking::blocking;
+use crate::process::blocking::compute;
 use crate::queue::join_list::{ID_BYTES, JoinLists, is_kept};
 use crate::service::Service;
 use crate::service::base::input::invalid;
@@ -274,7 +274,8 @@ impl Queues for Service {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<QueueEntry>>> {
-        let from: u32 = cursor.map_or(Ok(0), |text| text.parse().map_err(|_| bad_cursor()))?;
+        let from: u32 =
+            cursor.map_or(Ok(0), |text| text.parse().map_err(|_invalid| bad_cursor()))?;
         let entries = |queue: &Queue, _: &EventSale| {
             let mut items: Vec<QueueEntry> = queue.entries(from).take(limit + 1).copied().collect();
             let next = (items.len() > limit).then(|| (from as usize + limit).to_string());
@@ -396,7 +397,7 @@ impl Queues for Service {
             .await?;
         match applied.outcome {
             SeatOutcome::Entered(session) => Ok(session),
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 }
@@ -490,12 +491,8 @@ impl Service {
             None => command,
         };
         let applied = self.write::<SeatLedger>(cx, group, &command).await?;
-        match applied.outcome {
-            SeatOutcome::Rejected(rejection) => {
-                refused(rejection, applied.revision, applied.replayed)
-            }
-            _ => Ok(applied),
-        }
+        applied.check()?;
+        Ok(applied)
     }
 
     /// The promise for the draw in the present incarnation of the cluster.
@@ -682,5 +679,8 @@ fn draw_view(queue: &Queue) -> DrawView {
 pub(super) async fn read_list<T: Send + 'static>(
     work: impl FnOnce() -> io::Result<T> + Send + 'static,
 ) -> BackendResult<T> {
-    blocking(work).await.map_err(|_| Failure::Overloaded(1_000))
+    compute(work).await?.map_err(|error| {
+        tracing::debug!(%error, "join list not readable");
+        Failure::Overloaded(1_000)
+    })
 }

@@ -29,7 +29,7 @@ impl Tickets for Service {
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<OrderRecord>>> {
         let after =
-            cursor.map(|text| OrderId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+            cursor.map(|text| OrderId::parse(text).map_err(|_invalid| bad_cursor())).transpose()?;
         let group = self.user_group(caller.user);
         let own = |ledger: &AccountLedger| {
             ledger.orders_of(caller.user, after).take(limit + 1).collect::<Vec<_>>()
@@ -48,8 +48,9 @@ impl Tickets for Service {
         limit: usize,
         cursor: Option<&str>,
     ) -> BackendResult<Read<TicketPage>> {
-        let after =
-            cursor.map(|text| TicketId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+        let after = cursor
+            .map(|text| TicketId::parse(text).map_err(|_invalid| bad_cursor()))
+            .transpose()?;
         let Undelivered { tickets: mut waiting, complete } = if after.is_none() {
             self.undelivered(cx, caller.user).await
         } else {

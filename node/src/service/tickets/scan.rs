@@ -137,7 +137,7 @@ impl Gates for Service {
             )
             .await?;
         let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else {
-            return Err(Failure::Unknown);
+            return Err(applied.failure());
         };
 
         // The seat and the type of an issued ticket never change, so this replica is good enough
@@ -198,7 +198,7 @@ impl Gates for Service {
             for done in futures::future::join_all(wave).await {
                 let done = done?;
                 let TicketOutcome::Scanned(scanned) = done.outcome else {
-                    return Err(Failure::Unknown);
+                    return Err(done.failure());
                 };
                 let newer = last.is_none_or(|(revision, _)| revision.index < done.revision.index);
                 let revision = if newer {

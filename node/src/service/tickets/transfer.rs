@@ -53,7 +53,7 @@ impl Transfers for Service {
                 }
                 Ok(applied.written(Transfer { ticket, to, until }))
             }
-            _ => Err(Failure::Unknown),
+            _ => Err(applied.failure()),
         }
     }
 

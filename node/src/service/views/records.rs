@@ -14,7 +14,7 @@ use crate::archive::Unreadable;
 use crate::archive::order_cache::PastOrder;
 use crate::service::Service;
 use crate::service::base::context::with_half_the_time;
-use crate::service::base::writes::Applied;
+use crate::service::base::writes::{Applied, unconfirmed};
 
 /// An order with its event.
 pub struct FoundOrder {
@@ -206,7 +206,7 @@ impl Service {
             Box::pin(self.past_events.load(stub, codec, &replicas)),
         )
         .await;
-        loaded.map_err(|_| Failure::Overloaded(1_000))?.map_err(unreadable)
+        loaded.map_err(|_elapsed| Failure::Overloaded(1_000))?.map_err(unreadable)
     }
 
     /// A view of an event's sale after a write.
@@ -218,7 +218,7 @@ impl Service {
         select: impl Fn(&EventSale) -> Option<T>,
     ) -> BackendResult<T> {
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
-        let sale = self.frozen_sale(fresh, event).await.map_err(|_| Failure::Unknown)?;
+        let sale = self.frozen_sale(fresh, event).await.map_err(unconfirmed)?;
         select(&sale.value).ok_or(Failure::Unknown)
     }
 }

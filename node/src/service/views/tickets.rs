@@ -6,6 +6,7 @@ use std::sync::Arc;
 use boxoffice_api::backend::{
     BackendResult, Context, EventView, Failure, Freshness, TicketFormat, TicketView,
 };
+use boxoffice_api::bugs;
 use boxoffice_ledger::ids::{OrderId, UserId};
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::model::plan::Plan;
@@ -102,10 +103,8 @@ impl Service {
                 TicketFormat::Pdf => pdf::draw(&tickets, &site),
             }
         });
-        drawn.await.ok().flatten().map(Bytes::from).ok_or_else(|| {
-            tracing::error!(event = %id, "failed to render a ticket");
-            Failure::Overloaded(1000)
-        })
+        let drawn = bugs::joined(drawn).await?.map(Bytes::from);
+        drawn.ok_or_else(|| bugs::internal(format_args!("failed to render a ticket of {id}")))
     }
 
     /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the
@@ -137,7 +136,7 @@ impl Service {
                 .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &site))
                 .collect()
         });
-        drawn.await.map_err(|_| Failure::Overloaded(1_000))
+        drawn.await
     }
 
     /// The first [`MAILED_TICKETS_MAX`] tickets that have a code, each with the plan of its event.

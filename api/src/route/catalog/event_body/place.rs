@@ -97,7 +97,9 @@ pub async fn resolve(
     let hash = match &body.plan {
         None => moves.and_then(|venue| venue.plan).or(current.map(|_| event.plan)),
         Some(Value::String(text)) => PlanHash::parse(text)
-            .map_err(|_| check.add_problem("/plan", "invalid_id", "must be the id of a layout"))
+            .map_err(|_invalid| {
+                check.add_problem("/plan", "invalid_id", "must be the id of a layout")
+            })
             .ok(),
         Some(object) => {
             if let Some(Imported { plan, warnings }) = uploaded_plan(check, object).await? {

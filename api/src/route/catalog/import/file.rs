@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ImportEventBody;
+use crate::bugs;
 use crate::endpoint::extract::Number;
 use crate::endpoint::response::HttpResult;
 use crate::http::check::Variant;
@@ -114,9 +115,7 @@ pub async fn read(
         (Err(error), _) => Err(HttpProblem::field("", "unknown_format", error.to_string())),
     };
     // Parsing a large file would block a thread that serves other requests.
-    tokio::task::spawn_blocking(read)
-        .await
-        .map_err(|_| HttpProblem::new(Code::Internal, "The file could not be read."))?
+    bugs::joined(tokio::task::spawn_blocking(read)).await?
 }
 
 /// Whether the body is JSON with some content, but no attempt at our own format.

@@ -125,8 +125,8 @@ pub(super) fn decode(decoder: &mut Decoder<'_>, seats_most: usize) -> Result<Row
     let points = sums(&row.xs).zip(sums(&row.ys)).map(|(x, y)| Point { x, y });
     let mut read = Row { name: row.name, seats: Vec::with_capacity(seats) };
     for (((name, level), kind), at) in names.into_iter().zip(levels).zip(kinds).zip(points) {
-        let level =
-            u16::try_from(level).map_err(|_| CodecError::broken("an invalid price level"))?;
+        let level = u16::try_from(level)
+            .map_err(|_out_of_range| CodecError::broken("an invalid price level"))?;
         read.seats.push(Seat { name, level: LevelIndex(level), at, kind: read_kind(kind)? });
     }
     if read.name.len() > NAME_BYTES_MAX
