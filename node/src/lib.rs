@@ -35,6 +35,6 @@ mod _deadline;
 pub use accounts::credentials::first_admin_token;
 pub use catalog::event_lists::local_time;
 pub use mail::open as open_mailer;
-pub use service::catalog::search_worker::local_day;
 pub use service::base::workers::Worker;
+pub use service::catalog::search_worker::local_day;
 pub use texts::Texts;

@@ -80,7 +80,7 @@ pub async fn restore(
     store
         .write(Name { hash, width: None }, bytes)
         .await
-        .map_err(|_not_written| anyhow::anyhow!("cannot write image {hash}"))
+        .map_err(|_logged| anyhow::anyhow!("cannot write image {hash}"))
 }
 
 pub struct Library {
@@ -149,10 +149,7 @@ impl Library {
         let stored =
             StoredMedia { hash: hash_of(&bytes), media_type, width, height, bytes: bytes.len() };
         let name = Name { hash: stored.hash, width: None };
-        self.store
-            .write(name, bytes.into())
-            .await
-            .map_err(|_not_written| Failure::Overloaded(5_000))?;
+        self.store.write(name, bytes.into()).await.map_err(|_logged| Failure::Overloaded(5_000))?;
         self.copy(stored.hash).await?;
         Ok(stored)
     }

@@ -130,8 +130,8 @@ impl<'a> ObjectWriter<'a> {
     pub fn new(name: &str, key: Option<&Key>, sink: Sink<'a>) -> io::Result<Self> {
         let mut salt = [0; SALT_BYTES];
         if key.is_some() {
-            getrandom::fill(&mut salt).map_err(|_unavailable| {
-                io::Error::other("cannot get random bytes from the operating system")
+            getrandom::fill(&mut salt).map_err(|error| {
+                io::Error::other(format!("the operating system has no random bytes: {error}"))
             })?;
         }
 

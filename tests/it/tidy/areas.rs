@@ -121,10 +121,9 @@ impl<'a> Methods<'a> {
                     }
                     ["service", "::", name, ..] => used.extend(module(name)),
                     [receiver, ".", name, "(" | "::", ..] | [receiver, "::", name, ..] => {
-                        if is_service(receiver) || self.namesakes.get(name) == Some(&1) {
-                            let method = self.modules.get_key_value(name);
-                            used.extend(method.map(|(name, module)| (*module, *name)));
-                        }
+                        let is_ours = is_service(receiver) || self.namesakes.get(name) == Some(&1);
+                        let method = self.modules.get_key_value(name).filter(|_| is_ours);
+                        used.extend(method.map(|(name, module)| (*module, *name)));
                     }
                     [receiver, ".", field, ..] if is_service(receiver) => {
                         used.extend(module(field));

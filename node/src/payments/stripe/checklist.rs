@@ -51,7 +51,7 @@ pub async fn is_key_pair(base_url: &str, secret: &str, publishable: &str) -> Res
         response => created_id(response)?,
     };
     let found = wire(secret)?.get(&format!("/v1/tokens/{token}"), &[]).await;
-    Ok(found.map_err(|_unavailable| anyhow!("the secret key could not read a token"))?.is_some())
+    Ok(found.map_err(|_no_response| anyhow!("the secret key could not read a token"))?.is_some())
 }
 
 /// Makes five test payments of `total`. Returns each behaviour with its result. Those that build on
@@ -82,7 +82,7 @@ pub async fn run(
         standby: Standby::default(),
     })?;
     // The time is always 0 here, so that no cursor is too old.
-    let start = stripe.events("", 0, 0).await.map_err(|_unavailable| {
+    let start = stripe.events("", 0, 0).await.map_err(|_no_response| {
         anyhow!("cannot read the events at {base_url}: check the network and the key")
     })?;
     let mut list = Checklist { stripe, total, results: Vec::new() };

@@ -11,7 +11,7 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::Context;
+use boxoffice_api::backend::{Context, Failure};
 use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::GroupId;
@@ -37,6 +37,7 @@ use crate::backup::{chain, disk, lists, location, media, reading};
 use crate::process::blocking::task_error;
 use crate::service::Service;
 use crate::service::base::context::linearizable;
+use crate::service::base::items::Failed;
 use crate::service::base::replies::KeptList;
 use crate::service::base::wire::blocking_messages;
 use crate::service::base::workers::{Worker, context, leads_catalog, write};
@@ -554,7 +555,7 @@ async fn add_archive_files(
             .ask_history(linearizable(context()), group)
             .archive_files(known.len())
             .await
-            .map_err(|_unavailable| no_quorum(group))?
+            .map_err(|failure| unreadable_group(failure, group))?
             .value;
         if !new.is_empty() {
             *known = new;
@@ -617,7 +618,7 @@ async fn add_lists(
                 .ask_history(linearizable(context()), group)
                 .queues()
                 .await
-                .map_err(|_unavailable| no_quorum(group))?
+                .map_err(|failure| unreadable_group(failure, group))?
                 .value,
         );
     }
@@ -648,15 +649,15 @@ async fn add_list(
         .ask_history(linearizable(context()), service.event_group(event))
         .join_list(event)
         .await
-        .map_err(|_unavailable| no_quorum(service.event_group(event)))?;
+        .map_err(|failure| unreadable_group(failure, service.event_group(event)))?;
     let (Some(tree), mut tiles) = (list.head, blocking_messages(list.more)) else { return Ok(()) };
     let read =
         move |_| Ok(tiles.next().transpose()?.and_then(|tile| unpack(&tile)).unwrap_or_default());
     lists::add(target, backup, event, tree, service.backup.config.mib_per_second, read).await
 }
 
-fn no_quorum(group: GroupId) -> anyhow::Error {
-    anyhow::anyhow!("{group} has no quorum")
+fn unreadable_group(failure: Failure, group: GroupId) -> anyhow::Error {
+    anyhow::anyhow!("cannot read {group}: {}", Failed::from(failure).why)
 }
 
 async fn add_images(

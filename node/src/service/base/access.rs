@@ -48,7 +48,7 @@ impl Service {
         }
     }
 
-    /// The same, confirmed by a quorum. A session that is still unknown then has ended.
+    /// A token's status, confirmed by a quorum. A session that is still unknown then has ended.
     pub async fn confirmed_token_status(
         &self,
         cx: Context,

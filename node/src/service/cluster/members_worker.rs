@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::Context;
+use boxoffice_api::backend::{Context, Failure};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -151,7 +151,10 @@ async fn converge(
     later: &BTreeSet<NodeId>,
     needs_proof: bool,
 ) -> Result<BTreeSet<NodeId>, String> {
-    let no_replica = |_| "none of its nodes responds".to_owned();
+    let no_replica = |failure| match failure {
+        Failure::NoQuorum(_) => "none of its nodes responds".to_owned(),
+        other => Failed::from(other).why,
+    };
     for step in 0..STEPS_MAX {
         if !leads_catalog(service) {
             break;
@@ -163,7 +166,7 @@ async fn converge(
         service
             .barrier(context(), CATALOG)
             .await
-            .map_err(|_unavailable| "the catalog has no quorum")?;
+            .map_err(|failure| format!("cannot read the catalog: {}", Failed::from(failure).why))?;
         let Placement { voters, mut members } =
             target_members(service.replicas.catalog.read().members(), group)
                 .ok_or("it has no active node")?;

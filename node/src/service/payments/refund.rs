@@ -225,7 +225,7 @@ impl Service {
         // The refund may have shrunk or ended meanwhile, also under another leader.
         self.barrier(context_of_system(), self.event_group(event))
             .await
-            .map_err(|_unavailable| NoResponse)?;
+            .map_err(ledger_unavailable)?;
         let current =
             self.seats(event).ok().and_then(|seats| seats.read().open_refund(event, order, id));
         let Some(open) = current.filter(|open| open.refund.is_unsent()) else {
@@ -361,9 +361,7 @@ impl Service {
             )
             .await;
         crash_point!("payment.after_record");
-        if let SeatOutcome::Rejected(rejection) =
-            written.map_err(|_unavailable| NoResponse)?.outcome
-        {
+        if let SeatOutcome::Rejected(rejection) = written.map_err(ledger_unavailable)?.outcome {
             tracing::error!(
                 %event,
                 ?rejection,
@@ -426,4 +424,10 @@ impl Service {
         }
         Ok(true)
     }
+}
+
+/// The worker then repeats the step, as it does when the provider is silent.
+fn ledger_unavailable(failure: Failure) -> NoResponse {
+    tracing::debug!(?failure, "refund waits for its group");
+    NoResponse
 }

@@ -36,7 +36,7 @@ use crate::service::Service;
 use crate::service::base::input::invalid;
 use crate::service::base::links::LinkRequest;
 use crate::service::base::pages::bad_cursor;
-use crate::service::base::writes::{Applied, audited, refused};
+use crate::service::base::writes::{Applied, audited};
 use crate::service::views::sales::{check_sale_not_over, stage};
 use crate::texts::args;
 

@@ -1,4 +1,4 @@
-//! The days of an event's report, and the takings of a month.
+//! An event's report, and the takings of a month.
 
 use boxoffice_api::backend::{
     BackendResult, Context, EventView, Freshness, MonthLine, MonthTakings, Read, Report,
