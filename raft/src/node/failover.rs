@@ -13,6 +13,7 @@ use openraft::raft::TransferLeaderRequest;
 use tokio::time::{Instant, sleep};
 
 use crate::group::core::GroupCore;
+use crate::types::RaftVote;
 
 /// Time for the other followers to notice the refusal too.
 const FIRST_PAUSE: Duration = Duration::from_millis(10);
@@ -52,13 +53,14 @@ async fn watch_leader(core: &GroupCore) -> Option<()> {
 }
 
 /// Stands for election if the leader or candidate that has this node's vote refuses connections.
-/// Returns when the leader is back, another is elected, or the ordinary timeout takes over.
+/// Goes on until the ordinary timeout takes over, also after an election: a late candidate can
+/// depose the winner, and then lack the entries to win itself.
 async fn replace_leader(core: &GroupCore) -> Option<()> {
     let raft = core.raft()?;
     let metrics = raft.server_metrics();
     let current_vote = || metrics.borrow_watched().vote;
-    let mut vote = current_vote();
-    if !core.peers.is_refusing(vote.leader_id.node_id) {
+    let is_dead = |vote: RaftVote| core.peers.is_refusing(vote.leader_id.node_id);
+    if !is_dead(current_vote()) {
         return None;
     }
 
@@ -68,26 +70,27 @@ async fn replace_leader(core: &GroupCore) -> Option<()> {
     let position = voters.iter().position(|voter| *voter == core.node.0)?;
     let turn = (position + core.id.0 as usize) % voters.len();
 
-    // A transfer to another node only ends the lease.
-    let end_lease = TransferLeaderRequest::new(vote, vote.leader_id.node_id, None);
-    raft.handle_transfer_leader(end_lease).await.ok()?.ok()?;
     let until = Instant::now() + Duration::from_millis(core.tuning.election_max_ms);
-    sleep(FIRST_PAUSE + STAGGER * turn as u32).await;
-
+    let mut pause = FIRST_PAUSE + STAGGER * turn as u32;
     let mut election_time = ELECTION_TIME;
+    let mut before = current_vote();
     while Instant::now() < until {
-        let previous = std::mem::replace(&mut vote, current_vote());
-        let is_new = vote != previous;
-        if vote.committed && (is_new || !core.peers.is_refusing(vote.leader_id.node_id)) {
-            break;
+        if is_dead(before) {
+            // A transfer to another node only ends the lease.
+            let end_lease = TransferLeaderRequest::new(before, before.leader_id.node_id, None);
+            raft.handle_transfer_leader(end_lease).await.ok()?.ok()?;
         }
-        if is_new {
-            sleep(election_time).await;
-            election_time *= 2;
-        } else {
+        sleep(pause).await;
+
+        pause = STAGGER * voters.len() as u32;
+        let vote = current_vote();
+        if vote == before && (is_dead(vote) || !vote.committed) {
             raft.trigger().elect(true).await.ok()?;
-            sleep(STAGGER * voters.len() as u32).await;
+        } else if !vote.committed {
+            pause = election_time;
+            election_time *= 2;
         }
+        before = vote;
     }
     Some(())
 }
