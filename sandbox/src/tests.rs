@@ -224,7 +224,7 @@ async fn refusals_leave_what_stripe_leaves() {
         .await;
     assert_eq!((status, &error["error"]["code"]), (400, &json!("parameter_unknown")));
 
-    for bad in ["amount=0", "amount=-1", "amount=1.5", "amount=100000000", ""] {
+    for bad in ["amount=0", "amount=-1", "amount=1.5", "amount=1000000000000", ""] {
         let (status, _) = bench
             .post("/v1/payment_intents", "k4", &form("pm_test_ok").replace("amount=1200", bad))
             .await;

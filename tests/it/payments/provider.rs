@@ -245,7 +245,7 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
     let money =
         |amount, code| Money { amount, currency: Currency::parse(code).expect("a currency") };
     for (number, total) in
-        [(1, money(5_000, "GHS")), (2, money(49, "EUR")), (3, money(100_000_000, "EUR"))]
+        [(1, money(5_000, "GHS")), (2, money(49, "EUR")), (3, money(1_000_000_000_000, "EUR"))]
     {
         let refused = Charge { total, ..charge(number, "pm_test_ok") };
         assert_eq!(

@@ -14,7 +14,7 @@ const AREAS: &[(&str, &[&str])] = &[
     ("media", &[]),
     ("payments", &[]),
     ("mail", &["accounts", "changes"]),
-    ("tickets", &["accounts", "payments"]),
+    ("tickets", &["payments"]),
     ("queue", &["payments"]),
     ("backup", &["payments"]),
     ("archive", &["backup", "queue"]),

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::Context;
+use boxoffice_api::backend::{Context, Failure};
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::command::{ArchiveCommand, SeatCommand};
@@ -17,6 +17,7 @@ use futures::{StreamExt, stream};
 
 use crate::service::Service;
 use crate::service::base::context::linearizable;
+use crate::service::base::items::Failed;
 use crate::service::base::workers::{context, write};
 
 /// Files per call, so that other changes of the members get their turn.
@@ -79,16 +80,16 @@ async fn fence(service: &Service, node: NodeId) -> Result<Vec<ListedFile>, Strin
         .filter(|group| shard.is_some_and(|shard| shard.holds(*group)))
         .collect::<Vec<_>>()
     {
-        let no_quorum = |_| format!("{group} has no quorum");
+        let failed = |failure: Failure| format!("{group}: {}", Failed::from(failure).why);
         write::<SeatLedger>(service, group, &SeatCommand::Archive(ArchiveCommand::Fence))
             .await
-            .map_err(no_quorum)?;
+            .map_err(failed)?;
         files.extend(
             service
                 .ask(linearizable(context()), group)
                 .archive_files(0)
                 .await
-                .map_err(no_quorum)?
+                .map_err(failed)?
                 .value,
         );
     }
