@@ -60,9 +60,9 @@ impl Check {
     pub fn section(self) -> &'static str {
         match self {
             Self::Problems => "start-here",
-            Self::Connection | Self::Reachable => "commands-cannot-reach-the-cluster",
+            Self::Connection => "commands-cannot-reach-the-cluster",
             Self::Ready => "a-node-is-not-ready",
-            Self::Member | Self::FrontNode => "a-node-is-down",
+            Self::Reachable | Self::Member | Self::FrontNode => "a-node-is-down",
             Self::Leaders => "a-majority-is-down",
             Self::Replicas => "a-group-has-too-few-nodes",
             Self::Disk | Self::FreeSpace | Self::DiskSync | Self::LogSync => {
