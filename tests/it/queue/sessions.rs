@@ -5,7 +5,8 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    Backend, Caller, Freshness, HoldInput, Payment, WaitlistInput, WriteContext,
+    Backend, Caller, Failure, Freshness, HoldInput, NewAccount, Payment, WaitlistInput,
+    WriteContext,
 };
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
@@ -50,6 +51,12 @@ fn a_node_that_is_behind_does_not_return_a_place_that_is_used_up() {
 #[ignore = "campaign"]
 fn a_node_that_is_behind_does_not_put_a_used_place_on_the_waiting_list() {
     in_a_cluster(join_the_waiting_list_at_a_node_with_a_full_disk);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn a_node_that_is_behind_does_not_call_an_address_unconfirmed() {
+    in_a_cluster(show_an_account_to_an_isolated_node);
 }
 
 fn in_a_cluster(test: impl AsyncFnOnce(&World) + Send + 'static) {
@@ -210,6 +217,29 @@ async fn enter_at_an_isolated_node(world: &World) {
         )
         .await;
     assert!(response.is_err(), "{response:?}");
+}
+
+/// The node cannot know whether the address has been confirmed since.
+async fn show_an_account_to_an_isolated_node(world: &World) {
+    open_queue(world).await;
+    let behind = world.inspect(3, Node::backend).expect("the node runs");
+    let rng = Rng::new(1, "account");
+    let cx = || context(&rng, Freshness::Local);
+    let request = fresh_request(&rng);
+    let account = eventually("an account", TIMEOUT, async || {
+        let [email, name, password] = ["ada@example.com", "Ada", "secret"].map(str::to_owned);
+        behind.register(cx(), request, NewAccount { email, name, password }).await.ok()
+    })
+    .await;
+    let email = async || behind.queue_email(cx(), customer(account.value.user), None).await;
+    eventually("a refusal", TIMEOUT, async || {
+        (email().await == Err(Failure::EmailUnconfirmed)).then_some(())
+    })
+    .await;
+
+    isolate_node_3(world);
+    let response = email().await;
+    assert!(matches!(response, Err(Failure::NoQuorum(_))), "{response:?}");
 }
 
 async fn join_again_at_an_isolated_node(world: &World) {

@@ -11,7 +11,6 @@ use boxoffice_api::backend::{
     WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
-use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::TILE;
@@ -291,21 +290,22 @@ impl Queues for Service {
         caller: Caller,
         opened_before: Option<Timestamp>,
     ) -> BackendResult<String> {
-        let select = |account: Account, _| {
-            Some((account.email.to_string(), account.email_confirmed, account.address_since))
+        let known = self.ask_user(cx, caller.user).account(caller.user).await?.value.account;
+        let account = match known {
+            Some(account) if account.email_confirmed => account,
+            // This replica may not have applied the registration or the confirmation yet.
+            _ => self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?,
         };
-        let found = self.find_in_account(cx, caller.user, select).await?;
-        let (email, is_confirmed, since) = found.ok_or(Failure::NotFound("user"))?.value;
-        if !is_confirmed {
+        if !account.email_confirmed {
             return Err(Failure::EmailUnconfirmed);
         }
         // Otherwise, one old account could join with one address after the other.
-        if opened_before.is_some_and(|before| since >= before) {
+        if opened_before.is_some_and(|before| account.address_since >= before) {
             return Err(Failure::Forbidden(
                 "this account was opened, or got its e-mail address, too late to join the queue",
             ));
         }
-        Ok(email)
+        Ok(account.email.to_string())
     }
 
     fn check_mail_capacity(&self, from: Option<IpAddr>) -> BackendResult<()> {
