@@ -194,14 +194,20 @@ async fn an_e_mail_that_always_panics_delays_no_other_and_is_reported_once() {
     let alert = cluster.email_with(&operator, "work_stuck").await.expect("an alert");
     assert!(alert.contains("mail: notice ") && alert.contains("Remedy: "), "{alert}");
     assert!(alert.contains("Runbook: docs/emergencies.md#"), "{alert}");
-    cluster.email_to(&sell(1).await).await.expect("the next buyer's tickets");
     let doctor = cluster.command(&["doctor"]);
     let said = String::from_utf8_lossy(&doctor.stdout);
     assert!(!doctor.status.success() && said.contains("has been failing for"), "{said}");
     assert!(admin.get("/metrics").await.text.contains("problems{kind=\"work_stuck\"} 1"));
 
+    let mailed = config_of(&cluster, 1).data_dir.join("alerts");
+    eventually("a record of the alert", TIMEOUT, async || {
+        std::fs::read_to_string(&mailed).ok().filter(|kinds| kinds.contains("work_stuck"))
+    })
+    .await;
+    // The planted bug takes the first notice after a start, so there must be no other one yet.
     restart(&cluster);
     eventually("the problem", TIMEOUT, problem).await;
+    cluster.email_to(&sell(1).await).await.expect("the next buyer's tickets");
     let pings = monitor.requests().len();
     // The third try comes after three rounds of the alerts.
     let is_later = async || {
