@@ -9,7 +9,7 @@ use super::{Format, Problems, layout};
 
 /// The fields of pretix and seats.io that change what buyers are told, and what happens instead.
 /// Decoration needs no warning.
-pub(super) const FOREIGN: [(&str, &str); 7] = [
+pub(super) const FOREIGN: [(&str, &str); 6] = [
     ("row_label", "Row labels are not supported. Tickets say \"row\" and the row's number."),
     ("seat_label", "Seat labels are not supported. Tickets say \"seat\" and the seat's number."),
     ("displayLabel", "Displayed labels are not supported. Tickets show the label itself."),
@@ -19,7 +19,6 @@ pub(super) const FOREIGN: [(&str, &str); 7] = [
     ),
     ("entrance", "Entrances are not supported, and are not on tickets."),
     ("tables", "Tickets name a table as a row."),
-    ("subChartFloors", "Floors are not supported. Only the main chart was read."),
 ];
 
 /// `names` are those of the fields in the upload, at any depth.

@@ -15,6 +15,7 @@ mod arrange;
 pub mod bowl;
 pub mod demo;
 mod draft;
+mod floors;
 pub mod hall;
 mod ignored;
 mod json;
@@ -100,7 +101,7 @@ pub enum ImportError {
 
 /// Detects the format by a field that only this format has.
 pub fn detect(value: &Value) -> Option<Format> {
-    if value.get("subChart").is_some_and(Value::is_object) {
+    if value["subChart"].is_object() || value["subChartFloors"].is_array() {
         Some(Format::Seatsio)
     } else if value.get("zones").is_some_and(Value::is_array) {
         Some(Format::Pretix)

@@ -1,5 +1,6 @@
 //! Charts of seats.io. Rows and general-admission areas are at the top level or in sections, and
-//! they refer to categories by key.
+//! they refer to categories by key. A chart has one `subChart`, or a list of them in
+//! `subChartFloors`.
 //!
 //! The position of a section is its `topLeft`. Its category applies to everything in it that has
 //! none. A table is read as a row. A plan sells only single seats and places. A notice names
@@ -12,6 +13,7 @@ use boxoffice_ledger::model::plan::{Level, LevelIndex, Point, SeatKind};
 use super::draft::{
     self, AreaDraft, Draft, NO_LEVEL, RowDraft, SeatDraft, SectionDraft, add_notice,
 };
+use super::floors;
 use super::json::Located;
 use super::problem::{Code, Problems};
 
@@ -27,6 +29,8 @@ pub(super) const FIELDS: &[&str] = &[
     "center",
     "color",
     "companionSeat",
+    "floorDisplayName",
+    "floorName",
     "focalPoint",
     "generalAdmissionAreas",
     "key",
@@ -42,6 +46,7 @@ pub(super) const FIELDS: &[&str] = &[
     "shapes",
     "smartType",
     "subChart",
+    "subChartFloors",
     "tables",
     "topLeft",
     "variableOccupancy",
@@ -50,7 +55,7 @@ pub(super) const FIELDS: &[&str] = &[
     "zones",
 ];
 
-/// The section for rows that belong to none.
+/// The section for rows that belong to none, unless their floor has a name.
 const MAIN: &str = "Main";
 
 /// The category of a seat or an area.
@@ -76,12 +81,44 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
         ..Draft::default()
     };
     let categories = read_categories(&root, &mut draft.levels, problems, notices);
-    let chart = root.field("subChart");
+    let main = root.field("subChart");
+    let list = root.field("subChartFloors");
+    let (charts, notice): (Vec<_>, _) = if main.is_null() {
+        (
+            list.items(problems).collect(),
+            "All floors are on one map. Tickets name only the section.",
+        )
+    } else {
+        (vec![main], "The file has both a main chart and floors. Only the main chart was read.")
+    };
+    if list.has_items() {
+        add_notice(notices, list.pointer(), notice);
+    }
+
+    let parts = charts
+        .iter()
+        .map(|chart| (*chart, read_floor(chart, &categories, problems, notices)))
+        .collect();
+    let with_focal = charts.iter().find(|chart| !chart.field("focalPoint").is_null());
+    draft.focal =
+        with_focal.or(charts.first()).and_then(|chart| focal(&root, chart, problems, notices));
+    floors::join(&mut draft, parts, problems, notices);
+    draft
+}
+
+/// The result has only sections and areas.
+fn read_floor(
+    chart: &Located<'_>,
+    categories: &Categories,
+    problems: &mut Problems,
+    notices: &mut Problems,
+) -> Draft {
+    let mut draft = Draft::default();
     if !chart.expect_object(problems) {
         return draft;
     }
-    read_main(&chart, &categories, &mut draft, problems);
-    note_ways_of_selling(&chart, problems, notices);
+    read_main(chart, categories, &mut draft, problems);
+    note_ways_of_selling(chart, problems, notices);
     let sections = chart.field("sections");
     for section in sections.items(problems) {
         if !section.expect_object(problems) {
@@ -89,7 +126,7 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
         }
         let around = Inherited {
             origin: read_point(&section.field("topLeft"), problems),
-            category: category(&section, &categories, None, problems),
+            category: category(&section, categories, None, problems),
         };
         let inner = section.field("subChart");
         let mut read = SectionDraft {
@@ -98,13 +135,12 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems, notices: &mut Pro
             rows: Vec::new(),
         };
         let mut rows = Vec::new();
-        read_rows(&inner, around, &categories, &mut rows, problems);
+        read_rows(&inner, around, categories, &mut rows, problems);
         read.rows.extend(rows.into_iter().map(|(_, row)| row));
-        read_areas(&inner, around, &categories, &mut draft.areas, problems);
+        read_areas(&inner, around, categories, &mut draft.areas, problems);
         note_ways_of_selling(&inner, problems, notices);
         draft.sections.push(read);
     }
-    draft.focal = focal(&root, &chart, problems, notices);
     draft
 }
 
@@ -160,8 +196,12 @@ fn read_main(
 ) {
     let mut rows = Vec::new();
     read_rows(chart, Inherited::default(), categories, &mut rows, problems);
+    let common = ["floorDisplayName", "floorName"]
+        .into_iter()
+        .find_map(|name| chart.field(name).label(problems))
+        .unwrap_or_else(|| MAIN.to_owned());
     for (label, row) in rows {
-        let label = label.unwrap_or_else(|| MAIN.to_owned());
+        let label = label.unwrap_or_else(|| common.clone());
         match draft.sections.iter_mut().find(|section| section.name.as_ref() == Some(&label)) {
             Some(section) => section.rows.push(row),
             None => draft.sections.push(SectionDraft {

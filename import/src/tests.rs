@@ -1,5 +1,6 @@
 //! Tests of the plan importers with real charts and hostile input.
 
+mod floors;
 mod halls;
 
 use std::collections::BTreeSet;
