@@ -266,7 +266,8 @@ async fn the_books_show_each_tax_rate_and_cash_that_nobody_collects() {
     let first = sell(&staff, &event, &[0], json!({"in_person": "cash", "email": email})).await;
     let _ = change(&staff, &event, json!({"tax_ppm": 190_000})).await.expect(200);
     let second = sell(&staff, &event, &[1], json!({"in_person": "cash"})).await;
-    for (order, line) in [(&first, ";107,00;7,00;7%;100,00"), (&second, ";107,00;17,08;19%;89,92")]
+    for (order, line) in
+        [(&first, ";107,00;7,00;7%;100,00;0"), (&second, ";107,00;17,08;19%;89,92;0")]
     {
         let sold = export(&staff, &format!("/event/{event}/order?q={}", id(order))).await;
         let month = &sold[0][2][..7];
@@ -287,6 +288,30 @@ async fn the_books_show_each_tax_rate_and_cash_that_nobody_collects() {
     let _ = staff.post(&path, &body).await.expect(201);
     let row = export(&staff, &orders).await.remove(0);
     assert_eq!([&row[3], &row[14], &row[18]], ["refund_written_off", "107.00", "0.00"]);
+}
+
+#[tokio::test]
+async fn exports_count_the_tickets_that_were_taken_back() {
+    let staff = coordinator();
+    let event = evening(&staff).await;
+    let first = sell(&staff, &event, &[0, 1, 2, 3], json!({"in_person": "cash"})).await;
+    let _ = staff.post(&format!("/order/{}/refund", id(&first)), &json!({})).await.expect(201);
+    sell(&staff, &event, &[4, 5], json!({"in_person": "cash"})).await;
+    let sum = |rows: &[Vec<String>], column: usize| {
+        rows.iter().map(|row| row[column].parse::<i64>().expect("a count")).sum::<i64>()
+    };
+    let orders = export(&staff, &format!("/event/{event}/order")).await;
+    assert_eq!([sum(&orders, 6), sum(&orders, 20)], [6, 4]);
+
+    // A month can end between the two sales.
+    let mut months: Vec<&str> = orders.iter().map(|row| &row[2][..7]).collect();
+    months.dedup();
+    let mut lines = Vec::new();
+    for month in months {
+        lines.extend(export(&staff, &format!("/takings?month={month}")).await);
+    }
+    lines.retain(|row| row.contains(&event));
+    assert_eq!([sum(&lines, 7), sum(&lines, 15)], [6, 4]);
 }
 
 #[tokio::test]

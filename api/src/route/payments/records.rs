@@ -182,6 +182,7 @@ static ORDERS: Table<OrderId> = Table {
         "tax_rate",
         "owed",
         "written_off",
+        "refunded_tickets",
     ],
     user: |found, id| found.sale.order_ref(id).map(|order| order.user),
     row,
@@ -218,5 +219,6 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         cells.rate(order.tax),
         cells.amount(order.owed()),
         cells.amount(order.written_off()),
+        takings.refunded_tickets.to_string(),
     ])
 }

@@ -139,6 +139,7 @@ const MONTH_HEADER: &[&str] = &[
     "tax",
     "tax_rate",
     "net_without_tax",
+    "refunded_tickets",
 ];
 
 fn month_row(month: &str, line: &MonthLine, dialect: Dialect) -> Row {
@@ -162,6 +163,7 @@ fn month_row(month: &str, line: &MonthLine, dialect: Dialect) -> Row {
         cells.amount(takings.tax),
         cells.rate(*tax),
         cells.amount(takings.net() - takings.tax),
+        takings.refunded_tickets.to_string(),
     ]
 }
 
