@@ -70,6 +70,15 @@ impl Blobs {
         self.complete.get(&hash).map(|blob| &blob.index)
     }
 
+    /// The bytes of a blob that are stored so far; 0 if it is unknown.
+    pub fn received(&self, hash: PlanHash) -> usize {
+        if let Some(blob) = self.complete.get(&hash) {
+            return blob.bytes.len();
+        }
+        let upload = self.uploads.iter().find(|upload| upload.hash == hash);
+        upload.map_or(0, |upload| upload.length as usize)
+    }
+
     /// Stores a chunk. Returns whether its blob is complete. Repeated chunks change nothing.
     ///
     /// # Errors

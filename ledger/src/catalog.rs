@@ -163,6 +163,11 @@ impl CatalogLedger {
         self.blobs.plan(hash)
     }
 
+    /// How much of a plan's encoding is stored, whether or not its upload is complete.
+    pub fn plan_bytes_received(&self, hash: PlanHash) -> usize {
+        self.blobs.received(hash)
+    }
+
     /// The encoding of a complete plan.
     pub fn plan_bytes(&self, hash: PlanHash) -> Option<Arc<[u8]>> {
         self.blobs.get(hash)

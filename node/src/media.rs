@@ -31,7 +31,7 @@ use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, Piece};
 use bytes::Bytes;
 use futures::future::join_all;
-use tokio::sync::{Mutex, Semaphore};
+use tokio::sync::{Mutex, OwnedMutexGuard, Semaphore};
 
 pub use bucket::open as open_bucket;
 use cache::Cache;
@@ -94,7 +94,7 @@ pub struct Library {
     room: Arc<Semaphore>,
     /// Limits how many may wait for that.
     waiting: Semaphore,
-    turns: [Mutex<()>; TURNS],
+    turns: [Arc<Mutex<()>>; TURNS],
     /// Stored files that do not match their hashes, and whether each was replaced.
     damaged: parking_lot::Mutex<BTreeMap<MediaHash, bool>>,
 }
@@ -129,7 +129,7 @@ impl Library {
             cache: Cache::default(),
             room: Arc::new(Semaphore::new(drawing)),
             waiting: Semaphore::new(WAITING_MAX),
-            turns: std::array::from_fn(|_| Mutex::const_new(())),
+            turns: std::array::from_fn(|_| Arc::default()),
             damaged: parking_lot::Mutex::default(),
         }
     }
@@ -166,7 +166,7 @@ impl Library {
 
     /// An image: the stored file, or a version that is at most `width` pixels wide.
     pub async fn get(
-        &self,
+        self: &Arc<Self>,
         deadline: Instant,
         hash: MediaHash,
         width: Option<u32>,
@@ -257,7 +257,7 @@ impl Library {
 
     /// A version that is at most `width` pixels wide. It is scaled once, and stored.
     async fn scaled_down(
-        &self,
+        self: &Arc<Self>,
         deadline: Instant,
         hash: MediaHash,
         width: u32,
@@ -269,32 +269,36 @@ impl Library {
 
         let drawn =
             self.store.read(name).await.filter(|bytes| picture::media_type(bytes).is_some());
-        let bytes = match drawn {
-            Some(bytes) => bytes,
-            None => {
-                let Some(whole) = self.stored_file(hash).await? else { return Ok(None) };
-                let _turn = self.lock_image(hash).await;
-                if let Some(bytes) = self.cache.get(name) {
-                    return Ok(Some(bytes)); // Another request has scaled it in the meantime.
+        if let Some(bytes) = drawn {
+            self.cache.put(name, bytes.clone());
+            return Ok(Some(bytes));
+        }
+        let Some(whole) = self.stored_file(hash).await? else { return Ok(None) };
+        let turn = self.lock_image(hash).await;
+        if let Some(bytes) = self.cache.get(name) {
+            return Ok(Some(bytes)); // Another request has scaled it in the meantime.
+        }
+
+        // This goes on if the request ends, so that its retry finds the result.
+        let library = Arc::clone(self);
+        let scaling = tokio::spawn(async move {
+            let _turn = turn;
+            let source = whole.clone();
+            let scaled =
+                library.draw(deadline, move || picture::scale_down(&source, width)).await?;
+            let bytes = match scaled.map_err(refused)? {
+                Some(picture) => {
+                    let bytes = Bytes::from(picture.bytes);
+                    // It can be scaled again, so a failed write does not matter.
+                    let _ = library.store.write(name, bytes.clone()).await;
+                    bytes
                 }
-                let source = whole.clone();
-                match self
-                    .draw(deadline, move || picture::scale_down(&source, width))
-                    .await?
-                    .map_err(refused)?
-                {
-                    Some(picture) => {
-                        let bytes = Bytes::from(picture.bytes);
-                        // It can be scaled again, so a failed write does not matter.
-                        let _ = self.store.write(name, bytes.clone()).await;
-                        bytes
-                    }
-                    None => whole,
-                }
-            }
-        };
-        self.cache.put(name, bytes.clone());
-        Ok(Some(bytes))
+                None => whole,
+            };
+            library.cache.put(name, bytes.clone());
+            BackendResult::Ok(Some(bytes))
+        });
+        bugs::joined(scaling).await?
     }
 
     /// Fetches a file from the first node that has it, and stores it. Returns `None` if a majority
@@ -334,8 +338,8 @@ impl Library {
         Ok(Some(bytes))
     }
 
-    async fn lock_image(&self, hash: MediaHash) -> tokio::sync::MutexGuard<'_, ()> {
-        self.turns[usize::from(hash.0[31]) % TURNS].lock().await
+    async fn lock_image(&self, hash: MediaHash) -> OwnedMutexGuard<()> {
+        Arc::clone(&self.turns[usize::from(hash.0[31]) % TURNS]).lock_owned().await
     }
 
     /// Runs CPU-bound work on a blocking thread, as soon as the limit allows it.
@@ -396,12 +400,13 @@ fn refused(fault: Fault) -> Failure {
 #[cfg(test)]
 mod tests {
     use boxoffice_api::backend::ImageType;
+    use futures::FutureExt;
     use image::{Rgb, RgbImage};
 
     use super::*;
 
-    fn library() -> Library {
-        Library::new(Store::in_memory(), None, 1)
+    fn library() -> Arc<Library> {
+        Arc::new(Library::new(Store::in_memory(), None, 1))
     }
 
     fn soon() -> Instant {
@@ -447,6 +452,23 @@ mod tests {
             ),
             (true, false)
         );
+    }
+
+    #[tokio::test]
+    async fn scaling_outlasts_its_request() {
+        let library = library();
+        let hash = library.add(soon(), upload(5)).await.unwrap().hash;
+        let all = library.room.acquire().await.unwrap();
+        let mut request = Box::pin(library.get(soon(), hash, Some(320)));
+        while library.waiting.available_permits() == WAITING_MAX {
+            assert!(request.as_mut().now_or_never().is_none());
+            tokio::task::yield_now().await;
+        }
+        drop(request);
+        drop(all);
+
+        let _turn = library.lock_image(hash).await;
+        assert!(library.store.has(Name { hash, width: Some(320) }).await);
     }
 
     #[tokio::test]

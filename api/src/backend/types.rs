@@ -3,7 +3,7 @@
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, Performer, Role, Venue};
@@ -133,6 +133,15 @@ pub struct Context {
     pub grant: Option<super::Grant>,
 }
 
+impl Context {
+    /// The same context with at least five seconds left. Use it after work that grows with an
+    /// upload: a retry repeats that work, and would run out of time at the same point.
+    #[must_use]
+    pub fn renewed(self) -> Self {
+        Self { deadline: self.deadline.max(Instant::now() + Duration::from_secs(5)), ..self }
+    }
+}
+
 /// The context of a write that takes an Idempotency-Key.
 #[derive(Clone, Copy, Debug)]
 pub struct WriteContext {
@@ -140,6 +149,14 @@ pub struct WriteContext {
     pub caller: Caller,
     /// Identifies the write: a retry with the same id gets the first outcome.
     pub request: Request,
+}
+
+impl WriteContext {
+    /// See [`Context::renewed`].
+    #[must_use]
+    pub fn renewed(self) -> Self {
+        Self { cx: self.cx.renewed(), ..self }
+    }
 }
 
 /// The result of a read.

@@ -24,12 +24,14 @@ fn a_plan_arrives_in_chunks_and_repeats_are_harmless() {
     let pieces = chunks(1, &bytes, 10);
     for (number, piece) in pieces.iter().enumerate() {
         assert_eq!(blobs.get(piece.hash), None);
+        assert_eq!(blobs.received(piece.hash), piece.offset as usize);
         let last = number + 1 == pieces.len();
         assert_eq!(blobs.put(piece), Ok(last));
         assert_eq!(blobs.put(&pieces[number / 2]), Ok(last));
         blobs.check_invariants().unwrap();
     }
     assert_eq!(blobs.get(PlanHash([1; 32])).as_deref(), Some(&*bytes));
+    assert_eq!(blobs.received(PlanHash([1; 32])), bytes.len());
     let index = blobs.plan(PlanHash([1; 32])).unwrap();
     assert_eq!((index.plan().as_ref(), index.find("Stalls-A-2")), (&small(), Some(SeatIndex(1))));
     assert_eq!(blobs.complete.len(), 1);

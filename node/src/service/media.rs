@@ -3,7 +3,7 @@
 pub mod fetch_worker;
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, MediaFile, MediaLibrary, StoredMedia,
@@ -17,9 +17,6 @@ use super::Service;
 use super::base::access::check_role;
 use super::base::input::invalid;
 
-/// How long an upload may wait for a CPU, no matter how long its transfer took.
-const DRAW_TIMEOUT: Duration = Duration::from_secs(5);
-
 #[async_trait]
 impl MediaLibrary for Service {
     async fn put_media(
@@ -29,8 +26,7 @@ impl MediaLibrary for Service {
         upload: Bytes,
     ) -> BackendResult<StoredMedia> {
         check_role(caller, Role::Coordinator)?;
-        let stored =
-            self.images.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
+        let stored = self.images.add(cx.renewed().deadline, upload).await?;
         tracing::info!(
             user = %caller.user,
             image = %stored.hash,

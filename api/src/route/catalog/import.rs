@@ -118,7 +118,7 @@ async fn import(
         }
     }
 
-    let mut done = app.backend.import_events(cx, caller, items, mode).await?;
+    let mut done = app.backend.import_events(cx.renewed(), caller, items, mode).await?;
     // Ascending positions, so that each insertion restores the order of the request.
     for (number, problems) in wrong {
         done.value.outcomes.insert(number, ImportOutcome::Refused(problems));

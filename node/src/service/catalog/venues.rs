@@ -89,8 +89,8 @@ impl Catalog for Service {
         check_role(caller, Role::Coordinator)?;
         let venue = Venue::clone(&self.venue(cx, id).await?.value);
         let hash = self.store_plan(cx, &plan).await?;
-        self.put_venue_entry(write, Venue { plan: Some(hash), capacity: plan.capacity(), ..venue })
-            .await
+        let venue = Venue { plan: Some(hash), capacity: plan.capacity(), ..venue };
+        self.put_venue_entry(write.renewed(), venue).await
     }
 
     async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash> {
@@ -105,10 +105,12 @@ impl Catalog for Service {
 
         let hash = PlanHash(*blake3::hash(&bytes).as_bytes());
         if self.replicas.catalog.read().plan(hash).is_none() {
-            for chunk in chunks(hash, &bytes) {
-                let applied = self
-                    .write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::PlanChunk(chunk))
-                    .await?;
+            // A retry continues where the last try ended.
+            self.barrier(cx.renewed(), CATALOG).await?;
+            let received = self.replicas.catalog.read().plan_bytes_received(hash);
+            for chunk in chunks(hash, &bytes).skip(received / PLAN_CHUNK_BYTES) {
+                let command = CatalogCommand::PlanChunk(chunk);
+                let applied = self.write::<CatalogLedger>(cx.renewed(), CATALOG, &command).await?;
                 applied.check()?;
             }
         }
