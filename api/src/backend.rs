@@ -54,6 +54,7 @@ pub use queue_record::*;
 pub use shards::*;
 pub use tickets::my_tickets::*;
 pub use tickets::scan::*;
+pub use tickets::seat_change::*;
 pub use tickets::transfer::*;
 pub use tickets::types::*;
 pub use types::*;
@@ -68,6 +69,7 @@ pub trait Backend:
     + Refunds
     + Records
     + Tickets
+    + SeatChanges
     + Transfers
     + Gates
     + Payments

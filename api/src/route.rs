@@ -51,13 +51,14 @@ fn collect() -> Routes {
     );
     routes.tag(
         "Booking",
-        "Holds, payments, orders and refunds.",
+        "Holds, payments, orders, refunds and changes of seats.",
         &[
             booking::hold::routes,
             booking::reservations::routes,
             payments::pay::routes,
             payments::orders::routes,
             payments::refund::routes,
+            booking::seat_change::routes,
         ],
     );
     routes.tag(

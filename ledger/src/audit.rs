@@ -129,6 +129,9 @@ pub enum AuditAction {
     /// Staff reserved seats under a name, or released them. The entry leaves out the name.
     #[n(47)]
     ReservationChanged,
+    /// Staff moved tickets to other seats.
+    #[n(48)]
+    SeatsChanged,
     /// A member of the staff logged in.
     #[n(60)]
     LoggedIn,
@@ -164,7 +167,11 @@ impl AuditAction {
     pub(crate) fn trail(self) -> Trail {
         if matches!(
             self,
-            Self::SoldInPerson | Self::ReservationChanged | Self::ScanUndone | Self::DataExported
+            Self::SoldInPerson
+                | Self::ReservationChanged
+                | Self::SeatsChanged
+                | Self::ScanUndone
+                | Self::DataExported
         ) {
             Trail::Staff
         } else {

@@ -10,7 +10,8 @@
 //!   behaviour below it. The same holds for new replies, new records and new fields of records,
 //!   unless only a new command leads to them.
 //!
-//! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges and PayPal.
+//! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges, changes of seats and
+//! PayPal, and corrects what refunds pay and void.
 
 use alloc::format;
 

@@ -47,8 +47,8 @@ pub struct HoldInfo {
     /// Its order, once a payment has been started.
     #[n(10)]
     pub order: Option<OrderId>,
-    /// If the event has ticket types: its tickets, first those of the seats and then those of the
-    /// areas.
+    /// If the event has ticket types, or in an exchange: its tickets, first those of the seats and
+    /// then those of the areas.
     #[n(11)]
     pub tickets: Option<Vec<TicketQuote>>,
     /// `None` = no tax.
@@ -382,12 +382,33 @@ pub enum StateReason {
     /// The event's tickets cannot be exchanged, or no longer.
     #[n(42)]
     ExchangesClosed,
-    /// The hold has more or fewer tickets than it replaces.
+    /// There are more or fewer new seats and places than old tickets.
     #[n(43)]
     ExchangeCount,
     /// The tickets replace others, which are not refunded yet.
     #[n(44)]
     ExchangePending,
+    /// The tickets were exchanged online too often in a row.
+    #[n(45)]
+    TooManyExchanges,
+    /// The buyer has changed the seats of the order too often.
+    #[n(46)]
+    TooManySeatChanges,
+    /// A change of seats must keep the price level of each ticket.
+    #[n(47)]
+    OtherLevel,
+    /// A change of seats must stay within the allocation of the tickets.
+    #[n(48)]
+    OtherAllocation,
+    /// The tickets already have these seats.
+    #[n(49)]
+    SameSeats,
+    /// The period in which the payment method can be refunded is over.
+    #[n(50)]
+    PaymentTooOld,
+    /// The old tickets are worth less than when the hold was made.
+    #[n(51)]
+    WorthChanged,
 }
 
 impl StateReason {

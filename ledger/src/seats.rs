@@ -51,6 +51,7 @@ pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
+pub use tickets::seat_change::FreePlaces;
 pub use tickets::{Conflict, DeadCode, Gate, GateLink};
 
 use alloc::collections::BTreeMap;

@@ -2,6 +2,7 @@
 
 pub mod corrections;
 mod create_event;
+mod deadlines;
 mod import;
 mod popularity;
 mod reads;

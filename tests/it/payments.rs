@@ -4,4 +4,6 @@ mod costs;
 pub mod exchange;
 mod provider;
 mod reconcile;
+mod seat_change;
 mod slow_provider;
+mod worth;

@@ -1,4 +1,4 @@
-// Presales, PayPal and exchanges, in the shop and at the counter.
+// Presales, PayPal, changes of seats and exchanges, in the shop and at the counter.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -19,6 +19,7 @@ import {
   createEvent,
   createPerson,
   eventually,
+  mailed,
   STAFF_EMAIL,
   STAFF_PASSWORD,
 } from "./cluster.mjs";
@@ -41,6 +42,38 @@ async function dates(fields) {
     await createEvent({ series, prices: 4000, starts_at: inHours(100), ...fields }),
     await createEvent({ series, prices: 5500 }),
   ];
+}
+
+const TERMS = { exchange: { keep_fixed: 200 } };
+
+/** Opens the doors of an event that starts within 100 hours, and a gate. */
+async function openGate(page, event) {
+  const { version } = await call("GET", `/event/${event.id}`);
+  await asStaff("PATCH", `/event/${event.id}`, { entry: { doors_before_s: 101 * 3600 } }, version);
+  await page.goto(await gateLink(event, "North"));
+  await page.locator(".gate-state.good").waitFor();
+}
+
+/** Selects or deselects seats in the list, and returns to the map. */
+async function pick(page, row, ...seats) {
+  await page.click(".buy-top button");
+  await page.click(".seat-list .offer");
+  await page.locator(".seat-list .offer", { hasText: `Row ${row}` }).click();
+  for (const seat of seats)
+    await page
+      .locator(".seat-grid button")
+      .nth(seat - 1)
+      .click();
+  await page.click(".buy-top button");
+}
+
+/** Waits until the buyer's list has the order, and returns the query that exchanges it. */
+async function queryFor({ token }, { tickets }) {
+  await eventually(
+    "the tickets",
+    async () => (await call("GET", "/user/ticket", { token })).data.length === tickets.length,
+  );
+  return `?exchange=${tickets}`;
 }
 
 scenario(
@@ -92,13 +125,23 @@ scenario(
     await sees(other, "Your tickets come by e-mail");
     assert.doesNotMatch(await other.innerText("main"), /Log in|€/);
 
+    // She changes seats before the sale opens, without her code.
     await page.tap(".band-action .button");
+    await press(page, "Exchange");
+    await press(page, "Choose a date and seats");
+    await press(page, "Choose seats");
+    await page.locator(".offers .offer", { hasText: "No charge" }).first().tap();
+    await page.tap(CONTINUE);
+    await press(page, "Change seats");
+    await sees(page, "Your seats are changed.");
+
+    await page.tap(".stub .button");
     const oldCode = await scan(page);
     await press(page, "Exchange");
     await page.locator("dialog [type=checkbox]").nth(1).uncheck();
-    await sees(page, "That costs €2");
+    await sees(page, "has a fee of €2");
     await press(page, "Choose a date and seats");
-    await page.tap(`.event-dates a[href="/e/${second.id}"]`);
+    await page.tap(`.event-dates a[href*="${second.id}"]`);
     await sees(page, "You are exchanging your ticket");
     await press(page, "Choose seats");
     await sees(page, "Exchange: choose 1");
@@ -109,15 +152,7 @@ scenario(
     await page.tap(PAY);
     await sees(page, "Your old ticket is now void.");
 
-    const { version } = await call("GET", `/event/${first.id}`);
-    await asStaff(
-      "PATCH",
-      `/event/${first.id}`,
-      { entry: { doors_before_s: 101 * 3600 } },
-      version,
-    );
-    await other.goto(await gateLink(first, "North"));
-    await other.locator(".gate-state.good").waitFor();
+    await openGate(other, first);
     await typeCode(other, oldCode);
     await other.locator(".is-no", { hasText: /refunded/i }).waitFor();
   },
@@ -140,8 +175,11 @@ scenario(
       await page.getByRole("button", { name: /^Continue/ }).click();
     };
 
-    await begin(await buy(fan, first, [0]), second);
+    const online = await buy(fan, first, [0]);
+    await asStaff("POST", `/order/${online.id}/refund`, { amount: 1000, reason: "Goodwill" });
+    await begin(online, second);
     await sees(page, "Take the full price.");
+    await sees(page, "Tickets: 1 returned, 1 new");
     // The refund arrives, but its response does not.
     const refunded = new Promise((done) =>
       page.route("**/refund", (route) => route.fetch().then(done)),
@@ -151,7 +189,7 @@ scenario(
     await page.reload();
     await page.unrouteAll({ behavior: "ignoreErrors" });
     await press(page, "Refund");
-    await sees(page, "€40.00 is refunded");
+    await sees(page, "€30.00 is refunded");
 
     const [inCash] = (await asStaff("GET", `/event/${second.id}/order`)).data;
     await begin(inCash, first);
@@ -162,3 +200,165 @@ scenario(
     assert.equal((await asStaff("GET", `/event/${first.id}/sale`)).sold, 0);
   },
 );
+
+scenario("phone: a fan at her limit changes seats, and the old code is refused", async (device) => {
+  const event = await createEvent({ ...TERMS, per_user_limit: 2, starts_at: inHours(100) });
+  const fan = await createPerson();
+  const order = await buy(fan, event, [3, 4]);
+  await queryFor(fan, order);
+  const page = await device(PHONE);
+  const requests = [];
+  page.on("request", (request) => requests.push(new URL(request.url()).pathname));
+  await logIn(page, fan, `/tickets/${order.tickets[0]}`);
+  const oldCode = await scan(page);
+  await press(page, "Exchange");
+  await press(page, "Choose other seats");
+  await sees(page, "Current seat");
+  await pick(page, 6, 1, 2);
+  await sees(page, "For another price category, ask the box office.");
+  await pick(page, 6, 1, 2);
+
+  await pick(page, 2, 1, 2);
+  await page.tap(CONTINUE);
+  await sees(page, "You pay nothing.");
+  await buy(await createPerson({ isGuest: true }), event, [12, 13]);
+  await sees(page, "Still free:");
+
+  await pick(page, 1, 5, 6);
+  await sees(page, "2 seats, row 1");
+  await page.tap(CONTINUE);
+  await press(page, "Change seats");
+  await sees(page, "Stalls, row 1, seat 6");
+  await page.tap(`a[href="/tickets/${order.tickets[0]}"]`);
+  const newCode = await scan(page);
+  const stored = await page.evaluate(() => localStorage.getItem("boxoffice.tickets"));
+  assert.ok(stored.includes(newCode) && !stored.includes(oldCode));
+  assert.deepEqual(
+    requests.filter((path) => /^\/checkout|\/hold/.test(path)),
+    [],
+  );
+
+  const gate = await device(PHONE);
+  await openGate(gate, event);
+  await typeCode(gate, oldCode);
+  await gate.locator(".is-no").waitFor();
+  await typeCode(gate, newCode);
+  await gate.locator(".is-yes").waitFor();
+});
+
+scenario(
+  "an exchange for a cheaper seat survives a login, a new tab and the bank",
+  async (device) => {
+    const [first, second] = await dates({ ...TERMS, prices: 10_000 });
+    const fan = await createPerson();
+    const query = await queryFor(fan, await buy(fan, first, [0]));
+    const start = `/e/${first.id}${query}`;
+    const page = await device(DESKTOP);
+    await page.goto(start);
+    await sees(page, "Log in to continue your exchange.");
+    await logIn(page, await createPerson(), start);
+    await sees(page, "are not in the account of");
+    await press(page, "Log in");
+    await logIn(page, fan, new URL(page.url()).searchParams.get("next"));
+    await sees(page, "You are exchanging your ticket");
+
+    const tab = await page.context().newPage();
+    await useStripe(tab);
+    await tab.goto(await page.getAttribute(`.event-dates a[href*="${second.id}"]`, "href"));
+    await press(tab, "Choose seats");
+    await tab.locator(".offers .offer").first().click();
+    await tab.reload();
+    await sees(tab, "€100.00, as before");
+    await tab.click(CONTINUE);
+    await tab.waitForURL(/checkout/);
+
+    const hold = new URL(tab.url()).pathname.split("/").pop();
+    await call("DELETE", `/event/${second.id}/hold/${hold}`, { token: fan.token });
+    await tab.reload();
+    await tab.getByRole("button", { name: /^Hold/ }).click();
+    await sees(tab, "is €45.00 cheaper. We do not return that difference.");
+    await tab.getByText("Includes €45.00 carried over").waitFor();
+    await tab.getByText("You pay €100.00 now, and get €98.00 back").waitFor();
+    await typeCard(tab, CARDS.asksBank);
+    await tab.click(PAY);
+    await tab.getByRole("button", { name: /accept/i }).click();
+    await sees(tab, "Your old ticket is now void.");
+
+    await page.goto(`/e/${second.id}/seats${query}`);
+    await sees(page, "has already been exchanged");
+  },
+);
+
+scenario("an exchange passes a queue and its mailed link, and keeps the type", async (device) => {
+  const shared = {
+    series: `run-${randomUUID().slice(0, 8)}`,
+    prices: 4000,
+    ticket_types: [{ name: "Child", amount: 2000 }],
+    ...TERMS,
+  };
+  const first = await createEvent(shared);
+  const second = await createEvent(shared);
+  const fan = await createPerson();
+  const query = await queryFor(fan, await buy(fan, first, [0, 1], [null, "Child"]));
+  const queue = `/event/${second.id}/queue`;
+  await asStaff("POST", queue, {
+    closes_at: inHours(1),
+    active_max: 50,
+    rate_max: 50,
+    identities: ["mail"],
+  });
+  await asStaff("POST", `${queue}/drain`, { reason: "Few people came." });
+  await eventually("the queue", async () => (await call("GET", queue)).state === "drained");
+
+  const page = await device(PHONE);
+  await logIn(page, fan, `/e/${second.id}${query}`);
+  await press(page, "Join the queue");
+  await page.fill("#email", fan.email);
+  await page.click("#go");
+  const [, code] = await mailed(fan.email, /[#&;]code=([\w-]+)/);
+  await page.goto(`/event/${second.id}/wait#${new URLSearchParams({ email: fan.email, code })}`);
+  await page.click("#go");
+  await sees(page, "It is your turn");
+  await page.click("#go");
+  await page.locator(".offers .offer").first().tap();
+  await page.tap(CONTINUE);
+  await sees(page, "You pay €60.00 now, and get €56.00 back");
+  assert.equal(await page.inputValue("#type-1"), "Child");
+});
+
+scenario("the counter moves a ticket within its allocation, and prints it", async (device) => {
+  const event = await createEvent();
+  await asStaff("POST", `/event/${event.id}/allocation`, {
+    name: "Fans",
+    action: "add",
+    seats: [24, 25],
+  });
+  await asStaff("POST", `/event/${event.id}/promo`, { code: "FANS", allocation: "Fans" });
+  const order = await buy(await createPerson({ isGuest: true }), event, {
+    seats: [24],
+    promo: "FANS",
+  });
+  const page = await device(DESKTOP);
+  const orderPage = `/console/e/${event.id}/orders/${order.id}`;
+  await logIn(page, STAFF, orderPage);
+  await press(page, "Exchange");
+  await press(page, "Choose seats");
+  await page.reload();
+  await press(page, "Select the best seats");
+  await sees(page, "Row 3, seat 2");
+  await press(page, "Change seat");
+  await sees(page, "Seats changed");
+  const printed = page.waitForResponse("**/print");
+  await press(page, "Print tickets");
+  assert.ok((await printed).ok());
+
+  // A test cannot wait until the payment is too old.
+  await page.route("**/options?*", async (route) => {
+    const options = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...options, refund_warning: "payment_too_old" } });
+  });
+  await page.goto(orderPage);
+  await page.getByText("Row 3, seat 2").waitFor();
+  await press(page, "Refund all tickets");
+  await sees(page, "too old for the provider");
+});

@@ -48,9 +48,19 @@ test("a later date gets only what changed, once, and keeps its start and its own
   assert.deepEqual(carry({ prices: ["30"] }, matinee, true).body.prices, [3000]);
 });
 
+test("a month deducts the tickets that were taken back, also free ones of an earlier month", () => {
+  const lines = [
+    { payment: "cash", takings: { tickets: 6, refunded_tickets: 4 } },
+    { payment: "free", takings: { tickets: 0, refunded_tickets: 1 } },
+  ];
+  const counts = totalsOf(linesOf({ lines }, "")).map(({ figures }) => figures[0]);
+  assert.deepEqual(counts, [2, -1, 1]);
+});
+
 test("a month has the money that moved in it, by payment and currency", () => {
   const takings = (gross, refunded) => ({
     tickets: gross / 1000,
+    refunded_tickets: 0,
     gross,
     refunded,
     charged_back: 0,

@@ -4,7 +4,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { ApiError } from "../src/shared/api.js";
-import { byEvent, fetchTickets, storedTickets, storeTickets } from "../src/shop/tickets/wallet.js";
+import {
+  awaitNewCodes,
+  byEvent,
+  fetchTickets,
+  PATIENCE,
+  storedTickets,
+  storeTickets,
+} from "../src/shop/tickets/wallet.js";
 import { Store } from "./store.mjs";
 
 const euros = (amount) => ({ amount, currency: "EUR", decimals: 2 });
@@ -28,6 +35,20 @@ const apiOf = (...pages) => ({
   },
 });
 const ids = (tickets) => tickets.map(({ id }) => id);
+
+test("a moved ticket has no code until the list has the new one, or for a minute", async () => {
+  const store = new Store();
+  const old = ticket("a", undefined, { epoch: 0, code: "old" });
+  storeTickets(store, "ada", [old]);
+  awaitNewCodes(store, "ada", [old], 0);
+  const known = storedTickets(store, "ada");
+  const codeAt = async (now, listed) =>
+    (await fetchTickets({ ...apiOf({ data: [listed] }), now: () => now }, known)).tickets[0].code;
+  assert.equal(known[0].code, undefined);
+  assert.equal(await codeAt(1, old), undefined);
+  assert.equal(await codeAt(1, { ...old, epoch: 1, code: "new" }), "new");
+  assert.equal(await codeAt(PATIENCE, old), "old");
+});
 
 test("stored tickets are only shown to their owner", () => {
   const store = new Store();

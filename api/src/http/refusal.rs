@@ -326,6 +326,7 @@ pub fn promo_refused(reason: PromoReason) -> HttpProblem {
             "This buyer has used this promo code as often as one buyer may."
         }
         PromoReason::TooManyTickets => "This promo code covers fewer tickets. Choose fewer.",
+        PromoReason::NoDiscount => "This promo code saves nothing in this exchange. Remove it.",
         PromoReason::OverBudget => {
             "The budget of this promo code is too small for any of these tickets."
         }

@@ -8,6 +8,7 @@ pub mod promos;
 pub mod reservations;
 mod resolve;
 pub mod sale;
+pub mod seat_change;
 pub mod seat_map;
 pub mod waitlist;
 pub mod watch_socket;

@@ -13,7 +13,7 @@ const CLEARED: [(&str, &str); 2] = [
         "createEvent changeEvent",
         "/announcement /series /ends_at /tax_ppm /offer_ttl_s /on_sale_at /sales_end_at /organiser \
          /min_age /entry/doors_after_s /entry/transfer_until /refunds/until \
-         /refunds/until_hours_before /exchange",
+         /refunds/until_hours_before /exchange /exchange/until /exchange/until_hours_before",
     ),
     ("changePromo", "/uses_max /tickets_max /per_user_max /budget /from /until"),
 ];
@@ -22,7 +22,7 @@ const CLEARED: [(&str, &str); 2] = [
 const NONE: [(&str, &str); 4] = [
     ("createEvent changeEvent", "/images /performers /pricing /ticket_types"),
     ("importEvents", "/events/0/performers"),
-    ("createHold allocate releaseReservation", "/seats /areas"),
+    ("createHold changeSeats allocate releaseReservation", "/seats /areas"),
     ("setGate", "/users"),
 ];
 

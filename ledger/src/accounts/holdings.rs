@@ -121,9 +121,10 @@ impl AccountLedger {
                 continue;
             }
             let mut purchase = order.map(|order| self.purchase(user, order)).unwrap_or_default();
+            let is_reseated = self.queue_seat_change(run, &purchase);
             let mut has_changed = false;
             for record in run {
-                has_changed |= self.put(&mut purchase, record);
+                has_changed |= self.put(&mut purchase, record, is_reseated);
             }
             // Known records are not stored again, so that data shared with a snapshot is not
             // copied.
@@ -137,12 +138,12 @@ impl AccountLedger {
 
     /// Adds a record to its purchase and notifies its user, unless the same or a newer version is
     /// there. Returns whether it was added.
-    fn put(&mut self, purchase: &mut Purchase, record: &Delivery) -> bool {
+    fn put(&mut self, purchase: &mut Purchase, record: &Delivery, is_reseated: bool) -> bool {
         match record {
             Delivery::Ticket(new)
                 if purchase.ticket(new.id).is_none_or(|old| old.epoch < new.epoch) =>
             {
-                self.queue_notice(record, purchase);
+                self.queue_notice(record, purchase, is_reseated);
                 self.index_offer(purchase.ticket(new.id), new);
                 purchase.put_ticket(new.clone());
                 true
@@ -150,7 +151,7 @@ impl AccountLedger {
             Delivery::Order(new)
                 if purchase.order.as_ref().is_none_or(|old| old.revision < new.revision) =>
             {
-                self.queue_notice(record, purchase);
+                self.queue_notice(record, purchase, is_reseated);
                 purchase.order = Some(new.clone());
                 true
             }
@@ -159,7 +160,7 @@ impl AccountLedger {
             | Delivery::Incident { .. }
             | Delivery::WaitlistEnded { .. }
             | Delivery::ExchangeRefused { .. } => {
-                self.queue_notice(record, purchase);
+                self.queue_notice(record, purchase, is_reseated);
                 false
             }
         }

@@ -174,6 +174,9 @@ pub enum NoticeKind {
     /// This order is paid, but the tickets that it replaces were not refunded.
     #[n(42)]
     ExchangeRefused(#[n(0)] OrderId),
+    /// Tickets that the user has of this order have other seats and new codes.
+    #[n(43)]
+    SeatsChanged(#[n(0)] OrderId),
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -231,9 +234,25 @@ impl AccountLedger {
         self.notices.push(notice, self.now.steady);
     }
 
+    /// Queues one notice if these records of a purchase move tickets to other seats, and returns
+    /// whether they do. Only staff can repeat that at will, so the epoch does not limit it.
+    pub(super) fn queue_seat_change(&mut self, records: &[Delivery], known: &Purchase) -> bool {
+        let reseated = records.iter().find_map(|record| {
+            let Delivery::Ticket(new) = record else { return None };
+            let old = known.ticket(new.id).filter(|old| old.epoch < new.epoch)?;
+            let is_kept = !(old.moved || new.moved || new.void);
+            (is_kept && (old.seat, old.area) != (new.seat, new.area)).then_some(new)
+        });
+        if let Some(&TicketRecord { user, event, order, .. }) = reseated {
+            let news = NoticeKind::SeatsChanged(order);
+            self.queue(Notice { user, event: Some(event), news, to: None });
+        }
+        reseated.is_some()
+    }
+
     /// Queues a notice if a record changes something in this purchase, and others if the offer or
-    /// code of a ticket changes.
-    pub(super) fn queue_notice(&mut self, record: &Delivery, known: &Purchase) {
+    /// code of a ticket changes. If `is_reseated`, the notice about the seats has the new codes.
+    pub(super) fn queue_notice(&mut self, record: &Delivery, known: &Purchase, is_reseated: bool) {
         let (user, event, news) = match record {
             Delivery::Order(order) => {
                 (order.user, order.event, of_order(known.order.as_ref(), order))
@@ -265,7 +284,7 @@ impl AccountLedger {
             self.queue(Notice { user, event: Some(event), news, to: None });
         }
         if let Delivery::Ticket(ticket) = record {
-            self.queue_offer_notice(known.ticket(ticket.id), ticket);
+            self.queue_offer_notice(known.ticket(ticket.id), ticket, is_reseated);
         }
     }
 
@@ -310,7 +329,12 @@ impl AccountLedger {
         });
     }
 
-    fn queue_offer_notice(&mut self, old: Option<&TicketRecord>, new: &TicketRecord) {
+    fn queue_offer_notice(
+        &mut self,
+        old: Option<&TicketRecord>,
+        new: &TicketRecord,
+        is_reseated: bool,
+    ) {
         if new.epoch > OFFER_EPOCH_MAX + u32::from(new.offer.is_none()) {
             return;
         }
@@ -321,6 +345,7 @@ impl AccountLedger {
             && !new.moved
             && !new.void
             && new.offer.is_none()
+            && !is_reseated
         {
             self.queue(Notice { user, event, news: NoticeKind::NewCode(new.id), to: None });
         }

@@ -8,7 +8,7 @@ use minicbor::{CborLen, Decode, Encode};
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId};
 
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
 pub enum ArchiveCommand {
     /// Replace a settled event by a stub. Every replica must have synced the file.

@@ -4,10 +4,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::{RefundPolicy, RefundWho, SaleTerms};
+use super::SaleTerms;
 use crate::cow::CowKey;
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
-use crate::model::orders::ExchangeTerms;
 use crate::model::promos::Presale;
 use crate::model::tickets::{DELAY_MAX, Doors, Reentry};
 use crate::states::SaleState;
@@ -194,7 +193,7 @@ pub enum Palette {
 }
 
 /// The start that deadlines assume for an event without a date: 1 January 9000.
-const NO_DATE: Timestamp = Timestamp(221_845_392_000_000_000);
+pub(crate) const NO_DATE: Timestamp = Timestamp(221_845_392_000_000_000);
 
 /// How long an event without an end is taken to last.
 const USUAL_DURATION: Millis = Millis::from_mins(3 * 60);
@@ -272,10 +271,6 @@ impl Event {
         (!self.is_undated || deadline.0 < NO_DATE.0 / 2).then_some(deadline)
     }
 
-    pub fn sales_end(&self) -> Timestamp {
-        self.sales_end.filter(|_| !self.is_undated).unwrap_or(self.expected_start())
-    }
-
     /// When the doors open, and when they close.
     pub fn doors(&self) -> Doors {
         self.terms.entry.doors(self.expected_start(), self.duration)
@@ -301,64 +296,6 @@ impl Event {
     /// count.
     pub fn is_postponed_from(&self, start: Timestamp) -> bool {
         self.expected_start() > start.plus(DELAY_MAX)
-    }
-
-    /// When buyers can no longer refund tickets under this policy; `None` if it has no deadline and
-    /// does not let them. A fixed deadline moves if the event is brought forward, and stays if it
-    /// is postponed. It is never after the doors open: an offline gate may have admitted the buyer.
-    pub fn refunds_until(&self, policy: &RefundPolicy) -> Option<Timestamp> {
-        let earlier = if policy.until.is_some() { self.brought_forward_us() } else { 0 };
-        let has_deadline = policy.who == RefundWho::Buyer
-            || policy.until.is_some()
-            || policy.before_start.is_some();
-        has_deadline.then(|| {
-            Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier))
-                .min(self.doors().open)
-        })
-    }
-
-    /// When buyers can no longer begin an exchange. That leaves an hour to complete it before the
-    /// doors open.
-    pub fn exchanges_until(&self, terms: ExchangeTerms) -> Timestamp {
-        let least = self.terms.entry.doors_before.0.saturating_add(Millis::from_mins(60).0);
-        let before_us = terms.before_start.0.max(least).saturating_mul(1000);
-        Timestamp(self.expected_start().0.saturating_sub(before_us))
-    }
-
-    /// How much earlier the event starts than its first buyers were told, in microseconds.
-    pub fn brought_forward_us(&self) -> u64 {
-        self.first_start.map_or(0, |first| first.0.saturating_sub(self.expected_start().0))
-    }
-
-    /// Changes the start. The ends of the event, of its sale and of transfers move with it, and the
-    /// public sees the previous start. A fixed deadline for refunds moves only in a draft, because
-    /// buyers rely on it later.
-    ///
-    /// The ledger knows no time zones, so `by_clock` says where a time moves. If it has no answer,
-    /// or one on the other side of the start, the time keeps its distance from the start.
-    pub fn move_start(
-        &mut self,
-        starts_at: Timestamp,
-        by_clock: impl Fn(Timestamp) -> Option<Timestamp>,
-    ) {
-        let before = self.starts_at;
-        let moved = |time: Timestamp| {
-            by_clock(time)
-                .filter(|moved| moved.cmp(&starts_at) == time.cmp(&before))
-                .unwrap_or(Timestamp(time.0.saturating_add(starts_at.0).saturating_sub(before.0)))
-        };
-        self.duration = self.ends_at().map(|end| moved(end).since(starts_at));
-        self.sales_end = self.sales_end.map(moved);
-        match self.status {
-            EventStatus::Draft => self.terms.refunds.until = self.terms.refunds.until.map(moved),
-            EventStatus::Published if starts_at != before => self.previous_start = Some(before),
-            EventStatus::Published | EventStatus::Cancelled => (),
-        }
-        if self.status != EventStatus::Cancelled {
-            self.terms.entry.transfer_until = self.terms.entry.transfer_until.map(moved);
-        }
-        self.starts_at = starts_at;
-        self.is_undated = false;
     }
 
     /// Sets how long the event lasts. If it now lasts for more than a day, tickets that admitted

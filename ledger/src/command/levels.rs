@@ -83,6 +83,7 @@ levels!(BlockAction { 1: Block Unblock Kill; });
 levels!(ReservationAction { 1: Create Release; });
 levels!(TicketAction {
     1: Scan SetGate AddScanner UndoScan Offer Withdraw Claim Reissue Decline EraseReasons;
+    2: ChangeSeats;
 });
 levels!(PromoAction { 1: Allocate; } else {
     Self::Create { terms, .. } => second_if(terms.presale.is_some()),
@@ -118,7 +119,7 @@ levels!(IncidentKind { 1: RefundFailed Dispute; 2: ExchangeRefused; });
 impl SaleTerms {
     /// The feature level that a command with these terms needs.
     pub fn level(&self) -> Level {
-        second_if(self.exchange.is_some())
+        second_if(self.exchange.is_some() || self.moves.is_some())
     }
 }
 

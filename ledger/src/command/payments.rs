@@ -75,11 +75,7 @@ impl RefundPolicy {
     /// The buyer's deadline for an event with this start. Without one in the policy, it is the
     /// start: gates may be offline, so the ledger does not know who is already inside.
     pub fn deadline(&self, start: Timestamp) -> Timestamp {
-        self.until.unwrap_or(Timestamp(
-            start.0.saturating_sub(
-                self.before_start.map_or(0, |before| before.0.saturating_mul(1000)),
-            ),
-        ))
+        super::Due::new(self.until, self.before_start).time(start)
     }
 
     /// Whether buyers get everything under this policy that `promised` gives them, for an event
@@ -109,7 +105,7 @@ impl RefundPolicy {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
 pub enum PaymentCommand {
     /// The provider knows the attempt, and may be waiting for the buyer. If the attempt has failed
@@ -185,7 +181,7 @@ pub enum PaymentCommand {
         /// The tickets to void. If this is empty and no amount is given, all that are left.
         #[n(4)]
         tickets: Vec<TicketId>,
-        /// The amount in minor units; `None` = the price of the tickets, or what the refund policy
+        /// The amount in minor units; `None` = the worth of the tickets, or what the refund policy
         /// allows when their owner asks.
         #[n(5)]
         amount: Option<u64>,
@@ -213,7 +209,7 @@ pub enum PaymentCommand {
         event: EventId,
         #[n(1)]
         order: OrderId,
-        /// At most [`REPORTS_MAX`](crate::limits::REPORTS_MAX), failed ones first.
+        /// At most [`REPORTS_MAX`](crate::limits::REPORTS_MAX), failed ones first, then the oldest.
         #[n(2)]
         refunds: Vec<RefundReport>,
     },
@@ -318,9 +314,9 @@ pub enum PaymentCommand {
         /// The new order.
         #[n(4)]
         by: OrderId,
-        /// Its total, in minor units. `None` = it has lost tickets, so no refund may begin.
+        /// Whether all of its tickets are valid. If not, no refund may begin.
         #[n(5)]
-        paid: Option<u64>,
+        has_new_tickets: bool,
         /// When the doors for the old tickets open.
         #[n(6)]
         until: Timestamp,

@@ -17,7 +17,7 @@ use crate::model::queue::{Commitment, Identity, QueueAction, QueueTerms, drand};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
 pub enum QueueCommand {
     /// Give the event a queue. From then on, only people who entered from the queue can hold seats;

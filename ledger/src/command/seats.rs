@@ -18,7 +18,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
 
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
 pub enum SeatCommand {
     /// Store a piece of a plan.
@@ -352,7 +352,7 @@ pub enum SeatCommand {
 }
 
 /// What a seller does with a reservation.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
 pub enum ReservationAction {
     /// Turn the seller's hold into a reservation with the same id.

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::{BlockAction, RefundPolicy};
+use super::{BlockAction, Due, RefundPolicy};
 use crate::limits::{BLOCKED_RANGES_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
 use crate::model::invalid_field::InvalidField;
 use crate::model::orders::{ExchangeTerms, TaxRate};
@@ -79,6 +79,14 @@ pub struct SaleTerms {
     /// `None` = buyers cannot exchange tickets.
     #[n(18)]
     pub exchange: Option<ExchangeTerms>,
+    /// How often the deadlines have moved with the start since publishing. It tells the group that
+    /// an earlier deadline breaks no promise. `None` = not rescheduled since feature level 2.
+    #[n(19)]
+    pub moves: Option<u32>,
+    /// When the house last improved the refund policy, or postponed the event. Set only by the
+    /// event's group, from feature level 2.
+    #[n(20)]
+    pub refunds_opened_at: Option<Timestamp>,
 }
 
 impl SaleTerms {
@@ -103,16 +111,18 @@ impl SaleTerms {
             tax: TaxRate(0),
             receipt_prefix: 0,
             exchange: None,
+            moves: None,
+            refunds_opened_at: None,
             blocked: Vec::new(),
         }
     }
 
     /// Whether buyers can exchange at least as late and as cheaply as under `promised`.
-    pub fn keeps_exchange_of(&self, promised: &Self) -> bool {
+    pub fn keeps_exchange_of(&self, promised: &Self, start: Timestamp) -> bool {
+        let end = |terms| Due::of_exchange(terms).time(start);
         promised.exchange.is_none_or(|old| {
-            self.exchange.is_some_and(|new| {
-                new.before_start <= old.before_start && new.keep_fixed <= old.keep_fixed
-            })
+            self.exchange
+                .is_some_and(|new| end(new) >= end(old) && new.keep_fixed <= old.keep_fixed)
         })
     }
 

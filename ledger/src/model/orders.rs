@@ -23,13 +23,17 @@ mod exchange;
 mod movements;
 mod receipt;
 mod refund;
+mod worth;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
-pub use exchange::{Exchange, ExchangeState, ExchangeTerms};
+pub use exchange::{
+    EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, RefundFees, SEAT_CHANGES_MAX,
+};
 pub use movements::{Movement, Takings};
+pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
 
@@ -90,6 +94,16 @@ pub enum TicketPlace {
     Area(#[n(0)] AreaIndex),
 }
 
+impl TicketPlace {
+    /// `None` for a place in an area.
+    pub(crate) fn seat(self) -> Option<SeatIndex> {
+        match self {
+            Self::Seat(seat) => Some(seat),
+            Self::Area(_) => None,
+        }
+    }
+}
+
 /// A ticket that was issued.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Ticket {
@@ -97,7 +111,8 @@ pub struct Ticket {
     pub place: TicketPlace,
     #[n(1)]
     pub level: LevelIndex,
-    /// The amount paid, in minor units: the price for its type, minus a share of the discount.
+    /// The amount paid, in minor units: the price for its type, minus a share of the discount, or
+    /// plus a share of the surplus that an exchange carried over.
     #[n(2)]
     pub price: u64,
     /// Incremented by each change, from 1.
@@ -188,7 +203,7 @@ pub struct Order {
     #[n(2)]
     pub user: UserId,
     /// The total that was quoted for the hold, in minor units: the prices of its tickets minus the
-    /// discount.
+    /// discount, but at least the worth of those that it replaces.
     #[n(3)]
     pub total: u64,
     #[cbor(n(4), with = "crate::codec::shared", has_nil)]
@@ -237,6 +252,9 @@ pub struct Order {
     /// How it was paid through the provider; `None` = by card.
     #[n(20)]
     pub online_tender: Option<Tender>,
+    /// How often the buyer has changed its seats; `None` = never. Changes by staff do not count.
+    #[n(21)]
+    pub seat_changes: Option<u8>,
 }
 
 /// A sale at the box office.
@@ -283,6 +301,17 @@ pub enum Tender {
 impl Tender {
     pub fn is_in_person(self) -> bool {
         self != Self::Paypal
+    }
+
+    /// For how long after a payment a refund can be promised; `None` = without a limit, as for
+    /// cards. It is a day less than the provider allows, so that the refund arrives there in time.
+    ///
+    /// Source: <https://docs.stripe.com/payments/paypal>.
+    const fn refund_period(self) -> Option<Millis> {
+        match self {
+            Self::Paypal => Some(Millis::from_mins(179 * 24 * 60)),
+            Self::Cash | Self::Terminal | Self::Free => None,
+        }
     }
 }
 
@@ -387,6 +416,12 @@ impl Order {
     /// `None` = online, by card or free.
     pub fn tender(&self) -> Option<Tender> {
         self.in_person.as_ref().map(|sale| sale.tender).or(self.online_tender)
+    }
+
+    /// Whether its payment is too old for the provider to refund it.
+    pub fn is_past_refund_period(&self, clock: Timestamp) -> bool {
+        let period = self.tender().and_then(Tender::refund_period);
+        period.is_some_and(|period| self.confirmed_at.plus(period) <= clock)
     }
 
     /// The index of an attempt.

@@ -112,7 +112,7 @@ pub struct Presale {
 }
 
 /// Commands for the codes and allocations of an event.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
 pub enum PromoAction {
     /// Create a code. Codes are never deleted, and a name cannot be used again.
@@ -185,6 +185,9 @@ pub enum PromoReason {
     /// What is left of the budget covers none of these tickets.
     #[n(6)]
     OverBudget,
+    /// It would be used up for nothing: an exchange costs at least the worth of the old tickets.
+    #[n(7)]
+    NoDiscount,
 }
 
 /// Index of an allocation within its event.

@@ -4,6 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::orders::Actor;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
 use super::ticket_types::TypeNumber;
 use crate::ids::{EventId, OrderId, TicketId, UserId};
@@ -211,8 +212,28 @@ pub struct Scan {
     pub is_refused: bool,
 }
 
-/// Commands for tickets and gates.
+/// Other seats and places for tickets, at the same price levels.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct SeatChange {
+    /// All of one order. In turn, each gets the next seat of its level, or else a place.
+    #[n(0)]
+    pub tickets: Vec<TicketId>,
+    /// They may include seats that these tickets have now.
+    #[n(1)]
+    pub seats: Vec<SeatIndex>,
+    /// The number of places in each area.
+    #[n(2)]
+    pub areas: Vec<(AreaIndex, u32)>,
+    /// The buyer, or staff.
+    #[n(3)]
+    pub actor: Actor,
+    /// The buyer's deadline: that of exchanges, or the end of the sale if it is earlier.
+    #[n(4)]
+    pub until: Timestamp,
+}
+
+/// Commands for tickets and gates.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
 pub enum TicketAction {
     #[n(0)]
@@ -296,6 +317,9 @@ pub enum TicketAction {
         #[n(1)]
         user: UserId,
     },
+    /// Move unused tickets, all or none. Each gets a new code. No money moves.
+    #[n(9)]
+    ChangeSeats(#[n(0)] SeatChange),
     /// Remove an offer to the address of an account that is being erased, even if the offer has
     /// expired.
     #[n(60)]

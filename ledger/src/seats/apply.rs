@@ -240,6 +240,7 @@ impl SeatLedger {
                 let sale = Arc::make_mut(sale);
                 let mut tx = Transaction {
                     now: self.now,
+                    level: self.level,
                     restored_at: self.restored_at,
                     sale,
                     digest: &mut self.digest,
@@ -395,6 +396,7 @@ impl SeatLedger {
         let sale = Arc::make_mut(self.events.get_mut(&event)?);
         Some(Transaction {
             now: self.now,
+            level: self.level,
             restored_at: self.restored_at,
             sale,
             digest: &mut self.digest,

@@ -68,6 +68,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | TicketAction::Withdraw { .. }
             | TicketAction::Claim { .. }
             | TicketAction::Reissue { .. }
+            | TicketAction::ChangeSeats(_)
             | TicketAction::Decline { .. }
             | TicketAction::EraseReasons { .. } => false,
         },

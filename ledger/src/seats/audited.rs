@@ -181,6 +181,10 @@ fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
         TicketAction::UndoScan { ticket, gate, .. } => {
             (AuditAction::ScanUndone, text(*ticket), gate.clone().unwrap_or_default())
         }
+        TicketAction::ChangeSeats(change) => {
+            let order = order_of(*change.tickets.first()?).0;
+            (AuditAction::SeatsChanged, text(order), format!("{} tickets", change.tickets.len()))
+        }
         TicketAction::Scan(_)
         | TicketAction::Offer { .. }
         | TicketAction::Withdraw { .. }

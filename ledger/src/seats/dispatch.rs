@@ -127,12 +127,13 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
         PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => {
             new(tx.sell_in_person(*hold, *order, *buyer, *sale))
         }
-        PaymentCommand::RefundReplaced { tickets, buyer, by, paid, until, step, .. } => tx
-            .refund_replaced(
-                RefundRequest::of_buyer(*buyer, tickets, Some(*until), *step),
-                *by,
-                *paid,
-            ),
+        PaymentCommand::RefundReplaced {
+            tickets, buyer, by, has_new_tickets, until, step, ..
+        } => tx.refund_replaced(
+            RefundRequest::of_buyer(*buyer, tickets, Some(*until), *step),
+            *by,
+            *has_new_tickets,
+        ),
         PaymentCommand::EndExchange { order, state, refund, .. } => {
             tx.end_exchange(*order, *state, *refund)
         }

@@ -151,6 +151,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         adjustments,
         replaces,
         online_tender,
+        seat_changes,
     } = order;
     let hasher = RecordHasher::new(ORDER)
         .u64(event.0 as u64)
@@ -171,6 +172,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
     let hasher = tickets.iter().fold(hasher.u64(tickets.len() as u64), ticket);
     let hasher = records(records(records(hasher, refunds), disputes), adjustments);
     let hasher = records(records(hasher, replaces.as_deref()), online_tender);
+    let hasher = seat_changes.map_or(hasher, |count| hasher.u32(count.into()));
     records(records(hasher, promo.as_deref()), in_person.as_deref()).finish()
 }
 

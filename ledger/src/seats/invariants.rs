@@ -240,6 +240,7 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
             "order {id} has the wrong key or slot"
         );
         promos::check_order(sale, order).map_err(|what| format!("order {id}: {what}"))?;
+        tickets::check_order(order).map_err(|what| format!("order {id}: {what}"))?;
         payments::check(sale, order).map_err(|what| format!("order {id}: {what}"))?;
         claim_tickets(order, &mut cells, &mut areas)
             .map_err(|what| format!("order {id}: {what}"))?;
@@ -452,7 +453,7 @@ fn check_areas(sale: &EventSale, expected: &[AreaCell]) -> Check {
 }
 
 /// The counters of users match their holds and tickets, and are within the limit unless it was
-/// corrected, the box office sold, or they exchanged tickets.
+/// corrected, or the box office sold.
 fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Check {
     let exempt = tickets::users_beyond_limit(sale);
     must!(

@@ -9,7 +9,7 @@ use core::slice;
 use crate::command::SaleTerms;
 use crate::ids::{HoldId, OrderId, UserId};
 use crate::limits::HOLD_ITEMS_MAX;
-use crate::model::orders::{Exchange, TicketPlace};
+use crate::model::orders::{Exchange, TicketPlace, divide, signed};
 use crate::model::origin::Origin;
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::{AllocationIndex, Applied};
@@ -60,10 +60,7 @@ impl Items {
     }
 
     pub(crate) fn seats(&self) -> impl Iterator<Item = SeatIndex> + '_ {
-        self.as_slice().iter().filter_map(|item| match item.place {
-            TicketPlace::Seat(seat) => Some(seat),
-            TicketPlace::Area(_) => None,
-        })
+        self.as_slice().iter().filter_map(|item| item.place.seat())
     }
 
     pub(crate) fn areas(&self) -> impl Iterator<Item = (AreaIndex, u32)> + '_ {
@@ -194,7 +191,28 @@ impl Hold {
 
     /// The amount to pay, in minor units.
     pub(crate) fn total(&self) -> u64 {
-        self.subtotal().saturating_sub(self.discount())
+        self.subtotal().saturating_sub(self.discount()).max(self.carried_worth())
+    }
+
+    /// The worth of the tickets that it replaces, in minor units.
+    pub(crate) fn carried_worth(&self) -> u64 {
+        self.extras.as_ref().and_then(|extras| extras.replaces.as_ref()).map_or(0, |old| old.worth)
+    }
+
+    /// Each ticket's share of the carried worth beyond their prices, in minor units; empty if there
+    /// is none.
+    pub(crate) fn surpluses(&self) -> Vec<u64> {
+        let surplus = self.carried_worth().saturating_sub(self.subtotal());
+        if surplus == 0 {
+            return Vec::new();
+        }
+        let prices: Vec<i64> = self.quotes().map(|quote| signed(quote.price)).collect();
+        divide(signed(surplus), &prices).into_iter().map(i64::unsigned_abs).collect()
+    }
+
+    /// Gives its tickets these types and prices.
+    pub(crate) fn set_quotes(&mut self, quotes: Vec<TicketQuote>) {
+        Arc::make_mut(self.extras.get_or_insert_default()).quotes = quotes;
     }
 
     /// The price of its tickets before the discount, in minor units.
@@ -257,7 +275,8 @@ impl Hold {
             expires_at: now.moment(self.expires_at),
             order: self.order,
             replaces: self.replaces(),
-            tickets: (!terms.ticket_types.is_empty()).then(|| self.quotes().collect()),
+            tickets: (!terms.ticket_types.is_empty() || self.replaces().is_some())
+                .then(|| self.quotes().collect()),
             type_prices: (!terms.ticket_types.is_empty()).then(|| {
                 terms.ticket_types.iter().map(|one| (one.name.clone(), one.price)).collect()
             }),

@@ -12,6 +12,7 @@
 //! ```
 
 mod scan;
+pub mod seat_change;
 pub mod transfer;
 
 use alloc::sync::Arc;

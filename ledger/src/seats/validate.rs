@@ -21,7 +21,7 @@ use crate::model::invalid_field::InvalidField;
 use crate::model::orders::order_of;
 use crate::model::plan::{AREA_CAPACITY_MAX, AreaIndex, SeatIndex};
 use crate::model::pricing::Policy;
-use crate::model::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX, TicketAction};
+use crate::model::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX, SeatChange, TicketAction};
 use crate::outcome::Rejection;
 
 const ACKS_MAX: usize = 4096;
@@ -121,7 +121,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             check_seats(seats, sale)
         }
         SeatCommand::Reservation { action, .. } => check_reservation(action, sale),
-        SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action),
+        SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action, sale),
         SeatCommand::Promo { action, .. } => promos::check(action, sale),
         SeatCommand::SetPolicy { policy, price, reason, .. } => {
             check_policy(policy, *price, reason)
@@ -239,7 +239,11 @@ fn check_capacity(
     }
 }
 
-fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> {
+fn check_ticket(
+    event: EventId,
+    action: &TicketAction,
+    sale: Option<&EventSale>,
+) -> Result<(), Rejection> {
     let ticket = match action {
         TicketAction::Scan(scan) => {
             // The code of another event names a ticket that does not exist here. The scan itself
@@ -253,6 +257,13 @@ fn check_ticket(event: EventId, action: &TicketAction) -> Result<(), Rejection> 
                 return Err(malformed("/to", "an e-mail address of at most 254 bytes"));
             }
             ticket
+        }
+        TicketAction::ChangeSeats(SeatChange { tickets, seats, areas, .. }) => {
+            check_tickets(tickets)?;
+            return check_choice(
+                &Choice::Chosen { seats: seats.clone(), areas: areas.clone() },
+                sale,
+            );
         }
         TicketAction::EraseReasons { order } => return check_order_slot(event, *order),
         TicketAction::AddScanner { gate, .. } => return check_gate(gate),

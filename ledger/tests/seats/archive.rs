@@ -4,7 +4,7 @@
 use boxoffice_ledger::command::{
     ArchiveCommand, ArchiveFile, Audited, PaymentCommand, SeatCommand,
 };
-use boxoffice_ledger::ids::{ArchiveId, Request, RequestId};
+use boxoffice_ledger::ids::{ArchiveId, EventId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Actor, RefundReport};
 use boxoffice_ledger::model::tickets::TicketAction;
@@ -107,22 +107,32 @@ struct File {
     pieces: Vec<ArchiveCommand>,
 }
 
+/// The commands that archive a settled event and bring it back.
+pub fn round_trip(ledger: &SeatLedger, event: EventId) -> Vec<SeatCommand> {
+    let File { archive, pieces, .. } = file_of(ledger, event);
+    [archive].into_iter().chain(pieces).map(SeatCommand::Archive).collect()
+}
+
 fn write_file(ledger: &SeatLedger) -> File {
-    let encoded = ledger.archive_codec().encode(ledger.event(event()).unwrap()).unwrap();
+    file_of(ledger, event())
+}
+
+fn file_of(ledger: &SeatLedger, event: EventId) -> File {
+    let encoded = ledger.archive_codec().encode(ledger.event(event).unwrap()).unwrap();
     let id = ArchiveId::new(
         SLOT,
         &[encoded.file_digest.0.to_be_bytes(); 2].concat().try_into().unwrap(),
     );
     let file = ArchiveFile { id, bytes: encoded.content.len() as u32, digest: encoded.file_digest };
     let piece = |(number, bytes): (u32, &[u8])| ArchiveCommand::Recall {
-        event: event(),
+        event,
         file: id,
         offset: number * 100,
         bytes: bytes.to_vec(),
     };
     File {
         archive: ArchiveCommand::Archive {
-            event: event(),
+            event,
             file,
             digest: encoded.digest,
             fences: ledger.stubs().fences(),
@@ -141,7 +151,7 @@ fn archive(ledger: &mut SeatLedger) -> File {
 }
 
 /// Settles the event, and takes it through its file. Returns false if something keeps it in memory.
-pub fn archive_and_recall(ledger: &mut SeatLedger) -> bool {
+fn archive_and_recall(ledger: &mut SeatLedger) -> bool {
     settle(ledger);
     let file = write_file(ledger);
     let is_archived = run(ledger, &file.archive) == SeatOutcome::Done;
@@ -442,4 +452,17 @@ proptest! {
             );
         }
     }
+}
+
+#[test]
+fn a_debt_holds_up_the_archive_until_it_is_written_off() {
+    let mut script = Script::new(house::on_sale(&house::plan("S A=1"), &house::terms()));
+    for line in
+        ["hold A1 user=9 id=h1 office=yes", "sell h1 cash user=9 to=1", "cancel", "refundnext"]
+    {
+        script.run(line);
+    }
+    assert!(!archive_and_recall(&mut script.ledger));
+    script.run("elsewhere o1 r1 unpaid");
+    assert!(archive_and_recall(&mut script.ledger));
 }

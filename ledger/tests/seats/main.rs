@@ -4,11 +4,10 @@
 
 mod archive;
 mod blocks_random;
-mod books_random;
+mod dates;
 mod hostile;
 mod house;
 mod money;
-mod money_random;
 mod oracle;
 mod price;
 mod price_random;

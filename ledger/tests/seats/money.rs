@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{RefundId, Request};
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::states::RefundState;
 
-use crate::house::{SLOT, event};
+use crate::house::SLOT;
 use crate::script::{
     Words, actor, attempt_id, moment, number, order_id, repeated, ticket_id, user_id,
 };
@@ -19,7 +19,7 @@ pub fn refund_id(name: &str) -> RefundId {
 }
 
 pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) -> PaymentCommand {
-    let event = event();
+    let event = words.event();
     let order = || order_id(names[0]);
     let attempt = || attempt_id(names[1]);
     let code = || words.get("code").map_or_else(|| "no".into(), repeated);
@@ -112,8 +112,11 @@ fn report(order: &str, text: &str) -> RefundReport {
     }
 }
 
-/// `r1`, `for2` for the exchange by `o2`, or `event`  for the refund of a cancelled event.
+/// `r1`, `k1` for `void key=k1`, `for2` for the exchange by `o2`, or `event` for a cancellation.
 fn refund_of(order: &str, name: &str) -> RefundId {
+    if name.starts_with('k') {
+        return RefundId(number(name));
+    }
     if name.starts_with("for") {
         return RefundId(order_id(name).0 | 0xfffe);
     }

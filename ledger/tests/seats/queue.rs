@@ -26,7 +26,7 @@ use boxoffice_ledger::model::queue::{
 use boxoffice_ledger::seats::Queue;
 use boxoffice_ledger::time::Millis;
 
-use crate::house::{START, event};
+use crate::house::START;
 use crate::script::{Words, bounds, moment, number, repeated, user_id};
 
 pub fn person(name: &str) -> PersonId {
@@ -64,7 +64,7 @@ fn terms(words: &Words<'_>) -> QueueTerms {
 }
 
 pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
-    let event = event();
+    let event = words.event();
     let incarnation = words.number("incarnation").unwrap_or(0);
     let reason = words.get("reason").map_or_else(|| "because".into(), repeated);
     let control = |action| QueueCommand::Control { request, event, action, reason: reason.clone() };

@@ -357,11 +357,15 @@ pub fn refunds(order: &Order) -> String {
         .iter()
         .map(|dispute| format!("{}={:?} {}", dispute.id, dispute.state, dispute.amount));
     let owed = (order.owed() > 0).then(|| format!("owed {}", order.owed()));
-    let exchange = order
-        .replaces
-        .iter()
-        .map(|old| format!("exchange {:?} {}", old.state, old.refund(order.total)));
+    let exchange =
+        order.replaces.iter().map(|old| format!("exchange {:?} {}", old.state, old.refund()));
     refunds.chain(disputes).chain(exchange).chain(owed).collect::<Vec<_>>().join(", ")
+}
+
+pub fn places(sale: &EventSale, order: OrderId) -> String {
+    let records = sale.order_ref(order).unwrap().tickets().filter_map(|(id, _)| sale.ticket(id));
+    let names = records.map(|one| one.seat.map_or(one.section, |seat| seat_name(sale, seat)));
+    names.collect::<Vec<_>>().join(" ")
 }
 
 pub fn open_refund(open: &OpenRefund) -> String {

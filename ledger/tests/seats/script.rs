@@ -5,8 +5,8 @@
 //! `pay h1 user=1 [order=o1] [attempt=p1]`, `confirm o1 p1 N`, `fail|unknown|captured o1 p1`,
 //! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`,
 //! `ack 1=3`, `pulse`, `scan in|out o1/0 epoch=1 gate=North [nonce=n1] [doors=0s-100s]
-//! [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw o1/0 user=1`, `claim o1/0 user=2
-//! email=b@x`, and those of `money.rs`, `promo.rs`, `price.rs`, `queue.rs` and `staff.rs`.
+//! [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw|reissue o1/0 user=1`, `claim o1/0
+//! user=2 email=b@x`, and those of `money.rs`, `promo.rs`, `price.rs`, `queue.rs` and `staff.rs`.
 //!
 //! In `scan`, `bad` instead of a ticket is an invalid code, and `elsewhere` makes it a code of
 //! another event. Without `nonce` the scan is a new one. `hand` is a scan without a code, and
@@ -21,7 +21,8 @@
 //!
 //! `hold ... replaces=o1/0+o1/1` begins an exchange, `replace o2 [doors=9s]` refunds the old
 //! tickets, and `replaced o2` records that reply. Their queries are `exchangeable replaces=o1/0
-//! user=1`, `exchanges` and `settled`. With `date=other`, they count as those of another event.
+//! user=1`, `exchanges` and `settled`. `reseat A2 Floor*1 tickets=o1/0+o1/1 user=1 [until=9s]`
+//! is a change of seats, and `places o1` shows its result. `raise` leaves the first feature level.
 //!
 //! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`,
 //! `area Floor`, `has user=1`, `see h1`, `promos`, `allocations`, `price 0`, `history 0`, `due`,
@@ -34,14 +35,15 @@ use boxoffice_ledger::command::{
 use boxoffice_ledger::ids::{
     AttemptId, EventId, Hex, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId,
 };
+use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::model::origin::Origin;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::model::promos::PromoAction;
-use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
-use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, SeatChange, TicketAction};
+use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, RefundRequest, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
@@ -53,7 +55,9 @@ pub struct Script {
     pub ledger: SeatLedger,
     /// That of the last command.
     pub outcome: SeatOutcome,
-    at: Timestamp,
+    pub at: Timestamp,
+    /// The event that lines are about. See `dates.rs`.
+    pub event: EventId,
     next_key: u128,
     changes: Vec<Change>,
 }
@@ -65,7 +69,7 @@ pub struct Words<'a> {
 }
 
 impl<'a> Words<'a> {
-    fn of(line: &'a str) -> Self {
+    pub fn of(line: &'a str) -> Self {
         let (named, plain) =
             line.split_whitespace().partition::<Vec<_>, _>(|word| word.contains('='));
         Self { plain, named: named.iter().map(|word| word.split_once('=').unwrap()).collect() }
@@ -78,6 +82,10 @@ impl<'a> Words<'a> {
     pub fn number(&self, name: &str) -> Option<u64> {
         self.get(name)
             .map(|value| value.parse().unwrap_or_else(|_| panic!("{name}={value} is no number")))
+    }
+
+    pub fn event(&self) -> EventId {
+        crate::dates::event_of(self.number("on").unwrap_or(0))
     }
 
     pub fn has(&self, word: &str) -> bool {
@@ -145,11 +153,18 @@ fn section(sale: &EventSale, name: &str) -> SectionIndex {
 
 impl Script {
     pub fn new(ledger: SeatLedger) -> Self {
-        Self { ledger, outcome: SeatOutcome::Done, at: START, next_key: 1000, changes: Vec::new() }
+        Self {
+            ledger,
+            outcome: SeatOutcome::Done,
+            at: START,
+            event: event(),
+            next_key: 1000,
+            changes: Vec::new(),
+        }
     }
 
     pub fn sale(&self) -> &EventSale {
-        self.ledger.event(event()).unwrap()
+        self.ledger.event(self.event).unwrap()
     }
 
     /// Runs a line and returns its reply as text.
@@ -165,23 +180,33 @@ impl Script {
         if let Some(reply) = self.ask(&words) {
             return reply;
         }
+        let command = self.parse(line, &words);
+        let reply = self.apply(line, &command);
+        render::reply(self.sale(), &reply)
+    }
+
+    /// Also advances the clock to the line's time.
+    pub fn parse(&mut self, line: &str, words: &Words<'_>) -> SeatCommand {
         let at = words.get("at").map(|at| {
             let seconds: f64 = at.strip_suffix('s').unwrap().parse().unwrap();
             START.plus(Millis((seconds * 1000.0) as u64))
         });
         self.at = at.unwrap_or_else(|| self.at.plus(Millis::from_secs(1)));
-        let command = self.command(&words);
-        let command =
-            if line.starts_with("audited ") { audited(user_id(9), command) } else { command };
+        let command = self.command(words);
+        if line.starts_with("audited ") { audited(user_id(9), command) } else { command }
+    }
+
+    /// Also checks the encodings and the invariants.
+    pub fn apply(&mut self, line: &str, command: &SeatCommand) -> Reply<SeatOutcome> {
         self.changes.clear();
-        let bytes = SeatLedger::encode_command(&command);
+        let bytes = SeatLedger::encode_command(command);
         assert_eq!(SeatLedger::decode_command(&bytes), Ok(command.clone()));
 
-        let reply = apply_recorded(&mut self.ledger, self.at, &command, &mut self.changes);
+        let reply = apply_recorded(&mut self.ledger, self.at, command, &mut self.changes);
         assert_eq!(SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)), Ok(reply.clone()));
         self.ledger.check_invariants().unwrap_or_else(|what| panic!("after {line:?}: {what}"));
         self.outcome = reply.outcome.clone();
-        render::reply(self.sale(), &reply)
+        reply
     }
 
     /// What a node does with a hold before it goes to the log.
@@ -201,7 +226,7 @@ impl Script {
         decided.map_or_else(|| "to the log".into(), |reply| render::reply(self.sale(), &reply))
     }
 
-    fn ask(&self, words: &Words<'_>) -> Option<String> {
+    pub fn ask(&self, words: &Words<'_>) -> Option<String> {
         let sale = self.sale();
         let name = words.plain.get(1).copied().unwrap_or_default();
         Some(match words.plain[0] {
@@ -220,7 +245,7 @@ impl Script {
             }
             "round" => self
                 .ledger
-                .sale_round(event(), self.ledger.now())
+                .sale_round(self.event, self.ledger.now())
                 .map_or_else(|| "none".into(), |round| round.to_string()),
             "counts" => render::counts(sale.totals()),
             "section" => render::counts(sale.section_counts()[usize::from(section(sale, name).0)]),
@@ -309,7 +334,8 @@ impl Script {
             }
             "exchanges" => self.ledger.open_exchanges(100).len().to_string(),
             "settled" => format!("{:?}", sale.check_settled(self.ledger.at())),
-            "exchangeable" => format!("{:?}", self.quote(words).map(|old| old.refund_max)),
+            "exchangeable" => format!("{:?}", self.quote(words).map(|old| old.refund())),
+            "places" => render::places(sale, order_id(name)),
             "packed" => Hex(&sale.packed_states()).to_string(),
             _ => return staff::ask(&self.ledger, words),
         })
@@ -317,7 +343,7 @@ impl Script {
 
     fn command(&mut self, words: &Words<'_>) -> SeatCommand {
         let names = &words.plain[1..];
-        let event = event();
+        let event = words.event();
         let request = self.request(words);
         let attempt = |place: usize| attempt_id(names[place]);
         match words.plain[0] {
@@ -413,7 +439,7 @@ impl Script {
                 action: TicketAction::Scan(scan(words, self.next_key)),
             },
             "gate" => SeatCommand::Ticket { request, event, action: set_gate(words) },
-            "offer" | "withdraw" | "claim" => {
+            "offer" | "withdraw" | "claim" | "reissue" => {
                 SeatCommand::Ticket { request, event, action: give(words) }
             }
             "reserve" | "unreserve" => SeatCommand::Reservation {
@@ -423,6 +449,8 @@ impl Script {
                 action: self.reservation(words),
             },
             "replace" | "replaced" => self.exchange_step(words),
+            "reseat" => SeatCommand::Ticket { request, event, action: self.seat_change(words) },
+            "raise" => SeatCommand::Raise(Level::newest()),
             "pulse" => SeatCommand::Pulse,
             "reprice" | "policy" => self.price(words, request),
             "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {
@@ -434,8 +462,7 @@ impl Script {
 
     fn exchange_step(&self, words: &Words<'_>) -> SeatCommand {
         let mut open = self.ledger.open_exchanges(100).into_iter();
-        let mut open = open.find(|open| open.order == order_id(words.plain[1])).unwrap();
-        open.old = Exchange { event: event(), ..(*open.old).clone() }.into();
+        let open = open.find(|open| open.order == order_id(words.plain[1])).unwrap();
         SeatCommand::Payment(match words.plain[0] {
             "replace" => open.refund(moment(words.get("doors").unwrap_or("999999s"))),
             _ => open.end(&self.outcome).unwrap(),
@@ -446,13 +473,24 @@ impl Script {
         let tickets: Vec<_> = words.get("replaces").unwrap().split('+').map(ticket_id).collect();
         let wanted =
             RefundRequest::of_buyer(user_id(words.number("user").unwrap()), &tickets, None, 0);
-        let mut old = self.sale().quote_exchange(&wanted, moment("1000s"), self.ledger.now())?;
-        old.event.0 += u128::from(words.get("date").is_some());
-        Ok(old)
+        self.sale().quote_exchange(&wanted, moment("1000s"), self.ledger.now())
+    }
+
+    fn seat_change(&self, words: &Words<'_>) -> TicketAction {
+        let Choice::Chosen { seats, areas } = self.choice(words) else {
+            unreachable!("seats and places")
+        };
+        TicketAction::ChangeSeats(SeatChange {
+            tickets: words.get("tickets").unwrap().split('+').map(ticket_id).collect(),
+            seats,
+            areas,
+            actor: actor(words),
+            until: moment(words.get("until").unwrap_or("1000s")),
+        })
     }
 
     fn price(&self, words: &Words<'_>, request: Request) -> SeatCommand {
-        let event = event();
+        let event = words.event();
         let level = price::level(words.plain[1]);
         if words.plain[0] == "policy" {
             let text = words.plain.get(2).map_or_else(|| words.get("is").unwrap(), |text| *text);
@@ -563,7 +601,7 @@ fn scan(words: &Words<'_>, next_key: u128) -> Scan {
         nonce: words.get("nonce").map_or(next_key, number) as u64,
         direction: if words.plain[1] == "out" { Direction::Out } else { Direction::In },
         claim: (words.plain[2] != "bad").then(|| Claim {
-            event: if words.has("elsewhere") { EventId(1) } else { event() },
+            event: if words.has("elsewhere") { EventId(1) } else { words.event() },
             ticket: ticket_id(words.plain[2]),
             epoch: words.number("epoch").unwrap_or(1) as u32,
         }),
@@ -610,6 +648,7 @@ fn give(words: &Words<'_>) -> TicketAction {
     let email = |name| words.get(name).map_or_else(String::new, repeated);
     match words.plain[0] {
         "offer" => TicketAction::Offer { ticket, user, to: email("to"), is_silent: false },
+        "reissue" => TicketAction::Reissue { ticket, user },
         "withdraw" => TicketAction::Withdraw { ticket, user },
         _ => TicketAction::Claim { ticket, user, email: email("email") },
     }

@@ -15,7 +15,6 @@ use boxoffice_ledger::model::ticket_types::{TYPES_MAX, TypeNumber};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 
-use crate::house::event;
 use crate::script::{
     Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id,
 };
@@ -24,7 +23,7 @@ use crate::{money, render, terms};
 /// One of the commands above, or else one about money.
 pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
     let names = &words.plain[1..];
-    let event = event();
+    let event = words.event();
     let user = |name| user_id(words.number(name).unwrap());
     match words.plain[0] {
         "correct" => SeatCommand::SetTerms {
@@ -93,7 +92,7 @@ fn corrected(sale: &EventSale, words: &Words<'_>) -> SaleTerms {
     words
         .named
         .iter()
-        .filter(|(name, _)| !["v", "start", "at"].contains(name))
+        .filter(|(name, _)| !["v", "start", "at", "on"].contains(name))
         .for_each(|word| terms::change(&mut new, *word));
     SaleTerms {
         version: words.number("v").map_or(new.version + 1, |version| version as u32),
@@ -102,7 +101,7 @@ fn corrected(sale: &EventSale, words: &Words<'_>) -> SaleTerms {
 }
 
 pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
-    let sale = ledger.event(event()).unwrap();
+    let sale = ledger.event(words.event()).unwrap();
     let name = words.plain.get(1).copied().unwrap_or_default();
     let order = || sale.order_ref(order_id(name)).unwrap();
     let priced = |number: Option<TypeNumber>, price: u64| {

@@ -1,6 +1,6 @@
 //! Runs the tables in `tests/cases/seats`. A case is a block of lines: `case: what it shows`,
 //! `house: ...` (see `house.rs`), optionally `terms: ...` (see `terms.rs`; `unopened` leaves the
-//! sale closed), then lines `command -> reply`.
+//! sale closed), then lines `command -> reply` (see `script.rs` and `dates.rs`).
 //!
 //! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the
 //! difference before you keep it.
@@ -12,20 +12,24 @@ use std::path::Path;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
 
+use crate::dates::Dates;
 use crate::house::{self, frames};
 use crate::script::Script;
 use crate::terms;
 
-fn begin(plan: &str, words: &str) -> Script {
+fn begin(plan: &str, words: &str) -> Dates {
     let terms =
         terms::changed(house::terms(), words.split_whitespace().filter(|word| *word != "unopened"));
     let open = !words.contains("unopened");
     let plan = house::plan(plan);
-    Script::new(if open { house::on_sale(&plan, &terms) } else { house::published(&plan, &terms) })
+    Dates::new(if open { house::on_sale(&plan, &terms) } else { house::published(&plan, &terms) })
 }
 
-fn end(script: Option<Script>, title: &str) {
-    let Some(script) = script else { return };
+fn end(dates: Option<Dates>, title: &str) {
+    dates.iter().flat_map(|dates| &dates.groups).for_each(|group| check_snapshot(group, title));
+}
+
+pub fn check_snapshot(script: &Script, title: &str) {
     let copy = SeatLedger::read_snapshot(&mut frames(&script.ledger).into_iter())
         .unwrap_or_else(|error| panic!("{title}: {error}"));
     assert_eq!(copy.digest(), script.ledger.digest(), "{title}: the snapshot has another digest");
@@ -39,7 +43,7 @@ fn end(script: Option<Script>, title: &str) {
 
 /// Runs a file. Returns its text with the actual replies, and a description of each line that
 /// differs.
-fn run(text: &str, name: &str) -> (String, Vec<String>) {
+pub fn run(text: &str, name: &str) -> (String, Vec<String>) {
     let mut out = String::new();
     let mut wrong = Vec::new();
     let mut script = None;

@@ -53,10 +53,11 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
             terms.refunds.keep_fixed = fixed.parse().unwrap();
         }
         ("exchange", fee) => {
-            terms.exchange = fee
-                .parse()
-                .ok()
-                .map(|keep_fixed| ExchangeTerms { keep_fixed, before_start: Millis(0) })
+            terms.exchange = fee.parse().ok().map(|keep_fixed| ExchangeTerms {
+                keep_fixed,
+                before_start: Millis(0),
+                until: None,
+            })
         }
         ("tax", value) => terms.tax.0 = value.parse().unwrap(),
         ("orphan", _) => terms.orphan_rule = true,

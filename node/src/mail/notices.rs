@@ -5,7 +5,7 @@ use boxoffice_api::backend::{EventView, SaleStage, TicketView};
 use boxoffice_api::pages::palette::{self, Colors};
 use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::accounts::{Account, AccountLedger, Notice, NoticeKind};
-use boxoffice_ledger::command::{EventStatus, OrderRecord, Role};
+use boxoffice_ledger::command::{Deadline, EventStatus, OrderRecord, Role};
 use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::model::backup::LostOrder;
 use boxoffice_ledger::model::orders::{Actor, Order, TaxRate};
@@ -16,7 +16,7 @@ use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::FluentArgs;
 
-use super::{Button, Compose, Email, MailedTicket};
+use super::{Button, Compose, Email, MailedTicket, exchanges};
 use crate::texts::{Texts, args};
 use crate::tickets::{Printed, Symbol, pdf, png, type_name};
 
@@ -24,8 +24,8 @@ use crate::tickets::{Printed, Symbol, pdf, png, type_name};
 type Content = (&'static str, FluentArgs<'static>, String);
 
 /// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has
-/// the same news. `tickets` is the link to their tickets. `sold` is the order of a refund, from the
-/// event's group.
+/// the same news. `tickets` is the link to their tickets. `sold` is the order of a refund or an
+/// exchange, from the event's group. `other` is the other event of that exchange.
 pub fn render(
     texts: &Texts,
     notice: &Notice,
@@ -33,6 +33,7 @@ pub fn render(
     event: &EventView,
     tickets: &str,
     sold: Option<&Order>,
+    other: Option<&EventView>,
 ) -> Option<Email> {
     let account = ledger.user(notice.user)?;
     let is_cancelled = is_cancelled(event);
@@ -52,35 +53,33 @@ pub fn render(
     };
     let message = organiser_message(texts, event, &notice.news);
     let (id, args, lines) = match notice.news {
-        NoticeKind::Ordered(order) => with_receipt("ordered", order)?,
+        NoticeKind::Ordered(order) => match sold.and_then(exchanges::replaced) {
+            Some(old) => {
+                let (id, args, receipt) = with_receipt("ordered-exchange", order)?;
+                let dates = exchanges::dates(texts, other, Some(event));
+                (id, args, dates + &exchanges::amounts(texts, event, old) + &receipt)
+            }
+            None => with_receipt("ordered", order)?,
+        },
         NoticeKind::Refunded { order, amount, tax } => {
             // A payout at the box office comes after the e-mail about the cancellation.
             let is_cancelled =
                 is_cancelled && !(amount > 0 && sold.is_some_and(|sold| sold.in_person.is_some()));
             let order = ledger.order(notice.user, order)?;
-            let outcome = refunded(
-                texts,
-                event,
-                &order,
-                &ledger.tickets_in(notice.user, order.id),
-                amount,
-                tax,
-                sold,
-            );
+            let own = ledger.tickets_in(notice.user, order.id);
             let receipt =
                 texts.format("receipt-number", &args!(receipt = order.receipt.to_string()));
-            let mut refunds = sold.iter().flat_map(|sold| sold.refunds.iter());
-            let id = if is_cancelled {
-                "refunded-cancelled"
-            } else if refunds
-                .rfind(|one| one.amount == amount)
-                .is_some_and(|one| one.replaced_by.is_some())
+            if let Some(refund) =
+                sold.and_then(|sold| exchanges::refund(sold, amount)).filter(|_| !is_cancelled)
             {
-                "refunded-exchanged"
+                let outcome = exchanges::outcome(texts, event, &order, &own, refund, tax);
+                let dates = exchanges::dates(texts, Some(event), other);
+                ("refunded-exchanged", args!(outcome), dates + &receipt)
             } else {
-                "refunded"
-            };
-            (id, args!(outcome), format!("{}\n{receipt}", facts(texts, event)))
+                let outcome = refunded(texts, event, &order, &own, amount, tax, sold);
+                let id = if is_cancelled { "refunded-cancelled" } else { "refunded" };
+                (id, args!(outcome), format!("{}\n{receipt}", facts(texts, event)))
+            }
         }
         NoticeKind::RefundFailed { amount, .. } => {
             let amount = texts.money(Money { amount, currency: event.event.terms.currency });
@@ -96,6 +95,9 @@ pub fn render(
         NoticeKind::ChargedBack(order) => with_receipt("charged-back", order)?,
         NoticeKind::Received(ticket) => with_ticket("received", ticket),
         NoticeKind::NewCode(ticket) => with_ticket("new-code", ticket),
+        NoticeKind::SeatsChanged(order) => {
+            seats_changed(texts, event, &ledger.tickets_in(notice.user, order))
+        }
         NoticeKind::Given(ticket) => with_ticket("given", ticket),
         NoticeKind::OfferDeclined(ticket) => with_ticket("offer-declined", ticket),
         NoticeKind::Lost(ticket) => {
@@ -136,6 +138,7 @@ pub fn organiser_message(texts: &Texts, view: &EventView, news: &NoticeKind) -> 
         NoticeKind::Changed { .. }
         | NoticeKind::Ordered(_)
         | NoticeKind::Received(_)
+        | NoticeKind::SeatsChanged(_)
         | NoticeKind::NewCode(_) => &view.event.announcement,
         _ => "",
     };
@@ -214,6 +217,13 @@ fn is_cancelled(event: &EventView) -> bool {
         || event.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::Cancelled)
 }
 
+/// Lists all that the holder still has of these tickets, also those that kept their seats.
+fn seats_changed(texts: &Texts, event: &EventView, tickets: &[TicketRecord]) -> Content {
+    let kept = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved);
+    let places = Vec::from_iter(kept.map(|ticket| place(texts, event, ticket))).join("\n");
+    ("seats-changed", FluentArgs::new(), format!("{}\n\n{places}", facts(texts, event)))
+}
+
 /// A change of an event. `known_start` is the start that the recipient knew.
 fn changed(texts: &Texts, event: &EventView, known_start: Timestamp, is_waiting: bool) -> Content {
     let args = args!(
@@ -238,7 +248,7 @@ fn details(texts: &Texts, view: &EventView) -> String {
         Reentry::Daily => texts.get("entry-daily"),
         Reentry::Times(times) => texts.format("entry-times", &args!(times)),
     };
-    let transfer = match entry.transfer_until {
+    let transfer = match event.known_deadline(Deadline::Transfers) {
         _ if !entry.transfer => texts.get("transfer-never"),
         Some(until) => texts.format("transfer-until", &args!(until = date(texts, view, until))),
         None => texts.get("transfer-always"),
@@ -271,12 +281,7 @@ fn refunded(
     let unpaid = sold.and_then(|sold| {
         sold.refunds.iter().find(|refund| refund.by == Actor::System && refund.amount > 0)
     });
-    let paid = if tax > 0 {
-        let percent = percent(texts, order.tax);
-        texts.format("amount-with-tax", &args!(amount = money(amount), tax = money(tax), percent))
-    } else {
-        money(amount)
-    };
+    let paid = amount_with_tax(texts, order, amount, tax);
     let back = match (amount, unpaid) {
         (0, _) if order.total == 0 => texts.get("back-free"),
         (0, Some(refund)) if is_in_person => {
@@ -359,6 +364,16 @@ pub fn ordered(
     )
 }
 
+/// Both are in minor units. A tax of zero is not named.
+pub(super) fn amount_with_tax(texts: &Texts, order: &OrderRecord, amount: u64, tax: u64) -> String {
+    let money = |amount| texts.money(Money { amount, currency: order.currency });
+    if tax == 0 {
+        return money(amount);
+    }
+    let percent = percent(texts, order.tax);
+    texts.format("amount-with-tax", &args!(amount = money(amount), tax = money(tax), percent))
+}
+
 fn percent(texts: &Texts, rate: TaxRate) -> String {
     texts.decimal(rate.to_string().trim_end_matches('%'))
 }
@@ -404,7 +419,7 @@ fn facts(texts: &Texts, event: &EventView) -> String {
 }
 
 /// When an event starts. A cancelled one gets no new date, so people recognise it by its old one.
-fn start(texts: &Texts, event: &EventView) -> String {
+pub(super) fn start(texts: &Texts, event: &EventView) -> String {
     if event.event.is_undated && !is_cancelled(event) {
         texts.get("no-date")
     } else {
@@ -418,7 +433,7 @@ fn date(texts: &Texts, event: &EventView, at: Timestamp) -> String {
 }
 
 /// Section, row and seat of a ticket, and its type.
-fn place(texts: &Texts, event: &EventView, ticket: &TicketRecord) -> String {
+pub(super) fn place(texts: &Texts, event: &EventView, ticket: &TicketRecord) -> String {
     let parts = [("place-row", &ticket.row), ("place-seat", &ticket.seat_name)]
         .into_iter()
         .filter(|(_, name)| !name.is_empty());

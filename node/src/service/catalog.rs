@@ -11,6 +11,7 @@ mod shifted_starts;
 pub mod summaries_worker;
 pub mod venues;
 pub mod views_worker;
+mod warnings;
 
 use parking_lot::Mutex;
 

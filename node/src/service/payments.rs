@@ -5,6 +5,7 @@ mod calls;
 mod check;
 mod exchange;
 mod metrics;
+mod options;
 pub mod orders;
 mod pay;
 pub mod provider_reports;
@@ -13,6 +14,7 @@ pub mod reconcile;
 pub mod reconcile_worker;
 pub mod records;
 mod refund;
+mod seat_change;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

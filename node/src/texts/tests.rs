@@ -97,6 +97,7 @@ fn the_code_has_no_words_of_its_own_and_names_only_texts_that_exist() {
     let sources = [
         include_str!("../mail/notices.rs"),
         include_str!("../mail/incidents.rs"),
+        include_str!("../mail/exchanges.rs"),
         include_str!("../service/mail/notices.rs"),
         include_str!("../tickets.rs"),
         include_str!("../tickets/pdf.rs"),

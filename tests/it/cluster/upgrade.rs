@@ -30,7 +30,7 @@ pub async fn bootstrap_at_first_level(cluster: &Cluster) {
     cluster.wait_ready().expect("the cluster is ready");
 }
 
-/// Checks that a node refuses presales and exchanges, and does not offer PayPal.
+/// Checks that a node refuses presales, exchanges and changes of seats, and does not offer PayPal.
 async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
     let presale = json!({"code": "FANS", "presale": true, "from": "2020-01-01T00:00:00Z"});
     let copy =
@@ -40,6 +40,10 @@ async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
         (format!("/event/{event}/promo"), presale),
         ("/event".into(), copy),
         (hold.clone(), json!({"seats": [5], "replaces": order["tickets"]})),
+        (
+            format!("/order/{}/seats", shop::id(order)),
+            json!({"seats": [5], "tickets": order["tickets"]}),
+        ),
     ] {
         shop::eventually(&format!("the refusal of {path}"), TIMEOUT, async || {
             let reply = staff.try_post(&path, &new_key(), &body).await.expect("a response");

@@ -191,6 +191,8 @@ impl Script<'_, '_> {
         self.call(&buyer, "getOrder", &order, Value::Null).await;
         self.call(&staff, "getOrder", &order, Value::Null).await;
         self.call(&buyer, "listOrders", &[("limit", "1")], Value::Null).await;
+        let change = json!({"tickets": [orders[0]["tickets"][0]], "seats": [SEATS - 1]});
+        self.call(&staff, "changeSeats", &order, change).await;
         self.call(&buyer, "getOrderOptions", &order, Value::Null).await;
         self.call(&buyer, "refundOrder", &order, json!({"reason": "We are ill."})).await;
         self.call(&buyer, "getOrder", &order, Value::Null).await;

@@ -9,6 +9,7 @@ use boxoffice_tests::shop::{self, Terms, eventually, id};
 use boxoffice_tests::{faketime, people};
 use serde_json::{Value, json};
 
+use super::seat_change::change_seats;
 use crate::{backup, shared};
 
 /// A date for 40 euros and one for 55, with a fee of 2. With two event groups, each has one.
@@ -51,6 +52,19 @@ pub async fn reaches(client: &Client, order: &Value, pointer: &str, value: &str)
             .filter(|order| order.pointer(pointer) == Some(&json!(value)))
     })
     .await
+}
+
+/// Buys what the body of a hold names. Returns the order once its money is captured.
+pub async fn buy(buyer: &Client, event: &str, body: &Value) -> Value {
+    let held = buyer.post(&format!("/event/{event}/hold"), body).await.expect(201);
+    let order = shop::pay(buyer, event, &id(&held)).await.expect(200);
+    reaches(buyer, &order["id"], "/payment", "captured").await
+}
+
+/// What the caller can do with the first ticket of an order.
+pub async fn options(caller: &Client, order: &Value) -> Value {
+    let ticket = order["tickets"][0].as_str().expect("a ticket");
+    caller.get(&format!("/order/{}/options?tickets={ticket}", id(order))).await.expect(200)
 }
 
 /// What the provider has paid back for an order's only refund.
@@ -151,7 +165,9 @@ async fn a_restore_that_loses_the_new_order_names_both() {
     let [from, to] = dates(&cluster, &admin).await;
     backup::shipped(&cluster).await;
     let old = shop::buy(&buyer, &from, 0).await;
+    let moved = shop::buy(&buyer, &from, 1).await;
     let cut = backup::shipped(&cluster).await;
+    let _ = change_seats(&buyer, &moved, &[2]).await.expect(200);
     let new = begin(&buyer, &to, &old).await;
     approve(&cluster, &new).await;
     refunded(&buyer, &old["id"]).await;
@@ -165,4 +181,5 @@ async fn a_restore_that_loses_the_new_order_names_both() {
     assert_eq!([&lost["order"], &lost["replaces"]], [&new["order"], &old["id"]]);
     assert_eq!(lost["outstanding"]["amount"], 0);
     reaches(&admin, &old["id"], "/state", "refunded").await;
+    assert_eq!(shop::seat_states(&admin, &from, 9).await[..3], [0, 2, 0], "the change is lost");
 }

@@ -16,6 +16,7 @@ import { ProblemsBanner } from "./problems.js";
 import { Takings } from "./takings.js";
 import { Team } from "./team.js";
 import { Venues } from "./venues.js";
+import { WarningsBanner } from "./warnings.js";
 
 export const assets = [
   ...["shared/sale/buy.css", "console/console.css", "vendor/uplot.css"],
@@ -89,7 +90,7 @@ export default function Console({ params }) {
         </div>
       </header>
       ${allowed.includes("cluster") && page !== "cluster" && html`<${ProblemsBanner} />`}
-      <main id="main" tabindex="-1" key=${user?.id}>${content()}</main>
+      <main id="main" tabindex="-1" key=${user?.id}><${WarningsBanner} />${content()}</main>
       <${OverlapQuestion} />
     </div>
   `;

@@ -4,6 +4,7 @@
 import { ApiError, newKey } from "../shared/api.js";
 import { api, session, useInterval } from "../shared/shop.js";
 import { useLayoutEffect, useState } from "../vendor/preact.js";
+import { noteWarnings } from "./warnings.js";
 
 /** @import { List } from "../types.js" */
 
@@ -76,6 +77,7 @@ export async function write(method, path, body, { version, isQuiet = false, key 
   try {
     const answer = await api.request(method, path, { body, key, version });
     keys.delete(request);
+    noteWarnings(answer);
     return answer;
   } catch (error) {
     if (error instanceof ApiError && !error.unknown && !error.isTemporary) keys.delete(request);

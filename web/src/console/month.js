@@ -10,7 +10,13 @@
  * @property {number[]} figures the `FIGURES`
  */
 
-/** The number of sold tickets, and then amounts in minor units. */
+/**
+ * Tickets sold less those taken back. Negative for a period in which more came back.
+ * @param {Schema<"Takings">} takings
+ */
+export const netTickets = (takings) => takings.tickets - takings.refunded_tickets;
+
+/** The `netTickets`, and then amounts in minor units. */
 export const FIGURES = /** @type {const} */ ([
   "tickets",
   "gross",
@@ -37,7 +43,7 @@ export const linesOf = ({ lines }, series) =>
       currency,
       payment,
       rate,
-      figures: FIGURES.map((name) => takings[name]),
+      figures: FIGURES.map((name) => (name === "tickets" ? netTickets(takings) : takings[name])),
     }))
     .filter(({ date, figures }) => (!series || date.series === series) && figures.some(Boolean));
 

@@ -1,25 +1,13 @@
-// The exchange that a buyer has begun in this tab. It lasts until they pay or give it up.
+// The URL names the tickets that are being exchanged, as `?exchange=ID,ID`. So an exchange survives
+// a reload, a login and a new tab, as long as each link on its way passes it on.
 
-import { deviceStore, stored, tabStore, USER } from "./storage.js";
-
-/**
- * @typedef {{event: string, series?: string, date: string, tickets: string[]}} Exchange `date` is
- *   the start of the old event, in words
- */
-
-const place = () => `boxoffice.exchange.${stored(deviceStore, USER).id}`;
-
-export const beginExchange = (/** @type {Exchange} */ exchange) =>
-  tabStore.setItem(place(), JSON.stringify(exchange));
-
-export const endExchange = () => tabStore.removeItem(place());
+/** The ids in the page's URL, ascending; none during an ordinary purchase. */
+export const exchangedTickets = () =>
+  [...new Set(new URLSearchParams(location.search).get("exchange")?.match(/\w+/g))].sort();
 
 /**
- * The exchange that a purchase for this event would complete.
- * @param {{id: string, series?: string}} event
- * @returns {Exchange | null}
+ * @param {string} path without a query
+ * @param {string[]} [tickets] by default, those of this page
  */
-export function exchangeFor({ id, series }) {
-  const begun = stored(tabStore, place());
-  return begun.event === id || (series && begun.series === series) ? begun : null;
-}
+export const withExchange = (path, tickets = exchangedTickets()) =>
+  tickets.length > 0 ? `${path}?exchange=${tickets}` : path;

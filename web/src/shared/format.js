@@ -1,6 +1,6 @@
 // Amounts, dates and the state of a sale, in the user's language. Pure functions.
 
-import { DATE_LOCALE, language, t } from "./texts.js";
+import { DATE_LOCALE, hasText, language, t } from "./texts.js";
 import { SINCE, ZONES } from "./zones.js";
 
 /** @import { Schema } from "../types.js" */
@@ -314,6 +314,16 @@ export function isPresale(event, now) {
     saleState(event, now) === "scheduled" && Date.parse(from) <= now && now < Date.parse(until)
   );
 }
+
+/**
+ * Why a buyer cannot exchange tickets, or change their seats.
+ * @param {string} [reason] from the options of their order
+ */
+export const exchangeRefusalText = (reason) =>
+  t(
+    [`exchange-refused-${reason}`, `error-wrong_state-${reason}`].find(hasText) ??
+      "exchange-refused",
+  );
 
 /**
  * The terms of exchange; empty if there is none, or no longer.

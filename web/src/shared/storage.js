@@ -10,8 +10,10 @@ export const queuePlace = (/** @type {string} */ event) => `boxoffice.queue.${ev
 /**
  * The place in a store of an event's selection, as `{seats, areas, promo, intent}`.
  * @param {{id: string, layout: string}} event
+ * @param {string[]} [replaces] the tickets of an exchange, which has its own selection
  */
-export const selectionPlace = ({ id, layout }) => `boxoffice.selection.${id}.${layout}`;
+export const selectionPlace = ({ id, layout }, replaces = []) =>
+  ["boxoffice.selection", id, layout, ...replaces].join(".");
 /** The next document needs these, and cannot ask the server. They fall back to a cookie. */
 const NEEDED_LATER = /^boxoffice\.(language$|queue\.)/;
 

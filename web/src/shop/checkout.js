@@ -2,7 +2,8 @@
 // stays in place whatever happens to the hold.
 
 import { ApiError } from "../shared/api.js";
-import { Checkout } from "../shared/sale/checkout.js";
+import { Checkout, surplusOf } from "../shared/sale/checkout.js";
+import { withExchange } from "../shared/exchange.js";
 import {
   announcement,
   exchangeText,
@@ -53,6 +54,23 @@ const placesOf = (hold) =>
   hold.seats.map(({ section, row, name }) => ({ section, row, seat: name }));
 
 /**
+ * Empty if there is none, or if it is not known.
+ * @param {Hold} hold
+ */
+function surplusText(hold) {
+  const amount = surplusOf(hold);
+  return amount ? money({ ...hold.total, amount }, { exact: true }) : "";
+}
+
+/**
+ * A link that continues the exchange of a hold. Without a hold, it continues that of the URL.
+ * @param {string} path
+ * @param {Hold | null} hold
+ */
+const linkFor = (path, hold) =>
+  hold ? withExchange(path, hold.replaces?.tickets ?? []) : withExchange(path);
+
+/**
  * The checkout of a hold, and the error while its state is not known.
  * @param {string} event
  * @param {string} id
@@ -77,7 +95,8 @@ function useCheckout(event, id) {
   useLayoutEffect(() => {
     if (phase === "done")
       navigate(order ? `/tickets?order=${order}&event=${event}` : "/tickets", { replace: true });
-    else if (hold) history.replaceState(history.state, "", `/checkout/${event}/${hold.id}`);
+    else if (hold)
+      history.replaceState(history.state, "", linkFor(`/checkout/${event}/${hold.id}`, hold));
   }, [phase, hold?.id]);
   return { checkout, error, look: () => look() };
 }
@@ -97,7 +116,7 @@ export default function Pay({ params }) {
   // The last hold stays on the screen while the next page loads.
   const last = useRef(/** @type {Hold | null} */ (null));
   const hold = (last.current = checkout.hold ?? checkout.ended ?? last.current);
-  const seats = `/e/${params.event}/seats`;
+  const seats = linkFor(`/e/${params.event}/seats`, hold);
 
   let content = html`<${Failure} error=${eventError ?? error} retry=${() => (reload(), look())} />`;
   if (!user && error instanceof ApiError && error.status === 401) {
@@ -121,7 +140,7 @@ export default function Pay({ params }) {
       <header class="buy-top">
         <h1>${t("pay-title")}</h1>
         <${Clock} checkout=${checkout} />
-        <a class="plain" href="/e/${params.event}">${t("close")}</a>
+        <a class="plain" href=${linkFor(`/e/${params.event}`, hold)}>${t("close")}</a>
       </header>
       <main id="main" tabindex="-1" class=${event && hold && user ? "" : "is-empty"}>
         ${content}
@@ -155,6 +174,8 @@ function Clock({ checkout }) {
 function Summary({ event, hold }) {
   const saved = hold.discount?.amount ? money(hold.discount, { exact: true }) : null;
   const tax = taxText(hold);
+  const surplus = surplusText(hold);
+  const carried = { surplus, count: hold.replaces?.tickets.length ?? 0 };
   return html`
     <section class="summary">
       <${Poster} event=${event} />
@@ -167,6 +188,7 @@ function Summary({ event, hold }) {
         </ul>
         ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
         <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
+        ${surplus && html`<p>${t("exchange-surplus", carried)}</p>`}
         ${tax && html`<p>${tax}</p>`}
       </div>
     </section>
@@ -230,7 +252,7 @@ function Payment({ event, hold, checkout, provider }) {
   const onSubmit = (/** @type {Event} */ submit) => (submit.preventDefault(), isOff || run(pay));
   const release = async () => {
     await checkout.release();
-    if (checkout.phase === "choosing") navigate(`/e/${event.id}`, { replace: true });
+    if (checkout.phase === "choosing") navigate(linkFor(`/e/${event.id}`, hold), { replace: true });
   };
   const { name, publishable_key: key } = provider.data ?? {};
   // A node of 0.1.0 lists none.
@@ -329,21 +351,26 @@ function Payment({ event, hold, checkout, provider }) {
  * Both amounts of an exchange.
  * @param {{hold: Hold}} props
  */
-function Exchange({ hold: { replaces, total } }) {
+function Exchange({ hold }) {
+  const { replaces, total } = hold;
   if (!replaces) return null;
   const [paid, refund, fee] = [total, replaces.refund, replaces.fee].map((one) =>
     money(one, { exact: true }),
   );
   const count = replaces.tickets.length;
-  const lost = { ...total, amount: replaces.refund_max.amount - replaces.refund.amount };
-  if (replaces.refund.amount === 0)
-    return html`<p class="notice error">${t("exchange-nothing", { count })}</p>`;
-  return html`
+  const surplus = surplusText(hold);
+  const warning = surplus && t("exchange-cheaper", { surplus });
+  const amounts = html`
     <p class="notice">
-      <b>${t("exchange-amounts", { paid, refund })}</b> ${t("exchange-void", { count })}${" "}
-      ${t(replaces.fee.amount > 0 ? "exchange-rule-fee" : "exchange-rule", { fee })}${" "}
-      ${lost.amount > 0 && html`<b>${t("exchange-lost", { lost: money(lost) })}</b>`}
+      <b>${t("exchange-amounts", { paid, refund })}</b>${" "}
+      ${replaces.fee.amount > 0 && t("exchange-rule-fee", { fee })} ${t("exchange-void", { count })}
     </p>
+  `;
+  return html`
+    ${warning && html`<p class="notice error" role="status">${warning}</p>`}
+    ${replaces.refund.amount > 0
+      ? amounts
+      : html`<p class="notice error">${t("exchange-nothing", { count })}</p>`}
   `;
 }
 
@@ -440,10 +467,15 @@ function Ended({ event, checkout, hold }) {
     const seats = hold.seats.map(({ index }) => index);
     const areas = hold.areas?.map(({ index, quantity }) => [index, quantity]);
     const keep = () =>
-      tabStore.setItem(selectionPlace(event), JSON.stringify({ seats, areas, promo: hold.promo }));
+      tabStore.setItem(
+        selectionPlace(event, hold.replaces?.tickets),
+        JSON.stringify({ seats, areas, promo: hold.promo }),
+      );
     return html`
       <p class="notice error" role="alert">${t("hold-lost")}</p>
-      <a class="button wide" href="/e/${id}/seats" onClick=${keep}>${t("choose-again")}</a>
+      <a class="button wide" href=${linkFor(`/e/${id}/seats`, hold)} onClick=${keep}>
+        ${t("choose-again")}
+      </a>
     `;
   }
   return html`

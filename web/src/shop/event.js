@@ -1,7 +1,7 @@
 // The page of one event: what it is, what it costs, and the one next step.
 
 import { ApiError } from "../shared/api.js";
-import { endExchange, exchangeFor } from "../shared/exchange.js";
+import { exchangedTickets } from "../shared/exchange.js";
 import {
   exchangeText,
   isOver,
@@ -25,6 +25,7 @@ import { html, useEffect } from "../vendor/preact.js";
 import { Dates } from "./event/dates.js";
 import { NextStep } from "./event/step.js";
 
+/** @import { OldTickets } from "../shared/sale/exchange.js" */
 /** @import { FullEvent, Schema, ViewProps } from "../types.js" */
 
 export const assets = ["shop/event/event.css", "event.ftl"];
@@ -85,9 +86,8 @@ export default function Event({ params }) {
                 ${t("moved-from", { date: longDate(event.previous_start, event.time_zone) })}
               </p>
             `}
-          <${Exchanging} event=${event} />
           <${Announcement} text=${event.announcement} />
-          <${NextStep} event=${event}><${Levels} levels=${levels} /><//>
+          <${Step} event=${event} levels=${levels} />
           ${hasPrices && html`<${Types} event=${event} />`}
           ${corrected.length > 0 && html`
             <${Lazy}
@@ -127,19 +127,20 @@ export default function Event({ params }) {
   `;
 }
 
-/** @param {{event: FullEvent}} props */
-function Exchanging({ event }) {
-  const begun = exchangeFor(event);
-  if (!begun) return null;
-  const count = begun.tickets.length;
-  return html`
-    <p class="notice">
-      ${t("exchanging", { count, date: begun.date })}${" "}
-      <button type="button" class="link" onClick=${() => (endExchange(), location.reload())}>
-        ${t("exchange-stop")}
-      </button>
-    </p>
+/** @param {{event: FullEvent, levels: Schema<"LevelPrice">[]}} props */
+function Step({ event, levels }) {
+  const draw = (/** @type {OldTickets | undefined} */ old) => html`
+    ${old && html`
+      <p class="notice">
+        ${t("exchanging", { count: old.tickets.length, date: startText(old.event) })}${" "}
+        <a class="link" href="/tickets">${t("exchange-stop")}</a>
+      </p>
+    `}
+    <${NextStep} event=${event} old=${old}><${Levels} levels=${levels} /><//>
   `;
+  if (exchangedTickets().length === 0) return draw(undefined);
+  const load = () => import("./buy/exchange.js");
+  return html`<${Lazy} load=${load} name="WithOldTickets" event=${event} draw=${draw} />`;
 }
 
 /** @param {{error: Error, retry: () => void}} props */

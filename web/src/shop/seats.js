@@ -1,17 +1,19 @@
 // Choosing seats: the map fills the screen, with offers next to it and one bar to continue. Nothing
 // on this page changes the map's size.
 
+import { exchangedTickets, withExchange } from "../shared/exchange.js";
 import { startText, venueText } from "../shared/format.js";
 import { INKS, levelColors } from "../shared/map/paint.js";
 import { useEvent, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
-import { Bar, useSale } from "./buy/bar.js";
+import { Bar, loadExchange, useSale } from "./buy/bar.js";
 import { MapCanvas, MapFoot } from "../shared/sale/map.js";
 import { Advice, adviceOf, areasFor, Filters, Offers, Picked, useOffers } from "./buy/panel.js";
 import { useRedraw } from "../shared/sale/parts.js";
 
+/** @import { OldTickets } from "../shared/sale/exchange.js" */
 /** @import { Sale } from "../shared/sale/sale.js" */
 /** @import { Wish } from "../shared/sale/offers.js" */
 
@@ -22,8 +24,32 @@ const DARK = matchMedia("(prefers-color-scheme: dark)");
 
 /** @param {import("../types.js").ViewProps} props */
 export default function Seats({ params }) {
-  const { data: event, error, reload } = useEvent(params.id);
-  const { sale, error: saleError, load } = useSale(event);
+  const found = useEvent(params.id);
+  const page = (/** @type {object} */ props) => html`
+    <${Page} id=${params.id} found=${found} ...${props} />
+  `;
+  if (!found.data || exchangedTickets().length === 0) return page({});
+  return html`
+    <${Lazy}
+      load=${loadExchange}
+      name="WithOldTickets"
+      event=${found.data}
+      draw=${(/** @type {OldTickets} */ old) => page({ old, key: "exchange" })}
+      frame=${(/** @type {unknown} */ instead) => page({ instead })}
+    />
+  `;
+}
+
+/**
+ * @param {{
+ *   id: string,
+ *   found: ReturnType<typeof useEvent>,
+ *   old?: OldTickets,
+ *   instead?: unknown,
+ * }} props `instead` takes the place of the sale
+ */
+function Page({ id, found: { data: event, error, reload }, old, instead }) {
+  const { sale, error: saleError, load } = useSale(instead ? undefined : event, old);
   const [isList, setIsList] = useState(false);
   useTitle(event && `${t("seats-title")}: ${event.name}`);
   const hasMap = sale !== undefined && sale.model.count > 0;
@@ -37,17 +63,18 @@ export default function Seats({ params }) {
             ${t(isList ? "show-map" : "show-list")}
           </button>
         `}
-        <a class="plain" href="/e/${params.id}">${t("close")}</a>
+        <a class="plain" href=${withExchange(`/e/${id}`)}>${t("close")}</a>
       </header>
       <main
         id="main"
         tabindex="-1"
         class=${hasMap ? "" : "without-map"}
-        aria-busy=${!sale && !error && !saleError}
+        aria-busy=${!sale && !error && !saleError && !instead}
       >
+        ${instead}
         ${hasMap && html`<${Picker} sale=${sale} isList=${isList} />`}
         ${sale && !hasMap && html`
-          <${Lazy} load=${() => import("./buy/areas.js")} name="Areas" event=${event} />
+          <${Lazy} load=${() => import("./buy/areas.js")} name="Areas" event=${event} old=${old} />
         `}
         ${!sale && html`
           <${Failure} error=${event ? saleError : error} retry=${event ? load : reload} />

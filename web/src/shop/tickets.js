@@ -81,6 +81,7 @@ function Own({ user, offer, params, query }) {
     `;
   }
   const order = query.get("order");
+  const moved = Number(query.get("moved"));
   const isEmpty = wallet.isFresh && wallet.isComplete && groups.length === 0 && !order;
   const title = t(isEmpty ? "no-tickets" : "your-tickets");
   const coming = groups.filter(({ isPast }) => !isPast);
@@ -98,6 +99,7 @@ function Own({ user, offer, params, query }) {
     <div class="page wallet">
       <div class="wallet-head">
         <${order ? "h2" : "h1"}>${title}<//>
+        ${moved > 0 && html`<p class="notice good">${t("seats-changed", { count: moved })}</p>`}
         <${Status} wallet=${wallet} />
         ${isEmpty && html`<${GuestHint} />`}
         ${user.role === "guest" && html`<${LogOut} />`}
@@ -181,7 +183,8 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
   const line = (/** @type {Ticket} */ ticket) => html`
     <li key=${ticket.id}>
       <a href="/tickets/${ticket.id}">
-        <b>${placeOf(ticket)}</b> ${ticket.ticket_type && html`<span>${ticket.ticket_type}</span>`}
+        <b>${ticket.awaitedUntil ? t("place-awaited") : placeOf(ticket)}</b>${" "}
+        ${ticket.ticket_type && html`<span>${ticket.ticket_type}</span>`}
         <span class="soft figures">${money(ticket.price)}</span>
         <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>
           ${stateOf(ticket)}

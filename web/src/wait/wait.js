@@ -3,6 +3,7 @@
 
 import "../shared/polyfills.js";
 import { backoff } from "../shared/backoff.js";
+import { exchangedTickets, withExchange } from "../shared/exchange.js";
 import { deviceStore, hasLoginCookie, queuePlace, stored, USER } from "../shared/storage.js";
 import { DATE_LOCALE, hasText, language, loadTexts, t } from "../shared/texts.js";
 import { fault } from "./draw.js";
@@ -42,7 +43,21 @@ const $ = (id) =>
   );
 
 /** Without a queue, people buy on the event's page. */
-const leave = () => location.replace(`/e/${location.pathname.split("/")[2]}`);
+const leave = () => location.replace(withExchange(`/e/${location.pathname.split("/")[2]}`));
+
+/**
+ * This page without a proof. A mailed link does not name the exchange for which the person asked
+ * for it, so the device remembers that.
+ * @param {string} event
+ * @param {boolean} isFromLink
+ */
+function ownUrl(event, isFromLink) {
+  const place = `${queuePlace(event)}.exchange`;
+  const tickets = isFromLink ? stored(deviceStore, place, []) : exchangedTickets();
+  if (tickets.length > 0) deviceStore.setItem(place, JSON.stringify(tickets));
+  else deviceStore.removeItem(place);
+  return withExchange(location.pathname, tickets);
+}
 
 /** The document is the same for everyone, so it has the language of the house until now. */
 async function translate() {
@@ -284,7 +299,7 @@ async function start() {
       if (told.can === "join") await join();
       else {
         if (told.can === "enter") await enter();
-        location.assign(`/e/${id}/seats`);
+        location.assign(withExchange(`/e/${id}/seats`));
       }
     } catch (error) {
       if (/** @type {Refusal} */ (error).status === 404) return leave();
@@ -374,7 +389,7 @@ async function start() {
     render();
   };
   $("check").onclick = check;
-  $("waitlist").href = `/e/${id}`;
+  $("waitlist").href = withExchange(`/e/${id}`);
   // Another tab has changed something.
   addEventListener("storage", ({ key }) => {
     if (key !== KEY || !queue) return;
@@ -418,7 +433,7 @@ async function start() {
   if (signature)
     invitation = { name: fan, proof: [JSON.stringify({ partner: { name: fan, signature } })] };
   if (invitation) own = {};
-  history.replaceState(null, "", location.pathname);
+  history.replaceState(null, "", ownUrl(id, Boolean(invitation)));
   if (!role && !own.pass && terms.identities.includes("account") && hasLoginCookie())
     await refresh();
   for (;;) {

@@ -8,7 +8,7 @@ use boxoffice_ledger::seats::{AllocationView, Tally};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
-use crate::backend::{BackendResult, Caller, Context, Page, Read, WriteContext, Written};
+use crate::backend::{BackendResult, Caller, Context, Page, Problem, Read, WriteContext, Written};
 
 /// A promo code as the event's coordinator sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,6 +21,8 @@ pub struct PromoView {
     /// Number of its uses, and the total of its discounts.
     pub tally: Tally,
     pub currency: Currency,
+    /// Set if it is a presale code that can let nobody buy early.
+    pub warning: Option<Problem>,
 }
 
 /// Seats and places to set aside, or to put back on sale.

@@ -1,7 +1,8 @@
 //! Events and their sales.
 
-use boxoffice_ledger::command::{BlockAction, Event, SaleAction};
+use boxoffice_ledger::command::{BlockAction, Event, SaleAction, SaleTerms};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, PerformerId};
+use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::orders::Receipt;
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::states::SaleState;
@@ -22,6 +23,9 @@ pub struct EventInput {
     /// With version 0, the event is new and gets an id. Otherwise the version is the one that the
     /// change is based on.
     pub event: Event,
+    /// The old terms with their deadlines moved to the new start, which is what buyers can rely
+    /// on; `None` = the stored terms.
+    pub moved_terms: Option<Box<SaleTerms>>,
     /// A venue to create for the event.
     pub venue: Option<VenueInput>,
     /// A plan to store for the event.
@@ -49,6 +53,8 @@ pub struct SavedEvent {
     /// Whether its sale exists and has these terms. Otherwise it soon will (202). Always true for a
     /// draft.
     pub ready: bool,
+    /// The deadlines and presale codes that leave buyers no time.
+    pub warnings: Vec<Problem>,
 }
 
 /// An event with the figures that only its staff see.
@@ -122,6 +128,8 @@ pub trait Events: Send + Sync + 'static {
         write: WriteContext,
         input: EventInput,
     ) -> BackendResult<Written<SavedEvent>>;
+    /// That of the catalog on this node. It decides how deadlines move.
+    fn feature_level(&self) -> Level;
     /// An unsaved draft that equals an event, with the current prices, capacities and blocked seats
     /// of its sale.
     async fn copy_of_event(&self, write: WriteContext, event: EventId) -> BackendResult<EventView>;
@@ -143,7 +151,7 @@ pub trait Events: Send + Sync + 'static {
         event: EventId,
         open: Option<bool>,
         allow_overlap: bool,
-    ) -> BackendResult<Written<EventView>>;
+    ) -> BackendResult<Written<SavedEvent>>;
     /// Moves a published event to another start, or to one that is not known yet. Tickets stay
     /// valid. A `reason` becomes its announcement.
     async fn postpone_event(
@@ -153,7 +161,7 @@ pub trait Events: Send + Sync + 'static {
         starts_at: Option<Timestamp>,
         reason: Option<String>,
         allow_overlap: bool,
-    ) -> BackendResult<Written<EventView>>;
+    ) -> BackendResult<Written<SavedEvent>>;
     /// Opens, pauses, resumes, closes or cancels the sale of an event. Cancelling also removes the
     /// event from lists.
     async fn move_sale(

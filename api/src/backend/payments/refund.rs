@@ -22,10 +22,54 @@ pub struct OrderOptions {
     /// Why a refund would be refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_refusal: Option<Named<StateReason>>,
+    /// For staff. `payment_too_old`: the provider will refuse the refund, so it becomes `owed`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refund_warning: Option<Named<StateReason>>,
     /// Whether the caller holds the named tickets, and can offer them to others.
     pub transferable: bool,
     /// Whether the caller can exchange the named tickets: see `replaces` of a hold.
     pub exchangeable: bool,
+    /// Only if they are `exchangeable`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub exchange: Option<ExchangeQuote>,
+    /// Why an exchange would be refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub exchange_refusal: Option<Named<StateReason>>,
+    /// Whether the caller can move the named tickets to free seats of their price levels. If the
+    /// event has a queue, a buyer must enter from it first.
+    pub seats_changeable: bool,
+    /// Why a change of seats would be refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub seat_change_refusal: Option<Named<StateReason>>,
+    /// Only if the seats can be changed, and are from an allocation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub allocation: Option<FreeInAllocation>,
+}
+
+/// The amounts of an exchange that begins now.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct ExchangeQuote {
+    /// What the tickets have left of their prices. The new ones cost at least this much together.
+    pub worth: MoneyOut,
+    pub fee: MoneyOut,
+    /// What goes back to the old payment: `worth` less `fee`.
+    pub refund: MoneyOut,
+}
+
+/// Where tickets from an allocation can move. Seat maps show it as not for sale.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct FreeInAllocation {
+    /// Labels, as `SECTION-ROW-SEAT`.
+    pub seats: Vec<String>,
+    pub areas: Vec<FreeInArea>,
+}
+
+/// A number of places without seats.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct FreeInArea {
+    /// Its index in the layout.
+    pub area: u16,
+    pub quantity: u32,
 }
 
 #[async_trait]

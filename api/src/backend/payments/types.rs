@@ -196,26 +196,26 @@ pub struct ExchangeView {
     /// `pending` until the new order is captured. After `refused`, the buyer has paid for both.
     /// `cancelled`: an event is cancelled, or the new order has no tickets.
     state: Named<ExchangeState>,
-    /// What goes back to the old payment: the lower of both totals, less `fee`.
-    refund: MoneyOut,
-    /// The refund if the new tickets cost as much as the old ones.
-    refund_max: MoneyOut,
+    /// What the old tickets had left of their prices. The new total is at least this much.
+    worth: MoneyOut,
     fee: MoneyOut,
-    /// Whether the buyer could have refunded the old tickets. A change of date adds no such right.
+    /// What goes back to the old payment: `worth` less `fee` while the exchange is pending, and
+    /// then what it has refunded.
+    refund: MoneyOut,
+    /// Whether the buyer could have refunded the old tickets. An exchange adds no such right.
     refundable: bool,
 }
 
 impl ExchangeView {
-    /// `total` is that of the new tickets, in minor units.
-    pub fn new(old: &Exchange, total: u64, currency: Currency) -> Self {
+    pub fn new(old: &Exchange, currency: Currency) -> Self {
         Self {
             event: Text(old.event),
             order: old.order().map(Text),
             tickets: old.tickets.iter().copied().map(Text).collect(),
             state: Named(old.state),
-            refund: money(old.refund(total), currency),
-            refund_max: money(old.refund(u64::MAX), currency),
+            worth: money(old.worth, currency),
             fee: money(old.fee, currency),
+            refund: money(old.refund(), currency),
             refundable: old.refund_fees.is_some(),
         }
     }

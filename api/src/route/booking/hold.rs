@@ -169,23 +169,27 @@ async fn create(
             {
                 app.limits.wrong_promo(from);
             }
-            match failure {
-                // Alternatives have a price.
-                Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => {
-                    from_failure(
-                        failure,
-                        Some(&PriceList {
-                            prices: app.backend.current_prices(event).into(),
-                            ..PriceList::clone(&price_list)
-                        }),
-                    )
-                }
-                _ => from_failure(failure, Some(&price_list)),
-            }
+            seats_refused(&app, event, &price_list, failure)
         })?;
     let hold = HoldOut::new(&app, &done.value, Some(&price_list), Some(event)).at(done.revision);
     Ok(JsonResponse::written(&done, hold)
         .created(format!("/event/{event}/hold/{}", done.value.hold)))
+}
+
+/// Translates a refusal, with the names of its seats and the prices of alternatives.
+pub(super) fn seats_refused(
+    app: &AppState,
+    event: EventId,
+    price_list: &PriceList,
+    failure: Failure,
+) -> HttpProblem {
+    match failure {
+        Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => {
+            let prices = app.backend.current_prices(event).into();
+            from_failure(failure, Some(&PriceList { prices, ..price_list.clone() }))
+        }
+        _ => from_failure(failure, Some(price_list)),
+    }
 }
 
 /// The context of a request for seats. Trusted addresses have no limits of their own.
@@ -282,7 +286,6 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
     let mut check = Check::default();
     let seats = body.seats.as_ref().map_or(0, Vec::len) as u64;
     let areas = body.areas.as_deref().unwrap_or_default();
-    let places: u64 = areas.iter().map(|area| u64::from(area.quantity)).sum();
     let shape = match &body.best {
         Some(best) => {
             if body.seats.is_some() || body.areas.is_some() {
@@ -299,31 +302,25 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
                     "must contain at least one seat, unless areas or best is set",
                 );
             }
-            if seats > most {
-                check.add_problem(
-                    "/seats",
-                    "too_many",
-                    format!("a hold can have at most {most} seats"),
-                );
-            } else if seats + places > most {
-                check.add_problem(
-                    "/areas",
-                    "too_many",
-                    format!("a hold can have at most {most} seats and places"),
-                );
-            }
-            for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
-                check.add_problem(
-                    format!("/areas/{at}/quantity"),
-                    "out_of_range",
-                    "must be at least 1",
-                );
-            }
+            check_quantities(&mut check, seats, areas, most);
             Shape::Chosen
         }
     };
     check.done()?;
     Ok(shape)
+}
+
+/// Checks that a choice has at most `most` seats and places, and no area without a place.
+pub(super) fn check_quantities(check: &mut Check, seats: u64, areas: &[PlacesBody], most: u64) {
+    let places: u64 = areas.iter().map(|area| u64::from(area.quantity)).sum();
+    if seats > most {
+        check.add_problem("/seats", "too_many", format!("choose at most {most} seats"));
+    } else if seats + places > most {
+        check.add_problem("/areas", "too_many", format!("choose at most {most} seats and places"));
+    }
+    for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
+        check.add_problem(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
+    }
 }
 
 fn choice(
@@ -386,7 +383,7 @@ struct HoldBody {
     #[schemars(with = "Option<Text<HoldId>>")]
     reservation: Option<String>,
     /// For an exchange: as many tickets as the hold has, from one order of the caller in this event
-    /// or its series. They are refunded once the hold is paid.
+    /// or its series. The total is at least their worth. They are refunded once the hold is paid.
     #[schemars(with = "Option<Vec<Text<TicketId>>>", length(min = 1, max = REFUND_TICKETS_MAX))]
     replaces: Option<Vec<String>>,
 }
@@ -430,8 +427,8 @@ pub struct HoldOut<'a> {
     seats: Vec<SeatOut<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     areas: Vec<AreaOut<'a>>,
-    /// If the event has ticket types: one ticket for each seat, then one for each place in the
-    /// areas.
+    /// If the event has ticket types, or in an exchange: one ticket for each seat, then one for
+    /// each place in the areas.
     #[serde(skip_serializing_if = "Option::is_none")]
     tickets: Option<Vec<HeldTicketOut>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -460,7 +457,7 @@ pub struct HoldOut<'a> {
     revision: Option<Text<Revision>>,
 }
 
-/// A ticket of a hold, before any discount.
+/// A ticket of a hold, before any discount, and without the surplus of an exchange.
 #[derive(Serialize, JsonSchema)]
 struct HeldTicketOut {
     /// The name of its type. Absent for the full price.
@@ -517,10 +514,7 @@ impl<'a> HoldOut<'a> {
                 .into_iter()
                 .map(Named)
                 .collect(),
-            replaces: hold
-                .replaces
-                .as_ref()
-                .map(|old| ExchangeView::new(old, hold.total, hold.currency)),
+            replaces: hold.replaces.as_ref().map(|old| ExchangeView::new(old, hold.currency)),
             tax_ppm: hold.tax.map(|rate| rate.0),
             tax: hold.tax.map(|rate| money(rate.included_in(hold.total), hold.currency)),
             expires_at: Rfc3339(hold.expires_at),

@@ -17,6 +17,7 @@ use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
 use crate::http::json::{AmountBody, ListOut, MoneyOut, Rfc3339, clearable, money, nullable};
+use crate::route::catalog::venues::WarningOut;
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -308,6 +309,8 @@ struct PromoOut<'a> {
     created_at: Rfc3339,
     uses: Uses,
     discount: Discounts,
+    /// Has `no_presale` if the opening of the sale leaves this code no time.
+    warnings: Vec<WarningOut>,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -349,6 +352,7 @@ impl<'a> PromoOut<'a> {
             from: terms.from.map(Rfc3339),
             until: terms.until.map(Rfc3339),
             created_at: Rfc3339(promo.created_at),
+            warnings: promo.warning.iter().map(WarningOut::new).collect(),
             uses: Uses {
                 held: promo.tally.held,
                 sold: promo.tally.used,

@@ -1,6 +1,7 @@
 //! The body of `POST /event` and `PATCH /event/{id}`. Both apply it to an event, a blank or an
 //! existing one, and collect all problems.
 
+mod deadlines;
 mod place;
 mod terms;
 
@@ -74,8 +75,8 @@ pub struct EventBody {
     /// Ids or names. A name is created unless you or the operators have a performer with it.
     #[schemars(length(max = PERFORMERS_MAX))]
     performers: Option<Vec<String>>,
-    /// A new start also moves the end of the event, of its sale and of transfers. They keep
-    /// their distance from it on the venue's clock.
+    /// A new start also moves the end of the event and its deadlines. They keep their distance
+    /// from it on the venue's clock.
     #[schemars(extend("format" = "date-time"))]
     starts_at: Option<String>,
     /// Instead of `starts_at`: the time at the venue, such as `2031-05-01T19:30`.
@@ -196,9 +197,16 @@ impl EventBody {
             event.terms.blocked.clear();
         }
         self.apply_display(&mut check, &mut event);
-        self.apply_times(&mut check, &mut event, venue, place.zone.as_ref(), app.now());
+        let read = event.clone();
+        self.apply_times(app, &mut check, &mut event, venue, place.zone.as_ref());
+        let moved = event.clone();
         self.apply_prices(&mut check, &mut event, place.plan());
         terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
+        if let Some(entry) = &self.entry {
+            entry.check_doors(&mut check, [&read, &event]);
+        }
+        let earlier = deadlines::Earlier { read: &read, moved: &moved };
+        deadlines::apply(&self, &mut check, &mut event, earlier, app.now());
         self.check_sale_times(&mut check, &event, app.now());
         if self.copy_of.is_some() && self.pricing.is_none() {
             let from = event.terms.opens_at.unwrap_or(app.now());
@@ -213,6 +221,7 @@ impl EventBody {
         Ok((
             EventInput {
                 event,
+                moved_terms: Some(Box::new(moved.terms)),
                 venue: place.new_venue,
                 plan: place.new_plan,
                 performers,
@@ -294,11 +303,11 @@ impl EventBody {
     /// `zone` is `None` if the venue is invalid.
     fn apply_times(
         &self,
+        app: &App,
         check: &mut Check,
         event: &mut Event,
         old_venue: Option<&Venue>,
         zone: Option<&TimeZone>,
-        now: Timestamp,
     ) {
         let (pointer, start) = match (&self.starts_at, &self.starts_local) {
             (Some(_), Some(_)) => {
@@ -321,10 +330,11 @@ impl EventBody {
             if start == event.starts_at && event.version != 0 {
                 event.planned_local = Some(zones::clock_time(start, zone));
             } else {
-                if start <= now {
+                if start <= app.now() {
                     check.add_problem(pointer, "in_the_past", "must be in the future");
                 }
                 let old_zone = old_venue.map_or(zone, |venue| &venue.time_zone);
+                event.upgrade_deadlines(app.backend.feature_level());
                 zones::move_start(event, start, old_zone, zone);
             }
         }
@@ -342,9 +352,6 @@ impl EventBody {
                 );
             }
             event.set_duration(duration);
-        }
-        if let Some(text) = &self.sales_end_at {
-            event.sales_end = text.as_deref().map(|text| check.timestamp("/sales_end_at", text));
         }
     }
 

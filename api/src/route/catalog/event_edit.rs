@@ -15,9 +15,7 @@ use serde_json::json;
 use super::event_body::EventBody;
 use super::events::{EventFile, EventOut};
 use super::venues::WarningOut;
-use crate::backend::{
-    Caller, Context, EventView, Freshness, Recipients, SavedEvent, WriteContext, Written,
-};
+use crate::backend::{Caller, Context, Freshness, Recipients, SavedEvent, WriteContext, Written};
 use crate::endpoint::extract::{IfMatch, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
@@ -100,11 +98,9 @@ fn transitions(routes: &mut Routes) {
         .post("/event/{id}/postpone", COORDINATOR, EVENTS, postpone)
         .summary("postponeEvent", "Postpone an event")
         .description(
-            "Tickets stay valid, and their holders get an e-mail. The doors, the end of the sale, \
-             the end of transfers and a refund deadline in `until_hours_before` move with the \
-             start. A fixed refund deadline stays. Without `starts_at`, the event gets \
-             `date_unknown`, and none of these times comes until it is postponed again \
-             with a start.",
+            "Tickets stay valid, and their holders get an e-mail. The doors and all deadlines \
+             move with the start. Without `starts_at`, the event gets `date_unknown`, and none of \
+             these times comes until it is postponed again with a start.",
         )
         .request(json!({"starts_at": "2031-09-01T19:30:00+02:00"}))
         .response(200, "The event, with the state `postponed`.")
@@ -212,14 +208,14 @@ async fn postpone(
     write: WriteContext,
     Path(event): Path<EventId>,
     Json(body): Json<PostponeBody>,
-) -> JsonResult<EventOut<'static>> {
+) -> JsonResult<SavedEventOut<'static>> {
     let mut check = Check::default();
     let starts_at = body.starts_at.map(|text| check.future("/starts_at", &text, app.now()));
     let reason = body.reason.map(|text| check.lines("/reason", &text, ANNOUNCEMENT_CHARS_MAX));
     check.done()?;
     let allow_overlap = body.allow_overlap == Some(true);
     let done = app.backend.postpone_event(write, event, starts_at, reason, allow_overlap).await?;
-    Ok(written(&done, &done.value))
+    Ok(written(&done, &Problems::default()))
 }
 
 async fn publish(
@@ -227,36 +223,31 @@ async fn publish(
     write: WriteContext,
     Path(event): Path<EventId>,
     Json(body): Json<PublishBody>,
-) -> JsonResult<EventOut<'static>> {
+) -> JsonResult<SavedEventOut<'static>> {
     let allow_overlap = body.allow_overlap == Some(true);
     let done = app.backend.publish_event(write, event, body.open_sale, allow_overlap).await?;
-    Ok(written(&done, &done.value))
+    Ok(written(&done, &Problems::default()))
 }
 
 /// The response to a write. Its ETag is the event's version, which `If-Match` is compared with.
-fn written<T>(done: &Written<T>, view: &EventView) -> JsonResponse<EventOut<'static>> {
-    JsonResponse::written(done, EventOut::new(view, Expand::default()).at(done.revision))
-        .etag(view.event.version)
+fn written(done: &Written<SavedEvent>, of_plan: &Problems) -> JsonResponse<SavedEventOut<'static>> {
+    let view = &done.value.view;
+    let mut warnings = WarningOut::list(of_plan);
+    warnings.extend(done.value.warnings.iter().map(WarningOut::new));
+    let event = EventOut::new(view, Expand::default()).at(done.revision);
+    JsonResponse::written(done, SavedEventOut { event, warnings }).etag(view.event.version)
 }
 
 fn saved(
     done: &Written<SavedEvent>,
-    warnings: &Problems,
+    of_plan: &Problems,
     status: StatusCode,
 ) -> JsonResponse<SavedEventOut<'static>> {
-    let SavedEvent { view, ready } = &done.value;
-    let out = SavedEventOut {
-        event: EventOut::new(view, Expand::default()).at(done.revision),
-        warnings: WarningOut::list(warnings),
-    };
-    JsonResponse::written(done, out).etag(view.event.version).status(if *ready {
-        status
-    } else {
-        StatusCode::ACCEPTED
-    })
+    written(done, of_plan).status(if done.value.ready { status } else { StatusCode::ACCEPTED })
 }
 
-/// An event with the warnings about the plan in the request.
+/// An event with warnings: about the plan in the request, and about deadlines and presale codes
+/// that leave buyers no time.
 #[derive(Serialize, JsonSchema)]
 struct SavedEventOut<'a> {
     #[serde(flatten)]

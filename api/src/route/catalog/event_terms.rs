@@ -1,6 +1,6 @@
 //! The terms of an event in responses: entry, refunds and ticket types.
 
-use boxoffice_ledger::command::{Event, RefundWho, SaleTerms};
+use boxoffice_ledger::command::{Deadline, Due, Event, RefundWho, SaleTerms};
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
 use boxoffice_ledger::model::tickets::{Doors, Reentry};
 use schemars::JsonSchema;
@@ -38,8 +38,17 @@ impl EntryTermsOut {
             doors_close_at: event.known_time(close).map(Rfc3339),
             doors_after_s: terms.doors_after.map(|after| after.0 / 1000),
             transfer: terms.transfer,
-            transfer_until: terms.transfer_until.map(Rfc3339),
+            transfer_until: event.known_deadline(Deadline::Transfers).map(Rfc3339),
         }
+    }
+}
+
+/// The `until_hours_before` of a deadline; `None` if it has a fixed time, or no such field.
+pub fn hours_before(event: &Event, deadline: Deadline) -> Option<u64> {
+    match event.due(deadline) {
+        Due::Before(span) => Some(span.0 / 3_600_000),
+        Due::Unset => (deadline != Deadline::Sale && event.has_default(deadline)).then_some(0),
+        Due::At(_) => None,
     }
 }
 
@@ -49,7 +58,7 @@ pub struct RefundPolicyOut {
     who: Named<RefundWho>,
     #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<Rfc3339>,
-    /// Present if `until` moves with the start.
+    /// Absent if the deadline was set as a time; 0 = when the doors open.
     #[serde(skip_serializing_if = "Option::is_none")]
     until_hours_before: Option<u64>,
     keep_bps: u32,
@@ -59,14 +68,10 @@ pub struct RefundPolicyOut {
 impl RefundPolicyOut {
     pub fn new(event: &Event) -> Self {
         let SaleTerms { refunds, currency, .. } = &event.terms;
-        let follows_start = refunds.who == RefundWho::Buyer && refunds.until.is_none();
         Self {
             who: Named(refunds.who),
-            until: event.refunds_until(refunds).and_then(|at| event.known_time(at)).map(Rfc3339),
-            until_hours_before: refunds
-                .before_start
-                .map(|before| before.0 / 3_600_000)
-                .or(follows_start.then_some(0)),
+            until: event.known_deadline(Deadline::Refunds).map(Rfc3339),
+            until_hours_before: hours_before(event, Deadline::Refunds),
             keep_bps: refunds.keep_bps,
             keep_fixed: money(refunds.keep_fixed, *currency),
         }
@@ -79,16 +84,17 @@ pub struct ExchangeTermsOut {
     /// Absent while the event has no date.
     #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<Rfc3339>,
-    /// Rounded down; 0 = an hour before the doors open.
-    until_hours_before: u64,
+    /// Absent if the deadline was set as a time; 0 = an hour before the doors open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until_hours_before: Option<u64>,
     keep_fixed: MoneyOut,
 }
 
 impl ExchangeTermsOut {
     pub fn of(event: &Event) -> Option<Self> {
         event.terms.exchange.map(|terms| Self {
-            until: event.known_time(event.exchanges_until(terms)).map(Rfc3339),
-            until_hours_before: terms.before_start.0 / 3_600_000,
+            until: event.known_deadline(Deadline::Exchanges).map(Rfc3339),
+            until_hours_before: hours_before(event, Deadline::Exchanges),
             keep_fixed: money(terms.keep_fixed, event.terms.currency),
         })
     }

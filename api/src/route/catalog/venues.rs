@@ -187,7 +187,7 @@ async fn put_plan(
     RawBody(body): RawBody,
 ) -> JsonResult<VenuePlanOut<'static>> {
     let imported = query.read(body).await?;
-    let done = app.backend.put_plan(write, venue, imported.plan).await?;
+    let done = app.backend.put_plan(write.renewed(), venue, imported.plan).await?;
     let venue = VenueOut::new(&done.value).at(done.revision);
     Ok(JsonResponse::written(&done, VenuePlanOut::new(venue, &imported.warnings))
         .status(StatusCode::CREATED)
@@ -382,7 +382,7 @@ struct VenuePlanOut<'a> {
     warnings_total: usize,
 }
 
-/// A warning about an upload.
+/// Something that was accepted, but may be a mistake.
 #[derive(Serialize, JsonSchema)]
 pub struct WarningOut {
     pointer: String,
@@ -397,6 +397,14 @@ impl<'a> VenuePlanOut<'a> {
 }
 
 impl WarningOut {
+    pub fn new(problem: &crate::backend::Problem) -> Self {
+        Self {
+            pointer: problem.pointer.clone(),
+            code: problem.code,
+            detail: problem.detail.clone(),
+        }
+    }
+
     /// The first warnings.
     pub fn list(problems: &Problems) -> Vec<Self> {
         problems

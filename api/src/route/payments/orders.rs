@@ -12,8 +12,8 @@ use serde::Serialize;
 use strum::VariantNames;
 
 use crate::backend::{
-    AttemptView, Caller, DisputeView, ExchangeView, OrderView, People, PersonOut, Progress,
-    RefundView, Revision,
+    AttemptView, BackendResult, Caller, Context, DisputeView, ExchangeView, OrderView, People,
+    PersonOut, Progress, RefundView, Revision,
 };
 use crate::endpoint::extract::{Linearizable, Paging, Path};
 use crate::endpoint::response::{JsonResponse, JsonResult};
@@ -50,13 +50,7 @@ async fn show(
     Path(order): Path<OrderId>,
 ) -> JsonResult<OrderOut> {
     let found = app.backend.order(cx, caller, order).await?;
-    let OrderView { event, currency, order } = &found.value;
-    let out = if caller.role >= Role::Seller {
-        let people = app.backend.people(cx, vec![order.user]).await?;
-        OrderOut::for_staff(*event, *currency, order, &people)
-    } else {
-        OrderOut::for_buyer(*event, *currency, order)
-    };
+    let out = OrderOut::for_caller(&app, cx, caller, &found.value).await?;
     Ok(JsonResponse::read(&found, out))
 }
 
@@ -177,6 +171,21 @@ impl OrderOut {
         }
     }
 
+    /// Staff also see the buyer's name and address, the attempts and the disputes.
+    pub async fn for_caller(
+        app: &App,
+        cx: Context,
+        caller: Caller,
+        view: &OrderView,
+    ) -> BackendResult<Self> {
+        let OrderView { event, currency, order } = view;
+        if caller.role < Role::Seller {
+            return Ok(Self::for_buyer(*event, *currency, order));
+        }
+        let people = app.backend.people(cx, vec![order.user]).await?;
+        Ok(Self::for_staff(*event, *currency, order, &people))
+    }
+
     fn for_buyer(event: EventId, currency: Currency, order: &Order) -> Self {
         let unless_zero = |amount: u64| (amount > 0).then(|| money(amount, currency));
         let refunds = order.refunds.iter().map(|one| RefundView::new(order.id, one, currency));
@@ -227,10 +236,7 @@ impl OrderOut {
                 None if paid.total > 0 && paid.tickets > 0 => Some(Named(PaymentMethod::Card)),
                 _ => None,
             },
-            replaces: paid
-                .replaces
-                .as_ref()
-                .map(|old| ExchangeView::new(old, paid.total, paid.currency)),
+            replaces: paid.replaces.as_ref().map(|old| ExchangeView::new(old, paid.currency)),
             revision: revision.map(Text),
             ..Self::new(&record)
         }

@@ -26,10 +26,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/order/{id}/options", GUEST, TICKETS, options)
         .summary("getOrderOptions", "Ask what a refund would pay, and what else tickets allow")
-        .description(
-            "Available to the buyer, to staff who may refund the order, and to the holder of the \
-             named tickets.",
-        )
+        .description("Available to the buyer, to staff, and to the holder of the named tickets.")
         .response(200, "The result of the ledger's rules at this moment.")
         .read();
     routes

@@ -263,6 +263,28 @@ impl Booking for Fake {
 }
 
 #[async_trait]
+impl SeatChanges for Fake {
+    async fn event_of_order(
+        &self,
+        _: Context,
+        _: Caller,
+        _: OrderId,
+        _: Vec<TicketId>,
+    ) -> BackendResult<EventId> {
+        self.stub()
+    }
+
+    async fn change_seats(
+        &self,
+        _: WriteContext,
+        _: OrderId,
+        _: SeatChangeInput,
+    ) -> BackendResult<Written<OrderView>> {
+        self.stub()
+    }
+}
+
+#[async_trait]
 impl Refunds for Fake {
     async fn order_options(
         &self,
@@ -377,6 +399,7 @@ fn paid_order(id: OrderId, user: UserId) -> Order {
         tax: TaxRate(190_000),
         adjustments: vec![],
         online_tender: None,
+        seat_changes: None,
         replaces: None,
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use boxoffice_api::backend::*;
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
+use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::states::SaleState;
@@ -55,6 +56,10 @@ impl Events for Fake {
         self.stub()
     }
 
+    fn feature_level(&self) -> Level {
+        Level::newest()
+    }
+
     async fn save_event(
         &self,
         _: WriteContext,
@@ -80,7 +85,7 @@ impl Events for Fake {
         view.sale
             .iter_mut()
             .for_each(|sale| sale.has_dynamic_pricing = !view.event.terms.pricing.is_empty());
-        self.written(SavedEvent { view, ready })
+        self.written(SavedEvent { view, ready, warnings: Vec::new() })
     }
 
     async fn copy_of_event(&self, _: WriteContext, _: EventId) -> BackendResult<EventView> {
@@ -107,10 +112,10 @@ impl Events for Fake {
         event: EventId,
         _: Option<bool>,
         _: bool,
-    ) -> BackendResult<Written<EventView>> {
+    ) -> BackendResult<Written<SavedEvent>> {
         self.enter("publish_event")?;
         self.known(event)?;
-        self.written(self.view(None))
+        self.written(SavedEvent { view: self.view(None), ready: true, warnings: Vec::new() })
     }
 
     async fn postpone_event(
@@ -120,7 +125,7 @@ impl Events for Fake {
         starts_at: Option<Timestamp>,
         _: Option<String>,
         _: bool,
-    ) -> BackendResult<Written<EventView>> {
+    ) -> BackendResult<Written<SavedEvent>> {
         self.enter("postpone_event")?;
         self.known(event)?;
         let mut view = self.view(None);
@@ -129,7 +134,7 @@ impl Events for Fake {
             Some(start) => changed.move_start(start, |_| None),
             None => changed.is_undated = true,
         }
-        self.written(view)
+        self.written(SavedEvent { view, ready: true, warnings: Vec::new() })
     }
 
     async fn cancel_event(

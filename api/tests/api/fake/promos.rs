@@ -21,7 +21,15 @@ impl Fake {
 
     fn the_promo(&self, code: &str, terms: PromoTerms, active: bool) -> PromoView {
         let tally = Tally { held: 1, used: 2, reserved: 300, spent: 600, tickets: 0 };
-        PromoView { code: code.into(), terms, active, created_at: EXPIRES, tally, currency: euro() }
+        PromoView {
+            code: code.into(),
+            terms,
+            active,
+            created_at: EXPIRES,
+            tally,
+            currency: euro(),
+            warning: None,
+        }
     }
 
     fn summer(&self) -> PromoTerms {

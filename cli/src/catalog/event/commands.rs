@@ -224,6 +224,9 @@ pub(super) async fn create(args: CreateArgs) -> anyhow::Result<ExitCode> {
     let made =
         definite_result(&key, args.common.connection.client()?.post("/event", &body, &key).await)?;
     print_object(args.common.output, &made);
+    for warning in made["warnings"].as_array().into_iter().flatten() {
+        eprintln!("warning: {} {}", cell(&warning["pointer"]), cell(&warning["detail"]));
+    }
     eprintln!("next: boxoffice event seats {}", cell(&made["id"]));
     Ok(ExitCode::SUCCESS)
 }

@@ -460,3 +460,19 @@ fn everyone_on_a_waiting_list_is_told_of_a_cancellation_once() {
     );
     assert_eq!(waiting(&ledger, Mail::Bulk).len(), 2);
 }
+
+#[test]
+fn a_change_of_seats_queues_one_notice_at_any_epoch() {
+    let mut ledger = AccountLedger::default();
+    deliver(&mut ledger, vec![ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false)]);
+    for epoch in [2, 99] {
+        let Delivery::Ticket(old) = ticket(ADA, 10, epoch, false) else { unreachable!("a ticket") };
+        let new = TicketRecord { seat: Some(SeatIndex(old.epoch)), ..old };
+        let change = vec![ticket(ADA, 11, epoch, false), Delivery::Ticket(new)];
+        assert_eq!(
+            deliver(&mut ledger, change.clone()),
+            [(ADA, NoticeKind::SeatsChanged(order_id(5)))]
+        );
+        assert_eq!(deliver(&mut ledger, change), []);
+    }
+}

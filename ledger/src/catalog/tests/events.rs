@@ -1,7 +1,7 @@
 //! The doors and deadlines of an event follow its start and its duration.
 
 use super::*;
-use crate::command::RefundPolicy;
+use crate::command::{Deadline, RefundPolicy};
 use crate::model::tickets::{Doors, Reentry};
 
 fn hours(count: u64) -> Millis {
@@ -37,7 +37,7 @@ fn doors_stay_open_until_the_event_ends_unless_the_terms_close_them() {
 }
 
 #[test]
-fn a_relative_deadline_follows_the_start_in_both_directions_and_a_fixed_one_only_forward() {
+fn at_the_first_level_a_fixed_deadline_for_refunds_only_moves_forward() {
     let relative = RefundPolicy {
         who: RefundWho::Buyer,
         before_start: Some(hours(24)),
@@ -51,6 +51,24 @@ fn a_relative_deadline_follows_the_start_in_both_directions_and_a_fixed_one_only
             (event.refunds_until(&relative), event.refunds_until(&fixed)),
             (Some(hour(deadlines.0)), Some(hour(deadlines.1)))
         );
+    }
+}
+
+#[test]
+fn a_deadline_that_moved_at_the_first_level_survives_a_copy_and_the_upgrade() {
+    let mut event = published();
+    event.terms.refunds.until = Some(hour(70));
+    event.upgrade_deadlines(crate::level::Level::FIRST);
+    event.move_start(hour(90), |_| None);
+    assert_eq!((event.terms.refunds.until, event.terms.moves), (Some(hour(70)), None));
+
+    let mut copy = Event { status: EventStatus::Draft, ..event.clone() };
+    copy.forget_moves();
+    event.upgrade_deadlines(crate::level::Level::SECOND);
+    for mut event in [copy, event] {
+        assert_eq!(event.deadline(Deadline::Refunds), Some(hour(60)));
+        event.move_start(hour(200), |_| None);
+        assert_eq!(event.deadline(Deadline::Refunds), Some(hour(170)));
     }
 }
 

@@ -1,5 +1,6 @@
 //! The terms and records of exchanges. `seats/payments/exchange.rs` has their steps.
 
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -8,8 +9,16 @@ use strum::{IntoStaticStr, VariantNames};
 
 use super::{Order, order_of};
 use crate::ids::{EventId, OrderId, TicketId};
+use crate::outcome::{Rejection, StateReason};
 use crate::states::{AttemptState, OrderState};
-use crate::time::Millis;
+use crate::time::{Millis, Timestamp};
+
+/// How often in a row a ticket can be exchanged online. Each time costs the house the provider's
+/// fee.
+pub const EXCHANGES_MAX: u8 = 3;
+
+/// How often a buyer can change the seats of an order.
+pub const SEAT_CHANGES_MAX: u8 = 5;
 
 /// On which terms buyers exchange an event's tickets. Once it has buyers, they can only improve.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -20,6 +29,9 @@ pub struct ExchangeTerms {
     /// The fee for each ticket, in minor units.
     #[n(1)]
     pub keep_fixed: u64,
+    /// A fixed deadline, in place of `before_start`.
+    #[n(2)]
+    pub until: Option<Timestamp>,
 }
 
 /// The tickets that a hold or an order replaces. Amounts are in minor units.
@@ -27,24 +39,46 @@ pub struct ExchangeTerms {
 pub struct Exchange {
     #[n(0)]
     pub event: EventId,
-    /// All of one order.
+    /// All of one order, ascending.
     #[n(1)]
     pub tickets: Vec<TicketId>,
-    /// The fee for all of them.
+    /// The name of each one's type; `None` = the full price.
     #[n(2)]
-    pub fee: u64,
-    /// The refund if the new tickets cost at least as much. In the end, what was refunded.
+    pub types: Vec<Option<String>>,
+    /// What they have left of their prices. The new tickets cost at least this much together, or a
+    /// cheap seat would turn "no refunds" into cash.
     #[n(3)]
-    pub refund_max: u64,
-    /// The provider refunds only multiples of this; 0 = any amount.
+    pub worth: u64,
+    /// The part of their worth that the house keeps.
     #[n(4)]
-    pub step: u64,
-    /// `keep_bps` and `keep_fixed` with which the buyer could have refunded them; `None` = not at
-    /// all. The new tickets get no better terms.
+    pub fee: u64,
+    /// The provider refunds only multiples of this; 0 = any amount.
     #[n(5)]
-    pub refund_fees: Option<(u32, u64)>,
+    pub step: u64,
+    /// The fees for which the buyer could have refunded them; `None` = not at all. The new tickets
+    /// get no better terms.
     #[n(6)]
+    pub refund_fees: Option<RefundFees>,
+    /// If the new event opens refunds after this time, `refund_fees` no longer apply.
+    #[n(7)]
+    pub quoted_at: Timestamp,
+    /// The number of exchanges in a row that led to the old tickets.
+    #[n(8)]
+    pub earlier_exchanges: u8,
+    #[n(9)]
     pub state: ExchangeState,
+    /// What the old order refunded; 0 unless the state is `Done`.
+    #[n(10)]
+    pub refunded: u64,
+}
+
+/// What the house keeps of each ticket that a buyer returns, as in a refund policy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct RefundFees {
+    #[n(0)]
+    pub keep_bps: u32,
+    #[n(1)]
+    pub keep_fixed: u64,
 }
 
 #[derive(
@@ -72,14 +106,27 @@ impl Exchange {
         self.tickets.first().map(|ticket| order_of(*ticket).0)
     }
 
-    /// What the buyer gets back if the new tickets cost `total`. The lower of both totals counts,
-    /// or a cheap seat would turn "no refunds" into cash.
-    pub fn refund(&self, total: u64) -> u64 {
-        if self.state != ExchangeState::Pending {
-            return self.refund_max;
+    /// What goes back to the old payment: the quote while it is pending, and then the result.
+    pub fn refund(&self) -> u64 {
+        if self.state == ExchangeState::Pending { self.quoted_refund() } else { self.refunded }
+    }
+
+    /// Checks before the payment that a `fresh` quote still refunds what the buyer was told.
+    ///
+    /// # Errors
+    /// If money has gone back to the old order meanwhile.
+    pub fn check_against(&self, fresh: &Self) -> Result<(), Rejection> {
+        if fresh.quoted_refund() < self.quoted_refund() {
+            return Err(StateReason::WorthChanged.refusal(
+                "the old order has had a refund since: release the hold, and choose again",
+            ));
         }
-        let amount = total.saturating_sub(self.fee).min(self.refund_max);
-        amount - amount % self.step.max(1)
+        Ok(())
+    }
+
+    /// What the buyer was told that they get back.
+    pub fn quoted_refund(&self) -> u64 {
+        self.worth.saturating_sub(self.fee)
     }
 }
 
@@ -89,11 +136,16 @@ impl Order {
         Some(self.replaces.as_ref()?.state)
     }
 
+    /// The exchange from which its tickets came. After any other end, it is an ordinary purchase.
+    pub(crate) fn completed_exchange(&self) -> Option<&Exchange> {
+        self.replaces.as_deref().filter(|old| old.state == ExchangeState::Done)
+    }
+
     /// Ends its exchange with this refund, in minor units.
     pub(crate) fn end_exchange(&mut self, state: ExchangeState, refund: u64) {
         if let Some(old) = self.replaces.as_mut().map(Arc::make_mut) {
             old.state = state;
-            old.refund_max = refund;
+            old.refunded = refund;
         }
     }
 

@@ -155,7 +155,7 @@ impl Order {
         prices.into_iter().zip(discounts).map(sold).collect()
     }
 
-    fn prices(&self) -> Vec<i64> {
+    pub(super) fn prices(&self) -> Vec<i64> {
         self.tickets.iter().map(|ticket| signed(ticket.price)).collect()
     }
 
@@ -174,10 +174,7 @@ impl Order {
         let mut lacking = vec![0_i64; balances.len()];
         for refund in &self.refunds {
             let left: Vec<i64> = balances.iter().map(Takings::net).collect();
-            let named: Vec<i64> = (0..)
-                .zip(&left)
-                .map(|(ordinal, left)| if refund.tickets.contains(&ordinal) { *left } else { 0 })
-                .collect();
+            let named = refund.of_own_tickets(&left);
             let amount = refund.amount.saturating_add(refund.paid_elsewhere);
             let parts = self.spread(amount, &[&named, &lacking, &left]);
             for (ordinal, part) in parts.into_iter().enumerate() {
@@ -232,7 +229,7 @@ impl Order {
 
     /// Each ticket's part of an amount that goes back. The parts grow up to the first list of
     /// limits, then up to the next, and last up to the prices. Only a bank can take more than that.
-    fn spread(&self, amount: u64, limits: &[&[i64]]) -> Vec<i64> {
+    pub(super) fn spread(&self, amount: u64, limits: &[&[i64]]) -> Vec<i64> {
         let prices = self.prices();
         let mut parts = vec![0_i64; prices.len()];
         let mut rest = signed(amount);
@@ -248,7 +245,7 @@ impl Order {
 }
 
 /// Divides an amount in proportion to weights, none of which is negative; equally if all are zero.
-fn divide(amount: i64, weights: &[i64]) -> Vec<i64> {
+pub(crate) fn divide(amount: i64, weights: &[i64]) -> Vec<i64> {
     let are_zero = weights.iter().all(|weight| *weight == 0);
     let weights = weights.iter().map(|weight| if are_zero { 1 } else { i128::from(*weight) });
     let total: i128 = weights.clone().sum();
@@ -262,6 +259,6 @@ fn divide(amount: i64, weights: &[i64]) -> Vec<i64> {
     weights.map(part).collect()
 }
 
-fn signed(amount: u64) -> i64 {
+pub(crate) fn signed(amount: u64) -> i64 {
     i64::try_from(amount).unwrap_or(i64::MAX)
 }

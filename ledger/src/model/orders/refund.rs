@@ -144,6 +144,14 @@ impl Refund {
         )
     }
 
+    /// Takes an amount for each ticket of the order, and sets those of other tickets to zero.
+    pub(super) fn of_own_tickets(&self, amounts: &[i64]) -> Vec<i64> {
+        let own = |(ordinal, amount): (u16, &i64)| {
+            if self.tickets.contains(&ordinal) { *amount } else { 0 }
+        };
+        (0..).zip(amounts).map(own).collect()
+    }
+
     pub(crate) fn fail(&mut self, code: &str) {
         self.state = RefundState::Failed;
         self.code = code.into();

@@ -185,13 +185,19 @@ impl Transaction<'_> {
         })
     }
 
-    /// Takes places for a hold, from those on sale or from those kept for an allocation.
-    pub(crate) fn take_places(&mut self, area: AreaIndex, count: u32, of: Option<AllocationIndex>) {
+    /// Takes places from those on sale or from those kept for an allocation.
+    pub(crate) fn take_places(
+        &mut self,
+        area: AreaIndex,
+        to: SeatState,
+        count: u32,
+        of: Option<AllocationIndex>,
+    ) {
         let Some(number) = of else {
-            return self.move_places(area, SeatState::Available, SeatState::Held, count);
+            return self.move_places(area, SeatState::Available, to, count);
         };
         self.change_kept(number, area, |kept| kept.saturating_sub(count));
-        self.move_places(area, SeatState::Blocked, SeatState::Held, count);
+        self.move_places(area, SeatState::Blocked, to, count);
     }
 
     /// Frees places. They go on sale, or back to their allocation.
@@ -224,11 +230,7 @@ impl Transaction<'_> {
         from: SeatState,
         of: Option<AllocationIndex>,
     ) {
-        let seats = items.iter().filter_map(|item| match item.place {
-            TicketPlace::Seat(seat) => Some(seat),
-            TicketPlace::Area(_) => None,
-        });
-        self.free_seats(seats.collect());
+        self.free_seats(items.iter().filter_map(|item| item.place.seat()).collect());
         for item in items {
             if let TicketPlace::Area(area) = item.place {
                 self.free_places(area, from, item.count, of);

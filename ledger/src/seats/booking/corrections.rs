@@ -8,7 +8,8 @@ use alloc::format;
 use alloc::sync::Arc;
 
 use super::lifecycle::not_found;
-use crate::command::SaleTerms;
+use crate::command::{NO_DATE, SaleTerms};
+use crate::level::Level;
 use crate::model::plan::AreaIndex;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::event::EventSale;
@@ -31,6 +32,26 @@ impl EventSale {
     }
 }
 
+fn waits_for_date(terms: &SaleTerms, start: Timestamp) -> bool {
+    terms.moves.is_some() && start == NO_DATE
+}
+
+/// What buyers under the `old` terms can rely on. The group knows no time zones, so after a new
+/// start it takes fixed deadlines from the `new` terms.
+fn promised_terms(old: &SaleTerms, new: &SaleTerms, start: Timestamp) -> SaleTerms {
+    let mut promised = old.clone();
+    if new.moves != old.moves || waits_for_date(new, start) {
+        promised.refunds.until = old.refunds.until.and(Some(new.refunds.deadline(start)));
+        if let (Some(kept), Some(moved)) = (&mut promised.exchange, new.exchange)
+            && kept.until.is_some()
+        {
+            kept.until = moved.until;
+            kept.before_start = moved.before_start;
+        }
+    }
+    promised
+}
+
 impl Transaction<'_> {
     /// Takes newer terms. It never refuses them, because the catalog has stored them already. The
     /// node that wrote them has checked them against this sale, but the sale may have opened or
@@ -45,14 +66,26 @@ impl Transaction<'_> {
             currency: old.currency,
             prices: old.prices.clone(),
             pricing: old.pricing.clone(),
+            refunds_opened_at: old.refunds_opened_at,
             ..new.clone()
         };
         terms.ticket_types.extend(old.ticket_types.iter().skip(new.ticket_types.len()).cloned());
-        if self.sale.has_buyers() && !new.refunds.is_as_good_as(&old.refunds, start) {
-            terms.refunds = old.refunds;
+        let promised = promised_terms(&old, new, start);
+        if self.sale.has_buyers() && !new.refunds.is_as_good_as(&promised.refunds, start) {
+            terms.refunds = promised.refunds;
         }
-        if self.sale.has_buyers() && !new.keeps_exchange_of(&old) {
-            terms.exchange = old.exchange;
+        if self.sale.has_buyers() && !new.keeps_exchange_of(&promised, start) {
+            terms.exchange = promised.exchange;
+        }
+        let is_postponed = terms.entry.scans_from != old.entry.scans_from;
+        let is_improved = !promised.refunds.is_as_good_as(&terms.refunds, start);
+        if self.level >= Level::SECOND && (is_postponed || is_improved) {
+            terms.refunds_opened_at = Some(self.now.at);
+        }
+        // The terms that come with the new date have these deadlines again.
+        if waits_for_date(new, start) {
+            terms.refunds.until = terms.refunds.until.and(Some(NO_DATE));
+            terms.entry.transfer_until = None;
         }
         if self.sale.has_opened(self.now.clock) {
             terms.opens_at = old.opens_at;
@@ -66,7 +99,7 @@ impl Transaction<'_> {
             SaleState::OnSale if has_moved && terms.opens_by_hand => SaleState::Published,
             _ => state,
         };
-        if terms.entry.scans_from != old.entry.scans_from {
+        if is_postponed {
             self.undo_all_scans();
         }
         self.set_terms(terms);

@@ -1,5 +1,6 @@
 //! Holding seats: all or none, at prices that are fixed from then on.
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -8,6 +9,7 @@ use super::best_available::{SeatQuery, best};
 use super::promo_codes::Usable;
 use super::promos::kept_for;
 use super::rules::{alternatives, orphans, without_companion};
+use super::typed_prices::inherit_types;
 use crate::command::{Choice, HoldBounds};
 use crate::ids::{HoldId, UserId};
 use crate::model::orders::{Exchange, TicketPlace};
@@ -80,7 +82,7 @@ impl Transaction<'_> {
                 self.check_reserved(id, seats, areas).map(|_| (ascending(seats), areas.clone()))?
             }
             (Choice::Chosen { seats, areas }, None) => {
-                self.check_chosen(seats, areas, allocation, is_in_person)?
+                self.check_chosen(seats, areas, &[], allocation, is_in_person)?
             }
             (Choice::Best { .. }, _) => self.best(choice, allocation, false)?,
         };
@@ -105,14 +107,16 @@ impl Transaction<'_> {
                 .refusal("hold as many seats and places as the tickets that they replace"));
         }
         if !bounds.is_in_person {
-            self.check_user_limit(user, self.sale.added_by(count, replaces.as_deref()))?;
+            self.check_user_limit(user, count)?;
             self.check_unpaid_limit(&bounds, has, count)?;
             if let Some(full) = origin.and_then(|origin| self.sale.full_origin(origin, count)) {
                 return Err(Rejection::AddressLimit { limit: full.limit });
             }
         }
 
-        let promo = usable.map(|usable| self.promo_effect(usable, &items, &bounds)).transpose()?;
+        let worth = replaces.as_ref().map_or(0, |old| old.worth);
+        let promo =
+            usable.map(|usable| self.promo_effect(usable, &items, worth, &bounds)).transpose()?;
         let extras = (bounds.is_in_person || replaces.is_some()).then(|| {
             Arc::new(Extras {
                 is_in_person: bounds.is_in_person,
@@ -123,7 +127,7 @@ impl Transaction<'_> {
             })
         });
         let ttl = if is_offer { self.offer_time() } else { self.sale.terms.hold_ttl };
-        let hold = Hold {
+        let mut hold = Hold {
             id,
             user,
             state: HoldState::Active,
@@ -139,6 +143,7 @@ impl Transaction<'_> {
             is_offer,
             extras,
         };
+        inherit_types(&mut hold, &self.sale.terms, &bounds);
         let total = hold.total();
         if !bounds.allow(total) {
             let total = Money { amount: total, currency: self.sale.terms.currency };
@@ -162,7 +167,9 @@ impl Transaction<'_> {
                 self.move_places(area, SeatState::Blocked, SeatState::Held, count)
             });
         } else {
-            areas.into_iter().for_each(|(area, count)| self.take_places(area, count, allocation));
+            areas.into_iter().for_each(|(area, count)| {
+                self.take_places(area, SeatState::Held, count, allocation)
+            });
         }
         self.count_hold(user, promo.as_ref(), true);
         self.update_demand(id, true);
@@ -194,26 +201,31 @@ impl Transaction<'_> {
     }
 
     /// Checks a buyer's own choice: all of it must be free, and no rule broken. Returns the seats
-    /// in ascending order.
-    fn check_chosen(
+    /// in ascending order. `given_up` are seats of the buyer that count as free.
+    pub(crate) fn check_chosen(
         &self,
         seats: &[SeatIndex],
         areas: &[(AreaIndex, u32)],
+        given_up: &[SeatIndex],
         of: Option<AllocationIndex>,
         is_in_person: bool,
     ) -> Result<Picked, Rejection> {
         let seats = ascending(seats);
         of.map_or(Ok(()), |allocation| self.check_in_allocation(allocation, &seats, areas))?;
-        let own = of.map(|allocation| self.board_of(allocation));
-        let board = own.as_ref().unwrap_or(&self.sale.board);
+        let mut board =
+            of.map_or(Cow::Borrowed(&self.sale.board), |of| Cow::Owned(self.board_of(of)));
+        given_up.iter().for_each(|&seat| board.to_mut().set(&self.sale.seating, seat, true));
+        let board = &*board;
         let free_cell = of.map_or(Cell::FREE, kept_for);
         let state = |seat: SeatIndex| self.sale.seat_state(seat).unwrap_or(SeatState::Killed);
         let free = |area: AreaIndex| self.free_places_of(area, of);
         let taken = |&seat: &SeatIndex| {
             let cell = self.sale.cells.get(seat.0 as usize);
-            cell != Some(free_cell)
-                && !(is_in_person && cell == Some(Cell::BLOCKED))
-                && !(crate::testing::planted::sells_seats_twice() && state(seat) == SeatState::Sold)
+            let can_take = cell == Some(free_cell)
+                || given_up.contains(&seat)
+                || (is_in_person && cell == Some(Cell::BLOCKED))
+                || (crate::testing::planted::sells_seats_twice() && state(seat) == SeatState::Sold);
+            !can_take
         };
         let short = |&(area, count): &(AreaIndex, u32)| free(area) < count;
         if seats.iter().any(taken) || areas.iter().any(short) {

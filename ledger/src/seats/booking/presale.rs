@@ -21,12 +21,19 @@ impl EventSale {
         active.map(|promo| &promo.terms).filter(|terms| terms.is_presale())
     }
 
+    /// Whether a presale code that has not expired lets nobody buy early from `clock` on.
+    pub fn has_no_presale_for(&self, code: &PromoTerms, clock: Timestamp) -> bool {
+        code.is_presale()
+            && code.until.is_none_or(|until| until > clock)
+            && self.terms.opens_at <= code.from.max(Some(clock))
+    }
+
     pub(crate) fn presale(&self) -> Option<Presale> {
         let opens_at = self.terms.opens_at?;
-        let from = self.active_presale_codes().filter_map(|terms| terms.from).min()?;
-        let until =
-            self.active_presale_codes().map(|terms| terms.until.unwrap_or(opens_at)).max()?;
-        (from < opens_at).then(|| Presale { from, until: until.min(opens_at) })
+        let early = || self.active_presale_codes().filter(|terms| terms.from < Some(opens_at));
+        let from = early().filter_map(|terms| terms.from).min()?;
+        let until = early().map(|terms| terms.until.unwrap_or(opens_at)).max()?;
+        Some(Presale { from, until: until.min(opens_at) })
     }
 
     /// Refuses a code that could sell out the event while people wait in its queue.

@@ -171,11 +171,12 @@ impl Transaction<'_> {
     }
 
     /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit
-    /// of tickets is too small for them.
+    /// of tickets is too small for them. The discount leaves at least `total_min` to pay.
     pub(crate) fn promo_effect(
         &self,
         usable: Usable,
         items: &Items,
+        total_min: u64,
         bounds: &HoldBounds,
     ) -> Result<Arc<Applied>, Rejection> {
         let book = &self.sale.promos;
@@ -191,7 +192,11 @@ impl Transaction<'_> {
             promo.terms.budget.map_or(u64::MAX, |budget| budget.saturating_sub(used.discount()));
         let tickets_left =
             promo.terms.tickets_max.map_or(u32::MAX, |most| most.saturating_sub(used.tickets));
-        let discount = discount_of(price);
+        let discount = discount_of(price).min(price.saturating_sub(total_min));
+        let opens_seats = usable.is_presale || usable.allocation.is_some();
+        if discount == 0 && total_min > 0 && !opens_seats {
+            return Err(refused(PromoReason::NoDiscount));
+        }
         if discount > budget_left || tickets > tickets_left {
             return Err(refused(match (budget_left, tickets_left) {
                 (0, _) | (_, 0) => PromoReason::UsedUp,

@@ -2,7 +2,6 @@
 //! held, and is fixed from then on.
 
 use alloc::format;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::command::{HoldBounds, SaleTerms};
@@ -11,7 +10,7 @@ use crate::model::orders::Actor;
 use crate::model::ticket_types::{TicketQuote, TicketType, TypeNumber, TypeReason};
 use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
-use crate::seats::records::{Extras, Hold};
+use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
 
 impl Transaction<'_> {
@@ -32,30 +31,54 @@ impl Transaction<'_> {
             ));
         }
 
-        let terms = &*self.sale.terms;
-        let quotes = quote(hold, terms, types, bounds.total_step)?;
-        if hold.discount() > 0 && quotes.iter().any(|quote| quote.price < quote.full_price) {
-            return Err(StateReason::Discounted
-                .refusal("reduced tickets cannot be combined with a discount code"));
-        }
-        if !hold.is_in_person() {
-            check_conditions(terms, &quotes)?;
-            let total = quotes
-                .iter()
-                .fold(0_u64, |sum, quote| sum.saturating_add(quote.price))
-                .saturating_sub(hold.discount());
-            if !bounds.allow(total) {
-                let total = Money { amount: total, currency: terms.currency };
-                return Err(StateReason::AmountUnpayable.refusal(&format!(
-                    "a total of {total} cannot be paid: choose other types, or more seats"
-                )));
-            }
-        }
-
-        let extras = Extras { quotes, ..hold.extras.as_deref().cloned().unwrap_or_default() };
-        self.change_hold(id, |hold| hold.extras = Some(Arc::new(extras)));
+        let typed = with_types(hold, &self.sale.terms, types, bounds)?;
+        self.change_hold(id, |hold| *hold = typed);
         self.hold_outcome(id)
     }
+}
+
+/// Gives a new hold the types of the tickets that it replaces, by their names. A ticket keeps the
+/// full price if the buyer could not choose its type.
+pub(super) fn inherit_types(hold: &mut Hold, terms: &SaleTerms, bounds: &HoldBounds) {
+    let Some(old) = hold.replaces() else { return };
+    let mut types = alloc::vec![None; old.types.len()];
+    for (index, name) in old.types.iter().enumerate() {
+        let Some(number) = name.as_deref().and_then(|name| terms.type_named(name)) else {
+            continue;
+        };
+        types[index] = Some(number);
+        match with_types(hold, terms, &types, bounds) {
+            Ok(typed) => *hold = typed,
+            Err(_) => types[index] = None,
+        }
+    }
+}
+
+/// A copy of a hold with these types, if they are allowed.
+fn with_types(
+    hold: &Hold,
+    terms: &SaleTerms,
+    types: &[Option<TypeNumber>],
+    bounds: &HoldBounds,
+) -> Result<Hold, Rejection> {
+    let quotes = quote(hold, terms, types, bounds.total_step)?;
+    if hold.discount() > 0 && quotes.iter().any(|quote| quote.price < quote.full_price) {
+        return Err(StateReason::Discounted
+            .refusal("reduced tickets cannot be combined with a discount code"));
+    }
+    if !hold.is_in_person() {
+        check_conditions(terms, &quotes)?;
+    }
+
+    let mut typed = hold.clone();
+    typed.set_quotes(quotes);
+    if !hold.is_in_person() && !bounds.allow(typed.total()) {
+        let total = Money { amount: typed.total(), currency: terms.currency };
+        return Err(StateReason::AmountUnpayable.refusal(&format!(
+            "a total of {total} cannot be paid: choose other types, or more seats"
+        )));
+    }
+    Ok(typed)
 }
 
 /// The tickets of a hold with these types. A ticket that keeps its type keeps its price, even if

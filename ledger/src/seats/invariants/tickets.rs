@@ -6,7 +6,7 @@ use alloc::format;
 
 use super::Check;
 use crate::ids::UserId;
-use crate::model::orders::{Order, Tender};
+use crate::model::orders::{EXCHANGES_MAX, Order, SEAT_CHANGES_MAX, Tender};
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 
@@ -20,6 +20,10 @@ pub(super) fn check_hold(sale: &EventSale, hold: &Hold) -> Check {
     must!(
         hold.quotes().map(|quote| quote.full_price).eq(full),
         "its tickets do not match its lines"
+    );
+    must!(
+        hold.discount() <= hold.subtotal().saturating_sub(hold.carried_worth()),
+        "its discount takes from the worth that it carries"
     );
     for quote in hold.quotes() {
         must!(
@@ -49,24 +53,37 @@ pub(super) fn check_order_of(hold: &Hold, order: &Order) -> Check {
         order.total == total && order.promo == hold.promo,
         "the total of its order differs from its quote"
     );
+    let surplus = hold.carried_worth().saturating_sub(hold.subtotal());
     let is_as_quoted = order.tickets.iter().zip(hold.quotes()).all(|(ticket, quote)| {
-        ticket.ticket_type == quote.ticket_type && ticket.price <= quote.price
+        let least = if surplus > 0 { quote.price } else { 0 };
+        ticket.ticket_type == quote.ticket_type
+            && (least..=quote.price.saturating_add(surplus)).contains(&ticket.price)
     });
     must!(is_as_quoted, "a ticket of its order differs from its quote");
     Ok(())
 }
 
-/// Sellers with holds of the box office, its buyers, and those who exchange tickets.
+/// An order has at least the worth of the tickets that it replaces, and its buyer kept to the
+/// limits on exchanges and changes of seats.
+pub(super) fn check_order(order: &Order) -> Check {
+    must!(order.seat_changes <= Some(SEAT_CHANGES_MAX), "its seats were changed too often");
+    let Some(old) = &order.replaces else { return Ok(()) };
+    must!(order.total >= old.worth, "it costs less than the {} that it carries", old.worth);
+    must!(old.earlier_exchanges < EXCHANGES_MAX, "its tickets were exchanged too often");
+    Ok(())
+}
+
+/// Sellers with holds of the box office, and its buyers.
 pub(super) fn users_beyond_limit(sale: &EventSale) -> BTreeSet<UserId> {
     let sellers = sale
         .holds
-        .sorted_where(|hold| hold.is_live() && (hold.is_in_person() || hold.replaces().is_some()))
+        .sorted_where(|hold| hold.is_live() && hold.is_in_person())
         .into_iter()
         .map(|(_, hold)| hold.user);
     sellers
         .chain(
             sale.orders
-                .sorted_where(|order| order.in_person.is_some() || order.replaces.is_some())
+                .sorted_where(|order| order.in_person.is_some())
                 .into_iter()
                 .map(|(_, order)| order.user),
         )

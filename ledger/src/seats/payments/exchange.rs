@@ -1,5 +1,7 @@
 //! Exchanges: the buyer pays for new tickets, and that purchase refunds the old ones. The two
 //! events can be in different groups, so nothing is locked and no money moves between orders.
+//! The old order refunds the whole worth of its tickets, less the fee, and the new ones cost at
+//! least that worth. So all of the buyer's money is with the tickets that they have.
 //!
 //! 1. The old event quotes the refund, and the hold carries that quote.
 //! 2. Once the new order is captured, a worker sends `RefundReplaced` to the old event.
@@ -9,10 +11,13 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::pay::Decision;
-use super::refund_quote::{RefundRequest, ordinals};
-use crate::command::{Delivery, Incident, IncidentKind, PaymentCommand};
-use crate::ids::{EventId, OrderId, RefundId, Request, RequestId, UserId};
-use crate::model::orders::{Exchange, ExchangeState, Order, order_of};
+use super::refund_quote::{RefundRequest, check_refund_period, ordinals, sum_of};
+use crate::command::{Delivery, Incident, IncidentKind, PaymentCommand, RefundPolicy};
+use crate::ids::{EventId, OrderId, RefundId, Request, RequestId, TicketId, UserId};
+use crate::level::Level;
+use crate::model::orders::{
+    EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, Order, RefundFees, order_of,
+};
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
@@ -32,7 +37,7 @@ pub struct OpenExchange {
     pub order: OrderId,
     pub old: Arc<Exchange>,
     buyer: UserId,
-    paid: Option<u64>,
+    has_new_tickets: bool,
 }
 
 impl OpenExchange {
@@ -45,7 +50,7 @@ impl OpenExchange {
             tickets: self.old.tickets.clone(),
             buyer: self.buyer,
             by: self.order,
-            paid: self.paid,
+            has_new_tickets: self.has_new_tickets,
             until,
             step: self.old.step,
         }
@@ -80,45 +85,81 @@ impl EventSale {
         until: Timestamp,
         now: Now,
     ) -> Result<Exchange, Rejection> {
-        let order = self.order_to_refund(wanted)?;
+        let quote = self.exchange_of(wanted, until, now)?;
+        // Only a new exchange is refused. One that is paid goes on, at worst to a debt.
+        check_refund_period(self.order_to_refund(wanted)?, quote.quoted_refund(), now)?;
+        Ok(quote)
+    }
+
+    /// The terms on which buyers exchange tickets and change seats, if they still can.
+    pub(crate) fn exchange_terms(
+        &self,
+        until: Timestamp,
+        now: Now,
+    ) -> Result<ExchangeTerms, Rejection> {
+        self.terms.exchange.filter(|_| now.clock < until).ok_or_else(|| {
+            StateReason::ExchangesClosed.refusal("the tickets cannot be exchanged, or no longer")
+        })
+    }
+
+    pub(crate) fn check_not_cancelled(&self) -> Result<(), Rejection> {
         if self.head.state == SaleState::Cancelled {
             return Err(
                 StateReason::EventCancelled.refusal("the event of the tickets is cancelled")
             );
         }
+        Ok(())
+    }
+
+    fn exchange_of(
+        &self,
+        wanted: &RefundRequest<'_>,
+        until: Timestamp,
+        now: Now,
+    ) -> Result<Exchange, Rejection> {
+        let order = self.order_to_refund(wanted)?;
+        self.check_not_cancelled()?;
         let ordinals = ordinals(order, wanted)?;
         self.check_with_buyer(order, &ordinals, now)?;
-        let terms = self.terms.exchange.filter(|_| now.clock < until).ok_or_else(|| {
-            StateReason::ExchangesClosed.refusal("the tickets cannot be exchanged, or no longer")
-        })?;
+        let terms = self.exchange_terms(until, now)?;
         self.check_company(order, &ordinals)?;
         if order.is_disputed() {
             return Err(StateReason::Disputed.refusal("the payment of the tickets is disputed"));
         }
+        let earlier_exchanges =
+            order.completed_exchange().map_or(0, |old| old.earlier_exchanges.saturating_add(1));
+        if earlier_exchanges >= EXCHANGES_MAX {
+            return Err(StateReason::TooManyExchanges
+                .refusal("the tickets were exchanged too often: ask the box office"));
+        }
 
-        let tickets =
-            ordinals.iter().filter_map(|&ordinal| order.tickets.get(usize::from(ordinal)));
-        let value = tickets.map(|ticket| ticket.price).fold(0, u64::saturating_add);
-        let fee = terms.keep_fixed.saturating_mul(ordinals.len() as u64);
-        let policy = self.refund_policy(order);
+        let payable = |amount: u64| amount - amount % wanted.step.max(1);
+        let worths = order.worths();
+        let fees: Vec<u64> = worths.iter().map(|worth| terms.keep_fixed.min(*worth)).collect();
+        let worth = payable(sum_of(&worths, &ordinals).min(order.refundable()));
+        let fee = payable(sum_of(&fees, &ordinals)).min(worth);
+        let type_name = |&ordinal: &u16| {
+            let number = order.tickets.get(usize::from(ordinal))?.ticket_type?;
+            Some(self.terms.ticket_type(number)?.name.clone())
+        };
+        let RefundPolicy { keep_bps, keep_fixed, .. } = self.refund_policy(order);
+        let is_refundable = self.quote_refund(wanted, Level::SECOND, now).is_ok();
         Ok(Exchange {
             event: self.id,
-            tickets: wanted.tickets.to_vec(),
+            tickets: ordinals
+                .iter()
+                .map(|&ordinal| TicketId::of_order(order.id, ordinal))
+                .collect(),
+            types: ordinals.iter().map(type_name).collect(),
+            worth,
             fee,
-            refund_max: value.saturating_sub(fee).min(order.refundable()),
             step: wanted.step,
-            refund_fees: self
-                .quote_refund(wanted, now)
-                .ok()
-                .map(|_| (policy.keep_bps, policy.keep_fixed)),
+            refund_fees: is_refundable.then_some(RefundFees { keep_bps, keep_fixed }),
+            quoted_at: now.at,
+            earlier_exchanges,
             state: ExchangeState::Pending,
+            refunded: 0,
         })
-    }
-
-    /// How many of a hold's tickets count against a limit. An exchange within the event adds none.
-    /// It may take the buyer beyond the limit, which then refuses a second one.
-    pub(crate) fn added_by(&self, count: u32, replaces: Option<&Exchange>) -> u32 {
-        if replaces.is_some_and(|old| old.event == self.id) { 0 } else { count }
     }
 
     pub(crate) fn open_exchange(&self, id: OrderId) -> Option<OpenExchange> {
@@ -129,7 +170,7 @@ impl EventSale {
             order: id,
             old: order.replaces.clone()?,
             buyer: order.user,
-            paid: is_whole.then_some(order.total),
+            has_new_tickets: is_whole,
         })
     }
 
@@ -144,7 +185,7 @@ impl Transaction<'_> {
         &mut self,
         wanted: RefundRequest<'_>,
         by: OrderId,
-        paid: Option<u64>,
+        has_new_tickets: bool,
     ) -> Decision {
         let wanted = RefundRequest { refund: refund_of_exchange(by), ..wanted };
         if let Some(first) = self.sale.order_to_refund(&wanted)?.refund(wanted.refund) {
@@ -155,13 +196,12 @@ impl Transaction<'_> {
                 currency,
             }));
         }
-        let quote =
-            self.sale.quote_exchange(&wanted, wanted.until.unwrap_or_default(), self.now)?;
-        let paid = paid.ok_or_else(|| StateReason::Void.refusal("a new ticket is void"))?;
-        let mut ordinals: Vec<u16> =
-            quote.tickets.iter().map(|ticket| order_of(*ticket).1).collect();
-        ordinals.sort_unstable();
-        Ok(Reply::first(self.open_refund(&wanted, &ordinals, quote.refund(paid), Some(by))?))
+        let quote = self.sale.exchange_of(&wanted, wanted.until.unwrap_or_default(), self.now)?;
+        if !has_new_tickets {
+            return Err(StateReason::Void.refusal("a new ticket is void"));
+        }
+        let ordinals: Vec<u16> = quote.tickets.iter().map(|ticket| order_of(*ticket).1).collect();
+        Ok(Reply::first(self.open_refund(&wanted, &ordinals, quote.quoted_refund(), Some(by))?))
     }
 
     /// Runs [`PaymentCommand::EndExchange`]. A refusal is mailed to the buyer and to staff.
@@ -179,7 +219,7 @@ impl Transaction<'_> {
             state = ExchangeState::Cancelled;
         }
         let user = order.user;
-        let amount = old.refund(order.total);
+        let amount = old.quoted_refund();
         self.change_order(id, |order| order.end_exchange(state, refund));
         if state == ExchangeState::Refused {
             self.deliver(

@@ -155,11 +155,8 @@ impl Transaction<'_> {
                     .filter(|hold| hold.state == HoldState::Paying)
                     .cloned();
                 let hold = hold.ok_or_else(|| wrong("the order's hold is not being paid"))?;
-                let card_of = |id| Some(self.sale.orders.get(&id)?.card);
-                let of_this_card =
-                    known.replaces.as_deref().filter(|old| old.order().and_then(card_of) == card);
-                let added = self.sale.added_by(hold.items.count(), of_this_card);
-                if card.is_some_and(|card| self.sale.exceeds_card_limit(card, added)) {
+                let count = hold.items.count();
+                if card.is_some_and(|card| self.sale.exceeds_card_limit(card, count)) {
                     self.record_reference(order, attempt, reference, None)?;
                     return self.pay_fail(order, attempt, failure::CARD_LIMIT);
                 }
@@ -462,6 +459,7 @@ impl Transaction<'_> {
         let mut sold = Vec::new();
         let subtotal = hold.subtotal();
         let mut quotes = hold.quotes();
+        let mut surpluses = hold.surpluses().into_iter();
         let mut shares = Shares::new(subtotal.saturating_sub(total), subtotal);
         for item in hold.items.as_slice() {
             let level = match item.place {
@@ -484,7 +482,7 @@ impl Transaction<'_> {
                 tickets.push(Ticket {
                     place: item.place,
                     level,
-                    price: shares.next_amount(price),
+                    price: shares.next_amount(price).saturating_add(surpluses.next().unwrap_or(0)),
                     epoch: 1,
                     void: false,
                     ticket_type,
@@ -523,6 +521,7 @@ fn new_order(hold: &Hold, id: OrderId) -> Order {
         adjustments: Vec::new(),
         replaces: hold.replaces(),
         online_tender: None,
+        seat_changes: None,
     }
 }
 

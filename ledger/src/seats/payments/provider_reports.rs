@@ -7,9 +7,12 @@
 use alloc::vec::Vec;
 
 use super::pay::{Decision, wrong};
+use super::refund::CHARGE_DISPUTED;
+use super::refund_quote::sum_of;
 use crate::command::{Delivery, Incident, IncidentKind};
 use crate::digest::RecordHasher;
-use crate::ids::{OrderId, RefundId};
+use crate::ids::{OrderId, RefundId, TicketId};
+use crate::level::Level;
 use crate::model::change::Change;
 use crate::model::orders::{
     Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact,
@@ -21,25 +24,35 @@ use crate::states::RefundState;
 use crate::time::Timestamp;
 
 impl Transaction<'_> {
-    /// Records the provider's refunds of an order. If all money has gone back, and neither the
-    /// buyer nor staff asked for some of it in this history, all tickets are void. The refunds that
-    /// they ask for say themselves which tickets they void.
+    /// Records the provider's refunds of an order, oldest first. A refund that the buyer or staff
+    /// asked for voids only the tickets that it names. All tickets become void if a refund that was
+    /// made at the provider, or that a restore has lost, leaves nothing of the payment.
     pub(crate) fn record_refunds(&mut self, id: OrderId, reports: &[RefundReport]) -> Decision {
         let mut order = self.captured_order(id)?;
         let mut void = Vec::new();
+        let mut may_void_all = Vec::new();
         for report in reports {
+            let known = order.refunds.len();
+            let owed = order.refunds.iter().map(|refund| refund.owed).fold(0, u64::saturating_add);
             merge(&mut order, report, self.now.at, &mut void);
+            // One that only pays a debt repeats an earlier refund, which has named its tickets.
+            let takes_the_rest = is_all_back(&order) && report.amount > owed;
+            let added = order.refunds.get(known);
+            let added = added.filter(|added| added.by == Actor::System || takes_the_rest);
+            may_void_all.extend(added.map(|added| added.id));
         }
 
-        let refunded = order.refunded_at_provider();
-        if refunded > order.total {
+        if order.refunded_at_provider() > order.total {
             return Err(wrong("the refunds are more than the payment"));
         }
         let mut rest = order.valid_ordinals();
         rest.retain(|ordinal| !void.contains(ordinal));
-        let is_all_back = refunded.saturating_add(order.paid_elsewhere()) >= order.total;
+        let is_all_back = is_all_back(&order);
         let unasked = order.refunds.iter_mut().rfind(|refund| {
-            matches!(refund.by, Actor::Provider | Actor::System) && refund.is_at_provider()
+            matches!(refund.by, Actor::Provider | Actor::System)
+                && refund.is_at_provider()
+                // At the first level, any earlier one will do.
+                && (self.level < Level::SECOND || may_void_all.contains(&refund.id))
         });
         if let Some(refund) = unasked.filter(|_| is_all_back) {
             refund.tickets.extend(&rest);
@@ -70,7 +83,8 @@ impl Transaction<'_> {
         self.store(order, &[])
     }
 
-    /// Records a dispute, or its new state. A lost one voids all tickets.
+    /// Records a dispute, or its new state. A lost one voids all tickets. From level 2, the house
+    /// then owes what it still has for those that were not used.
     pub(crate) fn record_dispute(
         &mut self,
         id: OrderId,
@@ -79,6 +93,7 @@ impl Transaction<'_> {
         amount: u64,
     ) -> Decision {
         let mut order = self.captured_order(id)?;
+        let lost_before = order.disputed(DisputeState::Lost);
         let number = match order.disputes.iter().position(|known| &*known.id == dispute) {
             Some(number) if order.disputes[number].state >= state => {
                 return Ok(Reply::repeat(SeatOutcome::Done));
@@ -107,7 +122,36 @@ impl Transaction<'_> {
             number: number as u32,
         });
         let void = if state == DisputeState::Lost { order.valid_ordinals() } else { Vec::new() };
+        if self.level >= Level::SECOND && order.disputed(DisputeState::Lost) != lost_before {
+            self.owe_rest_of_chargeback(&mut order);
+        }
         self.store(order, &void)
+    }
+
+    /// A bank may take back only a part of a payment, or return it to the house later. The buyer
+    /// would then have neither tickets nor money, so the difference becomes a failed refund, which
+    /// staff pay or write off.
+    fn owe_rest_of_chargeback(&self, order: &mut Order) {
+        // Unsent refunds would otherwise shrink for good.
+        let unsent = order.refunds.iter_mut().filter(|refund| refund.is_unsent());
+        unsent.for_each(|refund| refund.fail(CHARGE_DISPUTED));
+
+        let is_lost = |ordinal: &u16| {
+            self.sale.entries(TicketId::of_order(order.id, *ordinal)) == 0
+                && order.refunds.iter().all(|refund| !refund.tickets.contains(ordinal))
+        };
+        let lost: Vec<u16> = (0..order.tickets.len() as u16).filter(is_lost).collect();
+        let rest =
+            sum_of(&order.worths(), &lost).saturating_sub(order.disputed(DisputeState::Lost));
+        if rest > 0 {
+            let at = self.now.at;
+            let hash = RecordHasher::new(0).u128(order.id.0).u64(order.refunds.len() as u64);
+            let id = RefundId::new(at.as_millis(), order.id.slot(), hash.finish());
+            let reason = "a dispute voided the tickets, but did not return this amount";
+            let mut debt = Refund::new(id, rest, Actor::Provider, reason, at);
+            debt.fail(CHARGE_DISPUTED);
+            push_exact(&mut order.refunds, debt);
+        }
     }
 
     /// A copy of an order whose payment was captured.
@@ -167,6 +211,10 @@ impl Transaction<'_> {
         let record = Delivery::Incident { event: self.sale.id, incident };
         self.deliver(record.user(), [record]);
     }
+}
+
+fn is_all_back(order: &Order) -> bool {
+    order.refunded_at_provider().saturating_add(order.paid_elsewhere()) >= order.total
 }
 
 /// Merges one report into an order. Adds the tickets that it voids to `void`.

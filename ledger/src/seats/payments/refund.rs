@@ -19,6 +19,9 @@ use crate::seats::booking::lifecycle::not_found;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 
+/// The provider's code for a refund of a disputed payment.
+pub(super) const CHARGE_DISPUTED: &str = "charge_disputed";
+
 /// The id of the refund that an order gets when its event is cancelled. It ends with an ordinal
 /// that no ticket has.
 pub(crate) const fn refund_of_cancellation(order: OrderId) -> RefundId {
@@ -28,7 +31,7 @@ pub(crate) const fn refund_of_cancellation(order: OrderId) -> RefundId {
 impl Transaction<'_> {
     /// Opens a refund: all of it or nothing.
     pub(crate) fn refund(&mut self, wanted: &RefundRequest<'_>) -> Result<SeatOutcome, Rejection> {
-        let (ordinals, amount) = self.sale.quote_refund(wanted, self.now)?;
+        let (ordinals, amount) = self.sale.quote_refund(wanted, self.level, self.now)?;
         self.open_refund(wanted, &ordinals, amount, None)
     }
 
@@ -54,7 +57,7 @@ impl Transaction<'_> {
             // The event is cancelled. The money is owed until the buyer comes for it, or until
             // their bank decides.
             (true, _) => refund.fail("in_person"),
-            (false, _) if order.is_disputed() => refund.fail("charge_disputed"),
+            (false, _) if order.is_disputed() => refund.fail(CHARGE_DISPUTED),
             (false, _) => (),
         }
 

@@ -7,7 +7,8 @@ use alloc::vec::Vec;
 use super::pay::wrong;
 use crate::command::{RefundPolicy, RefundWho};
 use crate::ids::{OrderId, RefundId, TicketId, UserId};
-use crate::model::orders::{Actor, Exchange, ExchangeState, Order, REFUNDS_MAX, order_of};
+use crate::level::Level;
+use crate::model::orders::{Actor, ExchangeState, Order, REFUNDS_MAX, RefundFees, order_of};
 use crate::money::Money;
 use crate::outcome::{Rejection, StateReason};
 use crate::seats::booking::lifecycle::not_found;
@@ -61,12 +62,14 @@ impl<'a> RefundRequest<'a> {
 
 impl EventSale {
     /// The ordinals of the tickets that a refund would void, and its amount in minor units.
+    /// `level` is the group's feature level.
     ///
     /// # Errors
     /// Those of the refund.
     pub fn quote_refund(
         &self,
         wanted: &RefundRequest<'_>,
+        level: Level,
         now: Now,
     ) -> Result<(Vec<u16>, u64), Rejection> {
         let order = self.order_to_refund(wanted)?;
@@ -80,7 +83,10 @@ impl EventSale {
             self.check_policy(order, wanted, now)?;
             self.check_company(order, &ordinals)?;
         }
-        let amount = self.refund_amount(order, &ordinals, wanted)?;
+        let amount = self.refund_amount(order, &ordinals, wanted, level)?;
+        if matches!(wanted.actor, Actor::User(_)) {
+            check_refund_period(order, amount, now)?;
+        }
         if amount > 0 && order.is_disputed() && wanted.actor != Actor::System {
             let detail = "the payment is disputed, and the buyer's bank has withdrawn the money: \
                           refund it only if the dispute is won";
@@ -115,19 +121,16 @@ impl EventSale {
         Ok(order)
     }
 
-    /// The event's policy, but no better than that of another date whose tickets the order has
-    /// replaced, also through changes of seats.
+    /// The event's policy. After an exchange, it is no better than that of the old tickets, until
+    /// the house opens refunds.
     pub(super) fn refund_policy(&self, order: &Order) -> RefundPolicy {
         let own = self.terms.refunds;
-        let earlier = |old: &&Exchange| self.orders.get(&old.order()?)?.replaces.as_deref();
-        let other_date = core::iter::successors(order.replaces.as_deref(), earlier)
-            .take(self.orders.len())
-            .take_while(|old| old.state == ExchangeState::Done)
-            .find(|old| old.event != self.id);
-        match other_date.map(|old| old.refund_fees) {
+        let opened_at = self.terms.refunds_opened_at;
+        let exchange = order.completed_exchange().filter(|old| opened_at <= Some(old.quoted_at));
+        match exchange.map(|old| old.refund_fees) {
             None => own,
             Some(None) => RefundPolicy { who: RefundWho::Staff, ..own },
-            Some(Some((keep_bps, keep_fixed))) => {
+            Some(Some(RefundFees { keep_bps, keep_fixed })) => {
                 let price = order.total / order.tickets.len().max(1) as u64;
                 let old = RefundPolicy { keep_bps, keep_fixed, ..own };
                 core::cmp::min_by_key(own, old, |policy| policy.refund(price))
@@ -148,15 +151,7 @@ impl EventSale {
         now: Now,
     ) -> Result<(), Rejection> {
         for ticket in ordinals.iter().map(|&ordinal| TicketId::of_order(order.id, ordinal)) {
-            if self.book.entries.contains(&ticket) {
-                return Err(StateReason::Used.refusal("a ticket was used"));
-            }
-            if self.holder_of(order, ticket) != order.user {
-                return Err(StateReason::Transferred.refusal("a ticket was transferred"));
-            }
-            if self.live_offer(ticket, now.at).is_some() {
-                return Err(StateReason::Offered.refusal("a ticket is offered to someone"));
-            }
+            self.check_unused(order, ticket, Some(order.user), now)?;
         }
 
         if order.in_person.is_some() {
@@ -168,6 +163,26 @@ impl EventSale {
         if order.exchange_state() == Some(ExchangeState::Pending) {
             return Err(StateReason::ExchangePending
                 .refusal("the tickets that these replace are not refunded yet: try again later"));
+        }
+        Ok(())
+    }
+
+    /// Checks that a ticket is neither used nor offered, and that `holder` has it; `None` = anyone.
+    pub(crate) fn check_unused(
+        &self,
+        order: &Order,
+        ticket: TicketId,
+        holder: Option<UserId>,
+        now: Now,
+    ) -> Result<(), Rejection> {
+        if self.book.entries.contains(&ticket) {
+            return Err(StateReason::Used.refusal("a ticket was used"));
+        }
+        if holder.is_some_and(|holder| holder != self.holder_of(order, ticket)) {
+            return Err(StateReason::Transferred.refusal("a ticket was transferred"));
+        }
+        if self.live_offer(ticket, now.at).is_some() {
+            return Err(StateReason::Offered.refusal("a ticket is offered to someone"));
         }
         Ok(())
     }
@@ -221,12 +236,13 @@ impl EventSale {
         order: &Order,
         ordinals: &[u16],
         wanted: &RefundRequest<'_>,
+        level: Level,
     ) -> Result<u64, Rejection> {
-        let prices = ordinals
-            .iter()
-            .filter_map(|&ordinal| order.tickets.get(usize::from(ordinal)))
-            .map(|ticket| ticket.price);
-        let value = prices.clone().fold(0_u64, u64::saturating_add);
+        let prices: Vec<u64> = order.tickets.iter().map(|ticket| ticket.price).collect();
+        // The first level ignores earlier refunds that named no ticket.
+        let worths = if level < Level::SECOND { prices.clone() } else { order.worths() };
+        let price = sum_of(&prices, ordinals);
+        let worth = sum_of(&worths, ordinals);
         let step = if order.in_person.is_some() { 1 } else { wanted.step.max(1) };
         match (wanted.amount, wanted.actor) {
             (Some(amount), _) if !amount.is_multiple_of(step) => {
@@ -236,25 +252,46 @@ impl EventSale {
             }
             (Some(amount), _) if amount > order.refundable() => Err(StateReason::AmountTooHigh
                 .refusal("the amount is more than what is left to refund")),
-            (Some(amount), _) if !ordinals.is_empty() && amount > value => {
+            (Some(amount), _) if !ordinals.is_empty() && amount > price => {
                 Err(StateReason::AmountTooHigh
                     .refusal("the amount is more than the price of the tickets"))
+            }
+            (Some(amount), _) if !ordinals.is_empty() && amount > worth => {
+                let worth = Money { amount: worth, currency: self.terms.currency };
+                Err(StateReason::AmountTooHigh
+                    .refusal(&format!("earlier refunds have left only {worth} of the tickets")))
             }
             (Some(amount), _) => Ok(amount),
             (None, actor) => {
                 let is_buyer = matches!(actor, Actor::User(_));
                 let amount = if is_buyer {
-                    prices
-                        .map(|price| self.refund_policy(order).refund(price))
-                        .fold(0, u64::saturating_add)
+                    let policy = self.refund_policy(order);
+                    let refunds: Vec<u64> =
+                        worths.iter().map(|worth| policy.refund(*worth)).collect();
+                    sum_of(&refunds, ordinals)
                 } else {
-                    value
+                    worth
                 };
                 let amount = amount.saturating_add(wanted.owed(order)).min(order.refundable());
                 Ok(amount - amount % step)
             }
         }
     }
+}
+
+/// Refuses to promise a buyer an amount that their payment can no longer return.
+pub(super) fn check_refund_period(order: &Order, amount: u64, now: Now) -> Result<(), Rejection> {
+    if amount > 0 && order.is_past_refund_period(now.clock) {
+        return Err(StateReason::PaymentTooOld
+            .refusal("the payment is too old to be refunded online: ask the box office"));
+    }
+    Ok(())
+}
+
+/// Takes an amount for each ticket of an order, and adds up those of these tickets.
+pub(super) fn sum_of(amounts: &[u64], ordinals: &[u16]) -> u64 {
+    let named = ordinals.iter().filter_map(|&ordinal| amounts.get(usize::from(ordinal)));
+    named.copied().fold(0, u64::saturating_add)
 }
 
 /// The ordinals of the tickets that a refund voids, ascending.

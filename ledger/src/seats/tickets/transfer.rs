@@ -72,6 +72,7 @@ impl Transaction<'_> {
             }
             TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
             TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),
+            TicketAction::ChangeSeats(change) => self.change_seats(change),
             TicketAction::Claim { ticket, user, email } => self.claim(*ticket, *user, email),
             TicketAction::Decline { ticket, email } => self.decline(*ticket, email),
             TicketAction::EraseReasons { order } => Ok(self.erase_reasons(*order)),

@@ -290,6 +290,10 @@ fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pa
         TicketAction::Decline { ticket, .. } | TicketAction::UndoScan { ticket, .. } => {
             about.push(("ticket", ticket.to_string()))
         }
+        TicketAction::ChangeSeats(change) => {
+            about.extend(change.tickets.first().map(|ticket| ("ticket", ticket.to_string())));
+            about.push(("tickets", change.tickets.len().to_string()));
+        }
         TicketAction::EraseReasons { order } => about.push(("order", order.to_string())),
     }
     about

@@ -79,7 +79,14 @@ impl Local<'_> {
 
     pub async fn current_terms(self, event: EventId) -> BackendResult<Read<CurrentTerms>> {
         let sale = self.service.frozen_sale(self.cx, event).await?;
+        let now = self.service.clock();
         Ok(sale.map(|sale| CurrentTerms {
+            codes_without_presale: Some(
+                sale.promos()
+                    .filter(|(promo, _)| promo.active && sale.has_no_presale_for(&promo.terms, now))
+                    .map(|(promo, _)| promo.code.to_string())
+                    .collect(),
+            ),
             terms: sale.current_terms(),
             area_capacities: sale.area_counts().iter().map(Counts::total).collect(),
         }))

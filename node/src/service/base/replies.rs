@@ -225,6 +225,9 @@ pub struct CurrentTerms {
     pub terms: SaleTerms,
     #[n(1)]
     pub area_capacities: Vec<u32>,
+    /// The active presale codes that let nobody buy early; `None` from a node of 0.1.0.
+    #[n(2)]
+    pub codes_without_presale: Option<Vec<String>>,
 }
 
 #[derive(Encode, Decode)]

@@ -1,18 +1,22 @@
 //! Promo codes and allocations. The event's group decides; the catalog says who owns the event.
 
 use boxoffice_api::backend::{
-    AllocationInput, BackendResult, Caller, Context, Failure, Freshness, Page, PromoView,
+    AllocationInput, BackendResult, Caller, Context, Failure, Freshness, Page, Problem, PromoView,
     Promotions, Read, WriteContext, Written,
 };
 use boxoffice_api::bugs;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::promos::PromoAction;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::model::promos::{PromoAction, PromoTerms};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{AllocationView, EventSale, Promo, SeatLedger, Tally};
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
 use crate::service::Service;
+use crate::service::base::context::linearizable;
+use crate::service::base::input::invalid;
 use crate::service::base::pages::bad_cursor;
 use crate::service::base::writes::{Applied, audited};
 
@@ -32,7 +36,7 @@ impl Promotions for Service {
         let applied = self.promo_write(write, event, action).await?;
         let view = self
             .read_after_write(cx, event, &applied, |sale| {
-                sale.promo(&code).map(|found| view(sale, found))
+                sale.promo(&code).map(|found| view(sale, found, self.clock()))
             })
             .await?;
         Ok(applied.written(view))
@@ -49,8 +53,12 @@ impl Promotions for Service {
         let from: usize =
             cursor.map_or(Ok(0), |text| text.parse().map_err(|_invalid| bad_cursor()))?;
         self.read_own_sale(cx, caller, event, "event", |sale| {
-            let items: Vec<PromoView> =
-                sale.promos().skip(from).take(limit).map(|found| view(sale, found)).collect();
+            let items: Vec<PromoView> = sale
+                .promos()
+                .skip(from)
+                .take(limit)
+                .map(|found| view(sale, found, self.clock()))
+                .collect();
             let next = from.saturating_add(limit);
             Some(Page { items, next: sale.promos().nth(next).map(|_| next.to_string()) })
         })
@@ -65,7 +73,7 @@ impl Promotions for Service {
         code: &str,
     ) -> BackendResult<Read<PromoView>> {
         self.read_own_sale(cx, caller, event, "code", |sale| {
-            sale.promo(code).map(|found| view(sale, found))
+            sale.promo(code).map(|found| view(sale, found, self.clock()))
         })
         .await
     }
@@ -105,6 +113,18 @@ impl Service {
     ) -> BackendResult<Applied<SeatOutcome>> {
         let WriteContext { cx, caller, request } = write;
         self.event_to_manage(cx, caller, event).await?;
+        let may_be_presale = match &action {
+            PromoAction::Create { terms, .. } => terms.is_presale(),
+            PromoAction::Change { terms, .. } => terms.as_ref().is_none_or(PromoTerms::is_presale),
+            PromoAction::Allocate { .. } => false,
+        };
+        if may_be_presale {
+            let sale = self.frozen_sale(linearizable(cx), event).await?.value;
+            if let Some(refusal) = presale_error(&sale, &action, self.clock()) {
+                self.check_supported(cx, Level::SECOND).await?;
+                self.refuse_if_new(cx, self.event_group(event), request, refusal).await?;
+            }
+        }
         let command = SeatCommand::Audited(audited(
             cx,
             caller,
@@ -137,8 +157,37 @@ impl Service {
     }
 }
 
-fn view(sale: &EventSale, (promo, tally): (&Promo, Tally)) -> PromoView {
+/// Refuses to create, switch on or reschedule a presale code that would let nobody buy early.
+fn presale_error(sale: &EventSale, action: &PromoAction, now: Timestamp) -> Option<Failure> {
+    let terms = match action {
+        PromoAction::Create { terms, .. } => terms,
+        PromoAction::Change { code, active, terms } => {
+            let (old, _) = sale.promo(code)?;
+            let new = terms.as_ref().unwrap_or(&old.terms);
+            let is_new = !old.active || (new.from, new.until) != (old.terms.from, old.terms.until);
+            // Once the sale has opened, it is an ordinary code.
+            (is_new && active.unwrap_or(old.active) && !sale.has_opened(now)).then_some(new)?
+        }
+        PromoAction::Allocate { .. } => return None,
+    };
+    if terms.is_presale() && terms.until.is_some_and(|until| until <= now) {
+        return Some(invalid("/until", "in_the_past", "must be in the future"));
+    }
+    no_presale(sale, terms, now).map(|problem| Failure::Invalid(vec![problem]))
+}
+
+fn no_presale(sale: &EventSale, terms: &PromoTerms, now: Timestamp) -> Option<Problem> {
+    sale.has_no_presale_for(terms, now).then(|| Problem {
+        pointer: "/from".into(),
+        code: "no_presale",
+        detail: "a presale needs an on_sale_at in the future, and must begin before it".into(),
+    })
+}
+
+fn view(sale: &EventSale, (promo, tally): (&Promo, Tally), now: Timestamp) -> PromoView {
     PromoView {
+        warning: no_presale(sale, &promo.terms, now)
+            .filter(|_| promo.active && !sale.has_opened(now)),
         code: promo.code.to_string(),
         terms: promo.terms.clone(),
         active: promo.active,

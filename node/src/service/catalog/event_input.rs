@@ -24,20 +24,21 @@ impl Service {
     /// retry finds or replays the earlier ones.
     pub(super) async fn prepare_event(
         &self,
-        write: WriteContext,
+        mut write: WriteContext,
         input: EventInput,
     ) -> BackendResult<Event> {
-        let EventInput { mut event, venue, plan, performers, problems, .. } = input;
+        let EventInput { mut event, moved_terms, venue, plan, performers, problems, .. } = input;
         let WriteContext { cx, request, .. } = write;
         self.check_supported(cx, event.terms.level()).await?;
-        if let Err(refusal) = self
-            .check_event(write, &event, performers.as_deref().unwrap_or_default(), problems)
-            .await
+        let named = performers.as_deref().unwrap_or_default();
+        if let Err(refusal) =
+            self.check_event(write, &event, moved_terms.as_deref(), named, problems).await
         {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         if let Some(plan) = plan {
             event.plan = self.store_plan(cx, &plan).await?;
+            write = write.renewed();
         }
         if let Some(input) = venue {
             let venue = Venue { plan: Some(event.plan), ..changed_venue(blank_venue(), input) };
@@ -78,6 +79,7 @@ impl Service {
         &self,
         write: WriteContext,
         event: &Event,
+        moved_terms: Option<&SaleTerms>,
         performers: &[PerformerRef],
         mut problems: Vec<Problem>,
     ) -> BackendResult<()> {
@@ -149,7 +151,9 @@ impl Service {
             return Err(Failure::Invalid(problems));
         }
         match old {
-            Some(old) => self.check_correction(cx, &old, event).await,
+            Some(old) => {
+                self.check_correction(cx, &old, moved_terms.unwrap_or(&old.terms), event).await
+            }
             None => Ok(()),
         }
     }
@@ -179,16 +183,22 @@ impl Service {
     }
 
     /// Refuses what the event's group would not take: worse terms once it has buyers, and another
-    /// opening once it has opened.
-    async fn check_correction(&self, cx: Context, old: &Event, new: &Event) -> BackendResult<()> {
+    /// opening once it has opened. `was` has the old terms, moved to the new start.
+    async fn check_correction(
+        &self,
+        cx: Context,
+        old: &Event,
+        was: &SaleTerms,
+        new: &Event,
+    ) -> BackendResult<()> {
         if old.status != EventStatus::Draft && new.sales_end() < old.sales_end() {
             self.check_end_after_draw(cx, old.id, new.sales_end()).await?;
         }
-        let was = &old.terms;
         let is = &new.terms;
         let is_worse = !is.refunds.is_as_good_as(&was.refunds, new.expected_start());
+        let keeps_exchange = is.keeps_exchange_of(was, new.expected_start());
         let opens_otherwise = (was.opens_at, was.opens_by_hand) != (is.opens_at, is.opens_by_hand);
-        if !old.provisioned || !(is_worse || opens_otherwise || !is.keeps_exchange_of(was)) {
+        if !old.provisioned || !(is_worse || opens_otherwise || !keeps_exchange) {
             return Ok(());
         }
 
@@ -196,7 +206,7 @@ impl Service {
         let facts = sale.value.ok_or(Failure::NotFound("event"))?;
         let (pointer, detail) = if is_worse && facts.has_buyers {
             ("/refunds", "seats are held or sold, so the refund policy can only improve")
-        } else if !is.keeps_exchange_of(was) && facts.has_buyers {
+        } else if !keeps_exchange && facts.has_buyers {
             ("/exchange", "seats are held or sold, so the terms of exchange can only improve")
         } else if opens_otherwise && facts.has_opened {
             ("/on_sale_at", "the sale has opened: pause or close it instead")

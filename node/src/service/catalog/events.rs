@@ -16,6 +16,7 @@ use boxoffice_ledger::command::{
     BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand,
 };
 use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId};
+use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -119,6 +120,10 @@ impl Events for Service {
         Ok(Read { value: Page { items, next }, revision, age_ms })
     }
 
+    fn feature_level(&self) -> Level {
+        self.level(CATALOG)
+    }
+
     async fn save_event(
         &self,
         write: WriteContext,
@@ -126,8 +131,11 @@ impl Events for Service {
     ) -> BackendResult<Written<SavedEvent>> {
         check_role(write.caller, Role::Coordinator)?;
         let allow_overlap = input.allow_overlap;
-        let event = self.prepare_event(write, input).await?;
-        self.put_event(write, event, allow_overlap).await
+        // Reading and storing a large plan can each use up the request's time.
+        let has_plan = input.plan.is_some();
+        let step = move || if has_plan { write.renewed() } else { write };
+        let event = self.prepare_event(step(), input).await?;
+        self.put_event(step(), event, allow_overlap).await
     }
 
     async fn copy_of_event(
@@ -137,7 +145,7 @@ impl Events for Service {
     ) -> BackendResult<EventView> {
         let mut event = self.event_to_manage(linearizable(cx), caller, id).await?;
         if event.provisioned {
-            let CurrentTerms { terms, area_capacities } =
+            let CurrentTerms { terms, area_capacities, .. } =
                 self.ask_event(linearizable(cx), id).current_terms(id).await?.value;
             event.terms = SaleTerms {
                 prices: terms.prices,
@@ -162,14 +170,9 @@ impl Events for Service {
         }
         event.terms.opens_at = event.terms.opens_at.filter(|opens_at| *opens_at > self.clock());
         (event.announcement, event.cancel_reason) = Default::default();
-        let draft = Event {
-            version: 0,
-            owner: caller.user,
-            status: EventStatus::Draft,
-            previous_start: None,
-            first_start: None,
-            ..event
-        };
+        let mut draft =
+            Event { version: 0, owner: caller.user, status: EventStatus::Draft, ..event };
+        draft.forget_moves();
         Ok(EventView {
             event: Arc::new(draft),
             ..self.event_view(id).ok_or(Failure::NotFound("event"))?
@@ -217,7 +220,7 @@ impl Events for Service {
         id: EventId,
         open: Option<bool>,
         allow_overlap: bool,
-    ) -> BackendResult<Written<EventView>> {
+    ) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
         if event.starts_at <= self.clock() {
@@ -239,7 +242,7 @@ impl Events for Service {
             event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
         }
         event.status = EventStatus::Published;
-        self.put_event(write, event, allow_overlap).await.map(view_of)
+        self.put_event(write, event, allow_overlap).await
     }
 
     async fn postpone_event(
@@ -249,10 +252,11 @@ impl Events for Service {
         starts_at: Option<Timestamp>,
         reason: Option<String>,
         allow_overlap: bool,
-    ) -> BackendResult<Written<EventView>> {
+    ) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
         event.announcement = reason.unwrap_or(event.announcement);
+        event.upgrade_deadlines(self.level(CATALOG));
         let refusal = match starts_at {
             _ if event.status != EventStatus::Published => {
                 let detail = format!(
@@ -283,7 +287,7 @@ impl Events for Service {
         if let Some(refusal) = refusal {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
-        self.put_event(write, event, allow_overlap).await.map(view_of)
+        self.put_event(write, event, allow_overlap).await
     }
 
     /// The reason is stored first, because the e-mails start as soon as the sale is cancelled.
@@ -484,8 +488,9 @@ impl Service {
         let is_unchanged = |old: &Event| {
             old.provisioned && has_same_terms(old) && !event.is_postponed_from(old.expected_start())
         };
-        let must_wait = event.status == EventStatus::Published
-            && !self.replicas.catalog.read().event(event.id).is_some_and(is_unchanged);
+        let before = self.replicas.catalog.read().event(event.id).cloned().map(Box::new);
+        let must_wait =
+            event.status == EventStatus::Published && !before.as_deref().is_some_and(is_unchanged);
         let command = CatalogCommand::Audited(audited(
             cx,
             caller,
@@ -497,20 +502,14 @@ impl Service {
 
         // The retry of a request may come after its draft was deleted.
         let view = self.event_view(id).ok_or(Failure::NotFound("event"))?;
-        Ok(applied.written(
-            match self
-                .newest_sale(if must_wait && is_delivered { linearizable(cx) } else { cx }, id)
-                .await
-            {
-                Ok(sale) => SavedEvent { view: EventView { sale, ..view }, ready: is_delivered },
-                Err(_) => SavedEvent { view, ready: !must_wait },
-            },
-        ))
+        let cx = if must_wait && is_delivered { linearizable(cx) } else { cx };
+        let (view, ready) = match self.newest_sale(cx, id).await {
+            Ok(sale) => (EventView { sale, ..view }, is_delivered),
+            Err(_) => (view, !must_wait),
+        };
+        let warnings = Box::pin(self.event_warnings(cx, before.as_deref(), &view.event)).await;
+        Ok(applied.written(SavedEvent { view, ready, warnings }))
     }
-}
-
-fn view_of(saved: Written<SavedEvent>) -> Written<EventView> {
-    Written { value: saved.value.view, revision: saved.revision, replayed: saved.replayed }
 }
 
 fn format_rank(Rank { primary, secondary, name, event }: &Rank) -> String {

@@ -14,9 +14,9 @@ use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::states::HoldState;
 use fluent_bundle::FluentArgs;
 
-use crate::mail::{Compose, Email, MailedTicket, SendError, incidents, notices};
+use crate::mail::{Compose, Email, MailedTicket, SendError, exchanges, incidents, notices};
 use crate::service::Service;
-use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::context::{context_of_system, linearizable, with_half_the_time};
 use crate::service::base::replies::Grants;
 use crate::service::changes::webhooks::allows_calls;
 use crate::texts::args;
@@ -164,7 +164,8 @@ impl Service {
             }
             _ => {
                 let tickets = self.tickets_link(cx, account).await?;
-                let sold = self.refunded_order(cx, event.event.id, notice).await?;
+                let sold = self.order_of_notice(cx, &event.event, notice).await?;
+                let other = sold.as_ref().and_then(|sold| self.other_event(group, notice, sold));
                 let mut email = notices::render(
                     texts,
                     notice,
@@ -172,12 +173,13 @@ impl Service {
                     event,
                     &tickets,
                     sold.as_ref(),
+                    other.as_ref(),
                 );
                 if let (NoticeKind::Changed { .. }, Some(email)) = (&notice.news, &mut email) {
                     email.text += &self.other_guest_links(cx, account, event.event.id).await?;
                 }
                 let tickets = match notice.news {
-                    NoticeKind::Ordered(order) => {
+                    NoticeKind::Ordered(order) | NoticeKind::SeatsChanged(order) => {
                         self.mailed_orders(cx, notice.user, &[order]).await?
                     }
                     NoticeKind::Received(ticket) | NoticeKind::NewCode(ticket) => {
@@ -186,29 +188,48 @@ impl Service {
                     _ => Vec::new(),
                 };
                 let is_outdated =
-                    matches!(notice.news, NoticeKind::NewCode(_)) && tickets.is_empty();
+                    matches!(notice.news, NoticeKind::NewCode(_) | NoticeKind::SeatsChanged(_))
+                        && tickets.is_empty();
                 Ok(email.filter(|_| !is_outdated).map(|email| Email { tickets, ..email }))
             }
         }
     }
 
-    /// The order of a notice about a refund. Only the event's group knows where it was sold, and
-    /// whether it is disputed.
-    async fn refunded_order(
+    /// The order of a notice about a refund, or about a purchase that may be an exchange. Only the
+    /// event's group knows where it was sold, what it replaces, and whether it is disputed.
+    async fn order_of_notice(
         &self,
         cx: Context,
-        event: EventId,
+        event: &Event,
         notice: &Notice,
     ) -> BackendResult<Option<Order>> {
-        let (NoticeKind::Refunded { order, .. } | NoticeKind::RefundFailed { order, .. }) =
-            notice.news
-        else {
-            return Ok(None);
+        let id = event.id;
+        let found = match notice.news {
+            NoticeKind::Refunded { order, .. } | NoticeKind::RefundFailed { order, .. } => {
+                Box::pin(self.ask_event(linearizable(cx), id).order(id, order)).await?.value
+            }
+            // The tickets are mailed even while that group is down.
+            NoticeKind::Ordered(order)
+                if event.series.is_some() || event.terms.exchange.is_some() =>
+            {
+                let cx = linearizable(with_half_the_time(cx));
+                let read = Box::pin(self.ask_event(cx, id).order(id, order)).await;
+                read.ok().and_then(|read| read.value)
+            }
+            _ => None,
         };
-        Ok(Box::pin(self.ask_event(linearizable(cx), event).order(event, order))
-            .await?
-            .value
-            .map(|found| found.order))
+        Ok(found.map(|found| found.order))
+    }
+
+    /// For a notice about one order of an exchange: the event of the other order.
+    fn other_event(&self, group: GroupId, notice: &Notice, sold: &Order) -> Option<EventView> {
+        let event = if let NoticeKind::Refunded { amount, .. } = notice.news {
+            let new = exchanges::refund(sold, amount)?.replaced_by?;
+            self.account_ledger(group).ok()?.read().order(notice.user, new)?.event
+        } else {
+            exchanges::replaced(sold)?.event
+        };
+        self.event_view(event)
     }
 
     async fn tickets_link(&self, cx: Context, account: &Account) -> BackendResult<String> {

@@ -78,12 +78,17 @@ impl Service {
         }
         let found =
             self.find(write.cx, self.seats(event)?, |seats| seats.hold(event, hold)).await?;
-        if let Some(Read { value: held, .. }) = found
+        if let Some(Read { value: held, revision, .. }) = found
             && held.user == write.caller.user
             && matches!(held.state, HoldState::Active | HoldState::Paying)
             && let Some(old) = held.replaces
+            && let Some(fresh) =
+                Box::pin(self.quote_exchange(write, event, old.tickets.clone())).await?
+            && let Err(why) = old.check_against(&fresh)
         {
-            Box::pin(self.quote_exchange(write, event, old.tickets.clone())).await?;
+            let refusal = Failure::Rejected(why, revision);
+            let group = self.event_group(event);
+            Box::pin(self.refuse_if_new(write.cx, group, write.request, refusal)).await?;
         }
         Ok(())
     }

@@ -10,15 +10,13 @@ use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, OrderOptions, Problem, Read, RefundInput,
     RefundView, Refunds, WriteContext, Written,
 };
-use boxoffice_api::wire::{Named, money};
 use boxoffice_ledger::command::{PaymentCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
 use boxoffice_ledger::limits::REPORTS_MAX;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, RefundReport};
-use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::money::{Currency, Money};
-use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
-use boxoffice_ledger::seats::{EventSale, RefundRequest, SeatLedger};
+use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -29,7 +27,6 @@ use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStat
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::context_of_system;
-use crate::service::base::reads::some;
 use crate::service::base::replies::StepOutcome;
 use crate::service::base::writes::audited;
 use crate::service::views::records::FoundOrder;
@@ -43,49 +40,7 @@ impl Refunds for Service {
         order: OrderId,
         tickets: Vec<TicketId>,
     ) -> BackendResult<Read<OrderOptions>> {
-        let input = RefundInput { tickets, ..RefundInput::default() };
-        let (FoundOrder { event, currency, order: known }, actor) =
-            self.order_to_refund(cx, caller, order, &input).await?;
-        let tickets = &input.tickets;
-        let until = self.refunds_until(event);
-        let step = self.payable_totals(currency).total_step;
-        let wanted = RefundRequest {
-            order,
-            refund: RefundId(0),
-            tickets,
-            amount: None,
-            actor,
-            reason: "",
-            block: false,
-            until,
-            step,
-        };
-        let now = self.times(self.event_group(event));
-        let own = RefundRequest::of_buyer(caller.user, tickets, until, step);
-        let exchanges_until = self.exchanges_until(event);
-        let options = |sale: &EventSale| {
-            let quote = sale.quote_refund(&wanted, now);
-            let is_free = |id: &TicketId| {
-                sale.ticket_state(*id, now.at) == Some(TicketState::Issued)
-                    && sale.check_transferable(*id, now).is_ok()
-            };
-            OrderOptions {
-                refund: quote.as_ref().ok().map(|(_, amount)| money(*amount, currency)),
-                refund_refusal: match quote {
-                    Err(Rejection::StateRefused { reason, .. }) => Some(Named(reason)),
-                    _ => None,
-                },
-                transferable: sale.is_holder(caller.user, &known, tickets)
-                    && tickets.iter().all(is_free),
-                exchangeable: sale.quote_exchange(&own, exchanges_until, now).is_ok(),
-            }
-        };
-        match some(
-            self.read(cx, self.seats(event)?, |ledger| ledger.event(event).map(options)).await?,
-        ) {
-            Some(read) => Ok(read),
-            None => Ok(self.frozen_sale(cx, event).await?.map(|archived| options(&archived))),
-        }
+        self.options_of(cx, caller, order, tickets).await
     }
 
     /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends
@@ -97,8 +52,9 @@ impl Refunds for Service {
         input: RefundInput,
     ) -> BackendResult<Written<RefundView>> {
         let WriteContext { cx, caller, request } = write;
-        let (FoundOrder { event, currency, order: known }, actor) =
-            self.order_to_refund(cx, caller, order, &input).await?;
+        let found = self.order_to_change(cx, caller, order, &input.tickets).await?;
+        let actor = self.refund_actor(caller, &found, &input)?;
+        let FoundOrder { event, currency, order: known } = found;
         if let Some(problem) = Problem::of_currency("/amount", input.currency, currency) {
             return Err(Failure::Invalid(vec![problem]));
         }
@@ -164,38 +120,51 @@ fn refund_of(request: Request, event: EventId) -> RefundId {
 }
 
 impl Service {
-    /// An order, and the capacity in which the caller asks for a refund of it. The holder of a
-    /// transferred ticket may ask too: the ledger tells them why they get none.
-    async fn order_to_refund(
+    /// An order, for its buyer and for staff. The holder of these transferred tickets may ask too:
+    /// the ledger tells them why they are refused.
+    pub(super) async fn order_to_change(
         &self,
         cx: Context,
         caller: Caller,
         id: OrderId,
+        tickets: &[TicketId],
+    ) -> BackendResult<FoundOrder> {
+        let found = self.find_order(cx, id, Some(caller.user)).await?;
+        found
+            .map(|found| found.value)
+            .filter(|found| {
+                caller.role >= Role::Seller || self.is_buyer_or_holder(caller, found, tickets)
+            })
+            .ok_or(Failure::NotFound("order"))
+    }
+
+    fn is_buyer_or_holder(&self, caller: Caller, found: &FoundOrder, tickets: &[TicketId]) -> bool {
+        let is_holder = |sale: &EventSale| sale.is_holder(caller.user, &found.order, tickets);
+        found.order.user == caller.user
+            || self
+                .seats(found.event)
+                .is_ok_and(|seats| seats.read().event(found.event).is_some_and(is_holder))
+    }
+
+    /// The capacity in which the caller asks for a refund. Fails if their role is too low for it.
+    pub(super) fn refund_actor(
+        &self,
+        caller: Caller,
+        found: &FoundOrder,
         input: &RefundInput,
-    ) -> BackendResult<(FoundOrder, Actor)> {
-        let found = self
-            .find_order(cx, id, Some(caller.user))
-            .await?
-            .ok_or(Failure::NotFound("order"))?
-            .value;
-        let is_holder =
-            |sale: &EventSale| sale.is_holder(caller.user, &found.order, &input.tickets);
-        let is_own = found.order.user == caller.user
-            || self.seats(found.event)?.read().event(found.event).is_some_and(is_holder);
+    ) -> BackendResult<Actor> {
+        let is_own = self.is_buyer_or_holder(caller, found, &input.tickets);
         let needs_staff =
             input.write_off || input.block || input.amount.is_some() || input.paid_elsewhere;
         let is_coordinators_order =
             found.order.user == caller.user && caller.role >= Role::Coordinator;
         if is_own && !needs_staff && !is_coordinators_order {
-            return Ok((found, Actor::User(caller.user)));
-        }
-        if !is_own && caller.role < Role::Seller {
-            return Err(Failure::NotFound("order"));
+            return Ok(Actor::User(caller.user));
         }
 
         let is_at_counter = found.order.in_person.is_some() && !input.block && !input.write_off;
         check_role(caller, if is_at_counter { Role::Seller } else { Role::Coordinator })?;
-        Ok((found, Actor::Staff(caller.user)))
+        Ok(Actor::Staff(caller.user))
     }
 
     /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better
@@ -247,8 +216,8 @@ impl Service {
         };
         crash_point!("payment.after_refund_sent");
         match sent {
-            // Together with a refund from the provider's dashboard, this one may void all tickets.
-            // That one may have been made, or have failed, since the list above.
+            // A refund in the provider's dashboard may have been made, or have failed, since the
+            // list above. Whether it voids tickets depends on the order of both.
             Refunding::Created(_) => {
                 self.sync_refunds(event, order, reference).await.map(|()| StepOutcome::Moved)
             }
@@ -312,7 +281,7 @@ impl Service {
                 .all(|known| *known.reference != report.reference || known.is_before(report.state))
         });
 
-        // Failed refunds free the money that later ones have taken.
+        // Failed refunds free the money that later ones have taken. The others stay oldest first.
         reports.sort_by_key(|report| report.state != RefundState::Failed);
         for report in reports.iter().filter(|report| report.state == RefundState::Failed) {
             tracing::error!(

@@ -19,8 +19,8 @@ use crate::service::base::context::{linearizable, with_half_the_time};
 use crate::service::base::input::invalid;
 
 /// How many codes a ticket can have had when its owner asks for another, plus one for each time
-/// that they ended all other access. So a thief cannot quietly reach the epoch from which offers
-/// cause no e-mails.
+/// that they ended all other access, or the buyer changed seats. So a thief cannot quietly reach
+/// the epoch from which offers cause no e-mails.
 const CODES_MAX: u32 = 5;
 
 #[async_trait]
@@ -142,7 +142,14 @@ impl Service {
         let found = self.ask_event(linearizable(cx), event).ticket(event, ticket).await?;
         let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
         let own = found.value.map(|found| found.ticket).filter(|record| record.user == caller.user);
-        if let Some(rejection) = own.and_then(|record| self.reissue_error(&record, version)) {
+        let mut codes_max = CODES_MAX.saturating_add(version);
+        if own.as_ref().is_some_and(|record| record.epoch > codes_max) {
+            let sold =
+                self.ask_event(linearizable(cx), event).order(event, order_of(ticket).0).await?;
+            let changes = sold.value.and_then(|sold| sold.order.seat_changes);
+            codes_max = codes_max.saturating_add(changes.map_or(0, u32::from));
+        }
+        if let Some(rejection) = own.and_then(|record| self.reissue_error(&record, codes_max)) {
             let refusal = Failure::Rejected(rejection, found.revision);
             self.refuse_if_new(cx, self.event_group(event), request, refusal).await?;
         }
@@ -152,8 +159,8 @@ impl Service {
             .written(()))
     }
 
-    /// Why a ticket cannot get a new code, for an account with this version; `None` if it can.
-    fn reissue_error(&self, ticket: &TicketRecord, version: u32) -> Option<Rejection> {
+    /// Why a ticket cannot get a new code; `None` if it can.
+    fn reissue_error(&self, ticket: &TicketRecord, codes_max: u32) -> Option<Rejection> {
         let (entry, doors) = self
             .replicas
             .catalog
@@ -170,7 +177,7 @@ impl Service {
                     .refusal("the doors are open, so the code can no longer be replaced"),
             );
         }
-        (ticket.epoch > CODES_MAX.saturating_add(version)).then(|| {
+        (ticket.epoch > codes_max).then(|| {
             StateReason::TooManyCodes
                 .refusal("the code was replaced too often: log out everywhere, then try again")
         })

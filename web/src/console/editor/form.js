@@ -109,6 +109,8 @@ export const blankForm = (zone, palette = "petrol") => ({
   },
   refunds: { who: "staff", hours: "", percent: "", fixed: "" },
   exchange: { on: false, hours: "", fixed: "" },
+  /** The deadlines that were set as a time, with the API. Empty hours keep them. */
+  timed: /** @type {string[]} */ ([]),
   entry: { before: "60", after: "", reentry: "", times: "2", transfer: true },
 });
 
@@ -325,7 +327,7 @@ function termsBody({ sale, refunds, exchange, entry, types }, parse, start, end)
     refunds: { who: refunds.who, ...buyer },
     exchange: exchange.on
       ? {
-          until_hours_before: parse.whole("exchange/hours", exchange.hours) ?? 0,
+          until_hours_before: parse.whole("exchange/hours", exchange.hours),
           keep_fixed: parse.amount("exchange/fixed", exchange.fixed) ?? 0,
         }
       : null,
@@ -526,6 +528,9 @@ export function formOf(event, layout) {
       hours: unscaled(event.exchange?.until_hours_before || null),
       fixed: unscaled(event.exchange?.keep_fixed.amount || null, decimals),
     },
+    timed: Object.entries({ refunds, exchange: event.exchange })
+      .filter(([, terms]) => terms?.until && terms.until_hours_before === undefined)
+      .map(([name]) => name),
     entry: {
       before: minutes(before),
       after: minutes(entry.doors_after_s),

@@ -178,6 +178,14 @@ function Types({ binding: { form, field, set }, fixed }) {
   `;
 }
 
+/**
+ * @param {Binding["form"]} form one that 0.1.0 has kept lacks `timed`
+ * @param {string} deadline
+ * @param {string} usual the id of the text for a deadline in hours
+ */
+const hoursHint = (form, deadline, usual) =>
+  t(form.timed?.includes(deadline) ? "c-deadline-timed" : usual);
+
 /** @param {{binding: Binding, fixedTypes?: number, hasOpened?: boolean}} props */
 export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
   const { form, field } = binding;
@@ -236,7 +244,10 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
           hint: t("c-who-hint"),
         })}
         ${refunds.who === "buyer" && [
-          field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-refund-hours-text") }),
+          field("refunds/hours", "c-refund-hours", {
+            ...WHOLE,
+            hint: hoursHint(form, "refunds", "c-refund-hours-text"),
+          }),
           field("refunds/percent", "c-keep-share", { ...DECIMAL, unit: "%" }),
           field("refunds/fixed", "c-keep-fixed", { ...DECIMAL, unit: form.currency }),
         ]}
@@ -246,7 +257,10 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
       <div class="fields">
         ${field("exchange/on", "c-exchange-on", { type: "checkbox", hint: t("c-exchange-hint") })}
         ${exchange.on && [
-          field("exchange/hours", "c-refund-hours", { ...WHOLE, hint: t("c-exchange-hours") }),
+          field("exchange/hours", "c-refund-hours", {
+            ...WHOLE,
+            hint: hoursHint(form, "exchange", "c-exchange-hours"),
+          }),
           field("exchange/fixed", "c-exchange-fee", { ...DECIMAL, unit: form.currency }),
         ]}
       </div>

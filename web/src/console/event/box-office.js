@@ -16,7 +16,7 @@ import { placeOf, placesOf, printTickets } from "./print.js";
 import { Collect, Reservations, Reserve } from "./reservations.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
-/** @typedef {{order: Schema<"Order">, email: string}} Sold */
+/** @typedef {{order: Schema<"Order">, email?: string, isMove?: boolean}} Sold */
 
 /** The most tickets of one hold. */
 const TICKETS_MAX = 50;
@@ -67,9 +67,9 @@ function useHold(event) {
 
 /** @param {import("../event.js").TabProps} props */
 export function BoxOffice({ event, item }) {
-  const { sale, error, load } = useStaffSale(event);
+  const exchange = useExchange(event);
+  const { sale, error, load } = useStaffSale(event, exchange.movable);
   const { hold, setHold, error: holdError, resume } = useHold(event.id);
-  const exchange = useExchange(event.id);
   const [sold, setSold] = useState(/** @type {Sold | null} */ (null));
   /** @type {import("../data.js").Read<Schema<"ListOfReservation">>} */
   const list = useRead(`/event/${event.id}/reservation`, 10_000);
@@ -84,6 +84,7 @@ export function BoxOffice({ event, item }) {
   const release = () =>
     open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`);
   useLayoutEffect(() => () => void (release()?.catch(() => {}) && setHold(null)), []);
+  if (exchange.loading) return html`<${Failure} ...${exchange.loading} />`;
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
   if (hold === undefined) return html`<${Failure} error=${holdError} retry=${resume} />`;
   const paid = (/** @type {Sold} */ result) => (
@@ -102,6 +103,10 @@ export function BoxOffice({ event, item }) {
     setSaid(""),
     show(""),
     setName(shown?.name)
+  );
+  const moved = (/** @type {Schema<"Order">} */ order) => (
+    exchange.end(),
+    setSold({ order, isMove: true })
   );
   const next = () => (setSold(null), exchange.said && exchange.end());
   const reserved = (/** @type {string} */ name) => (
@@ -125,7 +130,7 @@ export function BoxOffice({ event, item }) {
       <${Step}><span class="good">${said}</span><//>
     `}
     ${touched.map(link)}
-    <${Choice} sale=${sale} held=${held} />
+    <${Choice} sale=${sale} held=${held} moved=${moved} exchange=${exchange} />
   `;
   const caller = name ?? reservations.find((one) => one.hold === hold?.id)?.name;
   if (hold)
@@ -155,19 +160,43 @@ export function BoxOffice({ event, item }) {
       ${sale.model.count > 0 && html`
         <div inert=${Boolean(hold || sold)}><${Picker} sale=${sale} /></div>
       `}
-      <div class="stack side-panel"><${ExchangeNotice} ...${exchange} />${side}</div>
+      <div class="stack side-panel">
+        <${ExchangeNotice} ...${exchange} movable=${hold ? undefined : exchange.movable} />
+        ${side}
+      </div>
     </div>
   `;
 }
 
-/** @param {{sale: import("./picker.js").StaffSale, held: (hold: Schema<"Hold">) => void}} props */
-function Choice({ sale, held }) {
+/**
+ * @param {{
+ *   sale: import("./picker.js").StaffSale,
+ *   held: (hold: Schema<"Hold">) => void,
+ *   moved: (order: Schema<"Order">) => void,
+ *   exchange: import("./exchange.js").Exchange,
+ * }} props
+ */
+function Choice({ sale, held, moved, exchange }) {
   const { model, selection, event, prices } = sale;
   const [best, setBest] = useState(0);
   const areas = [...selection.areas].map(([area, quantity]) => ({ area, quantity }));
   const picked = areas.reduce((sum, { quantity }) => sum + quantity, selection.chosen.size);
+  const old = sale.exchange;
+  const isMove = picked === old?.ids.length && old.keepsLevels(selection);
+  const move = async () => {
+    const body = { tickets: old?.ids, seats: [...selection.chosen], areas };
+    moved(await write("POST", `/order/${old?.order}/seats`, body, QUIET));
+  };
+  const suggest = () => {
+    const wish = { quantity: old?.ids.length ?? 0, maxPrice: Infinity, accessible: false };
+    const offer = old?.offers(sale.seats.states, sale.amounts(), wish)[0];
+    if (!offer) throw new Error(t("move-no-offers"));
+    selection.add(offer.seats);
+  };
   const hold = async () => {
     if (picked + best === 0) throw new Error(t("c-choose-first"));
+    if (exchange.begun && !exchange.refund) throw new Error(t("c-exchange-impossible"));
+    if (old?.keepsSeat(selection)) throw new Error(t("exchange-keeps-seat"));
     const choice =
       picked > 0
         ? { seats: [...selection.chosen], areas }
@@ -187,8 +216,12 @@ function Choice({ sale, held }) {
   return html`
     ${selection.chosen.size > 0
       ? html`<${Chosen} sale=${sale} />`
-      : html`<h2>${t("c-sell-tickets")}</h2>`}
+      : html`<h2>${t(old ? "c-exchange-go" : "c-sell-tickets")}</h2>`}
+    ${model.count > 0 && picked === 0 && old && html`
+      <div><${Action} look="link" run=${suggest}>${t("c-move-best")}<//></div>
+    `}
     ${model.count > 0 &&
+      !old &&
       picked === 0 &&
       line(t("c-best-seats"), t("c-or-on-map"), { value: best, max: TICKETS_MAX, set: setBest })}
     ${model.areas.map(({ name, level }, area) =>
@@ -198,7 +231,9 @@ function Choice({ sale, held }) {
         set: (/** @type {number} */ quantity) => selection.setArea(area, quantity),
       }),
     )}
-    <${Action} look="button" run=${hold}>${t("c-continue", { count: picked || best })}<//>
+    <${Action} look="button" run=${isMove ? move : hold}>
+      ${t(isMove ? "move-confirm" : "c-continue", { count: picked || best })}
+    <//>
     ${picked > 0 && html`
       <p>
         <button type="button" class="link" onClick=${() => selection.clear()}>
@@ -303,7 +338,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
     <p class="hint">
       ${t("c-held-for", { time: countdown(Date.parse(hold.expires_at), useNow()).text })}
     </p>
-    <${Difference} exchange=${exchange} total=${hold.total} tender=${tender} />
+    <${Difference} ...${{ exchange, tender }} total=${hold.total} count=${places.length} />
     ${places.map(ticket)}
     <${Failure} error=${typing.error} retry=${() => choose(names)} />
     <${Fields}
@@ -327,11 +362,13 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
 }
 
 /** @param {{event: FullEvent, sold: Sold, next: () => void}} props */
-function Receipt({ event, sold: { order, email }, next }) {
+function Receipt({ event, sold: { order, email, isMove }, next }) {
+  const total = money(order.total, { exact: true });
   return html`
     <${Step}>
-      <span class="good">${t("c-sold-for", { total: money(order.total, { exact: true }) })}</span>
+      <span class="good">${isMove ? t("c-moved") : t("c-sold-for", { total })}</span>
     <//>
+    ${isMove && html`<p>${t("c-moved-text")}</p>`}
     <p>
       <a class="link" href="/console/e/${event.id}/orders/${order.id}">
         ${t("c-order", { receipt: String(order.receipt) })}

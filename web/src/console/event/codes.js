@@ -155,17 +155,15 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
     ...limitFields(promo, currency, zone),
     { name: "active", type: "checkbox", label: t("c-code-active"), defaultChecked: active },
   ];
+  const period = until ? t("c-until", { date: shortDate(until, zone) }) : t("c-code-active");
+  const state = active ? period : t("c-code-off");
   const discount = share ? t("c-percent", { percent: share / 100 }) : money(promo.amount);
   return [
     html`<b>${code}</b>`,
     [promo.presale && t("c-presale"), discount && `−${discount}`, promo.allocation]
       .filter(Boolean)
       .join(", "),
-    active
-      ? until
-        ? t("c-until", { date: shortDate(until, zone) })
-        : t("c-code-active")
-      : t("c-code-off"),
+    promo.warnings?.length ? html`<p class="notice error">${t("c-invalid-no_presale")}</p>` : state,
     used(uses.sold + uses.held, promo.uses_max),
     used(uses.tickets, promo.tickets_max),
     html`

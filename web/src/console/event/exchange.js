@@ -1,15 +1,18 @@
 // An exchange at the counter: check the refund, sell the new tickets, and then refund the old ones.
+// Within one date and price level, the tickets only move to other seats.
 
 import { ApiError, newKey } from "../../shared/api.js";
+import { exchangedTickets, withExchange } from "../../shared/exchange.js";
 import { money, startText } from "../../shared/format.js";
 import { navigate } from "../../shared/router.js";
 import { session } from "../../shared/shop.js";
 import { stored, tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
-import { html, useLayoutEffect, useState } from "../../vendor/preact.js";
-import { read, useList, useRead, write } from "../data.js";
+import { html, useState } from "../../vendor/preact.js";
+import { read, readAll, useList, useLoad, useRead, write } from "../data.js";
 import { Action, Ask, reasonOf } from "../parts.js";
+import { placeOf } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /**
@@ -22,51 +25,90 @@ const place = (/** @type {string} */ event) =>
   `boxoffice.console.${session.user?.id}.exchange.${event}`;
 const exact = (/** @type {Schema<"Money">} */ amount) => money(amount, { exact: true });
 
-/** @param {{event: FullEvent} & Begun} props */
-export function BeginExchange({ event, order, tickets }) {
+/** @param {{options?: Schema<"OrderOptions">}} props */
+export const RefundWarning = ({ options }) =>
+  options?.refund_warning && html`<p class="notice error">${t("c-refund-too-old")}</p>`;
+
+/** @param {{event: FullEvent, options: Schema<"OrderOptions">} & Begun} props */
+export function BeginExchange({ event, order, tickets, options }) {
+  const { refund, seats_changeable: isMovable } = options;
   /** @type {ReturnType<typeof useList<FullEvent>>} */
-  const list = useList(event.series ? `/event?series=${event.series}&sort=start` : null, {
+  const list = useList(event.series && refund ? `/event?series=${event.series}&sort=start` : null, {
     pages: 5,
   });
   const others = (list.data?.data ?? []).filter(
     ({ id, state, prices }) =>
       id !== event.id && state !== "cancelled" && prices[0].currency === order.total.currency,
   );
-  const options = [event, ...others].map((date) => [date.id, startText(date)]);
-  const send = async (/** @type {Record<string, string>} */ { date }) => {
-    tabStore.setItem(place(date), JSON.stringify({ order, tickets }));
-    navigate(`/console/e/${date}/sell`);
-  };
-  const fields = [{ name: "date", label: t("c-exchange-date"), options, wide: true }];
+  const dates = [event, ...others].map((date) => [date.id, startText(date)]);
+  const send = async (/** @type {Record<string, string>} */ { date = event.id }) =>
+    navigate(`${withExchange(`/console/e/${date}/sell`, tickets)}&order=${order.id}`);
+  const fields = [
+    dates.length > 1 && { name: "date", label: t("c-exchange-date"), options: dates, wide: true },
+  ];
+  const terms = refund
+    ? t("c-exchange-text", { count: tickets.length, refund: exact(refund) })
+    : t("c-exchange-impossible");
   return html`
     <${Ask} label=${t("c-exchange")} submit=${t("c-exchange-go")} fields=${fields} send=${send}>
-      <p>${t("c-exchange-text", { count: tickets.length })}</p>
+      ${isMovable && html`<p>${t("c-move-text")}</p>`}
+      <p>${terms}</p>
+      <${RefundWarning} options=${options} />
       <${Failure} error=${list.error} retry=${list.reload} />
     <//>
   `;
 }
 
+/** The order and the tickets that the URL names. */
+function useNamed() {
+  const ids = exchangedTickets();
+  const id = encodeURIComponent(new URLSearchParams(location.search).get("order") ?? "");
+  const isNamed = ids.length > 0;
+  const { data, isFresh, error, reload } = useLoad(
+    isNamed ? `exchange ${id} ${ids}` : null,
+    async () => {
+      /** @type {Schema<"Order">} */
+      const order = await read(`/order/${id}`);
+      /** @type {Schema<"Ticket">[]} */
+      const all = await readAll(`/event/${order.event}/ticket?q=${id}`);
+      return { order, tickets: all.filter((ticket) => ids.includes(ticket.id)) };
+    },
+  );
+  return { ids, isNamed, data: isFresh ? data : undefined, error, reload };
+}
+
 /**
- * The exchange that the next sale for an event completes. It survives a reload.
- * @param {string} event
+ * The exchange that the next sale for an event completes. The URL names it. Once the sale may have
+ * been sent, the tab also remembers it until its refund is made.
+ * @param {FullEvent} event
  */
 export function useExchange(event) {
-  const key = place(event);
-  const [begun, setBegun] = useState(/** @type {Begun | null} */ (stored(tabStore, key, null)));
+  const key = place(event.id);
+  const named = useNamed();
+  const [unfinished, setUnfinished] = useState(
+    /** @type {Begun | null} */ (stored(tabStore, key, null)),
+  );
+  /** @type {Begun | undefined} */
+  const begun = unfinished ?? (named.data && { order: named.data.order, tickets: named.ids });
   const [result, setResult] = useState(/** @type {{said?: string, error?: unknown}} */ ({}));
   const keep = (/** @type {Begun | null} */ next) => {
     if (next) tabStore.setItem(key, JSON.stringify(next));
     else tabStore.removeItem(key);
-    setBegun(next);
+    // The sale to a later customer must not refund these tickets.
+    if (!next) navigate(location.pathname, { replace: true });
+    setUnfinished(next);
   };
-  // The sale to a later customer must not refund these tickets.
-  useLayoutEffect(() => () => void (stored(tabStore, key).hold || tabStore.removeItem(key)), []);
   const quote = begun && `/order/${begun.order.id}/options?tickets=${begun.tickets}`;
   /** @type {import("../data.js").Read<Schema<"OrderOptions">>} */
-  const options = useRead(quote);
+  const options = useRead(quote ?? null);
   /** @type {import("../data.js").Read<Schema<"Hold">>} */
-  const sent = useRead(begun?.hold ? `/event/${event}/hold/${begun.hold}` : null);
+  const sent = useRead(begun?.hold ? `/event/${event.id}/hold/${begun.hold}` : null);
   const refund = options.data?.refund;
+  const isHere = named.data?.order.event === event.id && `${begun?.tickets}` === `${named.ids}`;
+  const movable =
+    isHere && named.data && options.data?.seats_changeable
+      ? { event, tickets: named.data.tickets, options: options.data }
+      : undefined;
 
   const finish = async () => {
     if (!begun) return;
@@ -78,7 +120,8 @@ export function useExchange(event) {
         key: sending.key,
       });
       keep(null);
-      setResult({ said: t("c-exchanged", { refund: exact(amount) }) });
+      const text = options.data?.refund_warning ? "c-exchanged-owed" : "c-exchanged";
+      setResult({ said: t(text, { refund: exact(amount) }) });
     } catch (error) {
       if (error instanceof ApiError && !error.unknown && !error.isTemporary)
         keep({ ...sending, key: undefined });
@@ -89,6 +132,15 @@ export function useExchange(event) {
     ...result,
     begun,
     refund,
+    movable,
+    options: options.data,
+    /** Set until the exchange of the URL is known. Nothing may be sold meanwhile. */
+    loading: named.isNamed &&
+      !unfinished &&
+      !(options.data && options.isFresh) && {
+        error: named.error ?? options.error,
+        retry: () => (named.reload(), options.reload()),
+      },
     finish,
     isSold: sent.data?.state === "converted",
     end: () => (keep(null), setResult({})),
@@ -115,14 +167,18 @@ export function useExchange(event) {
 }
 
 /** @param {Exchange} props */
-export function ExchangeNotice({ begun, said, error, isSold, finish, end }) {
+export function ExchangeNotice({ begun, said, error, isSold, finish, end, movable, options }) {
   if (!begun) return said && html`<p class="notice good" role="status">${said}</p>`;
   const { order, tickets } = begun;
   const isOpen = Boolean(isSold || error);
   const args = { count: tickets.length, receipt: String(order.receipt) };
+  const usual = movable ? "c-moving" : options?.refund ? "c-exchanging" : "c-exchange-impossible";
   return html`
     <div class=${isOpen ? "notice error stack" : "notice stack"}>
-      <p>${t(isOpen ? "c-exchange-unfinished" : "c-exchanging", args)} ${error && reasonOf(error)}</p>
+      <p>${t(isOpen ? "c-exchange-unfinished" : usual, args)} ${error && reasonOf(error)}</p>
+      ${movable && html`
+        <p class="soft">${t("move-from")}: ${movable.tickets.map(placeOf).join("; ")}</p>
+      `}
       <div class="actions">
         ${isOpen && html`<${Action} run=${finish}>${t("c-refund-now")}<//>`}
         <a class="link" href="/console/e/${order.event}/orders/${order.id}">
@@ -135,10 +191,10 @@ export function ExchangeNotice({ begun, said, error, isSold, finish, end }) {
 }
 
 /**
- * Both amounts, and what changes hands if the buyer pays as before.
- * @param {{exchange: Exchange, total: Schema<"Money">, tender: string}} props
+ * Both amounts and numbers of tickets, and what changes hands if the buyer pays as before.
+ * @param {{exchange: Exchange, total: Schema<"Money">, count: number, tender: string}} props
  */
-export function Difference({ exchange: { begun, refund }, total, tender }) {
+export function Difference({ exchange: { begun, refund, options }, total, count, tender }) {
   if (!begun || !refund) return null;
   const { in_person: before, payment_method: method = "online" } = begun.order;
   const difference = (tender === "free" ? 0 : total.amount) - refund.amount;
@@ -146,9 +202,14 @@ export function Difference({ exchange: { begun, refund }, total, tender }) {
   const way = before !== tender ? "apart" : difference < 0 ? "give" : "take";
   return html`
     <p class="notice">
+      <span class=${count === begun.tickets.length ? "" : "signal"}>
+        ${t("c-exchange-counts", { old: begun.tickets.length, sold: count })}
+      </span>
+      <br />
       ${t("c-exchange-refund", { refund: exact(refund), by: t(`c-payment-${before ?? method}`) })}
       <br />
       <b>${t(`c-difference-${way}`, { amount })}</b>
     </p>
+    <${RefundWarning} options=${options} />
   `;
 }

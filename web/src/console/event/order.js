@@ -9,7 +9,7 @@ import { html, useState } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
 import { Action, Ask, Figures, reasonField, Table } from "../parts.js";
 import { Invalid, Parser } from "../values.js";
-import { BeginExchange } from "./exchange.js";
+import { BeginExchange, RefundWarning } from "./exchange.js";
 import { placeOf, printTickets } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
@@ -99,7 +99,8 @@ const Replaced = ({ event, order, state, refund }) => html`
 `;
 
 /** @param {{order: Schema<"Order">, owed: Schema<"Money">}} props */
-function Owed({ order: { id, in_person: tender }, owed }) {
+function Owed({ order: { id, state, in_person: tender }, owed }) {
+  const text = state === "charged_back" ? "c-owed-after-dispute" : "c-owed";
   const refund = (/** @type {object} */ body) => write("POST", `/order/${id}/refund`, body);
   const writeOff =
     session.hasRole("coordinator") &&
@@ -127,7 +128,7 @@ function Owed({ order: { id, in_person: tender }, owed }) {
   }
   return html`
     <div class="stack">
-      <p class="notice error">${t("c-owed", { amount: exact(owed) })}</p>
+      <p class="notice error">${t(text, { amount: exact(owed) })}</p>
       <div class="actions">
         <${Action} run=${() => refund({ amount: owed.amount })}>${t("c-refund-again")}<//>
         <${Ask}
@@ -154,19 +155,12 @@ function Tickets({ event, order, tickets }) {
   const affected = chosen.length > 0 ? chosen : valid;
   const query = affected.map(({ id }) => id).join();
   /** @type {import("../data.js").Read<Schema<"OrderOptions">>} */
-  const options = useRead(
-    mayRefund && query ? `/order/${order.id}/options?tickets=${query}` : null,
-  );
-  const amount = exact(options.data?.refund);
-  const reason = options.data?.refund_refusal;
-  const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
-    await write("POST", `/order/${order.id}/refund`, {
-      tickets: affected.map(({ id }) => id),
-      reason,
-      block: Boolean(block),
-    });
-    setTicked([]);
-  };
+  const options = useRead(query ? `/order/${order.id}/options?tickets=${query}` : null);
+  const { refund: worth, refund_refusal: reason } = (mayRefund && options.data) || {};
+  const amount = exact(worth);
+  const immovable = options.data?.seat_change_refusal;
+  const subject = { order, tickets: affected.map(({ id }) => id), options: options.data };
+  const untick = () => setTicked([]);
   const rows = tickets.map((ticket, at) => {
     const { id, state, last_scan: scan } = ticket;
     const toggle = () =>
@@ -174,14 +168,12 @@ function Tickets({ event, order, tickets }) {
     return [
       html`
         <label class="check">
-          ${mayRefund && html`
-            <input
-              type="checkbox"
-              disabled=${state === "void" && !ticked.includes(id)}
-              checked=${chosen.includes(ticket)}
-              onChange=${toggle}
-            />
-          `}
+          <input
+            type="checkbox"
+            disabled=${state === "void" && !ticked.includes(id)}
+            checked=${chosen.includes(ticket)}
+            onChange=${toggle}
+          />
           ${at + 1}. ${placeOf(ticket)}
         </label>
       `,
@@ -208,10 +200,6 @@ function Tickets({ event, order, tickets }) {
       exact(ticket.price),
     ];
   });
-  const fields = [
-    { ...reasonField(), required: false },
-    mayManage && { name: "block", type: "checkbox", label: t("c-keep-off-sale") },
-  ];
   const head = [
     t("c-ticket"),
     t("c-type"),
@@ -230,24 +218,15 @@ function Tickets({ event, order, tickets }) {
       `}
       <${Failure} error=${options.error} retry=${options.reload} />
       ${valid.length > 0 && !mayRefund && html`<p class="hint">${t("c-refund-online")}</p>`}
-      ${valid.length > 0 && amount && html`
+      ${(immovable === "used" || immovable === "offered") && html`
+        <p class="hint">${t(`c-move-${immovable}`)}</p>
+      `}
+      ${valid.length > 0 && (amount || options.data?.seats_changeable) && html`
         <div class="actions">
-          <${Ask}
-            label=${chosen.length > 0
-              ? t("c-refund-some", { count: chosen.length })
-              : t("c-refund-all")}
-            submit=${t("c-refund-amount", { amount })}
-            fields=${fields}
-            send=${refund}
-          >
-            <p>
-              ${t(order.in_person ? "c-refund-by-hand" : "c-refund-text", {
-                amount,
-                count: affected.length,
-              })}
-            </p>
-          <//>
-          <${BeginExchange} event=${event} order=${order} tickets=${affected.map(({ id }) => id)} />
+          ${amount && html`
+            <${RefundTickets} ...${subject} count=${chosen.length} done=${untick} />
+          `}
+          <${BeginExchange} ...${subject} event=${event} />
           ${valid.length > 1 && chosen.length === 0 && html`
             <p class="hint">${t("c-tick-text")}</p>
           `}
@@ -257,8 +236,47 @@ function Tickets({ event, order, tickets }) {
   `;
 }
 
+/**
+ * @param {{
+ *   order: Schema<"Order">,
+ *   tickets: string[],
+ *   options: Schema<"OrderOptions">,
+ *   count: number,
+ *   done: () => void,
+ * }} props `count` is the number of ticked tickets
+ */
+function RefundTickets({ order, tickets, options, count, done }) {
+  const amount = exact(options.refund);
+  const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
+    await write("POST", `/order/${order.id}/refund`, { tickets, reason, block: Boolean(block) });
+    done();
+  };
+  const fields = [
+    { ...reasonField(), required: false },
+    session.hasRole("coordinator") && {
+      name: "block",
+      type: "checkbox",
+      label: t("c-keep-off-sale"),
+    },
+  ];
+  const online = options.refund_warning ? "c-refund-voids" : "c-refund-text";
+  const text = order.in_person ? "c-refund-by-hand" : online;
+  return html`
+    <${Ask}
+      label=${count > 0 ? t("c-refund-some", { count }) : t("c-refund-all")}
+      submit=${t("c-refund-amount", { amount })}
+      fields=${fields}
+      send=${refund}
+    >
+      <p>${t(text, { amount, count: tickets.length })}</p>
+      <${RefundWarning} options=${options} />
+    <//>
+  `;
+}
+
 /** @param {{order: Schema<"Order">}} props */
 function RefundAmount({ order }) {
+  const options = useRead(order.in_person ? null : `/order/${order.id}/options`);
   const { id, state, total, in_person: tender, disputes = [] } = order;
   const left = {
     ...total,
@@ -287,6 +305,7 @@ function RefundAmount({ order }) {
     <div class="actions">
       <${Ask} label=${t("c-refund-part")} submit=${t("c-refund-now")} fields=${fields} send=${refund}>
         <p>${t(tender ? "c-refund-part-by-hand" : "c-refund-part-text", { amount: exact(left) })}</p>
+        <${RefundWarning} options=${options.data} />
       <//>
     </div>
   `;

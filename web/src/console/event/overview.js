@@ -7,6 +7,7 @@ import { Failure } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 import { Chart } from "../chart.js";
 import { useRead } from "../data.js";
+import { netTickets } from "../month.js";
 import { Figures, sum, Table } from "../parts.js";
 import { DAY, moneyOf } from "../values.js";
 
@@ -151,7 +152,7 @@ function Breakdowns({ report }) {
         head=${[t(`c-by-${name}`), t("nav-tickets"), ...columns.map((column) => t(`c-${column}`))]}
         rows=${lines.map(([label, takings]) => [
           label,
-          count(takings.tickets - takings.refunded_tickets),
+          count(netTickets(takings)),
           ...columns.map((column) => sum(takings[column], report.currency)),
         ])}
       />

@@ -65,14 +65,22 @@ class StaffSelection {
 /**
  * An event's seats, kept up to date.
  * @param {import("../../types.js").FullEvent} event
+ * @param {import("../../shared/sale/exchange.js").OldTickets} [old] tickets that can move
  */
-export function useStaffSale(event) {
+export function useStaffSale(event, old) {
+  const key = [event.id, old?.tickets.map(({ id, epoch }) => [id, epoch])].join();
   const [state, setState] = useState(/** @type {{sale?: StaffSale, error?: unknown}} */ ({}));
+  const turn = useRef(0);
   const redraw = useRedraw();
-  const ready = (/** @type {Sale} */ sale) =>
-    setState({ sale: Object.assign(sale, { selection: new StaffSelection(sale) }) });
-  const load = () => void Sale.load(api, event).then(ready, (error) => setState({ error }));
-  useLayoutEffect(load, [event.id]);
+  const load = () => {
+    const mine = ++turn.current;
+    setState({});
+    Sale.load(api, event, old)
+      .then((sale) => ({ sale: Object.assign(sale, { selection: new StaffSelection(sale) }) }))
+      .catch((error) => ({ error }))
+      .then((result) => mine === turn.current && setState(result));
+  };
+  useLayoutEffect(load, [key]);
   useLayoutEffect(() => (state.sale?.listeners.add(redraw), state.sale?.watch()), [state.sale]);
   return { ...state, load };
 }

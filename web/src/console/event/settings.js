@@ -11,6 +11,7 @@ import { useBinding } from "../editor/binding.js";
 import { bodyOf, changesOf, formOf } from "../editor/form.js";
 import { About, Fold, Terms } from "../editor/sections.js";
 import { schedule } from "../overlap.js";
+import { netTickets } from "../month.js";
 import { Action, Ask, Section, sum } from "../parts.js";
 import { sharedChanges } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
@@ -288,7 +289,7 @@ function Affected({ event, isCancelled }) {
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   const { orders, total, currency } = report;
   const paid = report.by_payment.filter(({ takings }) => takings.net > 0);
-  const tickets = total.tickets - total.refunded_tickets;
+  const tickets = netTickets(total);
   return html`
     <p><b>${event.name}<br />${startText({ ...event, date_unknown: false }, longDate)}</b></p>
     <p>${t("c-affected", { orders, tickets, amount: sum(total.net, currency) })}</p>

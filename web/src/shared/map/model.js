@@ -317,6 +317,15 @@ export class SeatModel {
     };
   }
 
+  /** @param {string[]} labels as the API writes them: `SECTION-ROW-SEAT` */
+  seatsByLabel(labels) {
+    const wanted = new Set(labels);
+    return [...this.names.keys()].filter((index) => {
+      const { section, row, seat } = this.place(index);
+      return wanted.has(`${section}-${row}-${seat}`);
+    });
+  }
+
   /**
    * The nearest free seat of the same price level: in the same row first, then in the same section.
    * @param {number} seat

@@ -90,6 +90,17 @@ export function paintChosen(ctx, x, y, r, ink) {
 }
 
 /**
+ * A dot in a ring, for a seat that the user has a ticket for.
+ * @type {typeof paintChosen}
+ */
+export const paintCurrent = (ctx, x, y, r, ink) => {
+  for (const [at, share] of [1, 0.75, 0.45].entries()) {
+    ctx.fillStyle = at === 1 ? ink.paper : ink.text;
+    blob(ctx, x, y, r * share, false);
+  }
+};
+
+/**
  * @param {CanvasRenderingContext2D} ctx
  * @param {number} x
  * @param {number} y

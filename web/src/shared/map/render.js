@@ -2,7 +2,7 @@
 // the user's selection.
 
 import { boxAround, boxOf, inside } from "./geometry.js";
-import { inkOn, paintChosen, paintSeat } from "./paint.js";
+import { inkOn, paintChosen, paintCurrent, paintSeat } from "./paint.js";
 import { FREE } from "./state.js";
 import { Tiles, zoomStep } from "./tiles.js";
 import { SEATS_SHOWN } from "./view.js";
@@ -51,6 +51,11 @@ export class SeatMap {
      * @type {Iterable<number>}
      */
     this.chosen = [];
+    /**
+     * The seats of the tickets that the user is exchanging.
+     * @type {Iterable<number>}
+     */
+    this.current = [];
     this.hover = { seat: -1, section: -1 };
     this.frame = 0;
     this.ratio = 1;
@@ -368,6 +373,8 @@ export class SeatMap {
   drawChoice() {
     const { ctx, view, model } = this;
     const r = Math.max(6, view.seatPixels * 0.49);
+    for (const seat of this.current)
+      paintCurrent(ctx, ...view.toScreen(model.x[seat], model.y[seat]), r, this.look.ink);
     for (const seat of this.chosen)
       paintChosen(ctx, ...view.toScreen(model.x[seat], model.y[seat]), r, this.look.ink);
     if (this.hover.seat < 0) return;

@@ -56,8 +56,10 @@ export class SeatStates {
   /**
    * @param {Uint16Array} sectionOf section number of each seat
    * @param {number} sections number of sections
+   * @param {(seat: number, state: number) => number} [adjust] turns a public state into the user's
    */
-  constructor(sectionOf, sections) {
+  constructor(sectionOf, sections, adjust) {
+    this.adjust = adjust;
     this.sectionOf = sectionOf;
     this.states = new Uint8Array(sectionOf.length).fill(BLOCKED);
     this.free = new Int32Array(sections);
@@ -105,6 +107,7 @@ export class SeatStates {
    * @returns {boolean} whether the state changed
    */
   set(seat, state) {
+    if (this.adjust) state = this.adjust(seat, state);
     const before = this.states[seat];
     if (before === state) return false;
     if (before === FREE) this.free[this.sectionOf[seat]]--;

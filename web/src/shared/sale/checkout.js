@@ -23,6 +23,16 @@ const ALIVE = ["active", "paying"];
  */
 export const holdPlace = (event) => `boxoffice.hold.${event}`;
 
+/**
+ * What an exchange carries over beyond today's prices, in minor units.
+ * @param {Hold} hold
+ */
+export function surplusOf({ replaces, total, tickets, discount }) {
+  if (!replaces || !tickets) return 0;
+  const today = tickets.reduce((sum, { price }) => sum + price.amount, 0) - (discount?.amount ?? 0);
+  return Math.max(0, total.amount - today);
+}
+
 export class Checkout {
   /**
    * @param {import("../api.js").Api} api
@@ -134,8 +144,28 @@ export class Checkout {
       return null;
     } catch (error) {
       const refusal = this.settle(error);
-      if (refusal?.code === "admission_required") this.leaveQueue("session");
       this.enter("choosing", { error });
+      return refusal;
+    }
+  }
+
+  /**
+   * Moves tickets to other seats, without a hold. Rejects if the outcome is unknown.
+   * @param {string} order
+   * @param {{tickets: string[]} & Pick<Schema<"HoldBody">, "seats" | "areas">} body
+   * @returns {Promise<ApiError | null>} the refusal, if the server refused
+   */
+  async changeSeats(order, body) {
+    this.enter("holding");
+    try {
+      await this.send(`/order/${order}/seats`, body, this.pass());
+      this.intent = null;
+      this.enter("choosing");
+      return null;
+    } catch (error) {
+      const refusal = this.settle(error);
+      this.enter("choosing", refusal && { error });
+      if (!refusal) throw error;
       return refusal;
     }
   }
@@ -168,7 +198,7 @@ export class Checkout {
   async holdAgain() {
     const { ended } = this;
     if (!ended) return null;
-    // A new hold starts with full prices.
+    // A new hold costs at most the full prices.
     const reduction = (ended.tickets ?? []).reduce(
       (sum, { price, full_price: full }) => sum + full.amount - price.amount,
       0,
@@ -185,7 +215,10 @@ export class Checkout {
       this.accepted = refusal.problem.total;
       this.changed();
     }
-    if (this.hold && this.typesOf(ended).some(Boolean)) await this.setTypes(this.typesOf(ended));
+    // The hold of an exchange starts with the types of the old tickets.
+    const types = this.typesOf(ended);
+    const given = this.hold && this.typesOf(this.hold);
+    if (given && types.some((name, at) => name !== (given[at] ?? null))) await this.setTypes(types);
     return refusal;
   }
 
@@ -475,7 +508,7 @@ export class Checkout {
   /**
    * Sends a request about the event. After an unknown outcome, the same request gets the
    * same idempotency key.
-   * @param {string} path
+   * @param {string} path absolute, or below the event
    * @param {object} body
    * @param {string} [pass]
    */
@@ -484,7 +517,7 @@ export class Checkout {
     if (this.intent?.body !== text) this.intent = { body: text, key: newKey() };
     if (this.hold) this.keep(this.hold);
     const onRetry = () => this.tell({ id: "retrying" });
-    return this.api.post(`/event/${this.event.id}/${path}`, body, {
+    return this.api.post(path.startsWith("/") ? path : `/event/${this.event.id}/${path}`, body, {
       key: this.intent.key,
       pass,
       onRetry,
@@ -497,6 +530,7 @@ export class Checkout {
    */
   settle(error) {
     if (!(error instanceof ApiError) || error.unknown) return null;
+    if (error.code === "admission_required") this.leaveQueue("session");
     // A server that is busy now says nothing about an earlier request with this key.
     if (!error.isTemporary) this.intent = null;
     return error;

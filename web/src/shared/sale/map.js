@@ -32,6 +32,7 @@ export const ownSeats = ({ selection, checkout }) => [
  */
 export function seatText(sale, seat) {
   const { model, seats, prices } = sale;
+  if (sale.exchange?.ownSeats.has(seat)) return t("move-current");
   const isPriced = seats.states[seat] === FREE || ownSeats(sale).includes(seat);
   const first = isPriced
     ? money(prices.of(model.level[seat]))
@@ -92,6 +93,7 @@ export function MapCanvas({ sale, look, control }) {
       look,
       labelsOf(sale),
     );
+    map.current = sale.exchange?.ownSeats ?? [];
     control.current = new MapInput(map, {
       click(hit) {
         if (hit.kind === "seat") selection.toggle(hit.seat);
@@ -199,6 +201,9 @@ export function MapFoot({ sale, look, control }) {
   return html`
     <div class="map-foot">
       <ul class="legend figures" tabindex="0" aria-label=${t("legend")}>
+        ${Boolean(sale.exchange?.ownSeats.size) && html`
+          <li><i class="dot current" />${t("move-current")}</li>
+        `}
         ${usePriceList(sale).map(({ level, price }) => html`
           <li><i class="dot" style=${{ color: look.colors[level] }} />${money(price)}</li>
         `)}

@@ -16,6 +16,7 @@ const OFFERS_MAX = 6;
  *   seats, and no others
  * @property {number} [seed] varies the choice among similar rows, so that a crowd does not
  *   ask for the same seats
+ * @property {(seats: number[]) => boolean} [accepts] a further test that each offer must pass
  */
 
 /**
@@ -136,7 +137,8 @@ export function findOffers(model, states, amounts, wish) {
  * @param {Wish} wish
  * @param {import("../map/model.js").Row} row
  */
-function bestInRow(model, states, amounts, { quantity, maxPrice, accessible, seed = 0 }, row) {
+function bestInRow(model, states, amounts, wish, row) {
+  const { quantity, maxPrice, accessible, seed = 0, accepts } = wish;
   const focal = model.focal ?? { x: (model.box.x0 + model.box.x1) / 2, y: model.box.y0 };
   const far = model.box.x1 - model.box.x0 + model.box.y1 - model.box.y0;
   const luck = 1 + 0.3 * Math.abs(Math.sin(seed * (row.first + 1)));
@@ -161,6 +163,7 @@ function bestInRow(model, states, amounts, { quantity, maxPrice, accessible, see
       }
       if (amounts[level] > maxPrice || cost >= (best.get(level)?.cost ?? Infinity)) continue;
       const seats = Array.from({ length: quantity }, (_, at) => first + at);
+      if (accepts && !accepts(seats)) continue;
       const hasSpace = seats.some((seat) => model.kind[seat] === ACCESSIBLE);
       if (accessible && (!hasSpace || withoutCompanion(model, states, new Set(seats)).length > 0))
         continue;

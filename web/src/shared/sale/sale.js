@@ -3,12 +3,14 @@
 
 import { deviceStore, tabStore } from "../storage.js";
 import { Checkout } from "./checkout.js";
+import { Exchange } from "./exchange.js";
 import { LiveSeats } from "./live.js";
 import { SeatModel } from "../map/model.js";
 import { decodeStates, FREE, SeatStates } from "../map/state.js";
 import { Prices } from "./prices.js";
 import { Selection } from "./selection.js";
 
+/** @import { OldTickets } from "./exchange.js" */
 /** @import { Schema } from "../../types.js" */
 
 /**
@@ -21,8 +23,9 @@ export class Sale {
   /**
    * @param {import("../api.js").Api} api
    * @param {Schema<"Event">} event
+   * @param {OldTickets} [old]
    */
-  static async load(api, event) {
+  static async load(api, event, old) {
     const plan = (/** @type {string} */ hash) => api.get(`/layout/${hash}/compact`);
     const [map, layout] = await Promise.all([
       api.get(`/event/${event.id}/seat`),
@@ -34,6 +37,7 @@ export class Sale {
       { ...event, layout: map.layout },
       map,
       map.layout === event.layout ? layout : await plan(map.layout),
+      old,
     );
   }
 
@@ -42,12 +46,18 @@ export class Sale {
    * @param {Schema<"Event">} event
    * @param {Schema<"SeatMap"> & {$revision: string | null}} map
    * @param {import("../map/model.js").Layout} layout
+   * @param {OldTickets} [old]
    */
-  constructor(api, event, map, layout) {
+  constructor(api, event, map, layout, old) {
     this.api = api;
     this.event = event;
     this.model = new SeatModel(layout);
-    this.seats = new SeatStates(this.model.section, this.model.sections.length);
+    this.exchange = old && new Exchange(old, event, this.model);
+    this.seats = new SeatStates(
+      this.model.section,
+      this.model.sections.length,
+      this.exchange?.stateOf.bind(this.exchange),
+    );
     this.seats.replace(decodeStates(map.states, this.model.count), indexOf(map.$revision));
     this.prices = new Prices(map.prices);
     /** The state of the sale, as the server last named it. */
@@ -61,7 +71,14 @@ export class Sale {
     this.cheapest = new Map();
     this.checkout = new Checkout(api, event, deviceStore);
     this.checkout.round = map.sale_round ?? "";
-    this.selection = new Selection(this.checkout, this.model, this.seats, event, tabStore);
+    this.selection = new Selection(
+      this.checkout,
+      this.model,
+      this.seats,
+      event,
+      tabStore,
+      this.exchange,
+    );
     this.selection.sawChanges();
     /** Increases when seats or prices change. */
     this.version = 0;
@@ -121,14 +138,26 @@ export class Sale {
   }
 
   /**
-   * Holds the selection at the total that is shown, or the best seats. After a refusal, shows what
-   * the live updates have missed.
+   * Holds the selection at the total that is shown, or the best seats.
    * @param {Schema<"BestBody">} [best]
    */
   async hold(best) {
     const refusal = await (best
       ? this.selection.holdBest(best)
       : this.selection.holdChosen(this.total()));
+    return this.catchUp(refusal);
+  }
+
+  /** Moves the old tickets to the selection. Rejects if the outcome is unknown. */
+  async changeSeats() {
+    return this.catchUp(await this.selection.changeSeats());
+  }
+
+  /**
+   * Shows what a refusal says that the live updates have missed, and returns it.
+   * @param {import("../api.js").ApiError | null} refusal
+   */
+  async catchUp(refusal) {
     /** @type {Schema<"SeatConflict">[] | undefined} */
     const conflicts = refusal?.problem.conflicts;
     if (conflicts)
@@ -149,9 +178,16 @@ export class Sale {
     return refusal;
   }
 
-  /** The price of the selection, before a discount. */
-  total() {
+  /** Today's price of the selection, before types and a discount. */
+  listPrice() {
     return this.prices.total(this.model, this.selection.chosen, this.selection.areas);
+  }
+
+  /** The same, but nothing for a change of seats, and at least the old worth for an exchange. */
+  total() {
+    const price = this.listPrice();
+    if (this.exchange?.keepsLevels(this.selection)) return { ...price, amount: 0 };
+    return { ...price, amount: Math.max(price.amount, this.exchange?.worth ?? 0) };
   }
 
   /** The prices by level, in minor units. */
@@ -164,7 +200,8 @@ export class Sale {
    * @param {number} area
    */
   freeIn(area) {
-    return this.available.get(this.model.areas[area].name) ?? 0;
+    const onSale = this.available.get(this.model.areas[area].name) ?? 0;
+    return this.exchange?.freeIn(area, onSale) ?? onSale;
   }
 
   /**

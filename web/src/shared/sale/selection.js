@@ -1,7 +1,6 @@
 // The seats and places that a buyer has selected, until they are held. Survives a reload and a
 // login. Does not use the DOM.
 
-import { exchangeFor } from "../exchange.js";
 import { selectionPlace, stored } from "../storage.js";
 import { ACCESSIBLE, FREE } from "../map/state.js";
 import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
@@ -24,16 +23,18 @@ export class Selection {
    * @param {import("../map/state.js").SeatStates} seats
    * @param {Pick<Schema<"Event">, "id" | "layout" | "per_user_limit" | "orphan_rule">} event
    * @param {import("../storage.js").Store} store
+   * @param {import("./exchange.js").Exchange} [exchange]
    */
-  constructor(checkout, model, seats, event, store) {
+  constructor(checkout, model, seats, event, store, exchange) {
     this.checkout = checkout;
     this.model = model;
     this.seats = seats;
     this.event = event;
     this.store = store;
-    this.place = selectionPlace(event);
-    /** The tickets that the purchase replaces. */
-    this.replaces = exchangeFor(event)?.tickets;
+    this.exchange = exchange;
+    /** The tickets that the selection replaces. */
+    this.replaces = exchange?.ids;
+    this.place = selectionPlace(event, this.replaces);
     this.limit = this.replaces?.length ?? Math.min(event.per_user_limit || HOLD_MAX, HOLD_MAX);
     const saved = stored(store, this.place);
     /** @type {Set<number>} */
@@ -90,7 +91,7 @@ export class Selection {
         return this.advise({ kind: "wheelchair", seats: [seat] });
       this.chosen.add(seat);
     }
-    this.advise(this.brokenRule());
+    this.review();
   }
 
   /**
@@ -102,7 +103,7 @@ export class Selection {
       return;
     if (quantity > 0) this.areas.set(area, quantity);
     else this.areas.delete(area);
-    this.advise(this.brokenRule());
+    this.review();
   }
 
   /**
@@ -114,7 +115,7 @@ export class Selection {
     if (!this.checkEditable()) return;
     this.chosen = new Set(seats.filter((seat) => this.seats.states[seat] === FREE));
     this.areas = areas;
-    this.advise(this.brokenRule());
+    this.review();
   }
 
   /**
@@ -171,7 +172,9 @@ export class Selection {
           isOrdinary(model, seat),
       );
       return (
-        fits && !(this.event.orphan_rule && orphans(model, seats.states, new Set(block)).length > 0)
+        fits &&
+        !this.exchange?.obstacle({ chosen: new Set(block), areas: this.areas }) &&
+        !(this.event.orphan_rule && orphans(model, seats.states, new Set(block)).length > 0)
       );
     });
     return first < 0 ? [] : blockAt(first);
@@ -182,13 +185,26 @@ export class Selection {
    * @param {Schema<"Money">} expected the total that was shown
    */
   holdChosen(expected) {
-    return this.hold({
+    return this.hold({ ...this.body(), expect_total: expected });
+  }
+
+  /** The seats and places, as requests name them. */
+  body() {
+    return {
       ...(this.chosen.size > 0 && { seats: [...this.chosen].sort((a, b) => a - b) }),
       ...(this.areas.size > 0 && {
         areas: [...this.areas].map(([area, quantity]) => ({ area, quantity })),
       }),
-      expect_total: expected,
-    });
+    };
+  }
+
+  /** Returns the refusal, if the server refused. Rejects if the outcome is unknown. */
+  async changeSeats() {
+    const { order = "", ids: tickets = [] } = this.exchange ?? {};
+    const refusal = await this.checkout.changeSeats(order, { tickets, ...this.body() });
+    if (refusal) this.refused(refusal);
+    else this.take([]);
+    return refusal;
   }
 
   /**
@@ -227,6 +243,8 @@ export class Selection {
    */
   refused({ code, problem }) {
     const indexes = (/** @type {{index: number}[]} */ list = []) => list.map(({ index }) => index);
+    if (code === "limit_reached" && this.exchange?.isSameEvent)
+      this.checkout.tell({ id: "exchange-over-limit", args: { limit: problem.limit } });
     if (code === "orphan_seats") {
       const seats = indexes(problem.seats);
       this.advise({
@@ -251,8 +269,11 @@ export class Selection {
     }
     // A seat that is free for others is not among those of the promo code.
     const taken = conflicts.filter(({ state }) => state !== "available");
+    for (const { index } of taken) this.exchange?.allocated.delete(index);
     this.seats.apply(taken.map(({ index, state }) => [index, state]));
-    if (taken.length > 0) this.lose(indexes(taken), indexes(alternatives[0]?.seats));
+    // Within one event, the server may propose the old seats, or another level.
+    const proposed = this.exchange?.isSameEvent ? [] : indexes(alternatives[0]?.seats);
+    if (taken.length > 0) this.lose(indexes(taken), proposed);
   }
 
   /** @param {Advice | null} advice */
@@ -260,6 +281,13 @@ export class Selection {
     this.advice = advice;
     this.save();
     this.checkout.tell(null);
+  }
+
+  /** Says what is wrong with the selection, after the buyer has changed it. */
+  review() {
+    this.advise(this.brokenRule());
+    const obstacle = this.exchange?.obstacle(this);
+    if (obstacle) this.checkout.tell({ error: obstacle });
   }
 
   save() {

@@ -7,14 +7,16 @@ import { html } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
 import { Message, Stepper } from "../../shared/sale/parts.js";
 
+/** @import { OldTickets } from "../../shared/sale/exchange.js" */
+
 export const assets = ["shared/sale/buy.css", "buy.ftl"];
 
 /** With this many places or fewer, an area says how many are left. */
 const FEW = 20;
 
-/** @param {{event: import("../../types.js").FullEvent}} props */
-export function Areas({ event }) {
-  const { sale, error, load } = useSale(event);
+/** @param {{event: import("../../types.js").FullEvent, old?: OldTickets}} props */
+export function Areas({ event, old }) {
+  const { sale, error, load } = useSale(event, old);
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
   if (sale.isSoldOut() && !selection.promo && !checkout.hold && selection.quantity() === 0) {

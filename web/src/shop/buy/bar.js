@@ -1,27 +1,31 @@
 // From a selection to the checkout: the bar with the total, and the dialog for a guest's
 // details and a promo code.
 
+import { withExchange } from "../../shared/exchange.js";
 import { holdCountdown, isPresale, money, saleNote, saleState } from "../../shared/format.js";
 import { loginUrl, navigate } from "../../shared/router.js";
 import { Sale } from "../../shared/sale/sale.js";
 import { api, session, useNow, useUser } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
-import { Dialog, Field, Form } from "../../shared/ui.js";
+import { Dialog, Field, Form, Lazy } from "../../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useState } from "../../vendor/preact.js";
 import { noticeText, useRedraw } from "../../shared/sale/parts.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
+export const loadExchange = () => import("./exchange.js");
+
 /**
  * Loads an event's sale, keeps it up to date, and redraws the component after each change.
  * @param {FullEvent | undefined} event
+ * @param {import("../../shared/sale/exchange.js").OldTickets} [old]
  */
-export function useSale(event) {
+export function useSale(event, old) {
   const [state, setState] = useState(/** @type {{sale?: Sale, error?: unknown}} */ ({}));
   const redraw = useRedraw();
   const load = () => {
     if (event)
-      Sale.load(api, event).then(
+      Sale.load(api, event, old).then(
         (sale) => setState({ sale }),
         (error) => setState({ error }),
       );
@@ -76,18 +80,21 @@ function summary({ selection, model }) {
  *   if nothing is selected
  */
 export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?? 1 } }) {
-  const { checkout, selection, event } = sale;
+  const { checkout, selection, event, exchange } = sale;
   const now = useNow();
   const user = useUser();
-  const [dialog, setDialog] = useState(/** @type {"" | "details" | "code"} */ (""));
+  const [dialog, setDialog] = useState(/** @type {"" | "details" | "code" | "move"} */ (""));
+  const close = () => setDialog("");
   const { hold } = checkout;
   const left = hold && holdCountdown(hold, now);
   useEffect(() => void (left?.over && checkout.expired()));
 
   /** @returns {Promise<string>} why the promo code was refused, or empty */
   const send = async () => {
+    // A code may have come with a selection that needs no hold, or cannot have one.
+    if (exchange?.keepsLevels(selection) || exchange?.obstacle(selection)) return "";
     const refusal = await sale.hold(selection.quantity() > 0 ? undefined : best);
-    if (checkout.hold) navigate(`/checkout/${event.id}/${checkout.hold.id}`);
+    if (checkout.hold) navigate(withExchange(`/checkout/${event.id}/${checkout.hold.id}`));
     if (refusal?.code === "unauthenticated") setDialog("details");
     if (refusal?.code === "sale_not_open" && isPresale(event, api.now())) {
       checkout.tell({ id: "presale-needs-code" });
@@ -103,22 +110,24 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
     <div class="bar">
       <div><b aria-live="polite">${title}</b><p class="soft figures">${line}</p></div>
       ${action}
-      ${dialog && html`
-        <${Details}
-          sale=${sale}
-          hasCode=${dialog === "code"}
-          send=${send}
-          close=${() => setDialog("")}
-        />
+      ${dialog === "move" && html`
+        <${Lazy} load=${loadExchange} name="ConfirmMove" sale=${sale} close=${close} />
+      `}
+      ${dialog && dialog !== "move" && html`
+        <${Details} sale=${sale} hasCode=${dialog === "code"} send=${send} close=${close} />
       `}
     </div>
   `;
 
+  if (hold && exchange?.isOtherHold(hold))
+    return draw(t("exchange-other-hold"), null, html`<${Release} checkout=${checkout} />`);
   if (hold && left) {
-    const pay = html`<a class="button" href="/checkout/${event.id}/${hold.id}">${t("pay-now")}</a>`;
+    const href = withExchange(`/checkout/${event.id}/${hold.id}`);
+    const pay = html`<a class="button" href=${href}>${t("pay-now")}</a>`;
     return draw(t("held-label"), t("time-left", { time: left.text }), pay);
   }
-  const isEarly = sale.state === "scheduled" && isPresale(event, now);
+  const isMove = exchange?.mayMove && exchange.keepsLevels(selection);
+  const isEarly = sale.state === "scheduled" && (isMove || isPresale(event, now));
   const closed = !isEarly && closedText(sale, now);
   if (
     !isEarly &&
@@ -126,10 +135,11 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
     !checkout.pass() &&
     !["closed", "cancelled"].includes(sale.state)
   ) {
+    const href = withExchange(`/event/${event.id}/wait`);
     return draw(
       t("queue-first"),
       closed,
-      html`<a class="button" href="/event/${event.id}/wait">${t("queue-go")}</a>`,
+      html`<a class="button" href=${href}>${t("queue-go")}</a>`,
     );
   }
   if (closed) return draw(closed, selection.quantity() > 0 && summary(sale), null);
@@ -138,16 +148,17 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
   const code = selection.promo.trim();
   const count = selection.replaces?.length;
   const isShort = Boolean(count) && selection.quantity() !== count;
+  // Within one event, the choice decides whether there is a hold, so the server cannot make it.
+  const mayFind = (code || best.split) && !exchange?.isSameEvent;
+  const obstacle = exchange?.obstacle(selection);
   const isOff =
-    checkout.phase !== "choosing" || (isShort && !isEmpty) || (isEmpty && !code && !best.split);
-  const onClick = () =>
-    isOff || (isEarly && !code ? setDialog("code") : user ? send() : setDialog("details"));
-  const line = html`
-    ${!isEmpty && html`<span>${money(sale.total(), { exact: true })}</span>`}
-    <button type="button" class="link" onClick=${() => setDialog("code")}>
-      ${code ? t("code-change") : t("code-add")}
-    </button>
-  `;
+    checkout.phase !== "choosing" || Boolean(obstacle) || (isEmpty ? !mayFind : isShort);
+  const onClick = () => {
+    if (isOff) return obstacle && selection.review();
+    if (isMove) return setDialog("move");
+    return isEarly && !code ? setDialog("code") : user ? send() : setDialog("details");
+  };
+  const line = html`<${Total} sale=${sale} askCode=${() => setDialog("code")} />`;
   const label = t(
     checkout.phase === "holding" ? "holding" : isEmpty && !isOff ? "find-seats" : "continue",
   );
@@ -160,6 +171,31 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
     line,
     isEmpty && isOff && !best.accessible && sale.isSoldOut() ? null : button,
   );
+}
+
+/** @param {Pick<Sale, "checkout">} props */
+const Release = ({ checkout }) => html`
+  <button type="button" class="button" onClick=${() => checkout.release()}>
+    ${t("exchange-release")}
+  </button>
+`;
+
+/** @param {{sale: Sale, askCode: () => void}} props */
+function Total({ sale, askCode }) {
+  const { selection, exchange } = sale;
+  const count = selection.quantity();
+  if (exchange?.keepsLevels(selection)) return count > 0 && t("move-free");
+  const hasTotal = exchange ? count === exchange.ids.length : count > 0;
+  const total = money(sale.total(), { exact: true });
+  const isCarried = hasTotal && sale.total().amount > sale.listPrice().amount;
+  if (isCarried && !selection.promo && !exchange?.allocation)
+    return t("exchange-old-price", { total });
+  return html`
+    ${hasTotal && html`<span>${total}</span>`}
+    <button type="button" class="link" onClick=${askCode}>
+      ${selection.promo.trim() ? t("code-change") : t("code-add")}
+    </button>
+  `;
 }
 
 /** What was typed into the dialog, in case it is closed and opened again. */

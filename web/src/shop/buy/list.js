@@ -67,6 +67,9 @@ export function SeatList({ sale, look }) {
   const own = ownSeats(sale);
   const seatButton = (/** @type {number} */ seat) => {
     const label = `${t("seat", { seat: model.names[seat] })}, ${seatText(sale, seat)}`;
+    const note = sale.exchange?.ownSeats.has(seat)
+      ? t("move-current")
+      : money(prices.of(model.level[seat]));
     const isOff = seats.states[seat] !== FREE && !own.includes(seat);
     return html`
       <li>
@@ -80,7 +83,7 @@ export function SeatList({ sale, look }) {
           onClick=${() => selection.toggle(seat)}
         >
           ${model.names[seat]}${" "}
-          ${!isOff && html`<small>${money(prices.of(model.level[seat]))}</small>`}
+          ${!isOff && html`<small>${note}</small>`}
         </button>
       </li>
     `;

@@ -37,7 +37,8 @@ export function useOffers(sale, wish) {
       !orphans(model, states, new Set(seats)).length;
     return (shown.offers = keepPositions(
       shown.offers,
-      () => findOffers(model, states, amounts, wish),
+      () =>
+        sale.exchange?.offers(states, amounts, wish) ?? findOffers(model, states, amounts, wish),
       isGood,
     ));
   }, [wish, sale.version]);
@@ -100,7 +101,10 @@ export function Filters({ sale, wish, setWish, isSoldOut }) {
 export const areasFor = (sale, { quantity, maxPrice, accessible }) =>
   [...sale.model.areas.entries()].filter(
     ([area, { level }]) =>
-      !accessible && sale.freeIn(area) >= quantity && sale.prices.of(level).amount <= maxPrice,
+      !accessible &&
+      sale.freeIn(area) >= quantity &&
+      sale.prices.of(level).amount <= maxPrice &&
+      !sale.exchange?.obstacle({ areas: new Map([[area, quantity]]) }),
   );
 
 /**
@@ -114,6 +118,8 @@ export const areasFor = (sale, { quantity, maxPrice, accessible }) =>
  */
 export function Offers({ sale, look, wish, offers, take }) {
   const { model, prices, selection } = sale;
+  const priceText = (/** @type {number} */ level, isMixed = false) =>
+    isMixed ? t("price-up-to", { price: money(prices.of(level)) }) : money(prices.of(level));
   const isWhole = selection.quantity() === wish.quantity;
   /**
    * @param {{
@@ -123,10 +129,11 @@ export function Offers({ sale, look, wish, offers, take }) {
    *   note: string,
    *   isOn: boolean,
    *   isMixed?: boolean,
+   *   isMove?: boolean,
    *   onClick: () => void,
    * }} offer
    */
-  const line = ({ key, level, title, note, isOn, isMixed, onClick }) => html`
+  const line = ({ key, level, title, note, isOn, isMixed, isMove, onClick }) => html`
     <li key=${key}>
       <button type="button" class="offer" aria-pressed=${isOn && isWhole} onClick=${onClick}>
         <i class="dot" style=${{ color: look.colors[level] }} />
@@ -134,11 +141,11 @@ export function Offers({ sale, look, wish, offers, take }) {
         <small>${note}</small>
         <span class="figures">
           <b>
-            ${isMixed
-              ? t("price-up-to", { price: money(prices.of(level)) })
-              : money(prices.of(level))}
+            ${isMove ? t("move-free") : priceText(level, isMixed)}
           </b>
-          ${wish.quantity > 1 && prices.of(level).amount > 0 && html` <small>${t("each")}</small>`}
+          ${!isMove && wish.quantity > 1 && prices.of(level).amount > 0 && html`
+            ${" "}<small>${t("each")}</small>
+          `}
         </span>
       </button>
     </li>
@@ -160,6 +167,7 @@ export function Offers({ sale, look, wish, offers, take }) {
       note,
       isOn,
       isMixed,
+      isMove: sale.exchange?.keepsLevels({ chosen: new Set(seats) }),
       onClick: () => take(seats),
     });
   });
@@ -170,12 +178,14 @@ export function Offers({ sale, look, wish, offers, take }) {
       level,
       title: name,
       note: t("unreserved"),
+      isMove: sale.exchange?.keepsLevels({ areas: new Map([[area, wish.quantity]]) }),
       isOn: selection.areas.get(area) === wish.quantity,
       onClick,
     });
   });
+  const none = sale.exchange?.isSameEvent ? "move-no-offers" : "no-offers";
   if (seatLines.length + areaLines.length === 0)
-    return html`<p class="no-offers soft">${t("no-offers", { count: wish.quantity })}</p>`;
+    return html`<p class="no-offers soft">${t(none, { count: wish.quantity })}</p>`;
   return html`<ul class="offers" aria-label=${t("offers")}>${seatLines}${areaLines}</ul>`;
 }
 
@@ -186,6 +196,8 @@ export function Offers({ sale, look, wish, offers, take }) {
 export function Picked({ sale }) {
   const { model, prices, selection } = sale;
   if (selection.quantity() === 0) return null;
+  const priceText = (/** @type {number} */ level) =>
+    sale.exchange?.keepsLevels(selection) ? t("move-free") : money(prices.of(level));
   const seatLine = (/** @type {number} */ seat) => {
     const place = model.place(seat);
     const remove = () => (selection.toggle(seat), document.getElementById("main")?.focus());
@@ -193,7 +205,7 @@ export function Picked({ sale }) {
       <li class="line" key=${seat}>
         <span>
           <b>${placesText([place])}</b>
-          <small>${sectionText(place.section)}, ${money(prices.of(model.level[seat]))}</small>
+          <small>${sectionText(place.section)}, ${priceText(model.level[seat])}</small>
         </span>
         <button
           type="button"
@@ -210,7 +222,7 @@ export function Picked({ sale }) {
     const { name, level } = model.areas[area];
     return html`
       <li class="line" key=${name}>
-        <span><b>${name}</b><small>${money(prices.of(level))}</small></span>
+        <span><b>${name}</b><small>${priceText(level)}</small></span>
         <${Stepper}
           label=${name}
           value=${value}
@@ -242,6 +254,7 @@ export function adviceOf(sale, take) {
   const { advice } = selection;
   if (
     checkout.ended &&
+    !sale.exchange?.isOtherHold(checkout.ended) &&
     checkout.notice &&
     "id" in checkout.notice &&
     checkout.notice.id.startsWith("hold-")
@@ -289,7 +302,7 @@ export function adviceOf(sale, take) {
   };
   const swap = () => take(instead, selection.areas);
   return {
-    text: `${said} ${t("advice-instead", offer)}`,
+    text: `${said} ${t(sale.exchange ? "move-instead" : "advice-instead", offer)}`,
     isUrgent: true,
     action: [t("advice-take", offer), swap],
   };

@@ -2,6 +2,7 @@
 
 import { ApiError } from "../../shared/api.js";
 import { Checkout } from "../../shared/sale/checkout.js";
+import { exchangedTickets } from "../../shared/exchange.js";
 import { money, shortDate } from "../../shared/format.js";
 import { AFTER_CONFIRMING, loginUrl } from "../../shared/router.js";
 import { api, useGet, useUser } from "../../shared/shop.js";
@@ -34,6 +35,8 @@ export function Waitlist({ event }) {
   const [confirming, setConfirming] = useState(/** @type {"" | "asking" | "sent"} */ (""));
   const id = useId();
 
+  if (exchangedTickets().length > 0)
+    return html`<div class="waitlist"><p>${t("exchange-waitlist")}</p></div>`;
   if (entry?.offer) {
     return html`
       <div class="waitlist">

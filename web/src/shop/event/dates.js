@@ -1,5 +1,6 @@
 // The dates of a series, each with its availability.
 
+import { withExchange } from "../../shared/exchange.js";
 import { saleNote, startText, venueText } from "../../shared/format.js";
 import { api, rememberEvent, useGet, useInterval } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
@@ -50,7 +51,7 @@ function Page({ event, cursor }) {
     return html`
       <li key=${date.id} class=${isCurrent ? "is-current" : ""} ref=${isCurrent ? centre : null}>
         <a
-          href="/e/${date.id}"
+          href=${withExchange(`/e/${date.id}`)}
           aria-current=${isCurrent ? "page" : undefined}
           onClick=${() => rememberEvent(date)}
         >

@@ -1,6 +1,7 @@
 // The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale,
 // queue, or join the waiting list.
 
+import { exchangedTickets, withExchange } from "../../shared/exchange.js";
 import {
   countdown,
   isOver,
@@ -16,6 +17,7 @@ import { t } from "../../shared/texts.js";
 import { Field, Form, Lazy } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 
+/** @import { OldTickets } from "../../shared/sale/exchange.js" */
 /** @import { FullEvent } from "../../types.js" */
 /** @import { ComponentChildren } from "../../vendor/preact.js" */
 
@@ -30,19 +32,25 @@ const hasEntered = (event, now) =>
   Date.parse(stored(deviceStore, queuePlace(event)).session?.until) > now;
 
 /**
- * @param {{event: FullEvent, children: ComponentChildren}} props `children` is the list of prices
+ * @param {{event: FullEvent, old?: OldTickets, children: ComponentChildren}} props `children` is
+ *   the list of prices
  */
-export function NextStep({ event, children: prices }) {
+export function NextStep({ event, old, children: prices }) {
   const now = useNow();
   const { id, sale } = event;
   const state = event.state === "cancelled" ? "cancelled" : (saleState(event, now) ?? "published");
   const mustQueue = sale?.queue && !hasEntered(id, now);
   const queue = html`
-    <a class="button wide" href="/event/${id}/wait">${t("join-queue")}</a>
+    <a class="button wide" href=${withExchange(`/event/${id}/wait`)}>${t("join-queue")}</a>
     <p class="hint">${t("about-queue")}</p>
+  `;
+  const choose = html`
+    <a class="button wide" href=${withExchange(`/e/${id}/seats`)}>${t("choose-seats")}</a>
   `;
   const note = saleNote(event, now);
 
+  // Seats can also change before the opening, or within an allocation of a sold-out event.
+  if (old?.event.id === id && old.options.seats_changeable) return html`${choose} ${prices}`;
   if (state === "cancelled" || state === "closed") {
     const next = state === "closed" && isOver(event, now) ? "over" : state;
     return html`
@@ -68,7 +76,13 @@ export function NextStep({ event, children: prices }) {
     return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p>${mustQueue && queue} ${prices}`;
   if (sale?.seats === 0 && !mustQueue)
     return html`
-      <${Lazy} key="areas" load=${() => import("../buy/areas.js")} name="Areas" event=${event} />
+      <${Lazy}
+        key="areas"
+        load=${() => import("../buy/areas.js")}
+        name="Areas"
+        event=${event}
+        old=${old}
+      />
     `;
   if (sale?.available === 0) {
     return html`
@@ -85,9 +99,7 @@ export function NextStep({ event, children: prices }) {
   // The page lists the other dates of a run, which may have plenty of seats.
   const warning = note && (event.series ? t("date-note", { note: note.text }) : note.text);
   return html`
-    ${mustQueue
-      ? queue
-      : html`<a class="button wide" href="/e/${id}/seats">${t("choose-seats")}</a>`}
+    ${mustQueue ? queue : choose}
     ${warning && html`<p class="signal"><b>${warning}</b></p>`} ${prices}
   `;
 }
@@ -99,9 +111,9 @@ function Presale({ event, now }) {
     return html`<p>${t("presale-from", { date: longDate(from, event.time_zone) })}</p>`;
   if (!isPresale(event, now)) return null;
   const send = async (/** @type {Record<string, string>} */ { promo }) => {
-    const place = selectionPlace(event);
+    const place = selectionPlace(event, exchangedTickets());
     tabStore.setItem(place, JSON.stringify({ ...stored(tabStore, place), promo }));
-    navigate(`/e/${event.id}/seats`);
+    navigate(withExchange(`/e/${event.id}/seats`));
   };
   return html`
     <${Form} submit=${t("presale-buy")} send=${send}>

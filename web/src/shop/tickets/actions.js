@@ -1,7 +1,14 @@
 // What the user can do with a ticket: transfer it, return it, save it, or replace its code.
 
 import { ApiError, newKey } from "../../shared/api.js";
-import { isOver, isUndated, money, refundText } from "../../shared/format.js";
+import {
+  exchangeRefusalText,
+  exchangeText,
+  isOver,
+  isUndated,
+  money,
+  refundText,
+} from "../../shared/format.js";
 import { TRANSFER } from "../../shared/session.js";
 import { api, session, useGet, useInterval } from "../../shared/shop.js";
 import { deviceStore, stored } from "../../shared/storage.js";
@@ -17,7 +24,7 @@ import { isOwned } from "./wallet.js";
 /** @import { Ticket } from "./wallet.js" */
 
 /**
- * What the API allows for a ticket now, and a sentence about refunds.
+ * What the API allows for a ticket now, and what to say about refunds and exchanges.
  * @param {Ticket} ticket
  * @param {Wallet} wallet
  */
@@ -33,13 +40,20 @@ function useOptions({ id, order, event, state, price }, wallet) {
     data &&
     event.refunds.who === "buyer" &&
     price.amount > 0 &&
-    ["policy", "not_buyer", "accompanies", "disputed", "in_person"].includes(reason);
+    ["policy", "not_buyer", "accompanies", "disputed", "in_person", "payment_too_old"].includes(
+      reason,
+    );
   const terms =
     hasTerms &&
     (reason === "policy" && (refund || Date.parse(event.refunds.until ?? "") <= api.now())
       ? refundText(event.refunds, event.time_zone, api.now())
       : t(`error-wrong_state-${reason}`));
-  return { refund, transferable, exchangeable: data?.exchangeable, terms };
+  // A ticket that another one needs can be exchanged together with it.
+  const exchangeable =
+    data?.exchangeable || data?.seats_changeable || data?.exchange_refusal === "accompanies";
+  const isRefused = data && !exchangeable && exchangeText(event, api.now());
+  const sentences = new Set([terms, isRefused && exchangeRefusalText(data.exchange_refusal)]);
+  return { refund, transferable, exchangeable, terms: [...sentences].filter(Boolean).join(" ") };
 }
 
 /** @param {{ticket: Ticket, wallet: Wallet}} props */

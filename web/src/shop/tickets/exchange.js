@@ -1,33 +1,47 @@
 // The dialog in which a buyer picks the tickets to exchange.
 
-import { beginExchange } from "../../shared/exchange.js";
-import { exchangeText, startText } from "../../shared/format.js";
+import { withExchange } from "../../shared/exchange.js";
+import { exchangeRefusalText, exchangeText } from "../../shared/format.js";
 import { navigate } from "../../shared/router.js";
-import { api } from "../../shared/shop.js";
+import { api, useGet } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Form } from "../../shared/ui.js";
-import { html } from "../../vendor/preact.js";
+import { html, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
 
 /** @param {{ticket: import("./wallet.js").Ticket, wallet: import("./load.js").Wallet}} props */
 export function Exchange({ ticket: { order, event }, wallet }) {
   const own = wallet.tickets?.filter((one) => one.order === order && one.state === "issued") ?? [];
-  const send = async (/** @type {Record<string, string>} */ ticked) => {
-    const tickets = Object.keys(ticked);
+  own.sort((a, b) => (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id));
+  const [unticked, setUnticked] = useState(/** @type {string[]} */ ([]));
+  const toggle = (/** @type {string} */ id) =>
+    setUnticked(
+      unticked.includes(id) ? unticked.filter((other) => other !== id) : [...unticked, id],
+    );
+  const tickets = own.map(({ id }) => id).filter((id) => !unticked.includes(id));
+  const path = `/order/${order}/options?tickets=${tickets}`;
+  /** @type {ReturnType<typeof useGet<import("../../types.js").Schema<"OrderOptions">>>} */
+  const { data } = useGet(tickets.length > 0 ? path : null);
+  const { exchangeable = true, seats_changeable: isMovable = true } = data ?? {};
+  const send = async () => {
     if (tickets.length === 0) throw new Error(t("exchange-which"));
-    const { exchangeable } = await api.get(`/order/${order}/options?tickets=${tickets}`);
-    if (!exchangeable) throw new Error(t("exchange-not-these"));
-    beginExchange({ event: event.id, series: event.series, date: startText(event), tickets });
-    navigate(`/e/${event.id}`);
+    const now = data ?? (await api.get(path));
+    if (!now.exchangeable && !now.seats_changeable)
+      throw new Error(exchangeRefusalText(now.exchange_refusal));
+    const hasDates = event.series && now.exchangeable;
+    navigate(withExchange(`/e/${event.id}${hasDates ? "" : "/seats"}`, tickets));
   };
+  const submit = t(event.series && exchangeable ? "exchange-date" : "exchange-seats");
   return html`
-    <p>${t("about-exchange")} ${exchangeText(event, api.now())}</p>
-    <${Form} submit=${t(event.series ? "exchange-date" : "exchange-seats")} send=${send}>
+    ${isMovable && own.some(({ seat }) => seat) && html`<p><b>${t("about-move")}</b></p>`}
+    <p>${exchangeable ? t("about-exchange") : exchangeRefusalText(data?.exchange_refusal)}</p>
+    <p class="hint">${exchangeText(event, api.now())}</p>
+    <${Form} submit=${submit} send=${send}>
       <fieldset>
         <legend>${t("exchange-which")}</legend>
         ${own.map((one) => html`
           <label key=${one.id} class="choice">
-            <input type="checkbox" name=${one.id} defaultChecked />
+            <input type="checkbox" defaultChecked onChange=${() => toggle(one.id)} />
             <span>${placeOf(one)}</span>
           </label>
         `)}

@@ -4,7 +4,7 @@ import { api, session, useInterval } from "../../shared/shop.js";
 import { deviceStore } from "../../shared/storage.js";
 import { useOfflinePage } from "../../shared/offline.js";
 import { useEffect, useRef, useState } from "../../vendor/preact.js";
-import { fetchTickets, KEY, storedTickets, storeTickets } from "./wallet.js";
+import { fetchTickets, KEY, PATIENCE, storedTickets, storeTickets } from "./wallet.js";
 
 /** @import { Ticket } from "./wallet.js" */
 /** @typedef {ReturnType<typeof useTickets>} Wallet */
@@ -13,9 +13,6 @@ import { fetchTickets, KEY, storedTickets, storeTickets } from "./wallet.js";
 const SOON = 1200;
 /** The pause at other times. */
 const LATER = 15_000;
-
-/** How long a change is awaited at the quick rate, in milliseconds. */
-const PATIENCE = 60_000;
 
 /**
  * The stored tickets at once, and the server's as soon as it responds.

@@ -1,7 +1,7 @@
 // What the user sees after paying, or on their return from the bank.
 
 import { ApiError } from "../../shared/api.js";
-import { endExchange } from "../../shared/exchange.js";
+import { withExchange } from "../../shared/exchange.js";
 import { longDate, money, startText, taxText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
 import { navigate } from "../../shared/router.js";
@@ -34,11 +34,12 @@ export function Order({ id, event, wallet }) {
       order ? one.hold.id === order.hold : one.event === event,
     );
     const [eventId, hold] = order ? [order.event, order.hold] : [event, stored?.hold.id];
+    const old = (order ?? stored?.hold)?.replaces?.tickets;
     // The checkout waits for the bank, and explains a payment that failed.
-    if (isUnpaid && hold) navigate(`/checkout/${eventId}/${hold}`, { replace: true });
+    if (isUnpaid && hold)
+      navigate(withExchange(`/checkout/${eventId}/${hold}`, old), { replace: true });
     if (!order || isUnpaid) return;
     if (stored) deviceStore.removeItem(`boxoffice.hold.${stored.event}`);
-    if (order.replaces) endExchange();
     const replaced = order.replaces?.state === "done" ? order.replaces.tickets : [];
     wallet.expect(
       (all) =>

@@ -7,8 +7,11 @@ import { isOver, isUndated } from "../../shared/format.js";
 
 /** @import { List, Schema } from "../../types.js" */
 /**
- * A ticket with `?expand=event`.
- * @typedef {Omit<Schema<"Ticket">, "event"> & {event: Schema<"Event">}} Ticket
+ * A ticket with `?expand=event`. For `awaitedUntil`, see `awaitNewCodes`.
+ * @typedef {Omit<Schema<"Ticket">, "event"> & {
+ *   event: Schema<"Event">,
+ *   awaitedUntil?: number,
+ * }} Ticket
  */
 /**
  * @typedef {{
@@ -21,6 +24,9 @@ import { isOver, isUndated } from "../../shared/format.js";
 
 /** `Session` deletes it when the user logs out. */
 export const KEY = "boxoffice.tickets";
+
+/** How long a change may take to reach the list of tickets, in milliseconds. */
+export const PATIENCE = 60_000;
 
 /**
  * The tickets that were last stored for a user; undefined if none were.
@@ -45,6 +51,26 @@ export function storeTickets(store, user, tickets) {
     event: { ...ticket.event, description: "" },
   }));
   return store.setItem(KEY, JSON.stringify({ user, tickets: small }));
+}
+
+/**
+ * Deletes the stored codes of tickets that have moved. They stay pending until the list has newer
+ * ones, but not for ever: a restore can undo the move.
+ * @param {import("../../shared/storage.js").Store} store
+ * @param {string} user
+ * @param {Pick<Ticket, "id" | "epoch">[]} moved as they were before
+ * @param {number} now milliseconds since the epoch, by the server's clock
+ */
+export function awaitNewCodes(store, user, moved, now) {
+  const awaited = { code: undefined, pending: true, awaitedUntil: now + PATIENCE };
+  const known = storedTickets(store, user) ?? [];
+  const isOld = (/** @type {Ticket} */ one) =>
+    moved.some(({ id, epoch }) => id === one.id && epoch >= one.epoch);
+  storeTickets(
+    store,
+    user,
+    known.map((one) => (isOld(one) ? { ...one, ...awaited } : one)),
+  );
 }
 
 /**
@@ -99,7 +125,12 @@ async function readTickets(api, known, query) {
   const kept = isComplete
     ? []
     : known.filter(({ id }) => !fresh.some((ticket) => ticket.id === id));
-  return { tickets: [...fresh, ...kept], isComplete };
+  const awaited = known.filter(({ awaitedUntil }) => awaitedUntil && awaitedUntil > api.now());
+  const newest = fresh.map(
+    (ticket) =>
+      awaited.find(({ id, epoch }) => id === ticket.id && epoch >= ticket.epoch) ?? ticket,
+  );
+  return { tickets: [...newest, ...kept], isComplete };
 }
 
 /**

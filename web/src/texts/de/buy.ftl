@@ -225,6 +225,7 @@ error-promo_refused-expired = Dieser Code ist abgelaufen. Entferne ihn, oder nim
 error-promo_refused-used_up = Dieser Code ist aufgebraucht. Entferne ihn, oder nimm einen anderen.
 error-promo_refused-already_used = Du hast diesen Code schon benutzt. Entferne ihn, oder nimm einen anderen.
 error-promo_refused-too_many_tickets = Dieser Code reicht nicht für so viele Tickets. Wähle weniger, oder entferne den Code.
+error-promo_refused-no_discount = Mit diesem Code sparst du bei diesem Umtausch nichts. Entferne ihn, und heb ihn für ein anderes Mal auf.
 error-promo_refused-over_budget = Das Guthaben dieses Codes reicht für keines dieser Tickets. Entferne ihn, oder nimm einen anderen.
 error-promo_refused-not_for_these_seats = Dieser Code gilt für andere Plätze. Entferne deine Auswahl, dann suchen wir sie. Oder entferne den Code.
 error-payment_declined = Deine Zahlung wurde abgelehnt. Deine Tickets bleiben reserviert. Nimm ein anderes Zahlungsmittel.
@@ -251,13 +252,47 @@ exchange-void = { $count ->
         [one] Dein altes Ticket wird ungültig.
        *[other] Deine { $count } alten Tickets werden ungültig.
     }
-exchange-rule = Wir erstatten den niedrigeren der beiden Preise.
-exchange-rule-fee = Wir erstatten den niedrigeren der beiden Preise, abzüglich { $fee } Gebühr.
+exchange-rule-fee = Die Gebühr von { $fee } ist schon abgezogen.
 exchange-nothing = { $count ->
         [one] Dein altes Ticket wird ungültig, und du bekommst dafür kein Geld zurück.
        *[other] Deine { $count } alten Tickets werden ungültig, und du bekommst dafür kein Geld zurück.
     }
 exchange-no-better = Hatten deine alten Tickets eine höhere Gebühr für Erstattungen, gilt diese.
-exchange-lost = Du wählst einen niedrigeren Preis und verlierst deshalb { $lost }.
 error-wrong_state-exchange_count = Wähle so viele Tickets, wie du umtauschst.
 invalid-replaces = Deine Tickets lassen sich nicht gegen diesen Termin tauschen. Wähle einen anderen.
+exchange-cheaper = Deine neue Auswahl ist { $surplus } günstiger. Diese Differenz erstatten wir nicht.
+exchange-surplus = { $count ->
+        [one] Enthält { $surplus } Übertrag aus deinem alten Ticket
+       *[other] Enthält { $surplus } Übertrag aus deinen alten Tickets
+    }
+exchange-old-price = { $total }, wie bisher
+exchange-log-in = Melde dich an, um den Umtausch fortzusetzen. Hast du als Gast gekauft, öffne den Link in deiner E-Mail und beginne dort.
+exchange-other-account = Die Tickets für diesen Umtausch liegen nicht im Konto von { $email }. Melde dich mit dem richtigen Konto an.
+exchange-buy = Stattdessen neue Tickets kaufen
+exchange-over-limit = Frag für eine andere Preiskategorie an der Kasse. Online lägen deine alten und neuen Tickets zusammen über dem Limit von { $limit } pro Person.
+exchange-keeps-seat = Um einen Platz zu behalten, beginne neu und tausche nur die anderen Tickets um.
+exchange-needs-code = Gib deinen Code ein, um diese Plätze in einer anderen Preiskategorie zu nehmen.
+exchange-other-hold = Andere Tickets reserviert
+exchange-release = Freigeben
+exchange-waitlist = Die Warteliste gilt nur für neue Käufe. Ein Umtausch ist darüber nicht möglich.
+move-no-offers = Wir können keine anderen Plätze vorschlagen. Suche im Plan nach freien.
+move-current = Bisheriger Platz
+move-free = Ohne Aufpreis
+move-title = { $count ->
+        [one] Platz wechseln?
+       *[other] Plätze wechseln?
+    }
+move-from = Bisher
+move-to = Neu
+move-text = { $count ->
+        [one] Du zahlst nichts. Dein Ticket bekommt einen neuen Code. Der alte gilt nicht mehr, auch nicht auf Papier.
+       *[other] Du zahlst nichts. Deine Tickets bekommen neue Codes. Die alten gelten nicht mehr, auch nicht auf Papier.
+    }
+move-confirm = { $count ->
+        [one] Platz wechseln
+       *[other] Plätze wechseln
+    }
+move-instead = Noch frei: { $places }.
+error-wrong_state-other_level = Wähle Plätze in derselben Preiskategorie.
+error-wrong_state-other_allocation = Diese Tickets stammen aus einem Kontingent. Wähle Plätze darin.
+error-wrong_state-same_seats = Die Tickets haben diese Plätze schon. Wähle andere.

@@ -148,7 +148,7 @@ c-last-scan = Letzter Scan
 c-scanned = { $date }, { $gate }
 c-scanned-by-hand = { $date }, { $gate }, nach Name
 c-undo-scan = Scan zurücknehmen
-c-tick-text = Oder hake die Tickets an, die du erstatten willst.
+c-tick-text = Oder hake nur einzelne Tickets an.
 c-refund-all = Alle Tickets erstatten
 c-refund-online = Online-Bestellungen kann nur die Koordination erstatten.
 c-refund-some = { $count ->
@@ -400,8 +400,8 @@ c-exchange-reason = Umtausch
 c-exchange-date = Neuer Termin
 c-exchange-go = Plätze wählen
 c-exchange-text = { $count ->
-        [one] Du verkaufst das neue Ticket, und damit wird das alte erstattet.
-       *[other] Du verkaufst die neuen Tickets, und damit werden die { $count } alten erstattet.
+        [one] Für einen anderen Termin oder eine andere Preisstufe verkaufst du zum heutigen Preis. Damit werden { $refund } für das alte Ticket erstattet.
+       *[other] Für einen anderen Termin oder eine andere Preisstufe verkaufst du zum heutigen Preis. Damit werden { $refund } für die { $count } alten Tickets erstattet.
     }
 c-exchanging = { $count ->
         [one] Umtausch: Dieser Verkauf erstattet ein Ticket der Bestellung { $receipt }.
@@ -420,3 +420,24 @@ c-replaces-pending = Ein Umtausch. Die alten Tickets werden erstattet, sobald di
 c-replaces-done = Ein Umtausch. Für die alten Tickets wurden { $refund } erstattet.
 c-replaces-refused = Der Umtausch ist fehlgeschlagen, deshalb sind beide Bestellungen bezahlt.
 c-replaces-cancelled = Ein Umtausch, der nicht zustande kam.
+c-exchange-counts = Tickets: { $old } zurück, { $sold } neu
+c-exchange-impossible = Du kannst diese Tickets nicht erstatten und deshalb nicht gegen einen anderen Termin oder eine andere Preisstufe tauschen.
+c-exchanged-owed = Die alten Tickets sind ungültig. Du schuldest noch { $refund }: Zahle sie auf anderem Weg und vermerke das in der alten Bestellung.
+c-refund-too-old = Die Zahlung ist zu alt für eine Erstattung über den Zahlungsanbieter. Die Bestellung zeigt den Betrag dann als offen, und du musst ihn auf anderem Weg zahlen.
+c-move-text = Andere Plätze desselben Termins und derselben Preisstufe kosten nichts. Die Tickets bekommen neue Codes.
+c-moving = { $count ->
+        [one] Wähle einen neuen Platz für die Bestellung { $receipt }. In derselben Preisstufe kostet er nichts.
+       *[other] Wähle { $count } neue Plätze für die Bestellung { $receipt }. In derselben Preisstufe kosten sie nichts.
+    }
+c-move-best = Beste Plätze auswählen
+c-moved = Plätze gewechselt
+c-moved-text = Die alten Codes gelten nicht mehr. Wer eine E-Mail-Adresse angegeben hat, bekommt die neuen per E-Mail.
+c-error-wrong_state-other_allocation = Diese Tickets stammen aus einem Kontingent. Wähle Plätze darin.
+c-error-wrong_state-same_seats = Die Tickets haben diese Plätze schon. Wähle andere.
+c-move-used = Ein Ticket wurde gescannt und kann deshalb nicht einfach den Platz wechseln.
+c-move-offered = Ein Ticket ist jemandem angeboten und kann deshalb nicht einfach den Platz wechseln.
+c-owed-after-dispute = Nach der Rückbuchung sind noch { $amount } offen. Erstatte sie, oder zahle sie auf anderem Weg.
+c-refund-voids = { $count ->
+        [one] Das Ticket gilt dann nicht mehr.
+       *[other] Die Tickets gelten dann nicht mehr.
+    }

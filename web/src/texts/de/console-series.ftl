@@ -60,7 +60,7 @@ c-export-month = Monat als CSV
 c-tickets = Verkaufte Tickets
 c-charged_back = Rückbuchungen
 c-payment-all = Alle Zahlungen
-c-takings-text = Verkäufe und Erstattungen zählen am Tag der Zahlung, nicht an dem der Vorstellung. Online ist, was über deinen Zahlungsanbieter lief, vor dessen Gebühren.
+c-takings-text = Verkäufe und Erstattungen zählen am Tag der Zahlung, nicht an dem der Vorstellung. Zurückgenommene Tickets sind abgezogen. Online ist, was über deinen Zahlungsanbieter lief, vor dessen Gebühren.
 c-takings-loading = Wird zusammengerechnet …
 c-no-takings = In diesem Monat wurde nichts verkauft oder erstattet.
 

@@ -70,4 +70,3 @@ exchanging = { $count ->
         [one] Du tauschst dein Ticket vom { $date } um. Wähle das neue.
        *[other] Du tauschst deine { $count } Tickets vom { $date } um. Wähle die neuen.
     }
-exchange-stop = Umtausch abbrechen

@@ -174,7 +174,17 @@ cancelled = „{ $name }“ ist abgesagt.
     .subject = Abgesagt: { $name }, { $start }
 refunded = { $outcome }
     .subject = Deine Erstattung für { $name }
-refunded-exchanged = Dein Umtausch ist fertig, und deine neuen Tickets stehen in einer eigenen E-Mail. Hier geht es um die alte Bestellung: { $outcome }
+ordered-exchange = Hier sind die neuen Tickets aus deinem Umtausch.
+    .subject = { ordered.subject }
+exchange-dates =
+    Alter Termin: { $before }
+    Neuer Termin: { $after }
+exchange-back = Für die alten Tickets bekommst du { $amount } auf das damalige Zahlungsmittel zurück.
+exchange-back-less-fee = { exchange-back } Die Gebühr von { $fee } ist schon abgezogen.
+refunded-exchanged =
+    Dein Umtausch ist fertig. Deine neuen Tickets stehen in einer eigenen E-Mail und ersetzen diese:
+
+    { $outcome }
     .subject = Dein Umtausch für { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
@@ -216,6 +226,8 @@ received = Das Ticket gehört jetzt dir. Es hat einen neuen QR-Code, und früher
     .subject = Dein Ticket für { $name }
 new-code = Dein Ticket hat einen neuen QR-Code. Frühere Codes, PDFs und Ausdrucke gelten nicht mehr.
     .subject = Neuer Code für dein Ticket für { $name }
+seats-changed = Deine Plätze haben sich geändert. Nutze ab jetzt die Tickets in dieser E-Mail: Frühere QR-Codes, PDFs und Ausdrucke der geänderten Tickets gelten nicht mehr.
+    .subject = Deine neuen Plätze für { $name }
 given = Das Ticket, das du angeboten hast, wurde angenommen. Dein QR-Code dafür gilt nicht mehr.
     .subject = Dein Ticket für { $name } wurde weitergegeben
 offer-declined = Das Ticket, das du angeboten hast, wird nicht angenommen und bleibt deshalb bei dir. Der neue QR-Code kommt in einer eigenen E-Mail.

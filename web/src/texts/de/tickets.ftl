@@ -113,9 +113,8 @@ wait-leave = Warteliste verlassen
 
 paid-paypal = { $total } mit PayPal bezahlt
 action-exchange = Umtauschen
-about-exchange = Du kaufst zuerst die neuen Tickets. Dann erstatten wir die alten, höchstens bis zum Preis der neuen.
+about-exchange = Für einen anderen Termin oder eine andere Kategorie zahlst du den heutigen Preis, und wir erstatten die alten Tickets. Sind die neuen günstiger, erstatten wir die Differenz nicht.
 exchange-which = Wähle die Tickets für den Umtausch.
-exchange-not-these = Diese Tickets lassen sich jetzt nicht umtauschen. Eines, das nur mit einem anderen gilt, etwa für eine Begleitung, musst du mit umtauschen.
 exchange-date = Termin und Plätze wählen
 exchange-seats = Andere Plätze wählen
 exchanged-pending = Wir schließen deinen Umtausch ab und schicken dir eine E-Mail.
@@ -125,3 +124,9 @@ exchanged-done = { $count ->
     }
 exchanged-refused = Wir konnten deine alten Tickets nicht zurücknehmen, deshalb hast du beide Bestellungen bezahlt. Der Veranstalter weiß Bescheid.
 exchanged-cancelled = Es wurde nichts umgetauscht, weil ein Termin abgesagt ist. Seine Tickets werden voll erstattet.
+about-move = Andere Plätze am selben Termin und in derselben Preiskategorie kosten nichts.
+seats-changed = { $count ->
+        [one] Dein Platz ist gewechselt. Nutze den neuen Code: Der alte gilt nicht mehr.
+       *[other] Deine Plätze sind gewechselt. Nutze die neuen Codes: Die alten gelten nicht mehr.
+    }
+place-awaited = Dein neuer Platz

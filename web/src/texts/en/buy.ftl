@@ -228,6 +228,7 @@ error-promo_refused-expired = This code has expired. Remove it, or try another.
 error-promo_refused-used_up = This code is used up. Remove it, or try another.
 error-promo_refused-already_used = You have already used this code. Remove it, or try another.
 error-promo_refused-too_many_tickets = This code covers fewer tickets. Choose fewer, or remove the code.
+error-promo_refused-no_discount = This code would save you nothing in this exchange. Remove it, and keep it for another time.
 error-promo_refused-over_budget = What is left of this code does not cover any of these tickets. Remove it, or try another.
 error-promo_refused-not_for_these_seats = This code is for other seats. Remove your choice and we’ll find them, or remove the code.
 error-payment_declined = Your payment was declined. Your tickets are still held. Try another way to pay.
@@ -254,13 +255,47 @@ exchange-void = { $count ->
         [one] Your old ticket becomes void.
        *[other] Your { $count } old tickets become void.
     }
-exchange-rule = We refund the lower of both prices.
-exchange-rule-fee = We refund the lower of both prices, less a fee of { $fee }.
+exchange-rule-fee = That is after a fee of { $fee }.
 exchange-nothing = { $count ->
         [one] Your old ticket becomes void, and you get no money back for it.
        *[other] Your { $count } old tickets become void, and you get no money back for them.
     }
 exchange-no-better = If your old tickets had a higher fee for refunds, it applies.
-exchange-lost = You choose a lower price, so you lose { $lost }.
 error-wrong_state-exchange_count = Choose as many tickets as you are exchanging.
 invalid-replaces = Your tickets cannot be exchanged for this date. Choose another.
+exchange-cheaper = Your new choice is { $surplus } cheaper. We do not return that difference.
+exchange-surplus = { $count ->
+        [one] Includes { $surplus } carried over from your old ticket
+       *[other] Includes { $surplus } carried over from your old tickets
+    }
+exchange-old-price = { $total }, as before
+exchange-log-in = Log in to continue your exchange. If you bought as a guest, open the link in your e-mail, and start there.
+exchange-other-account = The tickets of this exchange are not in the account of { $email }. Log in with the one that has them.
+exchange-buy = Buy new tickets instead
+exchange-over-limit = For another price category, ask the box office. Online, your old and new tickets together would exceed the limit of { $limit } per person.
+exchange-keeps-seat = To keep a seat, start again, and exchange only the other tickets.
+exchange-needs-code = To take these seats in another price category, add your code.
+exchange-other-hold = You hold other tickets
+exchange-release = Release them
+exchange-waitlist = The waiting list is only for new purchases. You cannot exchange tickets through it.
+move-no-offers = We have no other seats to suggest. Look for free ones on the map.
+move-current = Current seat
+move-free = No charge
+move-title = { $count ->
+        [one] Change your seat?
+       *[other] Change your seats?
+    }
+move-from = Current
+move-to = New
+move-text = { $count ->
+        [one] You pay nothing. Your ticket gets a new code, and the old one stops working, also on paper.
+       *[other] You pay nothing. Your tickets get new codes, and the old ones stop working, also on paper.
+    }
+move-confirm = { $count ->
+        [one] Change seat
+       *[other] Change seats
+    }
+move-instead = Still free: { $places }.
+error-wrong_state-other_level = Choose seats in the same price category.
+error-wrong_state-other_allocation = These tickets are from a block of seats that was set aside. Choose seats within it.
+error-wrong_state-same_seats = The tickets already have these seats. Choose others.

@@ -148,7 +148,7 @@ c-last-scan = Last scan
 c-scanned = { $date }, { $gate }
 c-scanned-by-hand = { $date }, { $gate }, by name
 c-undo-scan = Undo scan
-c-tick-text = Or tick the tickets that you want to refund.
+c-tick-text = Or tick only some of the tickets.
 c-refund-all = Refund all tickets
 c-refund-online = Only a coordinator can refund an online order.
 c-refund-some = Refund { $count ->
@@ -400,8 +400,8 @@ c-exchange-reason = Exchange
 c-exchange-date = New date
 c-exchange-go = Choose seats
 c-exchange-text = { $count ->
-        [one] You sell the new ticket, and that refunds the old one.
-       *[other] You sell the new tickets, and that refunds the { $count } old ones.
+        [one] For another date or price level, you sell at today’s price. That refunds { $refund } for the old ticket.
+       *[other] For another date or price level, you sell at today’s price. That refunds { $refund } for the { $count } old tickets.
     }
 c-exchanging = { $count ->
         [one] Exchange: this sale refunds a ticket of order { $receipt }.
@@ -420,3 +420,24 @@ c-replaces-pending = An exchange. The old tickets are refunded once this payment
 c-replaces-done = An exchange. { $refund } was refunded for the old tickets.
 c-replaces-refused = The exchange failed, so the buyer has paid for both orders.
 c-replaces-cancelled = An exchange that did not take place.
+c-exchange-counts = Tickets: { $old } returned, { $sold } new
+c-exchange-impossible = You cannot refund these tickets, so you cannot exchange them for another date or price level.
+c-exchanged-owed = The old tickets are void. You owe the buyer { $refund }: pay it in another way, and record that in the old order.
+c-refund-too-old = The payment is too old for the provider to refund it. The order will show the amount as owed, and you must pay it in another way.
+c-move-text = Other seats of the same date and price level cost nothing. The tickets get new codes.
+c-moving = { $count ->
+        [one] Choose a new seat for order { $receipt }. In the same price level, it costs nothing.
+       *[other] Choose { $count } new seats for order { $receipt }. In the same price level, they cost nothing.
+    }
+c-move-best = Select the best seats
+c-moved = Seats changed
+c-moved-text = The old codes no longer work. Holders with an e-mail address get the new ones by e-mail.
+c-error-wrong_state-other_allocation = These tickets are from an allocation. Choose seats within it.
+c-error-wrong_state-same_seats = The tickets already have these seats. Choose others.
+c-move-used = A ticket has been scanned, so it cannot simply move to another seat.
+c-move-offered = A ticket is offered to someone, so it cannot simply move to another seat.
+c-owed-after-dispute = After the dispute, the buyer is still owed { $amount }. Refund it, or pay it in another way.
+c-refund-voids = { $count ->
+        [one] The ticket no longer admits.
+       *[other] The tickets no longer admit.
+    }

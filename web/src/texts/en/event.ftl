@@ -70,4 +70,3 @@ exchanging = { $count ->
         [one] You are exchanging your ticket of { $date }. Choose the new one.
        *[other] You are exchanging your { $count } tickets of { $date }. Choose the new ones.
     }
-exchange-stop = Cancel the exchange

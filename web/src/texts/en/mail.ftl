@@ -160,7 +160,17 @@ cancelled = { $name } is cancelled.
     .subject = Cancelled: { $name }, { $start }
 refunded = { $outcome }
     .subject = Your refund for { $name }
-refunded-exchanged = Your exchange is complete, and your new tickets are in another e-mail. This one is about the old order: { $outcome }
+ordered-exchange = Here are the new tickets from your exchange.
+    .subject = { ordered.subject }
+exchange-dates =
+    Old date: { $before }
+    New date: { $after }
+exchange-back = You get { $amount } back for the old tickets, the way you paid for them.
+exchange-back-less-fee = { exchange-back } That is after a fee of { $fee }.
+refunded-exchanged =
+    Your exchange is complete. Your new tickets are in another e-mail, and replace these:
+
+    { $outcome }
     .subject = Your exchange for { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
@@ -202,6 +212,8 @@ received = The ticket is now yours. It has a new QR code, and earlier ones are n
     .subject = Your ticket for { $name }
 new-code = Your ticket has a new QR code. Earlier codes, PDFs and printouts of it are no longer valid.
     .subject = New code for your ticket for { $name }
+seats-changed = Your seats have changed. Use the tickets in this e-mail from now on: earlier QR codes, PDFs and printouts of the changed tickets are no longer valid.
+    .subject = Your new seats for { $name }
 given = The ticket that you offered was accepted. Your QR code for it is no longer valid.
     .subject = Your ticket for { $name } was transferred
 offer-declined = The ticket that you offered will not be accepted, so it stays yours. Another e-mail has its new QR code.

@@ -113,9 +113,8 @@ wait-leave = Leave the list
 
 paid-paypal = Paid { $total } with PayPal
 action-exchange = Exchange
-about-exchange = You buy the new tickets first. Then we refund the old ones, up to the price of the new ones.
+about-exchange = For another date or category, you pay today’s price, and we refund the old tickets. If the new ones are cheaper, we do not return the difference.
 exchange-which = Choose the tickets to exchange.
-exchange-not-these = These tickets cannot be exchanged now. One that needs another, such as a companion’s, must go with it.
 exchange-date = Choose a date and seats
 exchange-seats = Choose other seats
 exchanged-pending = We are completing your exchange, and will send you an e-mail.
@@ -125,3 +124,9 @@ exchanged-done = { $count ->
     }
 exchanged-refused = We could not take your old tickets back, so you have paid for both orders. The organiser has been told.
 exchanged-cancelled = Nothing was exchanged, because a date is cancelled. Its tickets are refunded in full.
+about-move = Other seats on the same date and in the same price category cost nothing.
+seats-changed = { $count ->
+        [one] Your seat is changed. Use the new code: the old one no longer works.
+       *[other] Your seats are changed. Use the new codes: the old ones no longer work.
+    }
+place-awaited = Your new seat

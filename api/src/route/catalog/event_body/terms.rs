@@ -9,11 +9,12 @@ use boxoffice_ledger::model::ticket_types::{
 };
 use boxoffice_ledger::model::tickets::{DOORS_MAX, EntryTerms, Reentry};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
 use super::EventBody;
+use super::deadlines::HOURS_BEFORE_MAX;
 use crate::http::check::{Check, Variant};
 use crate::http::json::{AmountBody, LINE, clearable, nullable};
 
@@ -27,8 +28,6 @@ pub const OFFER_TTL_S_MAX: u64 = OFFER_TTL_MAX.0 / 1000;
 pub const PER_USER_MAX: u32 = 100_000;
 /// Highest number of expired holds that an event can allow before a buyer has to wait.
 pub const ABANDONED_HOLDS_MAX: u32 = 100_000;
-/// Earliest deadline for refunds that an event can have, in hours before its start: one leap year.
-const HOURS_BEFORE_MAX: u64 = 8784;
 
 /// The rules for entry. Fields that are left out stay as they are.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -48,12 +47,18 @@ pub struct EntryBody {
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, range(max = DOORS_MAX.0 / 1000))]
     doors_after_s: Option<Option<u64>>,
+    /// Can be sent back as it was read. `doors_before_s` changes it.
+    #[schemars(extend("format" = "date-time"))]
+    doors_open_at: Option<String>,
+    /// Can be sent back as it was read. `doors_after_s` changes it.
+    #[schemars(extend("format" = "date-time"))]
+    doors_close_at: Option<String>,
     /// Whether tickets can be transferred.
     transfer: Option<bool>,
     /// Tickets can no longer be transferred from this time on.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, extend("format" = "date-time"))]
-    transfer_until: Option<Option<String>>,
+    pub transfer_until: Option<Option<String>>,
 }
 
 /// The refund policy. Fields that are left out stay as they are.
@@ -62,14 +67,15 @@ pub struct EntryBody {
 pub struct RefundPolicyBody {
     /// By default, only staff.
     who: Option<Variant<RefundWho>>,
-    /// A fixed deadline for buyers. Without any deadline, it is the start.
+    /// The deadline for buyers: by default and at the latest, when the doors open. It moves with
+    /// the start, on the venue's clock.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, extend("format" = "date-time"))]
-    until: Option<Option<String>>,
-    /// A deadline that moves with the start.
+    pub until: Option<Option<String>>,
+    /// The same, in hours before the start. With it, `until` must match or be as it was read.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, range(max = HOURS_BEFORE_MAX))]
-    until_hours_before: Option<Option<u64>>,
+    pub until_hours_before: Option<Option<u64>>,
     #[schemars(range(max = BPS))]
     keep_bps: Option<u32>,
     keep_fixed: Option<AmountBody>,
@@ -79,12 +85,16 @@ pub struct RefundPolicyBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExchangeBody {
-    /// By default and at the latest, an hour before the doors open. It moves with the start.
-    #[schemars(extend("format" = "date-time"))]
-    until: Option<String>,
-    /// The same, in hours before the start; 0 = the default.
-    #[schemars(range(max = HOURS_BEFORE_MAX))]
-    until_hours_before: Option<u64>,
+    /// By default and at the latest, an hour before the doors open. It moves with the start, on
+    /// the venue's clock.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(transform = clearable, extend("format" = "date-time"))]
+    pub until: Option<Option<String>>,
+    /// The same, in hours before the start; 0 = the default. With it, `until` must match or be as
+    /// it was read.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(transform = clearable, range(max = HOURS_BEFORE_MAX))]
+    pub until_hours_before: Option<Option<u64>>,
     /// The fee for each ticket.
     keep_fixed: Option<AmountBody>,
 }
@@ -171,9 +181,6 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
     if let Some(bodies) = &body.ticket_types {
         let kept = if event.status == EventStatus::Draft { &[][..] } else { &terms.ticket_types };
         terms.ticket_types = ticket_types(check, bodies, kept, terms.currency);
-    }
-    if let Some(refunds) = &body.refunds {
-        refunds.check_deadline(check, event);
     }
     if let Some(exchange) = &body.exchange {
         event.terms.exchange = exchange.as_ref().map(|body| body.terms(check, event));
@@ -285,50 +292,9 @@ impl TicketTypeBody {
 }
 
 impl RefundPolicyBody {
-    /// Refunds end when the doors open, so a later deadline would not be kept.
-    fn check_deadline(&self, check: &mut Check, event: &Event) {
-        let (pointer, earlier) = match (&self.until, self.until_hours_before) {
-            (Some(Some(_)), _) => ("/refunds/until", event.brought_forward_us()),
-            (_, Some(Some(1..))) => ("/refunds/until_hours_before", 0),
-            _ => return,
-        };
-        if super::has_start(check)
-            && event.terms.refunds.deadline(event.expected_start()).0.saturating_sub(earlier)
-                > event.doors().open.0
-        {
-            check.add_problem(
-                pointer,
-                "after_doors",
-                "must not be after the doors open: see entry.doors_before_s",
-            );
-        }
-    }
-
     fn apply(&self, check: &mut Check, event: &mut Event) {
-        // The stored deadline refers to the first start.
-        let earlier = event.brought_forward_us();
         let policy = &mut event.terms.refunds;
         policy.who = check.variant("/refunds/who", self.who).unwrap_or(policy.who);
-
-        let until = self.until.as_ref().and_then(Option::as_deref);
-        let hours = self.until_hours_before.flatten();
-        if until.is_some() && hours.is_some() {
-            check.add_problem(
-                "/refunds/until",
-                "conflict",
-                "must not be combined with until_hours_before",
-            );
-        }
-        check.range("/refunds/until_hours_before", hours.unwrap_or(0), 0, HOURS_BEFORE_MAX);
-        if self.until.is_some() || hours.is_some() {
-            policy.until = until.map(|text| {
-                Timestamp(check.timestamp("/refunds/until", text).0.saturating_add(earlier))
-            });
-        }
-        if self.until_hours_before.is_some() || until.is_some() {
-            policy.before_start =
-                hours.map(|hours| Millis::from_mins(hours.min(HOURS_BEFORE_MAX) * 60));
-        }
         check.range("/refunds/keep_bps", self.keep_bps.unwrap_or(0).into(), 0, BPS.into());
         policy.keep_bps = self.keep_bps.unwrap_or(policy.keep_bps);
         if let Some(fee) = self.keep_fixed {
@@ -345,39 +311,25 @@ impl ExchangeBody {
             terms.keep_fixed = fee.checked(check, "/exchange/keep_fixed", event.terms.currency);
             check.range("/exchange/keep_fixed", terms.keep_fixed, 0, PRICE_MAX);
         }
-        let pointer =
-            if self.until.is_some() { "/exchange/until" } else { "/exchange/until_hours_before" };
-        terms.before_start = match (&self.until, self.until_hours_before) {
-            (None, None) => return terms,
-            (None, Some(0)) => return ExchangeTerms { before_start: Millis(0), ..terms },
-            (None, Some(hours)) => {
-                check.range(pointer, hours, 0, HOURS_BEFORE_MAX);
-                Millis::from_mins(hours.min(HOURS_BEFORE_MAX) * 60)
-            }
-            (Some(text), None) => event.starts_at.since(check.timestamp(pointer, text)),
-            (Some(_), Some(_)) => {
-                check.add_problem(
-                    pointer,
-                    "conflict",
-                    "must not be combined with until_hours_before",
-                );
-                return terms;
-            }
-        };
-        if super::has_start(check)
-            && event.expected_start().since(event.exchanges_until(terms)) > terms.before_start
-        {
-            check.add_problem(
-                pointer,
-                "near_doors",
-                "must be at least an hour before the doors open",
-            );
-        }
         terms
     }
 }
 
 impl EntryBody {
+    /// Refuses times of the doors that the event has neither before nor after the request.
+    pub fn check_doors(&self, check: &mut Check, events: [&Event; 2]) {
+        let doors = events.map(Event::doors);
+        for (pointer, text, known) in [
+            ("/entry/doors_open_at", &self.doors_open_at, doors.map(|doors| doors.open)),
+            ("/entry/doors_close_at", &self.doors_close_at, doors.map(|doors| doors.close)),
+        ] {
+            if text.as_ref().is_some_and(|text| !known.contains(&check.timestamp(pointer, text))) {
+                let detail = "cannot be set: use doors_before_s and doors_after_s";
+                check.add_problem(pointer, "invalid", detail);
+            }
+        }
+    }
+
     fn apply(&self, check: &mut Check, terms: &mut EntryTerms) {
         match (check.variant("/entry/reentry", self.reentry), self.times) {
             (Some(Reentry::Times(_)), Some(times @ 1..)) => terms.reentry = Reentry::Times(times),
@@ -400,10 +352,6 @@ impl EntryBody {
         }
         if let Some(seconds) = self.doors_after_s {
             terms.doors_after = seconds.map(|seconds| doors("/entry/doors_after_s", seconds));
-        }
-        if let Some(text) = &self.transfer_until {
-            terms.transfer_until =
-                text.as_deref().map(|text| check.timestamp("/entry/transfer_until", text));
         }
         terms.transfer = self.transfer.unwrap_or(terms.transfer);
     }

@@ -1,0 +1,64 @@
+//! Promise 1: a ticket becomes void only by an action that names it, its whole order or its event.
+
+use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
+use boxoffice_ledger::ids::TicketId;
+use boxoffice_ledger::model::orders::{DisputeState, Order, order_of};
+use boxoffice_ledger::states::{RefundState, SaleState};
+
+use super::{Checked, Step, Theatre, require};
+use crate::render::{order_name, ticket_name};
+
+pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
+    for (old, new) in step.changed_orders() {
+        for ((id, was), is) in old.tickets().zip(new.tickets.iter()) {
+            require!(
+                was.void == is.void || (is.void && is_named(theatre, step, id)),
+                "a ticket becomes void only by an action that names it",
+                "nobody named {}",
+                ticket_name(id)
+            );
+        }
+    }
+    Ok(())
+}
+
+pub fn check_settled(theatre: &Theatre, order: &Order) -> Checked {
+    let Some(payment) = theatre.provider.payments.get(&order.id) else { return Ok(()) };
+    let is_emptied =
+        payment.left() == 0 && payment.refunds.last().is_some_and(|last| last.is_from_dashboard());
+    // After a failed refund, the one in the dashboard may only repeat it.
+    let has_failed = order.refunds.iter().any(|refund| refund.state == RefundState::Failed);
+    let is_all_back = (is_emptied && !has_failed) || payment.charged_back() == payment.amount;
+    require!(
+        !(is_all_back && order.has_valid_ticket()),
+        "a full refund at the provider or a lost dispute voids the tickets",
+        "{} has a valid one",
+        order_name(order.id)
+    );
+    Ok(())
+}
+
+fn is_named(theatre: &Theatre, step: &Step<'_>, ticket: TicketId) -> bool {
+    if let Some(offer) = theatre.books.exchange_of(step.command) {
+        return offer.tickets.contains(&ticket);
+    }
+    let own = order_of(ticket).0;
+    match step.command {
+        SeatCommand::Void { tickets, .. } => tickets.contains(&ticket),
+        SeatCommand::Payment(command) => match command {
+            PaymentCommand::Refund { order, tickets, amount: None, .. } if tickets.is_empty() => {
+                *order == own
+            }
+            PaymentCommand::Refund { tickets, .. } => tickets.contains(&ticket),
+            PaymentCommand::RefundNext { .. } => step.before.state() == SaleState::Cancelled,
+            PaymentCommand::CaptureFailed { order, .. }
+            | PaymentCommand::Dispute { order, state: DisputeState::Lost, .. } => *order == own,
+            PaymentCommand::RefundsReported { order, .. } if *order == own => {
+                theatre.provider.payments[order].was_emptied
+                    || theatre.books.accounts[order].has_old_goodwill
+            }
+            _ => false,
+        },
+        _ => false,
+    }
+}

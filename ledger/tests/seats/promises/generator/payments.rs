@@ -1,0 +1,59 @@
+//! What the workers, the provider and the clock do.
+
+use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::model::orders::DisputeState::{Closed, Inquiry, Lost, Open, Won};
+
+use super::{Action, Turn};
+use crate::promises::provider::Incident;
+use crate::promises::workers::Luck;
+
+pub(super) fn work(turn: &mut Turn<'_>) -> Option<()> {
+    let order = turn.order(|_| true)?;
+    follow_up(turn, order.id, 1);
+    Some(())
+}
+
+pub(super) fn repeat(turn: &mut Turn<'_>) -> Option<()> {
+    let (order, messages) = turn.rng.choice(&turn.theatre.messages)?;
+    turn.actions.push(Action::Repeat(*order, turn.rng.usize(..messages.len())));
+    Some(())
+}
+
+pub(super) fn incident(turn: &mut Turn<'_>) -> Option<()> {
+    let payments = &turn.theatre.provider.payments;
+    let order = turn.order(|order| payments.contains_key(&order.id))?.id;
+    let incident = match turn.rng.u8(..6) {
+        0..=2 if payments[&order].is_withdrawn() => Incident::Dispute(turn.pick([Lost, Won]), 100),
+        0..=2 => Incident::Dashboard(turn.pick([7, 25, 50, 50, 100])),
+        3 | 4 => Incident::RefundFails(turn.rng.choice(0..payments[&order].refunds.len())?),
+        _ => Incident::Dispute(
+            turn.pick([Inquiry, Closed, Open, Open, Lost, Won]),
+            turn.pick([50, 100, 100]),
+        ),
+    };
+    turn.actions.push(Action::AtProvider(order, incident));
+    follow_up(turn, order, 1);
+    Some(())
+}
+
+pub(super) fn pass_time(turn: &mut Turn<'_>) -> Option<()> {
+    let seconds = turn.pick([70, 70, 600, 90_000]);
+    let action =
+        turn.pick([Action::Wait(seconds), Action::Wait(seconds), Action::Settle, Action::Restart]);
+    turn.actions.push(action);
+    Some(())
+}
+
+/// The workers mostly take their next steps at once.
+pub(super) fn follow_up(turn: &mut Turn<'_>, order: OrderId, steps: usize) {
+    for _ in 0..steps {
+        let luck = match turn.rng.u8(..16) {
+            0 | 1 => continue,
+            2 => Luck::Refused,
+            3 => Luck::Undecided,
+            4 | 5 => Luck::Delayed,
+            _ => Luck::Good,
+        };
+        turn.actions.push(Action::Work(order, luck));
+    }
+}

@@ -1,0 +1,236 @@
+//! What staff do. They share the account 9.
+
+use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::states::SeatState;
+
+use super::{ACTIONS_PER_SEED, Action, BUYERS, DATES, Turn, buyers, payments};
+use crate::render::{hold_name, order_name, seat_name};
+use crate::script::ticket_id;
+
+const TYPES: &str = "type=Child:50% type=Flat:1500 type=Baby:0:max1:accompanied";
+
+const CODES: [&str; 4] = [
+    "ONCE percent=5000 each=1",
+    "ODD fixed=501 uses=3",
+    "FREE percent=10000 tickets=3",
+    "CLUB percent=1000 opens=Club",
+];
+
+/// One season in five begins at level 1.
+pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
+    let is_raised = !turn.one_in(5);
+    turn.actions.extend(is_raised.then_some(Action::Raise));
+    for date in DATES {
+        turn.date = date;
+        let has_presale = is_raised && turn.one_in(4);
+        let terms = [
+            turn.pick([
+                "prices=10000,3000",
+                "prices=10000,3000",
+                "prices=4000,0",
+                "prices=4000,3333 pricing=tiers:2=4000,rest=5500|fixed",
+                "pricing=demand|fixed",
+            ]),
+            turn.pick(["", "", "limit=2", "limit=4"]),
+            turn.pick(["", "keep=0+500", "keep=333+20", "refunds=staff"]),
+            turn.pick(["", "tax=88750", "orphan", "out-then-in"]),
+            if is_raised { turn.pick(["exchange=200", "exchange=200", "exchange=0"]) } else { "" },
+            if has_presale { "opens=80s" } else { "" },
+        ];
+        turn.request(format!("date start=200000s {} {TYPES}", terms.join(" ")));
+        turn.request("open");
+        let code = if has_presale {
+            "FANS presale since=0s tickets=6"
+        } else {
+            turn.rng.choice(&CODES[..3])?
+        };
+        turn.request(format!("code {code}"));
+    }
+    Some(())
+}
+
+pub(super) fn end_season(turn: &mut Turn<'_>) -> Option<()> {
+    turn.actions.extend(DATES.map(Action::Cancel));
+    turn.actions.push(Action::Restart);
+    Some(())
+}
+
+pub(super) fn sell(turn: &mut Turn<'_>) -> Option<()> {
+    let count = turn.pick([1, 2, 3]);
+    let places = format!("{} {}", turn.places(count)?, buyers::code(turn));
+    let buyer = turn.pick(BUYERS);
+    sell_to(turn, buyer, &places, count);
+    Some(())
+}
+
+pub(super) fn reserve(turn: &mut Turn<'_>) -> Option<()> {
+    let Some(reservation) = turn.sale().reservations().next() else {
+        let seats = turn.seats(2, SeatState::Available)?;
+        turn.request(format!("hold {seats} user=9 id=h{} office=yes", turn.number));
+        turn.request(format!("reserve h{} user=9 name=Ada", turn.number));
+        return Some(());
+    };
+    let name = hold_name(reservation.id);
+    let seat = seat_name(turn.sale(), reservation.seats().next()?);
+    if turn.one_in(2) {
+        turn.request(format!("unreserve {name} {seat}"));
+    } else {
+        sell_to(turn, 1, &format!("{seat} reservation={name}"), 1);
+    }
+    Some(())
+}
+
+/// At the counter, an exchange is a sale and a refund.
+pub(super) fn exchange(turn: &mut Turn<'_>) -> Option<()> {
+    let order = turn.order(Order::has_valid_ticket)?;
+    let tickets = turn.tickets(order);
+    let old_date = turn.date;
+    turn.date = turn.pick(DATES);
+    let places = turn.places(tickets.len())?;
+    sell_to(turn, buyers::number_of(order.user)?, &places, tickets.len());
+    turn.date = old_date;
+    refund_of(turn, order, &tickets.join(" "));
+    Some(())
+}
+
+pub(super) fn refund(turn: &mut Turn<'_>) -> Option<()> {
+    let order = turn.order(Order::has_valid_ticket)?;
+    let tickets = turn.tickets(order).join(" ");
+    let goodwill = turn.pick([501, order.total / 2, order.refundable()]).max(1);
+    match turn.rng.u8(..8) {
+        0 => turn.request(format!("void {tickets} staff=9 key=k{} block", turn.number)),
+        1 => refund_of(turn, order, ""),
+        2 => refund_of(turn, order, &format!("{tickets} amount=1000")),
+        3 | 4 => refund_of(turn, order, &tickets),
+        _ => refund_of(turn, order, &format!("amount={goodwill}")),
+    }
+    Some(())
+}
+
+pub(super) fn close_debt(turn: &mut Turn<'_>) -> Option<()> {
+    let order = turn.order(|order| order.owed() > 0)?;
+    let close = format!("elsewhere {} r{}", order_name(order.id), turn.number);
+    match turn.rng.u8(..4) {
+        0 => turn.request(close),
+        1 => turn.request(close + " unpaid"),
+        2 => refund_of(turn, order, ""),
+        _ => refund_of(turn, order, &format!("amount={}", order.owed())),
+    }
+    Some(())
+}
+
+pub(super) fn scan(turn: &mut Turn<'_>) -> Option<()> {
+    let order = turn.order(Order::has_valid_ticket)?;
+    let ticket = turn.tickets(order).pop()?;
+    let epoch = turn.sale().ticket(ticket_id(&ticket))?.epoch;
+    let how = turn.pick(["", "hand"]);
+    turn.request(format!("scan in {ticket} epoch={epoch} {how}"));
+    match turn.rng.u8(..5) {
+        0 => turn.request(format!("scan out {ticket} epoch={epoch}")),
+        1 => turn.request("gate North users=5"),
+        2 => turn.request("scanner North user=6"),
+        _ => turn.request(format!("undo {ticket}")),
+    }
+    Some(())
+}
+
+/// Some changes postpone the date by a day, and open refunds.
+pub(super) fn change_terms(turn: &mut Turn<'_>) -> Option<()> {
+    if turn.one_in(4) {
+        let start = turn.start() + 86_400;
+        turn.request(format!("correct start={start}s refunds=buyer keep=0+0 until={start}s"));
+        turn.request(format!("queue ends end={start}s"));
+        return Some(());
+    }
+    let change = turn.pick([
+        "limit=1",
+        "limit=6 ttl=2m daily",
+        "v=1 limit=50",
+        "refunds=buyer",
+        "refunds=nobody",
+        "keep=2000+0",
+        "before=150000s",
+        "tax=190000",
+        "type=Child:30%",
+        "type=Flat:700:off",
+        "exchange=100",
+        "exchange=off",
+    ]);
+    turn.request(format!("correct start={}s {change}", turn.start()));
+    Some(())
+}
+
+pub(super) fn change_prices(turn: &mut Turn<'_>) -> Option<()> {
+    let level = turn.pick([0, 1]);
+    let code = turn.pick(CODES);
+    match turn.rng.u8(..5) {
+        _ if turn.sale().due_steps(turn.theatre.dates.now()).next().is_some() => {
+            turn.request("reprice 0")
+        }
+        0 => turn.request(format!("policy {level} fixed price=1999")),
+        1 => {
+            let stop = turn.pick(["pause", "close"]);
+            turn.request(stop);
+            turn.request(format!("policy {level} fixed price=12000"));
+            turn.request("resume");
+        }
+        2 => turn.request(format!("code {code}")),
+        _ => {
+            let verb = turn.pick(["codeoff", "codeon", "codeset"]);
+            turn.request(format!(
+                "{verb} {} fixed=700 each=2",
+                turn.sale().promos().next()?.0.code
+            ));
+        }
+    }
+    Some(())
+}
+
+pub(super) fn change_seating(turn: &mut Turn<'_>) -> Option<()> {
+    let line =
+        match turn.pick(["capacity", "block", "kill", "aside Club", "unblock", "putback Club"]) {
+            "capacity" => format!("capacity Floor {}", turn.rng.u8(1..12)),
+            verb @ ("unblock" | "putback Club") => {
+                format!("{verb} {}", turn.seats(1, SeatState::Blocked)?)
+            }
+            verb => {
+                let state =
+                    turn.pick([SeatState::Available, SeatState::Available, SeatState::Held]);
+                format!("{verb} {}", turn.seats(1, state)?)
+            }
+        };
+    turn.request(format!("audited {line}"));
+    Some(())
+}
+
+/// In the second half of a season: an upgrade, a cancellation, or the archive.
+pub(super) fn interrupt(turn: &mut Turn<'_>) -> Option<()> {
+    if turn.number < ACTIONS_PER_SEED / 2 {
+        return None;
+    }
+    if turn.theatre.is_at_first_level() && turn.one_in(2) {
+        turn.actions.push(Action::Raise);
+        turn.request(format!("correct start={}s exchange=200", turn.start()));
+    } else if turn.one_in(2) {
+        turn.request("cancel");
+        turn.request("refundnext limit=1");
+    } else {
+        turn.actions.extend([Action::Wait(4000), Action::Settle, Action::Archive(turn.date)]);
+    }
+    Some(())
+}
+
+fn sell_to(turn: &mut Turn<'_>, buyer: u64, places: &str, count: usize) {
+    let hold = format!("h{}", turn.number);
+    turn.request(format!("hold {places} user=9 id={hold} office=yes"));
+    if turn.one_in(3) {
+        buyers::choose_types(turn, &hold, 9, count);
+    }
+    let tender = turn.pick(["cash", "cash", "terminal", "free"]);
+    turn.request(format!("sell {hold} {tender} user=9 to={buyer}"));
+}
+
+fn refund_of(turn: &mut Turn<'_>, order: &Order, what: &str) {
+    turn.request(format!("refund {} {what} staff=9 id=r{}", order_name(order.id), turn.number));
+    payments::follow_up(turn, order.id, 1);
+}

@@ -1,0 +1,177 @@
+//! The house: it turns actions into lines, runs them, and has every entry checked.
+
+use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::seats::SeatLedger;
+
+use super::books::Books;
+use super::checks::{self, Broken, Checked, Step, require};
+use super::coverage::{self, Coverage};
+use super::provider::{Incident, Provider};
+use super::workers::Luck;
+use crate::dates::{Date, Dates, Entry, event_of, group_of};
+use crate::house::{self, START, through_snapshot};
+use crate::tables::check_snapshot;
+
+const PLAN: &str = "S A=8 | Floor*8/1";
+
+/// Any action can be left out of a history: those that need it are then refused, or do nothing.
+#[derive(Clone)]
+pub enum Action {
+    /// A line of a buyer or of staff.
+    Request(Date, String),
+    /// The workers take their next step for an order.
+    Work(OrderId, Luck),
+    /// A message about an order arrives late, or again. The number counts back from the newest.
+    Repeat(OrderId, usize),
+    AtProvider(OrderId, Incident),
+    /// The workers finish everything, and staff read the reports.
+    Settle,
+    /// In seconds.
+    Wait(u64),
+    Raise,
+    /// The followers restart from a snapshot.
+    Restart,
+    /// Staff cancel the date, and everything is settled.
+    Cancel(Date),
+    Archive(Date),
+}
+
+pub struct Theatre {
+    pub dates: Dates,
+    pub provider: Provider,
+    pub books: Books,
+    pub coverage: Coverage,
+    /// Every line that the workers have sent, whether or not it has arrived.
+    pub messages: BTreeMap<OrderId, Vec<String>>,
+    /// Each line with its reply, and comments for what happens at the provider.
+    pub history: Vec<String>,
+    followers: [SeatLedger; 3],
+}
+
+impl Theatre {
+    pub fn new() -> Self {
+        Self {
+            dates: Dates::new(house::on_sale(&house::plan(PLAN), &house::terms())),
+            provider: Provider::default(),
+            books: Books::default(),
+            coverage: Coverage::new(),
+            messages: BTreeMap::new(),
+            history: Vec::new(),
+            followers: Default::default(),
+        }
+    }
+
+    pub fn case(&self, title: &str) -> String {
+        format!("case: {title}\nhouse: {PLAN}\n{}\n", self.history.join("\n"))
+    }
+
+    pub fn is_at_first_level(&self) -> bool {
+        self.dates.ledger(1).level() == Level::FIRST
+    }
+
+    /// The time since the test began.
+    pub fn seconds(&self) -> u64 {
+        self.dates.now().since(START).0 / 1000
+    }
+
+    pub fn order(&self, id: OrderId) -> &Order {
+        self.dates.sale(self.dates.date_of(id).unwrap()).order_ref(id).unwrap()
+    }
+
+    /// A panic, as for a broken invariant, becomes an error, so that its history shrinks too.
+    pub fn act(&mut self, action: &Action) -> Checked {
+        catch_unwind(AssertUnwindSafe(|| self.perform(action))).unwrap_or_else(|panic| {
+            let detail = panic.downcast_ref::<String>().cloned().unwrap_or_default();
+            Err(Broken { promise: "nothing panics", detail })
+        })
+    }
+
+    fn perform(&mut self, action: &Action) -> Checked {
+        let dates = self.dates.created();
+        match action {
+            Action::Request(_, line) if self.is_at_first_level() && needs_raise(line) => Ok(()),
+            Action::Request(date, line) if line.starts_with("date") => self.run(*date, line),
+            Action::Request(date, _) | Action::Cancel(date) | Action::Archive(date)
+                if !dates.contains(date) =>
+            {
+                Ok(())
+            }
+            Action::Request(date, line) => self.run(*date, line),
+            Action::Work(order, luck) => self.work(*order, *luck),
+            Action::Repeat(order, age) => self.repeat(*order, *age),
+            Action::AtProvider(order, incident) => {
+                self.at_provider(*order, *incident);
+                Ok(())
+            }
+            Action::Settle => self.settle(),
+            Action::Wait(seconds) => {
+                let line = format!("pulse at={}s", self.seconds() + seconds);
+                dates.into_iter().try_for_each(|date| self.run(date, &line))
+            }
+            Action::Raise => [1, 3].into_iter().try_for_each(|date| self.run(date, "raise")),
+            Action::Restart => {
+                for (group, follower) in self.dates.groups.iter().zip(&mut self.followers).skip(1) {
+                    check_snapshot(group, "a restart");
+                    *follower = through_snapshot(&group.ledger);
+                }
+                Ok(())
+            }
+            Action::Cancel(date) => self.run(*date, "cancel").and_then(|()| self.settle()),
+            Action::Archive(date) => self.archive(*date),
+        }
+    }
+
+    pub fn run(&mut self, date: Date, line: &str) -> Checked {
+        let line = format!("{line} on={date}");
+        let reply = self.dates.run(&line);
+        self.history.push(format!("{line} -> {reply}"));
+
+        let entries = std::mem::take(&mut self.dates.entries);
+        let Some(Entry { date, command, reply }) = entries.last() else { return Ok(()) };
+        let before = self.followers[group_of(*date)].frozen(event_of(*date));
+        self.replicate(*date, &entries)?;
+        let after = self.dates.ledger(*date).frozen(event_of(*date));
+        let Some((before, after)) = before.zip(after) else { return Ok(()) };
+
+        let step = Step {
+            date: *date,
+            now: self.dates.ledger(*date).now(),
+            command: match command {
+                SeatCommand::Audited(audited) => &audited.command,
+                command => command,
+            },
+            outcome: (!reply.replayed).then_some(&reply.outcome),
+            before: &before,
+            after: &after,
+        };
+        self.books.record(&self.dates, &step);
+        checks::after_step(self, &step)
+    }
+
+    fn replicate(&mut self, date: Date, entries: &[Entry]) -> Checked {
+        let follower = &mut self.followers[group_of(date)];
+        for Entry { command, reply, .. } in entries {
+            let own = follower.apply(self.dates.now(), command, &mut Vec::new());
+            require!(own == *reply, "replicas are equal", "a follower replies {own:?}");
+            if !reply.replayed && !matches!(reply.outcome, SeatOutcome::Rejected(_)) {
+                self.coverage.extend(coverage::kinds_of(command));
+            }
+        }
+        let is_equal = follower.digest() == self.dates.ledger(date).digest();
+        require!(is_equal, "replicas are equal", "a follower has another digest");
+        Ok(())
+    }
+}
+
+/// Whether nodes refuse the line at level 1.
+fn needs_raise(line: &str) -> bool {
+    ["exchange=", "replaces=", "presale", "reseat"].iter().any(|word| line.contains(word))
+}

@@ -1,0 +1,58 @@
+//! Warnings about a stored event: deadlines and presale codes that leave buyers no time.
+
+use boxoffice_api::backend::{Context, Problem};
+use boxoffice_ledger::command::{Deadline, Event, EventStatus};
+use boxoffice_ledger::time::Timestamp;
+
+use crate::service::Service;
+
+/// Each deadline with the code of its warning.
+const DEADLINES: [(Deadline, &str); 4] = [
+    (Deadline::Sale, "no_time_for_sale"),
+    (Deadline::Transfers, "no_time_for_transfers"),
+    (Deadline::Refunds, "no_time_for_refunds"),
+    (Deadline::Exchanges, "no_time_for_exchanges"),
+];
+
+impl Service {
+    /// `old` is the event before the change. The change is stored, so codes are left out if the
+    /// event's group does not respond.
+    pub(super) async fn event_warnings(
+        &self,
+        cx: Context,
+        old: Option<&Event>,
+        new: &Event,
+    ) -> Vec<Problem> {
+        let mut warnings = Vec::new();
+        if new.status == EventStatus::Cancelled {
+            return warnings;
+        }
+        let now = self.clock();
+        let old = old.filter(|old| old.status == EventStatus::Published);
+        for (deadline, code) in DEADLINES {
+            // A deadline that has simply passed is no mistake.
+            let had_passed = old.is_some_and(|old| {
+                old.leaves_no_time(deadline, now)
+                    && old.deadline(deadline) == new.deadline(deadline)
+            });
+            if new.leaves_no_time(deadline, if had_passed { Timestamp(0) } else { now }) {
+                let detail = "this deadline has passed, or passes before the sale opens".into();
+                warnings.push(Problem { pointer: deadline.pointer().into(), code, detail });
+            }
+        }
+
+        if old.is_some_and(|old| old.terms.opens_by_hand || old.terms.opens_at > Some(now))
+            && let Ok(sale) = self.ask_event(cx, new.id).current_terms(new.id).await
+        {
+            let codes = sale.value.codes_without_presale.unwrap_or_default();
+            warnings.extend(codes.iter().map(|code| Problem {
+                pointer: "/on_sale_at".into(),
+                code: "no_presale",
+                detail: format!(
+                    "the code {code} lets nobody buy early: change it or switch it off"
+                ),
+            }));
+        }
+        warnings
+    }
+}
