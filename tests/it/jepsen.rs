@@ -361,7 +361,12 @@ async fn tickets_are_exchanged_between_two_shards_during_kills_and_partitions() 
     let (_folder, plan) = plan(
         Workload::Exchange,
         &[Fault::KillLeader, Fault::Kill, Fault::Halves],
-        &[("exchanges done", 1), ("tickets transferred", 1), ("orders of cancelled dates", 1)],
+        &[
+            ("exchanges for a cheaper seat", 1),
+            ("exchanges refused as too many", 1),
+            ("tickets transferred", 1),
+            ("orders of cancelled dates", 1),
+        ],
     );
     // Dates are cancelled after half of the time, which is in the middle of the faults.
     let plan = Plan { shards: 2, time: Duration::from_secs(16), rate: 15.0, ..plan };

@@ -43,12 +43,17 @@ fn runs_with_shards_keep_every_promise_and_repeat() {
     }
 }
 
-/// Every 20th seed runs twice, and the hashes of all events must be equal.
+/// Every 20th seed runs twice, and the hashes of all events must be equal. Fans must have
+/// succeeded, or the checks of their orders would prove nothing.
 fn assert_promises_are_kept(seeds: RangeInclusive<u64>) {
     let from = seeds.start().to_string();
     let count = seeds.count().to_string();
     let text = simulate(&["--from", &from, "--seeds", &count, "--secs", "3"]);
     assert!(text.contains(&format!("{count} seeds, 0 broken")), "{text}");
+    for label in ["changes of seats: ", "exchanges: ", "exchanges between groups: "] {
+        let successes = text.lines().find_map(|line| line.strip_prefix(label));
+        assert!(successes.is_some_and(|successes| successes != "0"), "{text}");
+    }
 }
 
 #[test]

@@ -7,6 +7,7 @@
 //!   |  guest                    a session that is opened, checked and ended
 //!   |                           through nodes of any shard
 //!   |  queue                    people who join the queue of an event and enter
+//!   |  series                   fans change seats, and exchange tickets between two dates
 //!   |  past, races              a past event is archived and refunded,
 //!   |                           at random and then in the worst order; a node joins
 //!   |  archive_files            the archive files on the disks: where they must be, and their loss
@@ -39,6 +40,7 @@ pub mod queue;
 pub mod rng;
 pub mod run;
 mod scenario;
+pub mod series;
 pub mod stage;
 pub mod trace;
 pub mod verdict;

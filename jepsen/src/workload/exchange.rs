@@ -1,5 +1,6 @@
 //! Exchanges between the dates of a series, which are in different groups. Buyers use two tabs and
 //! bad cards, and give the old ticket away while they pay. Half of the dates get cancelled.
+//! Buyers also try to exceed their limit, and the number of exchanges in a row.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -10,7 +11,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::buyer::{Buyer, Outcome, Shared, Write};
-use super::sale::{SETTLE, read_all};
+use super::sale::{SETTLE, read, read_all};
 use super::seat::Behaviour;
 use super::setup::{self, Person};
 use super::{ValueOf, Work};
@@ -21,6 +22,12 @@ use crate::provider::Provider;
 use crate::run::Plan;
 
 const CARDS: [&str; 5] = ["ok", "ok", "processing", "declined", "capture_fails"];
+/// The price of a seat on each date, in cents.
+const PRICES: [u64; 5] = [4_000, 2_500, 4_000, 5_500, 4_000];
+/// The date with a limit of one ticket for each buyer. The others have none.
+const LIMITED: usize = 4;
+/// One of this many clients exchanges the same ticket again and again.
+const REPEATS_EVERY: u64 = 6;
 
 pub struct Series {
     /// They alternate between the two event groups.
@@ -41,8 +48,9 @@ impl Series {
         let venue = setup::venue(cluster, http, &coordinator, "The Run", 900).await?;
         let mut dates = Vec::new();
         for key in 0.. {
-            let Some(&price) = [4_000, 2_500, 4_000, 5_500].get(dates.len()) else { break };
+            let Some(&price) = PRICES.get(dates.len()) else { break };
             let mut body = setup::event_body("The Run", &venue, price);
+            body["per_user_limit"] = u64::from(dates.len() == LIMITED).into();
             body["series"] = "run".into();
             body["exchange"] = json!({"keep_fixed": exchanges::FEE});
             let (by, key) = (Some(&*coordinator), format!("date {key}"));
@@ -72,24 +80,16 @@ impl Series {
     async fn turn(&self, buyer: &mut Buyer, token: &str) -> Option<()> {
         let from = buyer.draw.below(4) as usize;
         let to = (from + *buyer.draw.pick(&[1, 3])) % 4;
-        let hold = async |buyer: &mut Buyer, date: usize, body: Value| {
-            let path = format!("/event/{}/hold", self.dates[date]);
-            let held = post(buyer, "hold", token, path.clone(), body).await?;
-            Some(format!("{path}/{}/pay", held["id"].as_str()?))
-        };
-        let card = |name| json!({"payment_method": format!("pm_test_{name}")});
-        let pay = hold(buyer, from, json!({"best": {"quantity": 1}})).await?;
-        let old = post(buyer, "confirm", token, pay, card("ok")).await?;
+        let old = self.buy(buyer, token, from, None).await?;
         let ticket = old["tickets"][0].as_str()?;
         self.has_orders[from].store(true, Relaxed);
         let mut tabs = Vec::new();
         for _ in 0..=buyer.draw.below(2) {
-            let body = json!({"best": {"quantity": 1}, "replaces": [ticket]});
-            tabs.extend(hold(buyer, to, body).await);
+            tabs.extend(self.hold(buyer, "hold", token, to, Some(ticket)).await);
         }
         for pay in tabs {
-            let body = card(*buyer.draw.pick(&CARDS));
-            post(buyer, "confirm", token, pay, body).await;
+            let name = *buyer.draw.pick(&CARDS);
+            post(buyer, "confirm", token, pay, card(name)).await;
         }
         let date = from.min(to);
         if date < 2 && self.has_orders[date].load(Relaxed) && Instant::now() > self.cancel_at {
@@ -105,6 +105,60 @@ impl Series {
         Some(())
     }
 
+    /// Exchanges a ticket once more than is allowed, between the dates that are never cancelled.
+    async fn repeat(&self, buyer: &mut Buyer, token: &str, stop: &AtomicBool) -> Option<()> {
+        let mut order = self.buy(buyer, token, 2, None).await?;
+        for number in 0..=exchanges::IN_A_ROW_MAX {
+            let ticket = order["tickets"][0].as_str()?.to_owned();
+            order = self.buy(buyer, token, 3 - number % 2, Some(&ticket)).await?;
+            let path = format!("/order/{}", order["id"].as_str()?);
+            while order["replaces"]["state"] == "pending" && !stop.load(Relaxed) {
+                tokio::time::sleep(Duration::from_millis(200)).await;
+                order = read(&buyer.shared, &path, Some(token)).await.ok()?.body;
+            }
+        }
+        Some(())
+    }
+
+    /// Buys the one ticket that a date allows, and asks for another in exchange.
+    async fn exceed_limit(&self, buyer: &mut Buyer, token: &str) -> Option<()> {
+        let old = self.buy(buyer, token, LIMITED, None).await?;
+        let ticket = old["tickets"][0].as_str()?;
+        self.hold(buyer, exchanges::HOLD_OVER_LIMIT, token, LIMITED, Some(ticket)).await.map(drop)
+    }
+
+    /// Pays for one seat with a good card. Returns the order, if the response has it.
+    async fn buy(
+        &self,
+        buyer: &mut Buyer,
+        token: &str,
+        date: usize,
+        replaces: Option<&str>,
+    ) -> Option<Value> {
+        let pay = self.hold(buyer, "hold", token, date, replaces).await?;
+        post(buyer, "confirm", token, pay, card("ok"))
+            .await
+            .filter(|paid| paid["object"] == "order")
+    }
+
+    /// Holds one seat, as the operation `f`. Returns the path for its payment.
+    async fn hold(
+        &self,
+        buyer: &mut Buyer,
+        f: &'static str,
+        token: &str,
+        date: usize,
+        replaces: Option<&str>,
+    ) -> Option<String> {
+        let path = format!("/event/{}/hold", self.dates[date]);
+        let mut body = json!({"best": {"quantity": 1}});
+        if let Some(ticket) = replaces {
+            body["replaces"] = json!([ticket]);
+        }
+        let held = post(buyer, f, token, path.clone(), body).await?;
+        Some(format!("{path}/{}/pay", held["id"].as_str()?))
+    }
+
     async fn books(&self, shared: &Shared) -> anyhow::Result<exchanges::Books> {
         let (mut orders, mut tickets) = (Vec::new(), Vec::new());
         for date in &self.dates {
@@ -115,7 +169,8 @@ impl Series {
             }
         }
         let intents = Provider::of(&shared.cluster)?.ledger().await?;
-        Ok(exchanges::Books { orders, tickets, intents })
+        let prices = self.dates.iter().cloned().zip(PRICES).collect();
+        Ok(exchanges::Books { orders, tickets, intents, prices })
     }
 
     async fn balance(&self, shared: &Shared) -> anyhow::Result<Verdict> {
@@ -123,7 +178,7 @@ impl Series {
         let ops = operations(&shared.recorder.records());
         loop {
             let books = self.books(shared).await?;
-            if exchanges::check(&books, &ops).is_valid() || since.elapsed() > SETTLE {
+            if exchanges::is_settled(&exchanges::check(&books, &ops)) || since.elapsed() > SETTLE {
                 shared.record_read(BOOKS, books);
                 return Ok(check::ledger::check_payments(&shared.cluster).await);
             }
@@ -145,8 +200,14 @@ impl Work for Series {
     ) -> BoxFuture<'static, ()> {
         Box::pin(async move {
             let mut buyer = Buyer::bound(&shared, number, &habits);
+            let token = &self.people[number as usize].token;
+            self.exceed_limit(&mut buyer, token).await;
             while !habits.stop.load(Relaxed) {
-                self.turn(&mut buyer, &self.people[number as usize].token).await;
+                if number % REPEATS_EVERY == 1 {
+                    self.repeat(&mut buyer, token, &habits.stop).await;
+                } else {
+                    self.turn(&mut buyer, token).await;
+                }
                 habits.wait_for_turn(&mut buyer.draw).await;
             }
         })
@@ -166,6 +227,10 @@ impl Work for Series {
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
         Box::pin(self.balance(shared))
     }
+}
+
+fn card(name: &str) -> Value {
+    json!({"payment_method": format!("pm_test_{name}")})
 }
 
 async fn post(
@@ -195,7 +260,9 @@ async fn post(
 fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     match (reply.status, write.f) {
         (..300, _) => Ok(json!({"object": reply.body["object"], "id": reply.body["id"]})),
-        (402 | 409 | 410 | 503, _) | (404, "accept") => Err((reply.code().into(), Value::Null)),
+        (402 | 409 | 410 | 503, _) | (404, "accept") => {
+            Err((reply.code().into(), json!({"reason": reply.body["reason"]})))
+        }
         (status, f) => Err((format!("unexpected {status} to {f}: {}", reply.code()), Value::Null)),
     }
 }

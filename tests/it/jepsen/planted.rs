@@ -42,6 +42,21 @@ async fn an_acknowledged_release_without_effect_is_found() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "release campaign"]
+async fn an_exchange_that_pays_out_the_difference_is_found() {
+    let _permit = permit(Load::Heavy);
+    // Only the final reads show this bug. Every exchange for a cheaper seat has it.
+    let (_folder, plan) = plan(Workload::Exchange, &[], &[("exchanges for a cheaper seat", 1)]);
+    let plan = plant(Plan { rate: 15.0, ..plan }, "exchange-drops-worth", &[]);
+    let outcome = run(&plan).await.expect("the run comes to its end");
+    assert_complete(&outcome, &plan);
+    assert!(
+        outcome.verdict.anomalies.iter().any(|found| found.name == "wrong_exchange_total"),
+        "{outcome:#?}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "release campaign"]
 async fn forgotten_keys_are_found() {
     let _permit = permit(Load::Heavy);
     assert_found(Workload::Idempotency, &[], "forget-idempotency", &["unexpected_answer"]).await;

@@ -377,18 +377,7 @@ pub async fn perform(
     let request = intent.request;
     let written = match intent.op {
         Op::Hold(event, seats, sale_round) => {
-            let choice = Choice::Chosen { seats, areas: Vec::new() };
-            // If the event has a queue, the ledger knows who has entered.
-            let input = HoldInput {
-                choice,
-                expect_total: None,
-                promo: None,
-                sale_round,
-                has_entered: true,
-                is_in_person: false,
-                reservation: None,
-                replaces: Vec::new(),
-            };
+            let input = hold_input(seats, sale_round);
             backend.hold(WriteContext { cx, caller, request }, event, input).await?
         }
         Op::Extend(event, hold) => {
@@ -417,6 +406,33 @@ pub async fn perform(
         }
     };
     Ok((Done::Hold(written.value), written.revision))
+}
+
+/// An ordinary online hold of these seats.
+pub fn hold_input(seats: Vec<SeatIndex>, sale_round: Option<SaleRound>) -> HoldInput {
+    HoldInput {
+        choice: Choice::Chosen { seats, areas: Vec::new() },
+        expect_total: None,
+        promo: None,
+        sale_round,
+        // If the event has a queue, the ledger knows who has entered.
+        has_entered: true,
+        is_in_person: false,
+        reservation: None,
+        replaces: Vec::new(),
+    }
+}
+
+/// Whether a client stops repeating its request. Takes the result of [`Failure::first`].
+pub fn is_final(failure: &Failure) -> bool {
+    matches!(
+        failure,
+        Failure::Rejected(..)
+            | Failure::Declined { .. }
+            | Failure::ProviderError
+            | Failure::Invalid(_)
+            | Failure::NotFound(_)
+    )
 }
 
 /// Repeats a request until the outcome is definite, up to `tries` times. If it is unknown then, the
@@ -461,15 +477,7 @@ pub async fn settle(
                     Failure::Rejected(..) => history.record_refused(intent),
                     _ => {}
                 }
-                let is_final = matches!(
-                    first,
-                    Failure::Rejected(..)
-                        | Failure::Declined { .. }
-                        | Failure::ProviderError
-                        | Failure::Invalid(_)
-                        | Failure::NotFound(_)
-                );
-                if is_final || (!is_unknown && rng.per_mille(300)) {
+                if is_final(&first) || (!is_unknown && rng.per_mille(300)) {
                     break;
                 }
             }

@@ -9,6 +9,7 @@ use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::outcome::HoldInfo;
 use parking_lot::Mutex;
 
+use super::series::Successes;
 use super::trace::Trace;
 
 /// The TTL of a hold, in microseconds: the shortest that is allowed.
@@ -115,6 +116,7 @@ impl Held {
 }
 
 pub struct History {
+    pub successes: Mutex<Successes>,
     trace: Trace,
     inner: Mutex<Inner>,
 }
@@ -131,7 +133,7 @@ struct Inner {
 
 impl History {
     pub fn new(trace: Trace) -> Self {
-        Self { trace, inner: Mutex::default() }
+        Self { successes: Mutex::default(), trace, inner: Mutex::default() }
     }
 
     /// The number of acknowledged writes.

@@ -174,6 +174,11 @@ impl Options {
         }
     }
 
+    /// Whether fans change seats and exchange tickets. They do in about half of the runs.
+    pub fn has_series(&self) -> bool {
+        self.event_groups > 1 || self.seed.is_multiple_of(4)
+    }
+
     /// Whether a fault can take a node away permanently.
     pub fn may_lose_a_node(&self) -> bool {
         self.flip || self.data_loss || self.revert

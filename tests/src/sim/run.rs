@@ -18,6 +18,7 @@ use super::queue::Queue;
 use super::scenario::growth::Growth;
 use super::scenario::late_copy;
 use super::scenario::past::Past;
+use super::series::{Series, Successes};
 use super::trace::{Trace, Violation};
 use super::watch::Watch;
 use super::world::World;
@@ -33,6 +34,7 @@ pub struct Outcome {
     pub events: u64,
     /// The number of acknowledged writes.
     pub acknowledged: u64,
+    pub successes: Successes,
     /// The number of faults.
     pub faults: u64,
     /// Simulated milliseconds.
@@ -60,11 +62,13 @@ pub async fn run(options: Options, idle: Arc<Idle>, dir: &Path) -> anyhow::Resul
     let mut nemesis = Nemesis::new(Arc::clone(&world), failures);
     play(&world, &history, &mut nemesis).await;
     let (hash, events) = trace.hash();
+    let successes = *history.successes.lock();
     Ok(Outcome {
         violations: trace.violations(),
         hash,
         events,
         acknowledged: history.count(),
+        successes,
         faults: nemesis.count(),
         simulated_ms: trace.now_us() / 1000,
         last: if trace.is_broken() { trace.last() } else { Vec::new() },
@@ -72,28 +76,35 @@ pub async fn run(options: Options, idle: Arc<Idle>, dir: &Path) -> anyhow::Resul
 }
 
 async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis) {
+    let stop = Arc::new(AtomicBool::new(false));
     let setting = async {
         world.bootstrap().await;
+        stage::finalize(world).await;
         let events = stage::set(world, "stage").await;
         let past = if world.options.archive {
             Some(Arc::new(Past::open(world, history).await))
         } else {
             None
         };
+        let series =
+            if world.options.has_series() { Some(Series::open(world).await) } else { None };
+        if let Some(series) = &series {
+            series.start(&stop).await;
+        }
         (
             events,
             past,
+            series,
             if world.options.queue { Queue::open(world).await.map(Arc::new) } else { None },
         )
     };
-    let Ok((mut events, past, queue)) =
+    let Ok((mut events, past, series, queue)) =
         tokio::time::timeout(Duration::from_secs(120), setting).await
     else {
         return world.trace.violation("stuck", "no event is on sale".to_owned());
     };
     events.extend(queue.iter().map(|queue| queue.event));
     let mut clients = JoinSet::new();
-    let stop = Arc::new(AtomicBool::new(false));
     for number in 0..world.options.clients {
         let client = Client::new(
             Arc::clone(world),
@@ -110,6 +121,7 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         clients.spawn(Arc::clone(past).act_as_operator(Arc::clone(&stop)));
         clients.spawn(Arc::clone(past).act_as_staff(Arc::clone(&stop)));
     }
+    events.extend(series.iter().flat_map(|series| &series.dates));
     nemesis.past.clone_from(&past);
     world.provider.set_faults(world.options.no_response, world.options.declined);
     nemesis.growth =
@@ -132,7 +144,16 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         sleep(Duration::from_secs(6)).await;
         stop.store(true, Ordering::Relaxed);
         while clients.join_next().await.is_some() {}
-        verdict::check(world, history, &events, queue.as_deref(), past.as_deref(), &away).await;
+        verdict::check(
+            world,
+            history,
+            &events,
+            queue.as_deref(),
+            past.as_deref(),
+            series.as_deref(),
+            &away,
+        )
+        .await;
         if away.is_empty() && !world.trace.is_broken() {
             late_copy::run(world).await;
         }

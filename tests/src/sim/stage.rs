@@ -11,17 +11,20 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::{Event, EventStatus, RefundPolicy, RefundWho, Role, SaleTerms};
 use boxoffice_ledger::ids::{EventId, PlanHash, Slot, UserId, VenueId};
+use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
 use boxoffice_ledger::model::queue::{Identity, QueueTerms};
 use boxoffice_ledger::model::tickets::EntryTerms;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_node::testing::sim::Node;
 use tokio::time::sleep;
 
 use super::client::{context, fresh_request};
 use super::clock::BEGIN_US;
 use super::history::TTL_US;
+use super::members::admin;
 use super::rng::Rng;
 use super::world::World;
 
@@ -61,6 +64,25 @@ where
     }
 }
 
+/// Gives a new cluster the newest feature level, as `cluster bootstrap` does, and waits until
+/// every replica has it.
+pub async fn finalize(world: &World) {
+    let rng = Rng::new(world.options.seed, "finalize");
+    retry_on_any(world, move |backend| {
+        let cx = context(&rng, Freshness::Local);
+        async move { backend.finalize(cx, admin(), false).await }
+    })
+    .await;
+    let is_behind = |live: &Node| {
+        let of = |group| live.seats(group, Machine::level).or(live.accounts(group, Machine::level));
+        let mut levels = world.groups().filter_map(of).chain([live.catalog(Machine::level)]);
+        levels.any(|level| level < boxoffice_ledger::level::Level::newest())
+    };
+    while world.up().into_iter().any(|node| world.inspect(node, is_behind) == Some(true)) {
+        sleep(Duration::from_millis(50)).await;
+    }
+}
+
 /// Puts the events of a run on sale. Each `purpose` gets different ones.
 pub async fn set(world: &World, purpose: &str) -> Vec<EventId> {
     put_on_sale(world, purpose, world.options.events, world.options.seats, world.options.price)
@@ -74,6 +96,18 @@ pub async fn put_on_sale(
     count: u64,
     seats: u32,
     price: u64,
+) -> Vec<EventId> {
+    put_on_sale_with(world, purpose, count, seats, price, |_| ()).await
+}
+
+/// Like [`put_on_sale`], with a change to each event before it is saved.
+pub async fn put_on_sale_with(
+    world: &World,
+    purpose: &str,
+    count: u64,
+    seats: u32,
+    price: u64,
+    change: fn(&mut Event),
 ) -> Vec<EventId> {
     let rng = Rng::new(world.options.seed, purpose);
     let request = fresh_request(&rng);
@@ -114,7 +148,8 @@ pub async fn put_on_sale(
         let shared = rng.clone();
         let created = retry_on_any(world, move |backend| {
             let cx = context(&shared, Freshness::Local);
-            let event = event(venue, plan, price);
+            let mut event = event(venue, plan, price);
+            change(&mut event);
             async move {
                 backend
                     .save_event(WriteContext { cx, caller: coordinator(), request }, input(event))
@@ -201,6 +236,7 @@ fn plan(seats: u32) -> Plan {
 pub fn input(event: Event) -> EventInput {
     EventInput {
         event,
+        moved_terms: None,
         venue: None,
         plan: None,
         performers: None,

@@ -24,6 +24,7 @@ use super::queue::Queue;
 use super::rng::Rng;
 use super::scenario::past::Past;
 use super::scenario::{cuts, races, skew};
+use super::series::Series;
 use super::world::World;
 use super::{archive_files, stage};
 
@@ -41,11 +42,17 @@ pub async fn check(
     events: &[EventId],
     queue: Option<&Queue>,
     past: Option<&Past>,
+    series: Option<&Series>,
     away: &[u64],
 ) {
     sleep(LATE).await;
     reset_time(world).await;
     settle_all(world, history).await;
+    if let Some(series) = series
+        && timeout(TIMEOUT, series.finish()).await.is_err()
+    {
+        world.trace.violation("stuck", "the outcome of a fan's write is still unknown".to_owned());
+    }
     check_liveness(world, history).await;
     if let Some(queue) = queue {
         queue.check(world).await;
@@ -84,6 +91,7 @@ pub async fn check(
         }
     }
 
+    let mut orders_of_series = BTreeMap::new();
     for event in events {
         let Some(node) = world.up_with(world.event_group(*event)).first().copied() else {
             continue;
@@ -102,9 +110,16 @@ pub async fn check(
             );
             continue;
         };
-        check_seats(world, history, &sale, now);
+        if series.is_some_and(|series| series.dates.contains(event)) {
+            orders_of_series.extend(sale.orders().map(|order| (order.id, (*event, order.clone()))));
+        } else {
+            check_seats(world, history, &sale, now);
+        }
         check_money(world, &sale);
         check_tickets(world, &sale);
+    }
+    if let Some(series) = series {
+        *history.successes.lock() = series.check(&orders_of_series);
     }
     cuts::check(world).await;
 }
@@ -253,6 +268,9 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
     groups.into_iter().find_map(|group| {
         world.inspect(*world.up_with(group).first()?, |live| {
             live.seats(group, |ledger| {
+                if let Some(exchange) = ledger.open_exchanges(1).first() {
+                    return Some(format!("{group}: {exchange:?}"));
+                }
                 let attempts = ledger.open_attempts(10, 10);
                 let refunds = ledger.open_refunds(10);
                 let outbox = ledger.outbox_targets();
@@ -409,7 +427,8 @@ fn tickets_of(sale: &EventSale) -> impl Iterator<Item = TicketRecord> {
     sale.orders().flat_map(|order| order.tickets()).filter_map(|(ticket, _)| sale.ticket(ticket))
 }
 
-/// Checks that every issued ticket is in its owner's account, and that no seat has two tickets.
+/// Checks that every issued ticket is in its owner's account with its present seat, and that no
+/// seat has two tickets.
 fn check_tickets(world: &World, sale: &EventSale) {
     let mut seats = BTreeSet::new();
     for record in tickets_of(sale).filter(|record| !record.void) {
@@ -418,7 +437,9 @@ fn check_tickets(world: &World, sale: &EventSale) {
         }
         let users = world.user_group(record.user);
         let has_it = |live: &Node| {
-            live.accounts(users, |accounts| accounts.ticket(record.user, record.id).is_some())
+            live.accounts(users, |accounts| {
+                accounts.ticket(record.user, record.id).is_some_and(|own| own.seat == record.seat)
+            })
         };
         let there =
             world.up_with(users).first().and_then(|node| world.inspect(*node, has_it)).flatten();

@@ -2,10 +2,11 @@
 //! not from the cluster's own refunds.
 //!
 //! - A ticket is void once a refund that named it was acknowledged, even if that refund fails.
-//! - All tickets are void once a dispute is lost, or once all money has gone back and some of it
-//!   was refunded at the provider.
+//! - All tickets are void once a dispute is lost, or once a refund that was made at the provider
+//!   itself leaves nothing of the payment, unless it only pays a debt.
 //! - Nothing else voids a ticket.
 //! - The buyer gets the price of each returned ticket once, or the order shows it as owed.
+//!   Its share of earlier goodwill counts towards that price.
 
 use std::collections::BTreeSet;
 
@@ -21,6 +22,7 @@ pub(super) fn findings(case: &Case<'_>) -> Vec<Finding> {
     let mut found = check_tickets(case, &returned);
     found.extend(check_requests(case, &acknowledged));
     if case.is_captured() {
+        found.extend(check_worth(case, &acknowledged));
         let goodwill = acknowledged.iter().filter_map(|op| op.asked["goodwill"].as_u64()).sum();
         found.extend(check_payout(case, returned.len() as u64 * PRICE, goodwill));
     }
@@ -28,9 +30,12 @@ pub(super) fn findings(case: &Case<'_>) -> Vec<Finding> {
 }
 
 fn check_tickets(case: &Case<'_>, returned: &BTreeSet<&str>) -> Vec<Finding> {
+    // The provider has no record of the refunds that it refused.
+    let debt_max: u64 = failed_amounts(case).sum();
     let is_reversed = |intent: &&Intent| {
+        let alive = intent.refunds.iter().filter(|refund| !refund.has_failed());
         intent.charged_back > 0
-            || is_all_back(intent, intent.refunds.iter().filter(|refund| !refund.has_failed()))
+            || taker_of_the_rest(intent, alive).is_some_and(|last| last.amount > debt_max)
     };
     let are_all_void = !case.is_captured() || case.intents.iter().any(is_reversed);
 
@@ -66,20 +71,29 @@ fn check_tickets(case: &Case<'_>, returned: &BTreeSet<&str>) -> Vec<Finding> {
     found
 }
 
-/// Whether these refunds return the whole payment, and one of them was made at the provider.
-fn is_all_back<'a>(intent: &Intent, mut refunds: impl Iterator<Item = &'a Refund> + Clone) -> bool {
-    refunds.clone().map(|refund| refund.amount).sum::<u64>() == intent.captured
-        && refunds.any(|refund| refund.refund.is_none())
+/// The amount of each failed refund that the order shows, in cents.
+fn failed_amounts(case: &Case<'_>) -> impl Iterator<Item = u64> {
+    let failed = items(&case.order["refunds"]).filter(|refund| refund["state"] == "failed");
+    failed.map(|refund| cents(&refund["amount"]))
 }
 
-/// Whether [`is_all_back`] was true at any time. It can only become true when a refund is created.
+/// The last of these refunds, if it was made at the provider and they return the whole payment.
+fn taker_of_the_rest<'a>(
+    intent: &Intent,
+    refunds: impl Iterator<Item = &'a Refund> + Clone,
+) -> Option<&'a Refund> {
+    let total: u64 = refunds.clone().map(|refund| refund.amount).sum();
+    refunds.last().filter(|last| last.refund.is_none() && total == intent.captured)
+}
+
+/// Whether a refund that was made at the provider left nothing when it was created.
 fn was_all_back(intent: &Intent) -> bool {
     intent.refunds.iter().enumerate().any(|(place, newest)| {
         let is_alive = |refund: &&Refund| {
             !refund.has_failed_at_once()
                 && refund.failed_ms.is_none_or(|at| at >= newest.created_ms)
         };
-        is_all_back(intent, intent.refunds[..=place].iter().filter(is_alive))
+        taker_of_the_rest(intent, intent.refunds[..=place].iter().filter(is_alive)).is_some()
     })
 }
 
@@ -104,6 +118,32 @@ fn check_requests(case: &Case<'_>, acknowledged: &[&Op]) -> Vec<Finding> {
         }
     }
     found
+}
+
+/// No ticket gets back its share of earlier goodwill again. Orders with a failed refund are left to
+/// [`check_payout`], because their goodwill may have paid a debt.
+fn check_worth(case: &Case<'_>, acknowledged: &[&Op]) -> Option<Finding> {
+    if failed_amounts(case).next().is_some() {
+        return None;
+    }
+    let paid = |op: &Op| {
+        let id = Some(text(&op.got["refund"]));
+        case.refunds().find(|one| one.refund.as_deref() == id).map_or(0, |one| one.amount)
+    };
+    // Rounding can take a cent from a share.
+    let share = |op: &&Op| (paid(op) / case.tickets.len().max(1) as u64).saturating_sub(1);
+    acknowledged.iter().find_map(|op| {
+        let count = op.asked["tickets"].as_array()?.len() as u64;
+        // A request with an unknown outcome is repeated later, as another operation.
+        let invoked =
+            case.ops.iter().filter(|one| one.asked == op.asked).map(|one| one.from).min()?;
+        let earlier =
+            acknowledged.iter().filter(|one| one.asked["goodwill"].is_u64() && one.to < invoked);
+        let worth = count * PRICE.saturating_sub(earlier.map(share).sum());
+        let amount = paid(op);
+        let detail = format!("{amount} was refunded for tickets that had at most {worth} left");
+        (amount > worth).then_some(("goodwill_paid_again", detail))
+    })
 }
 
 /// `returned` is the price of the returned tickets, and `goodwill` what staff refunded in addition.

@@ -44,13 +44,14 @@ impl Sale {
     }
 
     fn op(mut self, f: &str, asked: Value, got: Value) -> Self {
+        let now = self.ops.len() as u64;
         self.ops.push(Op {
             index: 0,
             process: 0,
             f: f.into(),
             asked,
-            from: 0,
-            to: 0,
+            from: now,
+            to: now,
             end: Kind::Ok,
             got,
             position: None,
@@ -273,6 +274,31 @@ fn only_a_full_refund_at_the_provider_voids_tickets() {
         order["refunded"] = Value::Null;
     });
     unseen.has(&["money_is_not_the_order", "refunds_differ"]);
+}
+
+#[test]
+fn a_return_after_a_refund_at_the_provider_voids_no_other_ticket() {
+    let sale = Sale::new().paid(None, PRICE).returned();
+    sale.has(&[]);
+    sale.void(&[1]).has(&["ticket_void_without_reason"]);
+}
+
+#[test]
+fn a_refund_at_the_provider_must_void_only_if_it_pays_more_than_a_debt() {
+    let failed = Sale::new().returned().failed(15);
+    failed.clone().paid(None, PRICE).paid(None, PRICE).has(&[]);
+    failed.paid(None, 2 * PRICE).has(&["ticket_without_money"]);
+}
+
+#[test]
+fn goodwill_that_is_paid_again_with_a_ticket_is_found() {
+    let sale = Sale::new()
+        .op("refund", json!({"order": "o", "goodwill": PRICE}), json!({"refund": "g"}))
+        .paid(Some("g"), PRICE)
+        .op("refund", json!({"order": "o", "tickets": ["t0"]}), json!({"refund": "r"}))
+        .void(&[0]);
+    sale.clone().paid(Some("r"), PRICE / 2).has(&[]);
+    sale.paid(Some("r"), PRICE).has(&["goodwill_paid_again"]);
 }
 
 #[test]

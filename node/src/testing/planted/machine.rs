@@ -19,6 +19,9 @@
 //!   everyone in
 //! - `outbox-forgets`: tickets and orders count as delivered to their accounts, but are not stored
 //!   there
+//! - `exchange-drops-worth`: the hold of an exchange forgets what the old tickets are worth, so a
+//!   cheaper seat pays out the difference
+//! - `seat-change-forgotten`: a change of seats is acknowledged and never happens
 
 use std::io;
 use std::sync::Arc;
@@ -27,6 +30,7 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{AccountCommand, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{PersonId, RequestId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_raft::env::{SystemClock, WallClock};
@@ -94,6 +98,19 @@ fn change_for_seats(seats: &Replica<SeatLedger>, command: &[u8], leads: bool) ->
             // are equal.
             bounds.sale_round = None;
             Some((SeatLedger::encode_command(&command).into(), None))
+        }
+        SeatCommand::Hold { replaces: Some(old), .. } if has("exchange-drops-worth") => {
+            old.worth = old.fee;
+            Some((SeatLedger::encode_command(&command).into(), None))
+        }
+        SeatCommand::Ticket { action: TicketAction::ChangeSeats(_), .. }
+            if has("seat-change-forgotten") =>
+        {
+            let reply = Reply { outcome: SeatOutcome::Done, replayed: false };
+            Some((
+                SeatLedger::encode_command(&SeatCommand::Pulse).into(),
+                Some(SeatLedger::encode_reply(&reply).into()),
+            ))
         }
         SeatCommand::Release { event, hold, .. } if has("ack-before-commit") => {
             let reply = Reply {

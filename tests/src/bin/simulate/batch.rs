@@ -10,6 +10,7 @@ use anyhow::{Context, bail};
 use serde_json::{Value, json};
 
 use boxoffice_tests::sim::run::Outcome;
+use boxoffice_tests::sim::series::Successes;
 use boxoffice_tests::sim::trace::Violation;
 
 /// A run that takes longer than this, in real time, counts as a hang.
@@ -36,6 +37,9 @@ pub fn line_of(outcome: &Outcome) -> String {
         "hash": format!("{:016x}", outcome.hash),
         "events": outcome.events,
         "acknowledged": outcome.acknowledged,
+        "seat_changes": outcome.successes.seat_changes,
+        "exchanges": outcome.successes.exchanges,
+        "exchanges_between_groups": outcome.successes.exchanges_between_groups,
         "faults": outcome.faults,
         "simulated_ms": outcome.simulated_ms,
         "violations": violations,
@@ -50,6 +54,7 @@ pub struct Report {
     pub hash: String,
     /// Acknowledged writes.
     pub acknowledged: u64,
+    pub successes: Successes,
     /// The number of faults.
     pub faults: u64,
     /// Simulated milliseconds.
@@ -119,6 +124,11 @@ fn read(line: &Value) -> Option<Report> {
     Some(Report {
         hash: text(&line["hash"])?,
         acknowledged: line["acknowledged"].as_u64()?,
+        successes: Successes {
+            seat_changes: line["seat_changes"].as_u64()?,
+            exchanges: line["exchanges"].as_u64()?,
+            exchanges_between_groups: line["exchanges_between_groups"].as_u64()?,
+        },
         faults: line["faults"].as_u64()?,
         simulated_ms: line["simulated_ms"].as_u64()?,
         violations: violations

@@ -155,6 +155,7 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
         |seed, report| {
             runs += 1;
             total.acknowledged += report.acknowledged;
+            total.successes += report.successes;
             total.faults += report.faults;
             total.simulated_ms += report.simulated_ms;
             if let Some((name, detail, at_ms)) = report.violations.first() {
@@ -192,5 +193,8 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
         total.faults,
         total.acknowledged
     );
+    println!("changes of seats: {}", total.successes.seat_changes);
+    println!("exchanges: {}", total.successes.exchanges);
+    println!("exchanges between groups: {}", total.successes.exchanges_between_groups);
     Ok(broken == 0)
 }

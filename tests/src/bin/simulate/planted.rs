@@ -7,7 +7,7 @@ use super::batch::{self, Job};
 /// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes.
 /// A change of the code can make it miss: the search then goes on with other seeds.
 /// `raft/src/testing/planted` and `node/src/testing/planted` describe the bugs.
-pub const BUGS: [(&str, u64); 37] = [
+pub const BUGS: [(&str, u64); 39] = [
     ("skip-fsync", 3),
     ("ack-before-flush", 6),
     ("snapshot-not-synced", 48),
@@ -33,6 +33,8 @@ pub const BUGS: [(&str, u64); 37] = [
     ("double-charge", 11),
     ("events-ignored", 19),
     ("capture-forgotten", 3),
+    ("exchange-drops-worth", 4),
+    ("seat-change-forgotten", 4),
     ("archive-skips-replica", 8),
     ("archive-not-synced", 2),
     ("archive-ignores-changes", 8),
