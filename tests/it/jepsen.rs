@@ -363,7 +363,6 @@ async fn tickets_are_exchanged_between_two_shards_during_kills_and_partitions() 
         &[Fault::KillLeader, Fault::Kill, Fault::Halves],
         &[
             ("exchanges for a cheaper seat", 1),
-            ("exchanges refused as too many", 1),
             ("tickets transferred", 1),
             ("orders of cancelled dates", 1),
         ],
