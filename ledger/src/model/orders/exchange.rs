@@ -9,7 +9,6 @@ use strum::{IntoStaticStr, VariantNames};
 
 use super::{Order, order_of};
 use crate::ids::{EventId, OrderId, TicketId};
-use crate::outcome::{Rejection, StateReason};
 use crate::states::{AttemptState, OrderState};
 use crate::time::{Millis, Timestamp};
 
@@ -109,19 +108,6 @@ impl Exchange {
     /// What goes back to the old payment: the quote while it is pending, and then the result.
     pub fn refund(&self) -> u64 {
         if self.state == ExchangeState::Pending { self.quoted_refund() } else { self.refunded }
-    }
-
-    /// Checks before the payment that a `fresh` quote still refunds what the buyer was told.
-    ///
-    /// # Errors
-    /// If money has gone back to the old order meanwhile.
-    pub fn check_against(&self, fresh: &Self) -> Result<(), Rejection> {
-        if fresh.quoted_refund() < self.quoted_refund() {
-            return Err(StateReason::WorthChanged.refusal(
-                "the old order has had a refund since: release the hold, and choose again",
-            ));
-        }
-        Ok(())
     }
 
     /// What the buyer was told that they get back.

@@ -73,6 +73,21 @@ impl OpenExchange {
     }
 }
 
+impl Exchange {
+    /// Checks before the payment that a `fresh` quote still refunds what the buyer was told.
+    ///
+    /// # Errors
+    /// If money has gone back to the old order meanwhile.
+    pub fn check_against(&self, fresh: &Self) -> Result<(), Rejection> {
+        if fresh.quoted_refund() < self.quoted_refund() {
+            return Err(StateReason::WorthChanged.refusal(
+                "the old order has had a refund since: release the hold, and choose again",
+            ));
+        }
+        Ok(())
+    }
+}
+
 impl EventSale {
     /// What an exchange of a buyer's tickets would refund. `wanted` is their ordinary refund, and
     /// `until` the deadline for the exchange.
