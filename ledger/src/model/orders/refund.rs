@@ -190,10 +190,13 @@ impl Order {
     /// What the buyer lacks because refunds failed, or wait at the box office, in minor units.
     /// Staff must pay it.
     pub fn owed(&self) -> u64 {
-        self.refunds
-            .iter()
-            .fold(0_u64, |sum, refund| sum.saturating_add(refund.owed))
-            .min(self.refundable())
+        self.unpaid_refunds().min(self.refundable())
+    }
+
+    /// What is left of failed refunds, in minor units. Unlike [`Self::owed`], it includes the part
+    /// that a lost dispute covers, which is owed again if the house wins after all.
+    pub fn unpaid_refunds(&self) -> u64 {
+        self.refunds.iter().fold(0, |sum, refund| sum.saturating_add(refund.owed))
     }
 
     /// The debts that staff closed, less the amounts that they paid afterwards, in minor units.

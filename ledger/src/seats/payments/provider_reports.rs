@@ -33,10 +33,12 @@ impl Transaction<'_> {
         let mut may_void_all = Vec::new();
         for report in reports {
             let known = order.refunds.len();
-            let owed = order.refunds.iter().map(|refund| refund.owed).fold(0, u64::saturating_add);
+            let owed = order.unpaid_refunds();
             merge(&mut order, report, self.now.at, &mut void);
             // One that only pays a debt repeats an earlier refund, which has named its tickets.
-            let takes_the_rest = is_all_back(&order) && report.amount > owed;
+            // What staff "paid in another way" does not count, because it may be this very refund.
+            let takes_the_rest =
+                order.refunded_at_provider() >= order.total && report.amount > owed;
             let added = order.refunds.get(known);
             let added = added.filter(|added| added.by == Actor::System || takes_the_rest);
             may_void_all.extend(added.map(|added| added.id));
@@ -47,7 +49,8 @@ impl Transaction<'_> {
         }
         let mut rest = order.valid_ordinals();
         rest.retain(|ordinal| !void.contains(ordinal));
-        let is_all_back = is_all_back(&order);
+        let is_all_back =
+            order.refunded_at_provider().saturating_add(order.paid_elsewhere()) >= order.total;
         let unasked = order.refunds.iter_mut().rfind(|refund| {
             matches!(refund.by, Actor::Provider | Actor::System)
                 && refund.is_at_provider()
@@ -211,10 +214,6 @@ impl Transaction<'_> {
         let record = Delivery::Incident { event: self.sale.id, incident };
         self.deliver(record.user(), [record]);
     }
-}
-
-fn is_all_back(order: &Order) -> bool {
-    order.refunded_at_provider().saturating_add(order.paid_elsewhere()) >= order.total
 }
 
 /// Merges one report into an order. Adds the tickets that it voids to `void`.

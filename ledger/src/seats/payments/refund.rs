@@ -11,9 +11,9 @@ use super::pay::{Decision, wrong};
 use super::refund_quote::RefundRequest;
 use crate::command::Delivery;
 use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
+use crate::level::Level;
 use crate::model::change::{Change, TicketChange};
-use crate::model::orders::Actor;
-use crate::model::orders::{Move, Order, Refund, TicketPlace, push_exact};
+use crate::model::orders::{Actor, DisputeState, Move, Order, Refund, TicketPlace, push_exact};
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::transaction::Transaction;
@@ -177,7 +177,8 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
-    /// Records that staff paid what an order owed in another way, or wrote it off.
+    /// Records that staff paid what an order owed in another way, or wrote it off. A write-off
+    /// includes the part that a lost dispute covers. From level 2, a payment leaves that part open.
     pub(crate) fn close_debt(
         &mut self,
         id: OrderId,
@@ -195,13 +196,17 @@ impl Transaction<'_> {
                 .refusal("the order has no failed refund that is still owed"));
         }
 
+        let covered =
+            (order.unpaid_refunds() - order.owed()).min(order.disputed(DisputeState::Lost));
+        let covered = if self.level >= Level::SECOND { covered } else { 0 };
+        let closed = order.unpaid_refunds() - if is_paid { covered } else { 0 };
         let record = Refund {
             paid_elsewhere: if is_paid { order.owed() } else { 0 },
-            written_off: if is_paid { 0 } else { order.owed() },
+            written_off: if is_paid { 0 } else { order.owed() + covered },
             ..Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at)
         };
         self.void(id, &[], false, |order| {
-            order.make_up(u64::MAX);
+            order.make_up(closed);
             push_exact(&mut order.refunds, record);
             order.state = order.state_by_refunds();
         });

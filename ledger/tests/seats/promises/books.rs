@@ -55,8 +55,8 @@ pub fn day_of(at: Timestamp) -> u64 {
     at.since(START).0 / 86_400_000
 }
 
-/// What the reports say that these tickets have left. The reports divide the repeat of a failed
-/// refund anew, so after one, the tickets may have up to its amount more.
+/// What the reports say that these tickets have left. When a failed refund is paid again, they may
+/// book it on other tickets, so these may have up to its amount more.
 pub fn worth(order: &Order, ordinals: &[u16]) -> u64 {
     let failed = order.refunds.iter().filter(|refund| refund.state == RefundState::Failed);
     let repeated: u64 = failed.map(|refund| refund.amount - refund.owed).sum();
@@ -136,13 +136,16 @@ impl Books {
         self.quotes.entry(hold.hold).or_insert(quote);
     }
 
-    /// A lost dispute forfeits the tickets that were used, and all under the rules of 0.1.0.
+    /// A lost dispute forfeits the tickets that were used, and everything under the rules of 0.1.0.
     fn record_chargeback(&mut self, step: &Step<'_>, order: OrderId, level: Level) {
+        let account = self.accounts.get_mut(&order).unwrap();
+        if level == Level::FIRST {
+            account.promised = 0;
+        }
         let tickets = step.before.order_ref(order).unwrap().tickets();
         let forfeited =
             tickets.filter(|(id, _)| level == Level::FIRST || step.before.entries(*id) > 0);
-        self.accounts.get_mut(&order).unwrap().fees +=
-            forfeited.map(|(_, ticket)| ticket.price).sum::<u64>();
+        account.fees += forfeited.map(|(_, ticket)| ticket.price).sum::<u64>();
     }
 
     /// `order` is as it was before the refund.
@@ -155,7 +158,9 @@ impl Books {
             SeatCommand::Payment(PaymentCommand::CloseDebt { is_paid: true, .. }) => {
                 (order.owed(), 0)
             }
-            SeatCommand::Payment(PaymentCommand::CloseDebt { .. }) => (0, order.owed()),
+            SeatCommand::Payment(PaymentCommand::CloseDebt { .. }) => {
+                (0, refund.written_off.min(order.unpaid_refunds()))
+            }
             _ => (if is_at_counter { refund.amount } else { 0 }, 0),
         };
         if is_at_counter {

@@ -119,7 +119,7 @@ impl Theatre {
                     return;
                 }
                 payment.refund(format!("x{}", payment.refunds.len() + 1), amount, Vec::new());
-                payment.was_emptied |= payment.left() <= account.handed_back;
+                payment.was_emptied |= payment.left() == 0;
                 account.has_old_goodwill |= is_at_first_level;
                 format!("staff refund {amount} in the dashboard")
             }
