@@ -7,8 +7,9 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 use std::sync::{Arc, LazyLock};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use axum::http::{HeaderValue, header};
 use axum::response::Response;
@@ -23,7 +24,7 @@ use crate::http::headers;
 /// The service worker. It is served at the root, because it controls only the pages below its own
 /// path.
 const WORKER: &str = "sw.js";
-/// How long a debug build keeps the files that it has read.
+/// How often a debug build looks for changed files.
 const DEBUG_TTL: Duration = Duration::from_secs(1);
 
 /// Pages get the rules of time zones from 2025 to 2049.
@@ -43,7 +44,37 @@ pub fn waiting_page_files() -> Vec<String> {
 pub struct Assets {
     build: String,
     files: BTreeMap<String, Asset>,
-    read_at: Instant,
+}
+
+/// The files that were read last, with what is needed to notice a change.
+struct Cached {
+    assets: Arc<Assets>,
+    modified: Vec<SystemTime>,
+    checked_at: Instant,
+}
+
+impl Cached {
+    fn read() -> Self {
+        let modified = modification_times();
+        Self { assets: Arc::new(Assets::read()), modified, checked_at: Instant::now() }
+    }
+
+    fn is_stale(&mut self) -> bool {
+        if !cfg!(debug_assertions) || self.checked_at.elapsed() < DEBUG_TTL {
+            return false;
+        }
+        self.checked_at = Instant::now();
+        modification_times() != self.modified
+    }
+}
+
+/// When each file was last changed on disk. Empty if the files are embedded.
+fn modification_times() -> Vec<SystemTime> {
+    if !cfg!(debug_assertions) {
+        return Vec::new();
+    }
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/src");
+    Folder::iter().filter_map(|path| folder.join(&*path).metadata().ok()?.modified().ok()).collect()
 }
 
 struct Asset {
@@ -55,10 +86,10 @@ struct Asset {
 
 impl Assets {
     pub fn current() -> Arc<Self> {
-        static CURRENT: Mutex<Option<Arc<Assets>>> = Mutex::new(None);
+        static CURRENT: Mutex<Option<Cached>> = Mutex::new(None);
         let mut current = CURRENT.lock();
-        current.take_if(|assets| cfg!(debug_assertions) && assets.read_at.elapsed() > DEBUG_TTL);
-        Arc::clone(current.get_or_insert_with(|| Arc::new(Self::read())))
+        current.take_if(Cached::is_stale);
+        Arc::clone(&current.get_or_insert_with(Cached::read).assets)
     }
 
     fn read() -> Self {
@@ -84,7 +115,7 @@ impl Assets {
                 .update(&(file.bytes.len() as u64).to_le_bytes())
                 .update(&file.bytes);
         }
-        Self { build: hasher.finalize().to_hex()[..12].to_owned(), files, read_at: Instant::now() }
+        Self { build: hasher.finalize().to_hex()[..12].to_owned(), files }
     }
 
     /// The URL of a file.
