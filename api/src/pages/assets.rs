@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 use axum::http::{HeaderValue, header};
 use axum::response::Response;
@@ -49,7 +49,7 @@ pub struct Assets {
 /// The files that were read last, with what is needed to notice a change.
 struct Cached {
     assets: Arc<Assets>,
-    modified: Vec<SystemTime>,
+    modified: Vec<Timestamp>,
     checked_at: Instant,
 }
 
@@ -69,12 +69,14 @@ impl Cached {
 }
 
 /// When each file was last changed on disk. Empty if the files are embedded.
-fn modification_times() -> Vec<SystemTime> {
+fn modification_times() -> Vec<Timestamp> {
     if !cfg!(debug_assertions) {
         return Vec::new();
     }
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/src");
-    Folder::iter().filter_map(|path| folder.join(&*path).metadata().ok()?.modified().ok()).collect()
+    Folder::iter()
+        .filter_map(|path| folder.join(&*path).metadata().ok()?.modified().ok()?.try_into().ok())
+        .collect()
 }
 
 struct Asset {
