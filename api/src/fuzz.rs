@@ -7,7 +7,6 @@ use boxoffice_ledger::ids::{
     EventId, HoldId, MediaHash, OrderId, PerformerId, PersonId, TicketId, UserId, VenueId,
 };
 use boxoffice_ledger::model::change::ChangeId;
-use boxoffice_ledger::money::Currency;
 
 use crate::auth::Tokens;
 use crate::auth::api_key;
@@ -19,7 +18,7 @@ use crate::http::check::{self, Check};
 use crate::http::cursor::Cursors;
 use crate::http::idempotency;
 use crate::http::json;
-use crate::route::booking::price_policy::PricePolicyBody;
+use crate::route::booking::price_policy::body::{LevelTerms, PricePolicyBody};
 use crate::route::routes;
 
 const SECRET: [u8; 32] = [7; 32];
@@ -28,7 +27,8 @@ const NOW_US: u64 = 1_790_000_000_000_000;
 fn policy(body: &[u8]) -> bool {
     let Ok(body) = json::parse::<PricePolicyBody>(body) else { return false };
     let mut check = Check::default();
-    let _ = body.policy(&mut check, "/policy", Some(1000), Currency::NONE);
+    let terms = LevelTerms { price: Some(1000), ..LevelTerms::UNKNOWN };
+    let _ = body.policy(&mut check, "/policy", terms);
     check.done().is_ok()
 }
 
@@ -145,6 +145,11 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
             r#""currency":"EUR","prices":{"Floor":1}}"#
         ),
         r#"policy {"type":"tiers","tiers":[{"places":2,"price":1000},{"price":1500}]}"#,
+        concat!(
+            r#"policy {"type":"tiers","tiers":[{"name":"Early","until":"2031-01-01T00:00:00Z","#,
+            r#""price":1000},{"price":1500}]}"#
+        ),
+        r#"policy {"type":"scarcity","floor":800,"ceiling":2000}"#,
         concat!(
             r#"policy {"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"#,
             r#""floor":800,"ceiling":2000,"step_max":50}"#

@@ -10,8 +10,9 @@
 //!   behaviour below it. The same holds for new replies, new records and new fields of records,
 //!   unless only a new command leads to them.
 //!
-//! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges, changes of seats and
-//! PayPal, and corrects what refunds pay and void.
+//! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges, changes of seats,
+//! PayPal, prices by scarcity and tiers with names and times. It corrects what refunds pay and
+//! void, and which tickets use up a tier.
 
 use alloc::format;
 

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 
-import { asStaff, call, createEvent, eventually } from "./cluster.mjs";
+import { CONTINUE, PAY, typeGuest } from "./buying.mjs";
+import { buy, call, createEvent, createPerson, eventually } from "./cluster.mjs";
 import { assertAccessible, heading, PHONE, scenario } from "./harness.mjs";
 
 /** A word that no other event has. */
@@ -15,7 +16,11 @@ const newWord = () =>
 
 scenario("a fan finds an event with the keyboard, and sees its price move", async (device) => {
   const name = `${newWord()} Quartet`;
-  const pricing = [{ type: "tiers", tiers: [{ places: 4, price: 8500 }, { price: 9900 }] }];
+  const tiers = [
+    { name: "Early bird", places: 4, price: 8500 },
+    { name: "Regular", price: 9900 },
+  ];
+  const pricing = [{ type: "tiers", tiers }];
   const event = await createEvent({ name, description: "Four strings.", pricing });
   await createEvent();
   await eventually(
@@ -40,11 +45,40 @@ scenario("a fan finds an event with the keyboard, and sees its price move", asyn
   assert.equal(await page.title(), `${name} – boxoffice`);
   assert.equal(await page.evaluate(() => document.activeElement.id), "main");
 
-  await asStaff("POST", `/event/${event.id}/hold`, { best: { quantity: 4 } });
-  await page.getByText("It was €85, and changed on").waitFor();
+  const current = page.locator(".tiers [aria-current]");
+  await current.getByText("Early bird Ends after 4 tickets").waitFor();
+  await buy(await createPerson({ isGuest: true }), event, [0, 1, 2, 3]);
+  await current.getByText("Regular").waitFor();
+  assert.equal(await page.locator(".event-buy .levels b").first().innerText(), "€99");
+  assert.equal(await page.locator(".chart").count(), 0);
   await assertAccessible(page);
   await page.goBack();
   await heading(page, `“${name}”`);
+});
+
+scenario("a price rises while a guest types, who then accepts the new total", async (device) => {
+  const event = await createEvent({ pricing: [{ type: "scarcity", ceiling: 8600, unit: 1 }] });
+  const page = await device();
+  await page.goto(`/e/${event.id}`);
+  await page.getByText("It can rise and fall between €85 and €86").waitFor();
+  await page.getByText("Choose seats").click();
+  await page.locator(".offer", { hasText: "€85" }).first().click();
+  await page.click(CONTINUE);
+  await typeGuest(page);
+
+  await buy(await createPerson({ isGuest: true }), event, [0, 1]);
+  await page.locator(".bar").getByText("€172.00").waitFor();
+  await page.click("dialog .button");
+  await page.locator("dialog").waitFor({ state: "detached" });
+  await page.getByText("The new total is €172.00.").waitFor();
+  await assertAccessible(page);
+  await page.click(CONTINUE);
+  await page.locator(PAY, { hasText: "€172.00" }).waitFor();
+
+  await page.goto(`/e/${event.id}`);
+  await page.getByText("It was €85, and changed on").waitFor();
+  await page.locator(".plot b", { hasText: "€86" }).waitFor();
+  await assertAccessible(page);
 });
 
 scenario("filters live in the URL, in German and in the dark", async (device) => {

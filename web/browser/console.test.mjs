@@ -122,10 +122,10 @@ scenario(
     await page.setInputFiles("input[accept^=image]", demoFile("photos/rocket.jpg"));
     await page.locator(".buyers-view img").waitFor();
     await page.getByText("Dynamic prices", { exact: true }).click();
-    await page.getByLabel("By demand").first().check();
-    await fill(page, "pricing/0/floor", "30");
+    await page.getByLabel("By scarcity").first().check();
     await fill(page, "pricing/0/ceiling", "60");
     await page.locator(".chart canvas").waitFor();
+    await page.getByRole("row", { name: /^Slow.*€720\.00/ }).waitFor();
     await assertAccessible(page);
     const event = (events.theatre = await publish(page));
 
@@ -615,4 +615,53 @@ scenario("the console asks about an overlap, and for the end of a matinee", asyn
   await assertAccessible(page);
   await press(page, "Save the end");
   await page.locator("[name=ends_at]").waitFor({ state: "detached" });
+});
+
+const levelsOf = async ({ id }) =>
+  (await call("GET", `/event/${id}/price?consistency=linearizable`)).levels;
+
+scenario("a club names its tiers, and the door price moves with the start", async (device) => {
+  const page = await open(device, "/console/new");
+  await beginEvent(page, "Low End", "Basement");
+  await fill(page, "plan/capacity", "200");
+  await fill(page, "prices/0", "12");
+  await page.getByText("Dynamic prices", { exact: true }).click();
+  await page.getByLabel("In tiers").check();
+  await fill(page, "pricing/0/tiers/0/places", "50");
+  await fill(page, "pricing/0/tiers/1/price", "15");
+  await press(page, "Add a door price");
+  await fill(page, "pricing/0/tiers/2/price", "18");
+  await fill(page, "start", `${DAY}T22:00`);
+  await page.getByRole("row", { name: /^Regular.*21:00/ }).waitFor();
+  await assertAccessible(page);
+  const event = await publish(page);
+  assert.deepEqual((await levelsOf(event))[0].policy.tiers, [
+    { name: "Early bird", price: 1200, places: 50 },
+    { name: "Regular", price: 1500, until: event.entry.doors_open_at },
+    { name: "At the door", price: 1800 },
+  ]);
+  await tab(page, "Settings");
+  await see(page, "In tiers: Early bird");
+});
+
+scenario("one click replaces the old price rule, in an event and in its copy", async (device) => {
+  const curve = [{ at: `${DAY}T00:00:00Z`, sold_bps: 10_000 }];
+  const old = { type: "demand", curve, floor: 2000, ceiling: 12_000 };
+  const event = await createEvent({ pricing: [old, old] });
+  const starts_at = new Date(Date.parse(event.starts_at) + 86_400_000).toISOString();
+  const copy = await asStaff("POST", "/event", { copy_of: event.id, starts_at, draft: true });
+  const page = await open(device, "/console");
+  await heading(page, "Events");
+  for (const date of [event, copy]) {
+    await page.goto(`/console/e/${date.id}`);
+    await see(page, "This event uses an old price rule.");
+    await assertAccessible(page);
+    await press(page, "Switch to prices by scarcity");
+    await page.locator(".demand-warning").waitFor({ state: "detached" });
+    if (date === copy) await publish(page);
+    assert.deepEqual(
+      (await levelsOf(date)).map(({ policy }) => policy),
+      [8500, 5500].map((base) => ({ type: "scarcity", base, ceiling: 12_000, unit: 100 })),
+    );
+  }
 });

@@ -77,7 +77,8 @@ async function voidPlace(staff, event, email) {
 scenario(
   "an organiser creates a queue, and a fan waits, enters and loses the place",
   async (device) => {
-    const event = await createEvent({ name: "The Last Tour" });
+    const pricing = [{ type: "scarcity", ceiling: 12_000 }];
+    const event = await createEvent({ name: "The Last Tour", pricing });
     const email = newEmail();
     const waitingPage = `/event/${event.id}/wait`;
     const staff = await device();
@@ -102,6 +103,7 @@ scenario(
     const fan = await device(PHONE);
     await fan.goto(`/e/${event.id}`);
     await press(fan, "Join the queue");
+    await fan.getByText("Prices can rise and fall between €55 and €120.").waitFor();
     await fan.fill("#email", email);
     await fan.click("#go");
     const [, code] = await mailed(email, /[#&;]code=([\w-]+)/);

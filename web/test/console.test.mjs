@@ -1,18 +1,10 @@
-// What organisers type into the console: amounts, times at the venue, rows of
-// seats and price steps.
+// What organisers type into the console: amounts, times at the venue and rows of seats.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./english.mjs";
-import {
-  blankForm,
-  bodyOf,
-  changesOf,
-  policyBody,
-  policyForm,
-  withPricesMoved,
-} from "../src/console/editor/form.js";
+import { blankForm, bodyOf, changesOf, withPricesMoved } from "../src/console/editor/form.js";
 import { tableOf } from "../src/console/editor/reopen.js";
 import { blankLine, layoutOf, rowNames, seatKey } from "../src/console/editor/rows.js";
 import { instantOf, localOf, numbersIn, Parser, scaled, unscaled } from "../src/console/values.js";
@@ -145,23 +137,6 @@ test("a plan fills the table that made it, and no other plan does", () => {
   assert.equal(tableOf(layout), null);
 });
 
-test("price steps count from the first ticket", () => {
-  const policy = {
-    type: "tiers",
-    tiers: [
-      { price: 1000, places: 100 },
-      { price: 1500, places: 50 },
-      { price: 2000, places: undefined },
-    ],
-  };
-  const form = policyForm(policy, 2);
-  assert.deepEqual(form.steps, [
-    { after: "100", price: "15" },
-    { after: "150", price: "20" },
-  ]);
-  assert.deepEqual(policyBody(form, 1000, {}, new Parser(), "policy"), policy);
-});
-
 test("a price and its policy stay with their level", () => {
   const blank = blankForm("Europe/Berlin");
   const planOf = (levels) => ({
@@ -173,12 +148,12 @@ test("a price and its policy stay with their level", () => {
     ...blank,
     plan: planOf(["A", "B", "C"]),
     prices: ["90", "40", "10"],
-    pricing: [null, { type: "demand" }],
+    pricing: [null, { type: "scarcity" }],
   };
   const change = (...levels) =>
     (form = withPricesMoved({ ...form, plan: planOf(levels) }, form)).prices;
   assert.deepEqual(change("B", "C"), ["40", "10"], "removed");
-  assert.deepEqual(form.pricing, [{ type: "demand" }, null]);
+  assert.deepEqual(form.pricing, [{ type: "scarcity" }, null]);
   assert.deepEqual(change("C", "B"), ["10", "40"], "swapped");
   assert.deepEqual(change("C", "Balcony"), ["10", "40"], "renamed");
   assert.deepEqual(

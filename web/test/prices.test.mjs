@@ -4,6 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Prices } from "../src/shared/sale/prices.js";
+import { Sale } from "../src/shared/sale/sale.js";
+import { atPrice, changesUpTo } from "../src/shop/event/levels.js";
+import "./english.mjs";
+import { euros, held, problem, scripted } from "./plans.mjs";
 
 const line = (level, amount) => ({ level, name: `L${level}`, price: { amount, currency: "EUR" } });
 
@@ -31,4 +35,97 @@ test("a total uses the current prices", () => {
   assert.equal(prices.total(model, [0, 1], new Map([[0, 2]])).amount, 14_000);
   prices.take([{ level: 1, amount: 2500, from: 3000, version: 1, cause: "policy" }]);
   assert.equal(prices.total(model, [0, 1], new Map([[0, 2]])).amount, 12_500);
+});
+
+const levelAt = (version, amount) => ({
+  ...line(0, amount),
+  version,
+  policy: { type: "scarcity" },
+  history_from: { version: 0, price: 40 },
+});
+
+test("the chart follows the page's price, whichever read is older", () => {
+  const history = [
+    { version: 1, from: 40, to: 50 },
+    { version: 2, from: 50, to: 50, cause: "policy" },
+    { version: 3, from: 50, to: 60 },
+  ];
+  const chart = (level, read) => {
+    const { changes, isComplete } = changesUpTo(level, history.slice(0, read));
+    return [changes.map(({ to }) => to), isComplete];
+  };
+  assert.deepEqual(chart(levelAt(3, 60), 3), [[50, 60], true]);
+  assert.deepEqual(chart(levelAt(1, 50), 3), [[50], true], "an old price");
+  assert.deepEqual(chart(levelAt(0, 40), 3), [[], true]);
+  assert.deepEqual(chart(levelAt(3, 60), 1), [[50], false], "an old history");
+  assert.deepEqual(chart(levelAt(3, 60), 0), [[], false]);
+  assert.deepEqual(chart(atPrice(levelAt(0, 40), 50), 0), [[], false], "a newer live price");
+});
+
+test("the current tier has the live price, whichever read is older", () => {
+  const tiers = [10, 20, 30].map((price) => ({ price }));
+  const level = { ...levelAt(1, 20), tier: 1, policy: { type: "tiers", tiers } };
+  const shown = [undefined, 30, 10, 25].map((amount) => atPrice(level, amount));
+  assert.deepEqual(
+    shown.map(({ price }) => price.amount),
+    [20, 30, 10, 25],
+  );
+  assert.deepEqual(
+    shown.map(({ tier }) => tier),
+    [1, 2, 0, undefined],
+  );
+});
+
+const mapAt = (index, amount) => ({
+  $revision: `1:${index}`,
+  states: "",
+  counts: [],
+  prices: [{ level: 0, price: { ...euros(amount), decimals: 2 } }],
+});
+let events = 0;
+
+/** A sale in which two places at 40 euros are selected. */
+function choosing(...answers) {
+  const { api, calls } = scripted(...answers);
+  const layout = {
+    levels: [{ name: "I" }],
+    sections: [],
+    areas: [{ name: "Floor", capacity: 10, level: 0, x: 0, y: 0 }],
+  };
+  const sale = new Sale(api, { id: `evt_${events++}`, layout: "l" }, mapAt(5, 4000), layout);
+  sale.selection.setArea(0, 2);
+  return { sale, calls };
+}
+
+test("a rise that the buyer has not seen holds nothing, and keeps the choice", async () => {
+  for (const promo of ["", "SUMMER"]) {
+    const { sale, calls } = choosing(held());
+    sale.selection.promo = promo;
+    sale.after([], { prices: { 0: 5000 } });
+    await sale.hold(8000);
+    assert.deepEqual([calls, sale.selection.quantity(), sale.selection.promo], [[], 2, promo]);
+    assert.match(sale.checkout.notice.id, /^repriced/);
+    await sale.hold(10_000);
+    assert.equal(calls[0].body.expect_total.amount, 10_000);
+  }
+});
+
+test("the total of a refusal can be accepted, however old the seat map is", async () => {
+  for (const map of [mapAt(4, 3000), mapAt(6, 4000), mapAt(7, 5000), problem(0, "network")]) {
+    const dearer = problem(409, "price_changed", { total: euros(10_000) });
+    const { sale, calls } = choosing(dearer, map, held());
+    await sale.hold(8000);
+    assert.equal(sale.checkout.notice.args.total, "€100.00");
+    await sale.hold(sale.total().amount);
+    assert.equal(calls[2].body.expect_total.amount, 10_000);
+    assert.equal(sale.total().amount, 0, "the quote was for that choice only");
+  }
+});
+
+test("a hold with an unknown outcome is repeated unchanged after a rise", async () => {
+  const { sale, calls } = choosing(problem(504, "unknown"), held());
+  await sale.hold(8000);
+  sale.after([], { prices: { 0: 5000 } });
+  await sale.hold(10_000);
+  assert.deepEqual(calls[1], calls[0]);
 });

@@ -7,7 +7,7 @@ import { test } from "node:test";
 
 import { t } from "../src/shared/texts.js";
 import { before } from "../src/wait/draw.js";
-import { about, pause, prices, tell } from "../src/wait/status.js";
+import { about, pause, priceNote, prices, tell } from "../src/wait/status.js";
 import "./english.mjs";
 import "./seeded.mjs";
 
@@ -49,6 +49,13 @@ test("pages ask more often when their turn is near, and spread around an opening
     [5, 30],
     "the last look came too early",
   );
+});
+
+test("people learn how far prices can move", () => {
+  const note = (bounds) => priceNote({ currency: "EUR", decimals: 2, bounds });
+  assert.equal(note(undefined), "");
+  assert.match(note({ min: 4000, max: 8050 }), /rise and fall between €40 and €80.50/);
+  assert.match(note({ min: 0, max: 2000, tiers: true }), /in steps between €0 and €20/);
 });
 
 test("prices are written with the decimals of the currency", () => {

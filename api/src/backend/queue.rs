@@ -6,11 +6,11 @@ use std::task::{self, Poll};
 
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::Hash;
-use boxoffice_ledger::model::pricing::PriceRange;
+use boxoffice_ledger::model::pricing::{Policy, PriceRange};
 use boxoffice_ledger::model::queue::drand::Signature;
 use boxoffice_ledger::model::queue::{CloseTime, Identity, QueueAction, QueueSession, QueueTerms};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::seats::{Closing, Draw, Inside, QueueEntry, QueueState};
+use boxoffice_ledger::seats::{Closing, Draw, Inside, PriceView, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
@@ -48,6 +48,8 @@ pub struct QueueView {
     pub free: u32,
     /// The lowest and the highest price, in minor units.
     pub prices: PriceRange,
+    /// `None` if no price can move.
+    pub price_bounds: Option<PriceBounds>,
     pub currency: Currency,
     /// The sale round for new holds; `None` until all nodes support sale rounds.
     pub round: Option<SaleRound>,
@@ -59,6 +61,32 @@ pub struct QueueView {
     /// The root of the tree over the join list.
     pub root: Hash,
     pub as_of: Timestamp,
+}
+
+/// The lowest and the highest price that the policies of all levels allow, in minor units.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct PriceBounds {
+    pub min: u64,
+    pub max: u64,
+    /// Whether prices change only by tiers.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub tiers: bool,
+}
+
+impl PriceBounds {
+    /// `None` if no level's price can move.
+    pub fn of(levels: &[PriceView]) -> Option<Self> {
+        let mut moving = levels
+            .iter()
+            .filter(|level| level.policy != Policy::Fixed && level.bounds.min < level.bounds.max)
+            .peekable();
+        moving.peek()?;
+        Some(Self {
+            min: levels.iter().map(|level| level.bounds.min).min()?,
+            max: levels.iter().map(|level| level.bounds.max).max()?,
+            tiers: moving.all(|level| matches!(level.policy, Policy::Tiers(_))),
+        })
+    }
 }
 
 /// The fixed part of a queue, and its draw: everything from which positions follow, apart from the

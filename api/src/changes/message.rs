@@ -203,6 +203,8 @@ mod tests {
             from: 900,
             to: 950,
             cause: PriceCause::TierExhausted { tier: 1, taken: 2 },
+            scarcity: None,
+            tier_start: None,
         };
         let change =
             Change::Price { event: EventId(1), level: LevelIndex(0), change: change.into() };

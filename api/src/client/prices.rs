@@ -1,16 +1,17 @@
 //! Typed calls for prices that change. Each change has its inputs, so that clients can compute it
 //! again.
 
-use boxoffice_ledger::model::pricing::{Inputs, Policy, PriceCause, PriceChange, Trail};
-use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::model::pricing::{
+    Inputs, Policy, PriceCause, PriceChange, ScarcityInputs, TierStart, Trail,
+};
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::booking::typed;
 use super::{Client, ClientError};
 use crate::http::check::Check;
-use crate::http::json::{PriceInputsOut, Rfc3339};
-use crate::route::booking::price_policy::PricePolicyBody;
+use crate::http::json::{PriceInputsOut, Rfc3339, ScarcityInputsOut, TierStartOut};
+use crate::route::booking::price_policy::body::{LevelTerms, PricePolicyBody};
 
 /// Price changes in a page.
 const PAGE: usize = 100;
@@ -57,6 +58,8 @@ struct Change {
     to: u64,
     cause: String,
     inputs: Option<PriceInputsOut>,
+    scarcity: Option<ScarcityInputsOut>,
+    tier_start: Option<TierStartOut>,
     tier: Option<u16>,
     taken: Option<u32>,
     policy: Option<PricePolicyBody>,
@@ -73,15 +76,53 @@ impl Client {
     pub async fn verify_prices(&self, event: &str) -> Result<(usize, Vec<String>), ClientError> {
         let prices = self.prices(event).await?;
         let changes = self.price_changes(event).await?;
+        let (count, wrong) = prices.verify(&changes);
+        if wrong.is_empty() {
+            return Ok((count, wrong));
+        }
+
+        // Between the reads, the history may have dropped its oldest changes, or a lagging node
+        // may have responded. Histories from before and after a read of the prices cover it.
+        let path = format!("/event/{event}/price");
+        let prices: Prices = typed(self.get(&format!("{path}?consistency=linearizable")).await?)?;
+        let history = format!("{path}/history?limit={PAGE}&consistency=linearizable");
+        let later = read_changes(self.history_pages(&history).await?)?;
+        Ok(prices.verify(&prices.join(&changes, &later)))
+    }
+}
+
+impl Prices {
+    fn verify(&self, changes: &[(u16, PriceChange)]) -> (usize, Vec<String>) {
         let mut count = 0;
         let mut wrong = Vec::new();
-        for level in &prices.levels {
-            match level.verify(&changes) {
+        for level in &self.levels {
+            match level.verify(changes) {
                 Ok(more) => count += more,
                 Err(what) => wrong.push(format!("price level {}: {what}", level.level)),
             }
         }
-        Ok((count, wrong))
+        (count, wrong)
+    }
+
+    /// One history from two reads, which starts at each level's `history_from`.
+    fn join(
+        &self,
+        earlier: &[(u16, PriceChange)],
+        later: &[(u16, PriceChange)],
+    ) -> Vec<(u16, PriceChange)> {
+        let mut joined = Vec::new();
+        for level in &self.levels {
+            let mut version = level.history_from.version;
+            for read in [earlier, later] {
+                let known = version;
+                let own = read.iter().filter(|(of, _)| *of == level.level);
+                for (_, change) in own.skip_while(|(_, change)| change.version <= known) {
+                    version = change.version;
+                    joined.push((level.level, change.clone()));
+                }
+            }
+        }
+        joined
     }
 }
 
@@ -139,8 +180,7 @@ impl Client {
 
     /// All recorded price changes of an event by level, oldest first within a level.
     pub async fn price_changes(&self, event: &str) -> Result<Vec<(u16, PriceChange)>, ClientError> {
-        let lines = self.price_history(event, None).await?;
-        lines.into_iter().map(|line| read_change(typed(line)?)).collect()
+        read_changes(self.price_history(event, None).await?)
     }
 
     /// Like [`Client::price_changes`], but as the API returns them, for one level or for all.
@@ -153,8 +193,13 @@ impl Client {
         if let Some(level) = level {
             path.push_str(&format!("&level={level}"));
         }
+        self.history_pages(&path).await
+    }
+
+    /// The items of all pages. `path` must have a query.
+    async fn history_pages(&self, path: &str) -> Result<Vec<Value>, ClientError> {
         let mut all = Vec::new();
-        let mut next = path.clone();
+        let mut next = path.to_owned();
         loop {
             let mut page = self.get(&next).await?;
             if let Value::Array(lines) = page["data"].take() {
@@ -168,7 +213,7 @@ impl Client {
 
 fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
     let mut check = Check::default();
-    let policy = body.policy(&mut check, "", None, Currency::NONE);
+    let policy = body.policy(&mut check, "", LevelTerms::UNKNOWN);
     match check.found() {
         Ok(()) => Ok(policy),
         Err(problems) => {
@@ -181,10 +226,15 @@ fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
     }
 }
 
+fn read_changes(lines: Vec<Value>) -> Result<Vec<(u16, PriceChange)>, ClientError> {
+    lines.into_iter().map(|line| read_change(typed(line)?)).collect()
+}
+
 fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
     let lacks = |what: &str| ClientError::Response(format!("a price change has no {what}"));
     let taken = change.taken.ok_or_else(|| lacks("taken"));
     let tier = change.tier.ok_or_else(|| lacks("tier"));
+    let body = change.policy.ok_or_else(|| lacks("policy"));
     let cause = match change.cause.as_str() {
         "demand" => {
             let inputs = change.inputs.ok_or_else(|| lacks("inputs"))?;
@@ -200,8 +250,11 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
         }
         "tier_exhausted" => PriceCause::TierExhausted { tier: tier?, taken: taken? },
         "tier_reopened" => PriceCause::TierReopened { tier: tier?, taken: taken? },
+        "tier_ended" => PriceCause::TierEnded { tier: tier?, taken: taken? },
+        "scarcity" => PriceCause::Scarcity,
+        "rescheduled" => PriceCause::Rescheduled { policy: policy(&body?)? },
         "policy" => PriceCause::Policy {
-            policy: policy(&change.policy.ok_or_else(|| lacks("policy"))?)?,
+            policy: policy(&body?)?,
             taken: taken?,
             reason: change.reason.unwrap_or_default(),
             price: change.corrected_price,
@@ -216,6 +269,16 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
         from: change.from,
         to: change.to,
         cause,
+        scarcity: change.scarcity.map(|inputs| ScarcityInputs {
+            capacity: inputs.capacity,
+            sold: inputs.sold,
+            clock: inputs.clock.0,
+            opened_at: inputs.opened_at.0,
+            ends_at: inputs.ends_at.map(|at| at.0),
+        }),
+        tier_start: change
+            .tier_start
+            .map(|start| TierStart { tier: start.tier, taken: start.taken }),
     };
     Ok((change.level, noted))
 }
@@ -223,17 +286,49 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
 #[cfg(test)]
 mod tests {
     use boxoffice_ledger::model::plan::LevelIndex;
-    use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Tier};
+    use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Scarcity, Tier};
     use boxoffice_ledger::money::Currency;
     use boxoffice_ledger::time::{Millis, Timestamp};
+    use serde_json::json;
 
     use super::*;
     use crate::http::json::PriceChangeOut;
 
     #[test]
+    fn a_history_that_moves_between_two_reads_verifies_unless_it_has_a_gap() {
+        let fixed = json!({"type": "fixed"});
+        let money = json!({"amount": 5, "currency": "EUR", "decimals": 2});
+        let level = json!({
+            "level": 0, "name": "Floor", "version": 5, "taken": 0, "free": 9,
+            "price": money, "floor": money, "ceiling": money, "policy": fixed,
+            "history_from": {"version": 2, "price": 2, "policy": fixed},
+        });
+        let prices: Prices = typed(json!({"levels": [level]})).unwrap();
+        let change = |version: u32| {
+            json!({
+                "level": 0, "version": version, "at": "2020-01-01T00:00:00Z", "taken": 0,
+                "from": version - 1, "to": version, "corrected_price": version,
+                "cause": "policy", "policy": fixed,
+            })
+        };
+        let read = |versions: [u32; 3]| read_changes(versions.map(change).to_vec()).unwrap();
+        let verify = |earlier, later| prices.verify(&prices.join(&read(earlier), &read(later)));
+        assert_eq!(verify([2, 3, 4], [4, 5, 6]), (4, Vec::new()));
+        assert_eq!(verify([2, 3, 5], [3, 5, 6]).1.len(), 1);
+        assert_eq!(verify([3, 3, 4], [4, 5, 6]).1.len(), 1);
+    }
+
+    #[test]
     fn a_change_is_unchanged_after_a_round_trip() {
-        let tiers = Policy::Tiers(vec![Tier { places: 5, price: 1 }, Tier { places: 0, price: 2 }]);
         let since = Timestamp(1_790_000_000_000_000);
+        let early = Tier { name: Some("Early bird".into()), until: Some(since), ..Tier::new(5, 1) };
+        let tiers = Policy::Tiers(vec![early, Tier::new(0, 2)]);
+        let scarcity = |floor, curve| PriceCause::Policy {
+            policy: Policy::Scarcity(Scarcity { base: 40, floor, ceiling: 80, unit: 5, curve }),
+            taken: 3,
+            reason: "popular".into(),
+            price: None,
+        };
         let demand = Policy::Demand(Demand {
             curve: vec![CurvePoint { at: since, sold_bps: 5_000 }],
             floor: 10_000,
@@ -255,6 +350,11 @@ mod tests {
                 smoothed_held_before: 0,
                 carry: -7,
             }),
+            PriceCause::Scarcity,
+            scarcity(None, Vec::new()),
+            scarcity(Some(20), vec![CurvePoint { at: since, sold_bps: 5_000 }]),
+            PriceCause::Rescheduled { policy: tiers.clone() },
+            PriceCause::TierEnded { tier: 1, taken: 2 },
             PriceCause::TierExhausted { tier: 1, taken: 5 },
             PriceCause::TierReopened { tier: 0, taken: 4 },
             PriceCause::Policy { policy: tiers, taken: 3, reason: "slow".into(), price: None },
@@ -272,6 +372,15 @@ mod tests {
                 at: Timestamp(1_790_000_060_000_001),
                 from: 12_000,
                 to: 12_500,
+                scarcity: (cause == PriceCause::Scarcity).then_some(ScarcityInputs {
+                    capacity: 20,
+                    sold: 12,
+                    clock: Timestamp(since.0 + 1),
+                    opened_at: since,
+                    ends_at: Some(Timestamp(since.0 + 2)),
+                }),
+                tier_start: matches!(cause, PriceCause::TierEnded { .. })
+                    .then_some(TierStart { tier: 1, taken: 2 }),
                 cause,
             };
             let json =

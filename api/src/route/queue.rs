@@ -21,7 +21,9 @@ use serde::Serialize;
 use super::booking::hold::buyer_context;
 use crate::auth::KeyError;
 use crate::auth::pass::Pass;
-use crate::backend::{Caller, Context, Freshness, QueuePlace, QueueView, SaleRound, SaleStage};
+use crate::backend::{
+    Caller, Context, Freshness, PriceBounds, QueuePlace, QueueView, SaleRound, SaleStage,
+};
 use crate::endpoint::extract::Path;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
@@ -191,6 +193,9 @@ struct RangeOut {
     currency: Text<CurrencyCode>,
     /// Decimal places of the currency.
     decimals: u32,
+    /// How far prices can move while people wait. Absent if they are fixed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bounds: Option<PriceBounds>,
 }
 
 impl QueueOut {
@@ -214,6 +219,7 @@ impl QueueOut {
                 max,
                 currency: Text(CurrencyCode(queue.currency)),
                 decimals: decimals(queue.currency),
+                bounds: queue.price_bounds,
             },
             sale_round: queue.round.map(Text),
             incarnation: queue.incarnation,

@@ -39,6 +39,7 @@ use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::Attempt;
 use boxoffice_ledger::model::plan::*;
+use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
@@ -73,6 +74,8 @@ pub struct Inner {
     pub requests: BTreeMap<RequestId, (u64, HoldInfo, u64)>,
     /// Whether the event is a draft.
     pub draft: bool,
+    /// The price policies of both levels; empty = the defaults of the fake.
+    pub pricing: Vec<Policy>,
     /// Whether an entry is applied with each read.
     pub busy: bool,
     /// Valid signing keys; none = the first one.
@@ -302,6 +305,7 @@ impl Fake {
         let terms = SaleTerms {
             per_user_limit: 6,
             abandoned_holds_max: 0,
+            pricing: self.inner.lock().pricing.clone(),
             ..SaleTerms::new(euro(), vec![12_500, 9_900])
         };
         let event = saved.unwrap_or_else(|| Event {

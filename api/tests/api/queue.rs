@@ -34,6 +34,7 @@ async fn the_state_is_signed_and_the_same_for_everyone() {
         first.text
     );
     assert_eq!(first.json["price"]["decimals"], 2);
+    assert_eq!(first.json["price"]["bounds"], json!({"min": 9_900, "max": 15_000}));
     assert!(first.text.len() < 600, "{} bytes", first.text.len());
     assert_eq!(first.header("cache-control"), "public, max-age=2, stale-while-revalidate=10");
     app.fake.inner.lock().index += 1;
@@ -357,6 +358,9 @@ async fn a_browser_without_scripts_has_its_place_in_a_cookie() {
         "{}",
         later.text
     );
+    for page in [&first, &later] {
+        assert!(page.text.contains("Prices can rise and fall between"), "{}", page.text);
+    }
     assert_eq!(app.send("POST", &path, &[], "{}").await.status, 415);
 
     let again = app.send("GET", &format!("{path}?join"), &[&cookie], "").await;

@@ -19,7 +19,7 @@ use super::people::is_tout;
 use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
 use super::touts;
-use crate::http::connection::{Reply, text_field};
+use crate::http::connection::{Reply, number_field, text_field};
 use crate::provider::Sandbox;
 
 /// How many people of a hundred want 1, 2, 3, 4 or 5 seats.
@@ -36,6 +36,8 @@ const NOTICE_MIN: Duration = Duration::from_secs(1);
 /// The mean times to choose seats, and to pay or change one's mind.
 pub const CHOOSE: Duration = Duration::from_secs(45);
 pub const PAY: Duration = Duration::from_secs(100);
+/// The mean time to confirm a total that has risen.
+const CONFIRM: Duration = Duration::from_secs(3);
 /// Nobody takes longer than this many times the mean, so that no hold expires.
 const SLOWEST: f64 = 3.0;
 /// Until when people who find nothing try again, and the pause between two tries. These are not
@@ -128,6 +130,12 @@ pub struct Buyer {
 pub struct Held {
     id: String,
     seats: Vec<Seat>,
+    total: Total,
+}
+
+#[derive(Deserialize)]
+struct Total {
+    amount: u64,
 }
 
 #[derive(Deserialize)]
@@ -249,7 +257,7 @@ impl Buyer {
             // The seats may have been sold.
             None => None,
         };
-        self.crowd.purchases.borrow_mut().push(Purchase { order, seats });
+        self.crowd.purchases.borrow_mut().push(Purchase { order, seats, total: held.total.amount });
         order.is_some()
     }
 
@@ -322,7 +330,8 @@ impl Buyer {
         }
     }
 
-    /// Asks once for this number of the best seats. `None` if there is no definite response.
+    /// Asks for this number of the best seats at the price that pages show, and confirms the total
+    /// if it has risen. `None` if there is no definite response.
     pub async fn ask_for(&mut self, quantity: usize) -> Option<HoldResult> {
         let round = self
             .crowd
@@ -331,10 +340,22 @@ impl Buyer {
             .round
             .as_ref()
             .map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
-        let body = format!("{{\"best\":{{\"quantity\":{quantity},\"split\":true}}{round}}}");
+        let best = format!(r#""best":{{"quantity":{quantity},"split":true}}"#);
         let path = format!("/event/{}/hold", self.crowd.event);
         let session = self.session.clone();
-        self.send(Some(Kind::Hold), "POST", &path, &session, &body, found).await
+        let mut total = self.crowd.situation.borrow().price * quantity as u64;
+        loop {
+            let body = format!(r#"{{{best},"expect_total":{total}{round}}}"#);
+            let read = move |reply: Reply<'_>| match risen_total(&reply, total) {
+                Some(risen) => Err(risen),
+                None => Ok(found(reply, total)),
+            };
+            match self.send(Some(Kind::Hold), "POST", &path, &session, &body, read).await? {
+                Ok(result) => return Some(result),
+                Err(risen) => total = risen,
+            }
+            self.think(CONFIRM).await;
+        }
     }
 
     /// Sends a request to the queue with the person's pass. `action` is the rest of its path.
@@ -403,10 +424,19 @@ fn basket(percentile: u64) -> usize {
     BASKETS.len()
 }
 
-fn found(reply: Reply<'_>) -> HoldResult {
+/// The new total in cents, if a hold was refused because it costs more than `expected`.
+fn risen_total(reply: &Reply<'_>, expected: u64) -> Option<u64> {
+    let is_refused = reply.status == 409 && text_field(reply.body, "code") == Some("price_changed");
+    number_field(reply.body, "amount").filter(|total| is_refused && *total > expected)
+}
+
+fn found(reply: Reply<'_>, expected: u64) -> HoldResult {
     match (reply.status, text_field(reply.body, "code").unwrap_or_default()) {
-        (201, _) => serde_json::from_slice(reply.body)
-            .map_or_else(|error| HoldResult::Wrong(format!("hold: {error}")), HoldResult::Seats),
+        (201, _) => match serde_json::from_slice::<Held>(reply.body) {
+            Ok(held) if held.total.amount <= expected => HoldResult::Seats(held),
+            Ok(_) => HoldResult::Wrong("hold: the total is above expect_total".into()),
+            Err(error) => HoldResult::Wrong(format!("hold: {error}")),
+        },
         (409, "sale_round_changed") => {
             HoldResult::Round(text_field(reply.body, "sale_round").map(str::to_owned))
         }
@@ -435,11 +465,11 @@ mod tests {
 
     #[test]
     fn responses_to_holds_are_told_apart() {
-        let found = |status, body: &str| found(Reply { status, body: body.as_bytes() });
+        let found = |status, body: &str| found(Reply { status, body: body.as_bytes() }, 90);
         let held = found(
             201,
             concat!(
-                r#"{"object":"hold","id":"hld_1","#,
+                r#"{"object":"hold","id":"hld_1","total":{"amount":90},"#,
                 r#""seats":[{"index":5,"seat":"A-1-5"},{"index":6}],"areas":[]}"#
             ),
         );
@@ -451,5 +481,14 @@ mod tests {
         assert!(matches!(changed, HoldResult::Round(Some(round)) if round == "0.7"));
         assert!(matches!(found(409, r#"{"code":"sold_out"}"#), HoldResult::Nothing));
         assert!(matches!(found(500, "{}"), HoldResult::Wrong(what) if what == "hold: 500 "));
+        let dearer = found(201, r#"{"id":"hld_1","total":{"amount":91},"seats":[]}"#);
+        assert!(matches!(dearer, HoldResult::Wrong(what) if what.contains("expect_total")));
+    }
+
+    #[test]
+    fn only_a_higher_total_is_confirmed() {
+        let body = br#"{"code":"price_changed","total":{"amount":90}}"#;
+        let reply = Reply { status: 409, body };
+        assert_eq!([89, 90].map(|expected| risen_total(&reply, expected)), [Some(90), None]);
     }
 }

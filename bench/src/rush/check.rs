@@ -112,4 +112,6 @@ pub struct Purchase {
     /// The acknowledged order; `None` = there was no definite response.
     pub order: Option<OrderId>,
     pub seats: Vec<u32>,
+    /// The total of the hold, in cents.
+    pub total: u64,
 }

@@ -101,6 +101,7 @@ pub async fn tickets(staff: &Client, event: EventId) -> anyhow::Result<Vec<Ticke
                 order: OrderId(id.0 & !0xffff),
                 seat: u32::try_from(seat)?,
                 owner,
+                price: item["price"]["amount"].as_u64().context("no price")?,
             });
         }
         anyhow::Ok(())

@@ -9,13 +9,15 @@ use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::model::merkle::Hash;
 
 use super::check::queue::{JoinList, admission, order_of_arrival, threshold};
-use super::check::sale::{Ticket, costs, payments, replicas, responses, seats, sold_out, touts};
+use super::check::sale::{
+    Ticket, costs, payments, prices, replicas, responses, seats, sold_out, touts,
+};
 use super::check::{Check, ObservedThreshold};
 use super::crowd::Crowd;
 use super::evidence::{self, Books};
 use super::observer::{Nodes, Usage};
 use super::people::Draw;
-use super::preparation::{LIMIT, PRICE, Sale};
+use super::preparation::{LIMIT, Sale};
 use super::tally::Kind;
 
 /// What was noted during the sale, apart from what people were told.
@@ -69,14 +71,17 @@ pub async fn examine(
     };
     let (tickets, paid) = evidence::retry_until_equal(read, is_settled).await?;
     let maps = evidence::maps(&clients, event, sale.seats).await?;
-    checks.push(seats(&crowd.purchases.take(), &tickets, &maps));
+    let purchases = crowd.purchases.take();
+    checks.push(seats(&purchases, &tickets, &maps));
     checks.push(match paid {
-        Some(paid) => payments(&paid, &tickets, PRICE),
+        Some(paid) => payments(&paid, &tickets),
         None => Check {
             unchecked: Some("the payment provider is not the sandbox".into()),
-            ..payments(&BTreeMap::new(), &[], PRICE)
+            ..payments(&BTreeMap::new(), &[])
         },
     });
+    let verified = api.verify_prices(&event.to_string()).await?;
+    checks.push(prices(&verified, &purchases, &tickets, sale.seats.into()));
     checks.push(touts(&crowd.tout_accounts.take(), &tickets, LIMIT));
     let waiting = u64::from(sale.people).saturating_sub(visits.len() as u64);
     checks.push(sold_out(sale.seats.into(), tickets.len() as u64, waiting));
@@ -92,5 +97,5 @@ pub async fn examine(
 
 /// Whether the provider has taken the right amounts, if its ledger can be read.
 fn is_settled((tickets, paid): &(Vec<Ticket>, Option<BTreeMap<OrderId, u64>>)) -> bool {
-    paid.as_ref().is_none_or(|paid| payments(paid, tickets, PRICE).is_passed())
+    paid.as_ref().is_none_or(|paid| payments(paid, tickets).is_passed())
 }

@@ -33,6 +33,8 @@ pub struct SaleProgress {
     pub threshold: u64,
     /// The sale round for new holds.
     pub round: Option<String>,
+    /// What pages show for a seat, in cents.
+    pub price: u64,
     pub available: u64,
     pub held: u64,
     pub sold: u64,
@@ -88,6 +90,7 @@ impl Observer {
             queue: text("state").unwrap_or_default(),
             threshold,
             round: text("sale_round"),
+            price: queue["price"]["min"].as_u64().context("the queue has no price")?,
             available,
             held,
             sold,

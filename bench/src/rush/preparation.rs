@@ -15,8 +15,9 @@ use super::front_door::FrontDoor;
 use super::tally::Kind;
 use crate::setup::{self, Cluster};
 
-/// The price of a seat, in cents.
+/// The price of the first seat, and the highest price, in cents.
 pub const PRICE: u64 = 5_000;
+pub const CEILING: u64 = 2 * PRICE;
 
 /// The most seats for one person. Honest buyers want fewer.
 pub const LIMIT: usize = 6;
@@ -106,11 +107,14 @@ pub async fn rehearse(
     Ok((crowd.tally.count(Kind::Join) as f64 / crowd.elapsed().as_secs_f64()).max(1.0))
 }
 
-/// Puts an event on sale that costs money.
+/// Puts an event on sale whose price follows scarcity.
 pub async fn put_on_sale(staff: &Client, sale: &Sale) -> anyhow::Result<EventId> {
     let (real, least) = HOLD_S;
-    let more =
-        json!({"hold_ttl_s": (real / sale.speed).max(least) as u64, "per_user_limit": LIMIT});
+    let more = json!({
+        "hold_ttl_s": (real / sale.speed).max(least) as u64,
+        "per_user_limit": LIMIT,
+        "pricing": [{"type": "scarcity", "ceiling": CEILING}],
+    });
     let event = setup::put_on_sale_with(staff, sale.seats, PRICE, more).await?;
     event.parse().context("the event's id is not valid")
 }

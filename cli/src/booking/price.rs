@@ -142,6 +142,11 @@ fn describe_cause(change: &Value) -> String {
                 inputs["sold_before"]
             )
         }
+        "scarcity" => {
+            let inputs = &change["scarcity"];
+            format!("scarcity: {} of {} sold", inputs["sold"], inputs["capacity"])
+        }
+        "rescheduled" => "rescheduled: the tiers moved with the event".into(),
         "policy" => {
             format!(
                 "policy: {}: {}",

@@ -47,7 +47,7 @@ struct Stored {
 }
 
 /// Returns an upcoming event for each show, and creates those that are missing. The prices of the
-/// first one follow demand.
+/// first one follow scarcity.
 ///
 /// # Errors
 /// When the cluster refuses, or the list cannot be written.
@@ -204,7 +204,7 @@ impl<'a> Catalog<'a> {
             std::iter::successors(Some(show.price), |price| Some(price * 4 / 5 / 100 * 100))
                 .take(plan.levels)
                 .collect();
-        let doors_before_minutes = match show.category.as_str() {
+        let doors_before_minutes: i64 = match show.category.as_str() {
             "club" => 0,
             "theatre" | "classical" => 45,
             _ => 90,
@@ -237,7 +237,7 @@ impl<'a> Catalog<'a> {
             "orphan_rule": show.category == "theatre" && show.sold_percent == 0,
             "series": show.series,
             "currency": venue.currency,
-            "pricing": show.follows_demand.then(|| pricing(show, &prices, now, start)),
+            "pricing": show.pricing.policies(&prices, start - doors_before_minutes.minutes()),
             "prices": prices,
         });
         let key = key("event", &format!("{} {start} {now}", show.name));
@@ -342,26 +342,6 @@ fn chart(name: &str, areas: &[(String, u32)]) -> Value {
         "categories": {"list": levels},
         "subChart": {"generalAdmissionAreas": areas},
     })
-}
-
-/// Policies for prices that follow demand, much faster than in a real sale. The simulated buyers
-/// start ahead of the curve and are a little slower, so prices rise at first, and fall after about
-/// 40 minutes.
-fn pricing(show: &Show, prices: &[u64], now: Timestamp, start: Timestamp) -> Vec<Value> {
-    let points = [(now, show.sold_percent / 2), (now + 80.minutes(), 75), (start, 100)];
-    let curve = points.map(|(at, percent)| json!({"at": at, "sold_bps": percent * 100}));
-    let policy = |&price: &u64| {
-        json!({
-            "type": "demand",
-            "curve": curve,
-            "floor": (price * 3 / 4).next_multiple_of(100),
-            "ceiling": (price * 3 / 2).next_multiple_of(100),
-            "step_max": (price / 50).max(100),
-            "interval_s": 20,
-            "gain_bps": 2000,
-        })
-    };
-    prices.iter().map(policy).collect()
 }
 
 /// The idempotency key for creating something with this name.

@@ -7,6 +7,7 @@
 use super::{Event, EventStatus, RefundPolicy, RefundWho};
 use crate::level::Level;
 use crate::model::orders::ExchangeTerms;
+use crate::model::pricing::Policy;
 use crate::time::{Millis, Timestamp};
 
 /// The time that a buyer has to complete an exchange before the doors open.
@@ -66,13 +67,22 @@ impl Event {
     /// The fixed times that follow the start. The terms of a cancelled event are final.
     fn moving_times(&mut self) -> impl Iterator<Item = &mut Timestamp> {
         let can_change = self.status != EventStatus::Cancelled;
-        let moves_refunds = self.status == EventStatus::Draft || self.terms.moves.is_some();
+        let is_draft = self.status == EventStatus::Draft;
+        let moves_refunds = is_draft || self.terms.moves.is_some();
         let in_terms = [
             self.terms.entry.transfer_until.as_mut(),
             self.terms.refunds.until.as_mut().filter(|_| moves_refunds),
             self.terms.exchange.as_mut().and_then(|terms| terms.until.as_mut()),
         ];
-        in_terms.into_iter().flatten().filter(move |_| can_change).chain(self.sales_end.as_mut())
+        // After publishing, the event's group has the tiers: see `SeatCommand::SetDates`.
+        let tier_ends =
+            self.terms.pricing.iter_mut().filter(move |_| is_draft).flat_map(Policy::tier_ends_mut);
+        in_terms
+            .into_iter()
+            .flatten()
+            .filter(move |_| can_change)
+            .chain(self.sales_end.as_mut())
+            .chain(tier_ends)
     }
 
     pub fn due(&self, deadline: Deadline) -> Due {

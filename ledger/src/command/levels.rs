@@ -10,6 +10,7 @@ use super::{
 use crate::level::Level;
 use crate::model::backup::BackupCommand;
 use crate::model::members::MemberCommand;
+use crate::model::pricing::Policy;
 use crate::model::promos::PromoAction;
 use crate::model::queue::QueueAction;
 use crate::model::tickets::TicketAction;
@@ -31,8 +32,10 @@ macro_rules! levels {
 
 levels!(SeatCommand {
     1: PlanChunk Extend Release PayBegin PayFail PayUnknown Captured Void
-       Reprice SetPolicy SetCapacity SetTypes OutboxAck Pulse Raise;
+       Reprice SetCapacity SetTypes OutboxAck Pulse Raise;
+    2: SetDates;
 } else {
+    Self::SetPolicy { policy, .. } => policy.level(),
     Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. } => terms.level(),
     Self::Hold { replaces, .. } => second_if(replaces.is_some()),
     Self::Confirm { tender, .. } => second_if(tender.is_some()),
@@ -119,7 +122,15 @@ levels!(IncidentKind { 1: RefundFailed Dispute; 2: ExchangeRefused; });
 impl SaleTerms {
     /// The feature level that a command with these terms needs.
     pub fn level(&self) -> Level {
-        second_if(self.exchange.is_some() || self.moves.is_some())
+        let own = second_if(self.exchange.is_some() || self.moves.is_some());
+        self.pricing.iter().map(Policy::level).fold(own, Level::max)
+    }
+}
+
+impl Policy {
+    /// The feature level that a command with this policy needs.
+    pub fn level(&self) -> Level {
+        second_if(self.needs_dates() || self.tiers().iter().any(|tier| tier.name.is_some()))
     }
 }
 

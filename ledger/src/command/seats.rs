@@ -8,7 +8,7 @@ use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketI
 use crate::level::Level;
 use crate::model::orders::{Actor, Exchange, Tender};
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
-use crate::model::pricing::Policy;
+use crate::model::pricing::{Policy, SaleDates};
 use crate::model::promos::PromoAction;
 use crate::model::ticket_types::TypeNumber;
 use crate::model::tickets::TicketAction;
@@ -293,6 +293,17 @@ pub enum SeatCommand {
         /// The event's start, for comparing deadlines of refunds.
         #[n(2)]
         start: Timestamp,
+    },
+    /// Take the dates on which prices depend. Has no effect unless their version is newer.
+    #[n(28)]
+    SetDates {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        dates: SaleDates,
+        /// The old and the new end of each tier, because the ledger knows no time zones.
+        #[n(2)]
+        moved: Vec<(Timestamp, Timestamp)>,
     },
     /// Change the number of places in an area. Only free places can be removed.
     #[n(25)]

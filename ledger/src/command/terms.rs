@@ -1,5 +1,6 @@
 //! The terms of a sale, and their validation.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -8,7 +9,7 @@ use super::{BlockAction, Due, RefundPolicy};
 use crate::limits::{BLOCKED_RANGES_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
 use crate::model::invalid_field::InvalidField;
 use crate::model::orders::{ExchangeTerms, TaxRate};
-use crate::model::pricing::{Policy, invalid_policies_field};
+use crate::model::pricing::{Policy, SaleDates, invalid_policies_field};
 use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice, invalid_types_field};
 use crate::model::tickets::EntryTerms;
 use crate::money::Currency;
@@ -87,6 +88,12 @@ pub struct SaleTerms {
     /// event's group, from feature level 2.
     #[n(20)]
     pub refunds_opened_at: Option<Timestamp>,
+    /// When the sale first opened, or will. Set only by the event's group, from feature level 2.
+    #[n(21)]
+    pub opened_at: Option<Timestamp>,
+    /// Set only by the event's group, and current only while a price policy needs them.
+    #[n(22)]
+    pub dates: Option<Box<SaleDates>>,
 }
 
 impl SaleTerms {
@@ -113,6 +120,8 @@ impl SaleTerms {
             exchange: None,
             moves: None,
             refunds_opened_at: None,
+            opened_at: None,
+            dates: None,
             blocked: Vec::new(),
         }
     }

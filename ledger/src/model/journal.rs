@@ -123,8 +123,7 @@ mod tests {
             smoothed_held_before: 1500,
             carry: 0,
         };
-        let policy =
-            Policy::Tiers(vec![Tier { places: 4, price: 80 }, Tier { places: 0, price: 90 }]);
+        let policy = Policy::Tiers(vec![Tier::new(4, 80), Tier::new(0, 90)]);
         let causes = [
             PriceCause::Demand(inputs),
             PriceCause::TierExhausted { tier: 1, taken: 4 },
@@ -132,8 +131,15 @@ mod tests {
             PriceCause::Policy { policy, taken: 4, reason: "slow".into(), price: None },
         ];
         let changes = (1_u32..).zip(causes).map(|(number, cause)| {
-            let change =
-                PriceChange { version: number, at: Timestamp(900), from: 80, to: 90, cause };
+            let change = PriceChange {
+                version: number,
+                at: Timestamp(900),
+                from: 80,
+                to: 90,
+                cause,
+                scarcity: None,
+                tier_start: None,
+            };
             (
                 number,
                 Change::Price {

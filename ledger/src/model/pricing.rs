@@ -2,65 +2,47 @@
 //! from which anybody can verify it. Integers only. The effects on a sale are in
 //! `seats/booking/prices.rs` and `reprice.rs`.
 //!
-//! ```text
-//!  fixed    the price does not change
-//!  tiers    the first N places have one price, the next ones another;
-//!           released places reopen their tier after a pause
-//!  demand   p' = clamp(p + clamp(p * gain * clamp(s - s*(t), band), step), floor, ceiling)
-//!           s   share of the places that are sold or count as sold
-//!           s*  share that should be sold by now: a curve, linear between its points
-//!           p'  is rounded to the policy's unit, and the rest is carried to the next step
-//! ```
 //! Only a correction by staff moves a price out of its bounds, and a price never depends on the
 //! buyer.
 
 mod curve;
+mod demand;
+mod scarcity;
 mod simulate;
+mod tiers;
 mod trail;
 
 pub use curve::CurvePoint;
-pub use simulate::{SalePoint, Simulated, Simulation, simulate};
+pub use demand::{Demand, GAIN_MAX, HELD_WEIGHT, INTERVAL_RANGE, Inputs, PriceStep};
+pub use scarcity::{Scarcity, ScarcityInputs, default_unit};
+pub use simulate::{Pace, SalePoint, Simulated, SimulatedSale, Simulation, simulate};
+pub use tiers::{TIER_NAME_CHARS_MAX, TIERS_MAX, Tier, TierStart, tier_of};
 pub use trail::{PriceCause, PriceChange, Trail};
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::ops::RangeInclusive;
 
-use crate::limits::PRICE_MAX;
 use crate::model::invalid_field::InvalidField;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumDiscriminants, EnumString, IntoStaticStr, VariantNames};
 
-/// The most tiers of a level.
-pub const TIERS_MAX: usize = 20;
-
 /// The most points of a curve.
 pub const CURVE_POINTS_MAX: usize = 64;
 
-/// The shortest and the longest interval between two price steps.
-pub const INTERVAL_RANGE: RangeInclusive<Millis> =
-    Millis::from_secs(1)..=Millis::from_mins(7 * 24 * 60);
-
-/// When places of an exhausted tier are released, the tier reopens no sooner than this after the
-/// last price change. So holding and releasing seats cannot make the price oscillate.
-pub const TIER_REOPEN_DELAY: Millis = Millis::from_mins(1);
+/// A tier reopens, and a price by scarcity falls, no sooner than this after the last price change.
+/// So holding and releasing seats cannot make the price oscillate.
+pub const FALL_DELAY: Millis = Millis::from_mins(1);
 
 /// The most price changes that are kept of a level. Only the combined result of older ones is kept.
 pub const CHANGES_MAX: usize = 2_000;
-
-/// The most held seats of one account that count when a price follows demand.
-pub const HELD_WEIGHT: u32 = 2;
 
 /// 100 % in parts per million.
 pub const PPM: u64 = 1_000_000;
 
 /// 100 % in basis points.
 pub const BPS: u32 = 10_000;
-
-/// The highest `gain_bps`: ten times the deviation.
-pub const GAIN_MAX: u32 = 100_000;
 
 /// How the price of a level changes.
 #[derive(
@@ -75,167 +57,34 @@ pub enum Policy {
     #[default]
     #[n(0)]
     Fixed,
-    /// The price depends on the number of places that are taken.
+    /// The price depends on the number of places that are taken, and on the time.
     #[n(1)]
     Tiers(#[n(0)] Vec<Tier>),
-    /// The price follows the progress of sales.
+    /// Deprecated: the price takes steps towards a curve of sales.
     #[n(2)]
     Demand(#[n(0)] Demand),
+    /// The price is higher the fewer places are left, compared with a plan.
+    #[n(3)]
+    Scarcity(#[n(0)] Scarcity),
 }
 
-/// A number of places at one price.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct Tier {
-    /// The number of places, at least 1; 0 for the last tier, which has all remaining places.
-    #[n(0)]
-    pub places: u32,
-    /// In minor units.
-    #[n(1)]
-    pub price: u64,
-}
-
-/// The terms of a price that follows demand.
+/// The dates of an event on which its prices depend, copied from the catalog.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct Demand {
-    /// The share that should be sold at each time, ascending.
+pub struct SaleDates {
+    /// The version of the event that has them.
     #[n(0)]
-    pub curve: Vec<CurvePoint>,
-    /// The lowest price, in minor units; at least 1.
+    pub version: u64,
+    /// The start to which the ends of tiers belong. An undated event keeps its last one.
     #[n(1)]
-    pub floor: u64,
-    /// The highest price, in minor units.
+    pub start: Timestamp,
+    /// The IANA name of the venue's time zone.
     #[n(2)]
-    pub ceiling: u64,
-    /// The largest change in one step, in minor units; at least 1.
+    pub zone: String,
     #[n(3)]
-    pub step_max: u64,
-    /// The least time between two steps.
+    pub is_undated: bool,
+    /// `None` while it waits for a new date.
     #[n(4)]
-    pub interval: Millis,
-    /// The relative price change for a deviation from the curve, in basis points: at 10,000, each
-    /// step raises the price by 5 % while sales are 5 % ahead of the curve.
-    #[n(5)]
-    pub gain_bps: u32,
-    /// The largest deviation that counts, in basis points.
-    #[n(6)]
-    pub band_bps: u32,
-    /// Every step ends at a multiple of this, in minor units; 1 to `step_max`.
-    #[n(7)]
-    pub unit: u64,
-}
-
-/// The inputs of a price step, besides the time and the previous price.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct Inputs {
-    /// Free, held and sold places.
-    #[n(0)]
-    pub capacity: u32,
-    #[n(1)]
-    pub sold: u32,
-    /// The number of sold places at the previous step.
-    #[n(2)]
-    pub sold_before: u32,
-    /// The time of the previous step.
-    #[n(3)]
-    pub since: Timestamp,
-    /// Places that are held or being paid, counting at most [`HELD_WEIGHT`] per account.
-    #[n(4)]
-    pub held: u32,
-    /// The smoothed number of held places at the previous step, in thousandths.
-    #[n(5)]
-    pub smoothed_held_before: u64,
-    /// The [`PriceStep::carry`] of the previous step.
-    #[n(6)]
-    pub carry: i64,
-}
-
-/// The result of a price step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PriceStep {
-    /// The new price, in minor units.
-    pub price: u64,
-    /// The change that rounding has held back, in minor units: less than a unit, up or down. The
-    /// next step adds it, so that small changes add up.
-    pub carry: i64,
-    /// The smoothed number of held places, in thousandths: three quarters of the previous value
-    /// plus a quarter of the current number.
-    pub smooth: u64,
-    /// The share of places that are sold or count as sold, in parts per million.
-    pub share: u64,
-    /// The share that should be sold, in parts per million.
-    pub target: u64,
-}
-
-impl Inputs {
-    /// The smoothed number of held places, in thousandths.
-    pub fn smooth(&self) -> u64 {
-        let before = u128::from(self.smoothed_held_before);
-        ((before * 3 + u128::from(self.held) * 1000) / 4).min(u128::from(u32::MAX) * 1000) as u64
-    }
-
-    /// The share of places that are sold or count as sold, in parts per million.
-    pub fn share(&self) -> u64 {
-        if self.capacity == 0 {
-            return 0;
-        }
-        let taken = u128::from(self.sold) * 1000 + u128::from(self.smooth());
-        (taken * 1000 / u128::from(self.capacity)).min(u128::from(PPM)) as u64
-    }
-}
-
-impl Demand {
-    /// The share that should be sold at this time, in parts per million.
-    pub fn target(&self, at: Timestamp) -> u64 {
-        curve::at(&self.curve, at)
-    }
-
-    /// Calculates one price step. The price rises only if places were sold since the previous step,
-    /// so holding and releasing seats cannot raise it.
-    pub fn step(&self, price: u64, at: Timestamp, inputs: &Inputs) -> PriceStep {
-        let share = inputs.share();
-        let target = self.target(at);
-        let band = i128::from(self.band_bps.min(BPS)) * i128::from(PPM) / i128::from(BPS);
-        let mut deviation = (i128::from(share) - i128::from(target)).clamp(-band, band);
-        if inputs.capacity == 0 || (deviation > 0 && inputs.sold <= inputs.sold_before) {
-            deviation = 0;
-        }
-
-        let gain = i128::from(self.gain_bps.min(GAIN_MAX));
-        let price = i128::from(price.min(PRICE_MAX));
-        let most = i128::from(self.step_max.min(PRICE_MAX));
-        let change = price * deviation * gain / (i128::from(PPM) * i128::from(BPS));
-        let change = (change + i128::from(inputs.carry)).clamp(-most, most);
-        let floor = i128::from(self.floor.min(PRICE_MAX));
-        let ceiling = i128::from(self.ceiling.min(PRICE_MAX)).max(floor);
-        let exact = (price + change).clamp(floor, ceiling);
-
-        // Rounding towards the old price keeps the step within its size and the bounds.
-        let unit = i128::from(self.unit.max(1));
-        let rounded = if exact >= price {
-            (exact / unit * unit).max(price)
-        } else {
-            ((exact + unit - 1) / unit * unit).min(price)
-        };
-        PriceStep {
-            price: rounded as u64,
-            carry: (exact - rounded) as i64,
-            smooth: inputs.smooth(),
-            share,
-            target,
-        }
-    }
-}
-
-/// The index of the current tier for this number of taken places.
-pub fn tier_of(tiers: &[Tier], taken: u32) -> u16 {
-    let mut upto = 0_u32;
-    for (number, tier) in (0_u16..).zip(tiers) {
-        upto = upto.saturating_add(tier.places);
-        if tier.places == 0 || taken < upto {
-            return number;
-        }
-    }
-    tiers.len().saturating_sub(1) as u16
+    pub sales_end: Option<Timestamp>,
 }
 
 /// The lowest and the highest price, in minor units.
@@ -261,24 +110,65 @@ impl Policy {
                 }
             }
             Self::Demand(demand) => PriceRange { min: demand.floor, max: demand.ceiling },
+            Self::Scarcity(scarcity) => scarcity.bounds(),
         }
     }
 
-    /// The first price under this policy, in minor units, for a level with this price and this
-    /// number of taken places.
-    pub fn opening_price(&self, price: u64, taken: u32) -> u64 {
+    /// The first price under this policy, in minor units, for a level with this price.
+    pub fn opening_price(&self, price: u64) -> u64 {
+        self.price_for(price, TierStart::default(), 0, None)
+    }
+
+    /// The price that follows from the state of a sale, in minor units. Tiers use `start` and
+    /// `taken`. Scarcity uses `inputs`, which are `None` before the opening.
+    pub(crate) fn price_for(
+        &self,
+        current: u64,
+        start: TierStart,
+        taken: u32,
+        inputs: Option<ScarcityInputs>,
+    ) -> u64 {
         match self {
-            Self::Fixed => price,
-            Self::Tiers(tiers) => {
-                tiers.get(usize::from(tier_of(tiers, taken))).map_or(price, |tier| tier.price)
+            Self::Fixed => current,
+            Self::Tiers(tiers) => tiers
+                .get(usize::from(tier_of(tiers, start, taken)))
+                .map_or(current, |tier| tier.price),
+            Self::Demand(demand) => current.max(demand.floor).min(demand.ceiling.max(demand.floor)),
+            Self::Scarcity(scarcity) => {
+                inputs.map_or(scarcity.base, |inputs| scarcity.price(current, &inputs))
             }
-            Self::Demand(demand) => price.max(demand.floor).min(demand.ceiling.max(demand.floor)),
         }
     }
 
-    /// Stretches the curve of a policy by demand, so that it runs between these times.
+    /// Makes a price that staff entered the base of a policy by scarcity. Others stay as they are.
+    pub fn set_base(&mut self, price: u64) {
+        if let Self::Scarcity(scarcity) = self {
+            scarcity.base = price;
+        }
+    }
+
+    /// Empty for other kinds of policy.
+    pub fn tiers(&self) -> &[Tier] {
+        if let Self::Tiers(tiers) = self { tiers } else { &[] }
+    }
+
+    /// The times at which its tiers end.
+    pub(crate) fn tier_ends_mut(&mut self) -> impl Iterator<Item = &mut Timestamp> {
+        let tiers = if let Self::Tiers(tiers) = self { tiers.as_mut_slice() } else { &mut [] };
+        tiers.iter_mut().filter_map(|tier| tier.until.as_mut())
+    }
+
+    /// Whether it depends on the event's [`SaleDates`].
+    pub fn needs_dates(&self) -> bool {
+        matches!(self, Self::Scarcity(_)) || self.tiers().iter().any(|tier| tier.until.is_some())
+    }
+
+    /// Stretches the policy's curve, if it has one, so that it runs between these times.
     pub fn fit_curve(&mut self, from: Timestamp, until: Timestamp) {
-        let Self::Demand(Demand { curve, .. }) = self else { return };
+        let (Self::Demand(Demand { curve, .. }) | Self::Scarcity(Scarcity { curve, .. })) = self
+        else {
+            return;
+        };
         let Some((first, last)) =
             curve.first().zip(curve.last()).map(|(first, last)| (first.at.0, last.at.0))
         else {
@@ -291,21 +181,14 @@ impl Policy {
         }
     }
 
-    /// The index of the current tier for this number of taken places; 0 without tiers.
-    pub fn tier(&self, taken: u32) -> u16 {
-        match self {
-            Self::Tiers(tiers) => tier_of(tiers, taken),
-            _ => 0,
-        }
-    }
-
     /// The first invalid field, as a JSON pointer relative to the policy, and a description. With a
     /// price, also checks whether the policy can start from it.
     pub fn invalid_field(&self, price: Option<u64>) -> Option<InvalidField> {
         match self {
             Self::Fixed => None,
-            Self::Tiers(tiers) => invalid_tiers_field(tiers, price),
-            Self::Demand(demand) => invalid_demand_field(demand, price),
+            Self::Tiers(tiers) => tiers::invalid_field(tiers, price),
+            Self::Demand(demand) => demand::invalid_field(demand, price),
+            Self::Scarcity(scarcity) => scarcity.invalid_field(price),
         }
     }
 }
@@ -332,71 +215,6 @@ pub fn invalid_policies_field(policies: &[Policy], prices: &[u64]) -> Option<Inv
 
 fn found(pointer: impl Into<String>, detail: impl Into<String>) -> Option<InvalidField> {
     Some(InvalidField::new(pointer, detail))
-}
-
-fn invalid_tiers_field(tiers: &[Tier], price: Option<u64>) -> Option<InvalidField> {
-    if tiers.is_empty() || tiers.len() > TIERS_MAX {
-        return found("/tiers", format!("1 to {TIERS_MAX} tiers are allowed"));
-    }
-    let last = tiers.len() - 1;
-    for (number, tier) in tiers.iter().enumerate() {
-        if tier.price > PRICE_MAX {
-            return found(
-                format!("/tiers/{number}/price"),
-                format!("at most {PRICE_MAX} minor units"),
-            );
-        }
-        if (tier.places == 0) != (number == last) {
-            return found(
-                format!("/tiers/{number}/places"),
-                "every tier except the last must have a number of places; the last tier \
-                 takes the rest",
-            );
-        }
-    }
-    match price {
-        Some(price) if tiers.first().is_some_and(|first| first.price != price) => {
-            found("/tiers/0/price", "the first tier must have the price of the level")
-        }
-        _ => None,
-    }
-}
-
-fn invalid_demand_field(demand: &Demand, price: Option<u64>) -> Option<InvalidField> {
-    let (shortest, longest) = INTERVAL_RANGE.into_inner();
-    if demand.floor == 0 || demand.floor > PRICE_MAX {
-        return found("/floor", format!("1 to {PRICE_MAX} minor units"));
-    }
-    if demand.ceiling < demand.floor || demand.ceiling > PRICE_MAX {
-        return found(
-            "/ceiling",
-            "must not be below the floor, and at most 1,000,000,000,000 minor units",
-        );
-    }
-    if demand.step_max == 0 || demand.step_max > PRICE_MAX {
-        return found("/step_max", format!("1 to {PRICE_MAX} minor units"));
-    }
-    if demand.unit == 0 || demand.unit > demand.step_max.min(demand.ceiling - demand.floor).max(1) {
-        return found("/unit", "at least 1, and at most step_max and the ceiling minus the floor");
-    }
-    if demand.interval < shortest || demand.interval > longest {
-        return found("/interval_s", "from 1 second to 7 days");
-    }
-    if demand.gain_bps == 0 || demand.gain_bps > GAIN_MAX {
-        return found("/gain_bps", format!("from 1 to {GAIN_MAX} basis points"));
-    }
-    if demand.band_bps == 0 || demand.band_bps > BPS {
-        return found("/band_bps", format!("from 1 to {BPS} basis points"));
-    }
-    if let Some(InvalidField { pointer, detail }) = curve::invalid_field(&demand.curve) {
-        return found(format!("/curve{pointer}"), detail);
-    }
-    match price {
-        Some(price) if price < demand.floor || price > demand.ceiling => {
-            found("/floor", "the price of the level must be between floor and ceiling")
-        }
-        _ => None,
-    }
 }
 
 #[cfg(test)]

@@ -186,6 +186,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::PayUnknown { .. }
         | SeatCommand::Captured { .. }
         | SeatCommand::Reprice { .. }
+        | SeatCommand::SetDates { .. }
         | SeatCommand::SetTerms { .. }
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
@@ -249,6 +250,9 @@ impl SeatLedger {
                     changes,
                 };
                 let decided = run(&mut tx, command);
+                if decided.is_ok() {
+                    tx.advance_prices();
+                }
                 tx.offer_seats();
                 decided.unwrap_or_else(refused)
             }
@@ -304,6 +308,7 @@ impl SeatLedger {
             | SeatCommand::Ticket { .. }
             | SeatCommand::Promo { .. }
             | SeatCommand::Reprice { .. }
+            | SeatCommand::SetDates { .. }
             | SeatCommand::SetPolicy { .. }
             | SeatCommand::SetTerms { .. }
             | SeatCommand::SetCapacity { .. }

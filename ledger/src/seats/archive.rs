@@ -102,6 +102,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::Block { .. }
         | SeatCommand::Reservation { .. }
         | SeatCommand::Reprice { .. }
+        | SeatCommand::SetDates { .. }
         | SeatCommand::SetPolicy { .. }
         | SeatCommand::SetCapacity { .. }
         | SeatCommand::SetTypes { .. }

@@ -125,6 +125,7 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
         | SeatCommand::Captured { .. }
         | SeatCommand::Reprice { .. }
         | SeatCommand::SetTerms { .. }
+        | SeatCommand::SetDates { .. }
         | SeatCommand::SetTypes { .. }
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse

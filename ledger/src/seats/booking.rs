@@ -12,6 +12,7 @@ pub mod hold;
 pub mod lifecycle;
 pub mod persons;
 mod presale;
+mod price_dates;
 pub mod prices;
 mod promo_codes;
 pub mod promos;

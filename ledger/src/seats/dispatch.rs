@@ -63,6 +63,7 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         SeatCommand::SetTerms { terms, start, .. } => {
             Ok(Reply::first(tx.correct_terms(terms, *start)))
         }
+        SeatCommand::SetDates { dates, moved, .. } => Ok(Reply::first(tx.set_dates(dates, moved))),
         SeatCommand::SetCapacity { area, capacity, .. } => new(tx.set_capacity(*area, *capacity)),
         SeatCommand::SetTypes { hold, user, types, bounds, .. } => {
             new(tx.set_types(*hold, *user, types, bounds))

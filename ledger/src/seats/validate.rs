@@ -45,6 +45,7 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::Promo { event, .. }
         | SeatCommand::Reprice { event, .. }
         | SeatCommand::SetTerms { event, .. }
+        | SeatCommand::SetDates { event, .. }
         | SeatCommand::SetCapacity { event, .. }
         | SeatCommand::SetTypes { event, .. }
         | SeatCommand::SetPolicy { event, .. } => Some(*event),
@@ -138,6 +139,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::PlanChunk(_)
         | SeatCommand::SetSale { .. }
         | SeatCommand::Reprice { .. }
+        | SeatCommand::SetDates { .. }
         | SeatCommand::Archive(_)
         | SeatCommand::Pulse
         | SeatCommand::Raise(_) => Ok(()),

@@ -132,10 +132,13 @@ pub fn apply_recorded(
     ledger.apply(at, command, changes)
 }
 
-/// A ledger with an event on this plan that is not on sale yet.
+/// A ledger with an event on this plan that is not on sale yet. It has the feature level that the
+/// price policies need.
 pub fn published(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
     let mut ledger = SeatLedger::default();
-    for command in provision(plan, terms) {
+    let pricing = SaleTerms { pricing: terms.pricing.clone(), ..self::terms() };
+    let raise = (pricing.level() > ledger.level()).then(|| SeatCommand::Raise(pricing.level()));
+    for command in raise.into_iter().chain(provision(plan, terms)) {
         let reply = apply_recorded(&mut ledger, START, &command, &mut Vec::new());
         assert_eq!(reply.outcome, SeatOutcome::Done);
     }

@@ -19,6 +19,7 @@ mod queue_random;
 mod random;
 mod render;
 mod retries;
+mod revenue;
 mod rounds;
 mod script;
 mod staff;

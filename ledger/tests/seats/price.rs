@@ -2,20 +2,29 @@
 //!
 //! Policies: `fixed`, `tiers:5=5000,3=6000,rest=7000`,
 //! `demand:0s=0,100s=10000/floor=100/ceiling=200/step=10/every=10/gain=10000/band=2000` (missing
-//! parts are as in [`demand`]).
+//! parts are as in [`demand`]), `scarcity:base=4000/floor=2000/ceiling=8000/unit=100/0s=0,9d=500`
+//! (see [`scarcity`]). A tier can have a name and an end: `Early/5/100s=5000`, `100s=5000`.
 //!
 //! Commands: `reprice 0 [version=N] [from=N]` (default: the current version and price),
-//! `policy 0 fixed [price=N] [reason=because]`.
+//! `policy 0 fixed [price=N] [reason=because]`,
+//! `dates v=1 start=90d [end=80d] [undated] [moved=10s:20s+30s:40s]`.
+//!
+//! Queries: `ends 0` (the times of the tiers), `entered 0` (the price that staff entered, and that
+//! of a copy).
 
+use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::ids::{EventId, Request};
+use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{
-    CurvePoint, Demand, Policy, PriceCause, PriceChange, PriceRange, Tier,
+    CurvePoint, Demand, Policy, PriceCause, PriceChange, PriceRange, SaleDates, Scarcity, Tier,
+    default_unit,
 };
-use boxoffice_ledger::seats::{EventSale, PriceView};
-use boxoffice_ledger::time::Millis;
+use boxoffice_ledger::seats::{EventSale, PriceView, SeatLedger};
+use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::render;
-use crate::script::moment;
+use crate::script::{Words, moment, repeated};
 
 /// The target is to sell everything within 1,000 seconds. The gain is 1.
 pub fn demand() -> Demand {
@@ -38,16 +47,8 @@ pub fn policy(text: &str) -> Policy {
     let (kind, rest) = text.split_once(':').unwrap_or((text, ""));
     match kind {
         "fixed" => Policy::Fixed,
-        "tiers" => {
-            let tiers = rest.split(',').map(|tier| {
-                let (places, price) = tier.split_once('=').unwrap();
-                Tier {
-                    places: if places == "rest" { 0 } else { places.parse().unwrap() },
-                    price: price.parse().unwrap(),
-                }
-            });
-            Policy::Tiers(tiers.collect())
-        }
+        "tiers" => Policy::Tiers(rest.split(',').map(tier).collect()),
+        "scarcity" => Policy::Scarcity(scarcity(rest)),
         "demand" => {
             let mut demand = demand();
             for part in rest.split('/').filter(|part| !part.is_empty()) {
@@ -69,6 +70,36 @@ pub fn policy(text: &str) -> Policy {
     }
 }
 
+fn tier(text: &str) -> Tier {
+    let (parts, price) = text.split_once('=').unwrap();
+    let mut tier = Tier::new(0, price.parse().unwrap());
+    for part in parts.split('/').filter(|part| *part != "rest") {
+        match part.parse() {
+            Ok(places) => tier.places = places,
+            Err(_) if part.starts_with(char::is_numeric) => tier.until = Some(moment(part)),
+            Err(_) => tier.name = Some(repeated(part)),
+        }
+    }
+    tier
+}
+
+/// Without parts, it is the default policy for a price of 40 and a ceiling of 80.
+pub fn scarcity(text: &str) -> Scarcity {
+    let text = text.replace('/', " ");
+    let words = Words::of(&text);
+    let base = words.number("base").unwrap_or(4000);
+    let floor = words.number("floor");
+    let ceiling = words.number("ceiling").unwrap_or(8000);
+    let curve = text.split(' ').filter(|part| part.starts_with(char::is_numeric));
+    Scarcity {
+        base,
+        floor,
+        ceiling,
+        unit: words.number("unit").unwrap_or(default_unit(floor.unwrap_or(base), ceiling)),
+        curve: curve.flat_map(|curve| curve.split(',')).map(point).collect(),
+    }
+}
+
 fn point(text: &str) -> CurvePoint {
     let (at, sold) = text.split_once('=').unwrap();
     CurvePoint { at: moment(at), sold_bps: sold.parse().unwrap() }
@@ -76,6 +107,64 @@ fn point(text: &str) -> CurvePoint {
 
 pub fn level(text: &str) -> LevelIndex {
     LevelIndex(text.parse().unwrap())
+}
+
+pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
+    if words.plain[0] == "dates" {
+        return set_dates(words);
+    }
+    let event = words.event();
+    let level = level(words.plain[1]);
+    if words.plain[0] == "policy" {
+        let text = words.plain.get(2).map_or_else(|| words.get("is").unwrap(), |text| *text);
+        let reason = words.get("reason").map_or_else(|| "because".into(), repeated);
+        let price = words.number("price");
+        return SeatCommand::SetPolicy {
+            request,
+            event,
+            level,
+            policy: policy(text),
+            reason,
+            price,
+        };
+    }
+
+    let now = sale.price_view(level).map_or((0, 0), |view| (view.version, view.price));
+    let version = words.number("version").map_or(now.0, |version| version as u32);
+    SeatCommand::Reprice { event, level, version, from: words.number("from").unwrap_or(now.1) }
+}
+
+pub fn set_dates(words: &Words<'_>) -> SeatCommand {
+    let start = moment(words.get("start").unwrap());
+    let is_undated = words.has("undated");
+    let dates = SaleDates {
+        version: words.number("v").unwrap(),
+        start,
+        zone: "UTC".into(),
+        is_undated,
+        sales_end: (!is_undated).then(|| words.get("end").map_or(start, moment)),
+    };
+    let moves = words.get("moved").unwrap_or_default().split_terminator('+');
+    let moved = moves
+        .map(|text| text.split_once(':').unwrap())
+        .map(|(old, new)| (moment(old), moment(new)));
+    SeatCommand::SetDates { event: words.event(), dates, moved: moved.collect() }
+}
+
+/// What the worker would propose first at this time.
+pub fn due_step(ledger: &SeatLedger, event: EventId, now: Timestamp) -> Option<SeatCommand> {
+    let due = ledger.event(event)?.due_steps(now, ledger.level()).find(|due| due.at <= now)?;
+    Some(SeatCommand::Reprice { event, level: due.level, version: due.version, from: due.from })
+}
+
+pub fn tier_ends(view: &PriceView) -> String {
+    let Policy::Tiers(tiers) = &view.policy else { return "nothing".into() };
+    tiers.iter().filter_map(|tier| tier.until).map(render::time).collect::<Vec<_>>().join(" ")
+}
+
+pub fn entered(sale: &EventSale, level: LevelIndex) -> String {
+    let copied = sale.current_terms().prices[usize::from(level.0)];
+    format!("{} copy={copied}", sale.price_view(level).unwrap().entered_price)
 }
 
 /// A level's price, its bounds, and its taken places.
@@ -115,6 +204,12 @@ pub fn change(change: &PriceChange) -> String {
         }
         PriceCause::TierExhausted { tier, taken } => format!("exhausted tier={tier} taken={taken}"),
         PriceCause::TierReopened { tier, taken } => format!("reopened tier={tier} taken={taken}"),
+        PriceCause::TierEnded { tier, taken } => format!("ended tier={tier} taken={taken}"),
+        PriceCause::Rescheduled { .. } => "rescheduled".into(),
+        PriceCause::Scarcity => {
+            let inputs = change.scarcity.unwrap();
+            format!("sold={} of={}", inputs.sold, inputs.capacity)
+        }
         PriceCause::Policy { policy, taken, reason, .. } => {
             format!("{} taken={taken} {reason}", policy.into_str())
         }

@@ -9,9 +9,10 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::plan::{AreaIndex, LevelIndex, SeatIndex};
-use boxoffice_ledger::model::pricing::{Demand, Policy, PriceChange, Tier, Trail};
+use boxoffice_ledger::model::pricing::{Demand, Policy, PriceCause, PriceChange, Tier, Trail};
 use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;
 
@@ -26,7 +27,7 @@ const SEATS: u32 = 17;
 /// Policies for a level at a price of 5,000. Some do not fit within the bounds of others.
 fn policy(number: u8) -> Policy {
     let tiers = |tiers: &[(u32, u64)]| {
-        Policy::Tiers(tiers.iter().map(|&(places, price)| Tier { places, price }).collect())
+        Policy::Tiers(tiers.iter().map(|&(places, price)| Tier::new(places, price)).collect())
     };
     match number {
         0 => Policy::Fixed,
@@ -40,6 +41,8 @@ fn policy(number: u8) -> Policy {
             interval: Millis::from_secs(1),
             ..price::demand()
         }),
+        7 => price::policy("scarcity:base=5000/floor=4500/ceiling=6000/0s=0,90000s=9000"),
+        8 => price::policy("tiers:Early/3/200s=5000,2/50000s=5500,Door=6000"),
         _ => Policy::Demand(Demand {
             floor: 1,
             ceiling: 9000,
@@ -55,7 +58,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
     let small = (
         0_u64..8,
         0_u64..3,
-        0_u8..7,
+        0_u8..9,
         prop::collection::btree_set(0..SEATS, 1..4),
         0_u32..4,
         any::<bool>(),
@@ -210,12 +213,22 @@ impl Run {
             _ => (),
         }
 
-        let before: Vec<u64> = self.ledger.event(event()).unwrap().prices();
+        let mut before: Vec<u64> = self.ledger.event(event()).unwrap().prices();
         let mut at = self.ledger.at().plus(Millis::from_secs(*pause));
         at.0 += 1;
         let mut changes = Vec::new();
         let reply = self.ledger.apply(at, &command, &mut changes);
         self.follow(&changes)?;
+        // A tier may end by time before the entry takes its seats.
+        let is_taking =
+            |change: &Change| matches!(change, Change::Hold { state: HoldState::Active, .. });
+        for change in changes.iter().take_while(|change| !is_taking(change)) {
+            if let Change::Price { level, change, .. } = change
+                && matches!(change.cause, PriceCause::TierEnded { .. })
+            {
+                before[usize::from(level.0)] = change.to;
+            }
+        }
         self.check_quote(&command, &reply, &before)?;
         Ok((reply, changes))
     }
@@ -314,8 +327,8 @@ proptest! {
     fn prices_stay_within_their_bounds_whatever_happens(
         entries in entries(200),
         cut in 0.0..1.0_f64,
-        first in 0_u8..6,
-        second in 0_u8..6,
+        first in 0_u8..9,
+        second in 0_u8..9,
     ) {
         let cut = (entries.len() as f64 * cut) as usize;
         let mut live = Run::new(first, second);
@@ -372,7 +385,7 @@ proptest! {
         };
         let policy = match kind {
             0 => Policy::Demand(demand),
-            1 => Policy::Tiers(vec![Tier { places: e, price: a }, Tier { places: f, price: b }]),
+            1 => Policy::Tiers(vec![Tier::new(e, a), Tier::new(f, b)]),
             _ => policy(kind),
         };
         let level = LevelIndex(level % 3);

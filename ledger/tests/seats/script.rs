@@ -16,6 +16,9 @@
 //! (default: a new key) and `body=2`. The actor is `user=1`, `staff=1`, or by default the system.
 //! `times=5` at the end of a line runs it five times; the last reply counts.
 //!
+//! `buy A1 Floor*3 [id=h1]` is a hold of user 1 and its payment. `worker` takes a price step, if
+//! one is due.
+//!
 //! `audited` before a command records it in the audit trail. `node hold ...` is a hold that arrives
 //! at a node: its reply, or `to the log`.
 //!
@@ -175,6 +178,12 @@ impl Script {
         if let Some(hold) = line.strip_prefix("node ") {
             return self.at_node(&Words::of(hold));
         }
+        if let Some(choice) = line.strip_prefix("buy ") {
+            return self.buy(choice);
+        }
+        if line.starts_with("worker") {
+            return self.run_price_worker(&Words::of(line));
+        }
 
         let words = Words::of(line.trim_start_matches("audited "));
         if let Some(reply) = self.ask(&words) {
@@ -187,13 +196,38 @@ impl Script {
 
     /// Also advances the clock to the line's time.
     pub fn parse(&mut self, line: &str, words: &Words<'_>) -> SeatCommand {
-        let at = words.get("at").map(|at| {
-            let seconds: f64 = at.strip_suffix('s').unwrap().parse().unwrap();
-            START.plus(Millis((seconds * 1000.0) as u64))
-        });
-        self.at = at.unwrap_or_else(|| self.at.plus(Millis::from_secs(1)));
+        self.advance(words);
         let command = self.command(words);
         if line.starts_with("audited ") { audited(user_id(9), command) } else { command }
+    }
+
+    fn advance(&mut self, words: &Words<'_>) {
+        self.at = words.get("at").map_or(self.at.plus(Millis::from_secs(1)), moment);
+    }
+
+    /// Holds, pays and confirms, all at the line's time.
+    fn buy(&mut self, choice: &str) -> String {
+        let id = Words::of(choice).get("id").map_or(self.next_key, number);
+        let reply = self.run(&format!("hold {choice} user=1 id=h{id}"));
+        let SeatOutcome::Hold(hold) = &self.outcome else { return reply };
+        let total = hold.total;
+        let at = render::time(self.at);
+        let mut reply = self.run(&format!("pay h{id} user=1 at={at}"));
+        if total > 0 {
+            reply = self.run(&format!("confirm o{id} p1 {total} at={at}"));
+        }
+        if reply.starts_with("confirmed") { format!("paid {total}") } else { reply }
+    }
+
+    /// Takes the first price step that is due, and returns its changes.
+    fn run_price_worker(&mut self, words: &Words<'_>) -> String {
+        self.advance(words);
+        let Some(step) = price::due_step(&self.ledger, self.event, self.at) else {
+            return "nothing".into();
+        };
+        assert_eq!(self.apply("worker", &step).outcome, SeatOutcome::Done);
+        self.changes.retain(|change| matches!(change, Change::Price { .. }));
+        self.run("changes")
     }
 
     /// Also checks the encodings and the invariants.
@@ -307,9 +341,11 @@ impl Script {
             "promos" => render::promos(sale),
             "allocations" => render::allocations(sale),
             "price" => price::view(&sale.price_view(price::level(name)).unwrap()),
+            "ends" => price::tier_ends(&sale.price_view(price::level(name)).unwrap()),
+            "entered" => price::entered(sale, price::level(name)),
             "history" => price::history(sale, price::level(name)),
             "due" => sale
-                .due_steps(self.ledger.at())
+                .due_steps(self.ledger.at(), self.ledger.level())
                 .map(|due| format!("{} {}", due.level.0, render::time(due.at)))
                 .collect::<Vec<_>>()
                 .join("; "),
@@ -452,7 +488,7 @@ impl Script {
             "reseat" => SeatCommand::Ticket { request, event, action: self.seat_change(words) },
             "raise" => SeatCommand::Raise(Level::newest()),
             "pulse" => SeatCommand::Pulse,
-            "reprice" | "policy" => self.price(words, request),
+            "reprice" | "policy" | "dates" => price::command(self.sale(), words, request),
             "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {
                 SeatCommand::Promo { request, event, action: self.promo(words) }
             }
@@ -487,28 +523,6 @@ impl Script {
             actor: actor(words),
             until: moment(words.get("until").unwrap_or("1000s")),
         })
-    }
-
-    fn price(&self, words: &Words<'_>, request: Request) -> SeatCommand {
-        let event = words.event();
-        let level = price::level(words.plain[1]);
-        if words.plain[0] == "policy" {
-            let text = words.plain.get(2).map_or_else(|| words.get("is").unwrap(), |text| *text);
-            let policy = price::policy(text);
-            let reason = words.get("reason").map_or_else(|| "because".into(), repeated);
-            return SeatCommand::SetPolicy {
-                request,
-                event,
-                level,
-                policy,
-                reason,
-                price: words.number("price"),
-            };
-        }
-
-        let now = self.sale().price_view(level).map_or((0, 0), |view| (view.version, view.price));
-        let version = words.number("version").map_or(now.0, |version| version as u32);
-        SeatCommand::Reprice { event, level, version, from: words.number("from").unwrap_or(now.1) }
     }
 
     fn promo(&self, words: &Words<'_>) -> PromoAction {
@@ -590,8 +604,13 @@ fn sale_move(word: &str) -> SaleAction {
     }
 }
 
+/// `10s` or `45d` after the start of the test.
 pub fn moment(text: &str) -> Timestamp {
-    START.plus(Millis::from_secs(text.strip_suffix('s').unwrap().parse().unwrap()))
+    let (count, unit_ms) = match text.strip_suffix('d') {
+        Some(days) => (days, 86_400_000.0),
+        None => (text.strip_suffix('s').unwrap(), 1000.0),
+    };
+    START.plus(Millis((count.parse::<f64>().unwrap() * unit_ms) as u64))
 }
 
 fn scan(words: &Words<'_>, next_key: u128) -> Scan {

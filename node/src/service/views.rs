@@ -5,6 +5,7 @@ pub mod calendar;
 pub mod events;
 pub mod payable;
 pub mod records;
+pub mod sale_dates;
 pub mod sales;
 pub mod tickets;
 

@@ -1,11 +1,12 @@
-//! Dynamic prices: tiers and demand. Every client sees price changes, and a hold keeps its price.
+//! Dynamic prices: scarcity, tiers and demand. Every client sees price changes, and a hold keeps
+//! its price.
 
 use std::process::Command;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::Cluster;
 use boxoffice_tests::dates::dated;
-use boxoffice_tests::http::{Client, Reply, TIMEOUT};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
 use jiff::{Timestamp, ToSpan};
@@ -19,12 +20,12 @@ async fn hold_for(buyer: &Client, event: &str, seats: &[u32], expect: u64) -> Re
         .await
 }
 
-async fn price(client: &Client, event: &str) -> Value {
+pub async fn price(client: &Client, event: &str) -> Value {
     let prices = client.get(&format!("/event/{event}/price?consistency=linearizable")).await;
     prices.expect(200)["levels"][0].clone()
 }
 
-async fn change(staff: &Client, event: &str, policy: Value) -> Reply {
+pub async fn change(staff: &Client, event: &str, policy: Value) -> Reply {
     let body = json!({"level": 0, "policy": policy, "reason": "a test"});
     staff
         .send(staff.request("PATCH", &format!("/event/{event}/price")).json(&body))
@@ -38,6 +39,132 @@ fn run(args: &[&str]) -> (String, bool) {
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     eprintln!("{}", String::from_utf8_lossy(&output.stderr));
     (text, output.status.success())
+}
+
+/// Waits until `price verify` at this node has recomputed this many changes. Its reads may be
+/// stale, but it must never find a violation.
+pub async fn assert_verified(url: &str, event: &str, changes: u64) {
+    shop::eventually("all changes to be verified", TIMEOUT, async || {
+        let (text, is_right) = run(&["price", "verify", "--endpoint", url, "-o", "json", event]);
+        assert!(is_right, "{text}");
+        let verified: Value = serde_json::from_str(&text).expect("JSON");
+        (verified["changes"].as_u64() >= Some(changes)).then_some(())
+    })
+    .await;
+}
+
+async fn last_change(client: &Client, event: &str) -> Value {
+    let path = format!("/event/{event}/price/history?consistency=linearizable");
+    let history = client.get(&path).await.expect(200);
+    history["data"].as_array().and_then(|changes| changes.last()).cloned().unwrap_or_default()
+}
+
+/// Copies an event to 1 November. Returns the copy's price level.
+async fn price_of_copy(staff: &Client, event: &str) -> Value {
+    let body = json!({"copy_of": event, "starts_at": at("11-01T20:30"), "allow_overlap": true});
+    let copy = shop::post_until_done(staff, "/event", &new_key(), &body).await.expect(201);
+    price(staff, &shop::id(&copy)).await
+}
+
+/// A time in UTC, such as `05-01T19:30`, which is when events start by default.
+fn at(minute: &str) -> Value {
+    json!(dated(&format!("YYYY-{minute}:00Z")))
+}
+
+#[tokio::test]
+async fn a_scarce_price_rises_and_its_base_survives_edits_and_copies() {
+    let staff = coordinator();
+    let scarcity = |ceiling: u64| json!({"type": "scarcity", "ceiling": ceiling});
+    let more = json!({"pricing": [scarcity(8000)]});
+    let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(10).priced(4000) }).await;
+    let amounts = |level: Value| {
+        ["/price/amount", "/entered_price/amount", "/policy/base"]
+            .map(|pointer| level.pointer(pointer).and_then(Value::as_u64).expect(pointer))
+    };
+
+    // Without a queue, only the payment counts.
+    let ada = buyer(2);
+    let held = hold_for(&ada, &event, &[0, 1], 8000).await.expect(201);
+    assert_eq!(amounts(price(&staff, &event).await), [4000; 3]);
+    let _ = shop::pay(&ada, &event, &shop::id(&held)).await.expect(200);
+    assert_eq!(amounts(price(&staff, &event).await), [5000, 4000, 4000]);
+    let rise = last_change(&staff, &event).await;
+    assert_eq!(rise["cause"], "scarcity");
+    assert_eq!(rise["scarcity"]["ends_at"], at("05-01T19:30"));
+
+    let end = at("04-20T10:00");
+    let _ = shop::change(&staff, &event, &json!({"sales_end_at": end})).await.expect(200);
+    let _ = change(&staff, &event, scarcity(7000)).await.expect(200);
+    assert_eq!(last_change(&staff, &event).await["scarcity"]["ends_at"], end);
+    assert_eq!(amounts(price(&staff, &event).await), [5000, 4000, 4000]);
+    assert_eq!(amounts(price_of_copy(&staff, &event).await), [4000; 3]);
+    assert_verified(&cluster().url(1), &event, 2).await;
+
+    // A preview starts from the base too.
+    let path = format!("/event/{event}/price/preview");
+    for (pace, highest) in [("slow", 4000), ("popular", 7000)] {
+        let preview = staff.post(&path, &json!({"level": 0, "pace": pace})).await.expect(200);
+        let points = preview["prices"].as_array().expect("a list");
+        let prices = points.iter().filter_map(|point| point["price"].as_u64());
+        assert_eq!(points[0]["price"], 4000, "{preview}");
+        assert_eq!(prices.max(), Some(highest), "{preview}");
+        assert_eq!(preview["until"], end);
+    }
+
+    let _ = change(&staff, &event, json!({"type": "fixed"})).await.expect(200);
+    assert_eq!(price(&staff, &event).await["price"]["amount"], 4000);
+}
+
+#[tokio::test]
+async fn the_end_of_a_tier_moves_with_the_event_and_passes_without_a_request() {
+    let staff = coordinator();
+    let tiers = json!({
+        "type": "tiers",
+        "tiers": [
+            {"name": "Early bird", "until": at("04-30T16:00"), "price": 1000},
+            {"name": "Regular", "until": at("05-01T19:30"), "price": 1500},
+            {"name": "At the door", "price": 2000},
+        ],
+    });
+    for is_set_later in [false, true] {
+        let more = if is_set_later { json!({}) } else { json!({"pricing": [tiers]}) };
+        let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4).priced(1000) }).await;
+        if is_set_later {
+            let _ = change(&staff, &event, tiers.clone()).await.expect(200);
+        }
+
+        let postpone = format!("/event/{event}/postpone");
+        let _ = staff.post(&postpone, &json!({"starts_at": at("06-01T19:30")})).await.expect(200);
+
+        // In winter, it is still 18:00 in Berlin on the day before.
+        let copy = price_of_copy(&staff, &event).await;
+        assert_eq!(copy["policy"]["tiers"][0]["name"], "Early bird");
+        assert_eq!(copy["policy"]["tiers"][0]["until"], at("10-31T17:00"));
+
+        shop::eventually("the tier's new end", TIMEOUT, async || {
+            let level = price(&staff, &event).await;
+            (level["policy"]["tiers"][0]["until"] == at("05-31T16:00")).then_some(())
+        })
+        .await;
+
+        let late = json!({
+            "copy_of": event,
+            "starts_at": at("06-01T19:30"),
+            "on_sale_at": at("06-01T10:00"),
+            "allow_overlap": true,
+        });
+        let late = shop::post_until_done(&staff, "/event", &new_key(), &late).await.expect(201);
+        assert_eq!(late["warnings"][0]["code"], "no_time_for_tier");
+
+        // The second tier ends at the start, when the online sale is over too.
+        shop::start_soon(&staff, &event).await;
+        shop::eventually("the door price", TIMEOUT, async || {
+            let last = last_change(&staff, &event).await;
+            (last["cause"] == "tier_ended" && last["to"] == 2000).then_some(())
+        })
+        .await;
+        assert_verified(&cluster().url(1), &event, 3 + u64::from(is_set_later)).await;
+    }
 }
 
 #[tokio::test]

@@ -13,7 +13,7 @@ use serde_json::Value;
 const PEOPLE: &str = "20000";
 const SEATS: &str = "900";
 
-const CHECKS: [&str; 12] = [
+const CHECKS: [&str; 13] = [
     "joins",
     "draw",
     "admission",
@@ -21,6 +21,7 @@ const CHECKS: [&str; 12] = [
     "order of arrival",
     "seats",
     "payments",
+    "prices",
     "touts",
     "sale",
     "replicas",

@@ -19,6 +19,7 @@ use super::rolling::buy_on;
 use crate::archive;
 use crate::backup;
 use crate::backup::clusters::files_in;
+use crate::booking::prices;
 use crate::payments::exchange;
 
 const SEATS: u32 = 4_000;
@@ -30,15 +31,19 @@ pub async fn bootstrap_at_first_level(cluster: &Cluster) {
     cluster.wait_ready().expect("the cluster is ready");
 }
 
-/// Checks that a node refuses presales, exchanges and changes of seats, and does not offer PayPal.
+/// Checks that a node refuses presales, exchanges, changes of seats, prices by scarcity and named
+/// tiers, and does not offer PayPal.
 async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
     let presale = json!({"code": "FANS", "presale": true, "from": "2020-01-01T00:00:00Z"});
-    let copy =
-        json!({"copy_of": event, "starts_at": dated("YYYY-12-01T00:00:00Z"), "exchange": {}});
+    let start = dated("YYYY-12-01T00:00:00Z");
+    let copy = |key: &str, value: Value| json!({"copy_of": event, "starts_at": start, key: value});
+    let tiers = json!([{"name": "Early bird", "places": 5, "price": 4_000}, {"price": 5_000}]);
     let hold = format!("/event/{event}/hold");
     for (path, body) in [
         (format!("/event/{event}/promo"), presale),
-        ("/event".into(), copy),
+        ("/event".into(), copy("exchange", json!({}))),
+        ("/event".into(), copy("pricing", json!([{"type": "scarcity", "ceiling": 8_000}]))),
+        ("/event".into(), copy("pricing", json!([{"type": "tiers", "tiers": tiers}]))),
         (hold.clone(), json!({"seats": [5], "replaces": order["tickets"]})),
         (
             format!("/order/{}/seats", shop::id(order)),
@@ -54,6 +59,41 @@ async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
     }
     let held = staff.post(&hold, &json!({"best": {"quantity": 1}})).await.expect(201);
     assert_eq!(held["payment_methods"], json!(["card"]));
+}
+
+/// Puts ten seats on sale under the policy `demand`, and sells one.
+async fn sell_by_demand(staff: &Client, buyer: &Client) -> String {
+    let more = json!({"pricing": [{
+        "type": "demand",
+        "curve": [{"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 0}],
+        "floor": 2_000,
+        "ceiling": 8_000,
+        "step_max": 100,
+        "interval_s": 1,
+    }]});
+    let event = shop::put_on_sale(staff, &Terms { more, ..Terms::free(10).priced(4_000) }).await;
+    buy_and_await_price(buyer, &event, 0, 4_100).await;
+    event
+}
+
+/// Checks that the event of [`sell_by_demand`] keeps its rule until staff switch it.
+async fn switch_to_scarcity(cluster: &Cluster, staff: &Client, buyer: &Client, event: &str) {
+    buy_and_await_price(buyer, event, 1, 4_200).await;
+    let policy = json!({"type": "scarcity", "ceiling": 8_000});
+    let _ = prices::change(staff, event, policy).await.expect(200);
+    let level = prices::price(staff, event).await;
+    assert_eq!(level["policy"]["base"], 4_000);
+    assert_eq!(level["price"]["amount"], 5_000);
+    prices::assert_verified(&cluster.url(1), event, 3).await;
+}
+
+/// Buys a seat, and waits until the price has risen to this amount.
+async fn buy_and_await_price(buyer: &Client, event: &str, seat: u32, amount: u64) {
+    shop::buy(buyer, event, seat).await;
+    shop::eventually("the price to rise", TIMEOUT, async || {
+        (prices::price(buyer, event).await["price"]["amount"] == amount).then_some(())
+    })
+    .await;
 }
 
 /// Runs `steps` while a buyer buys at all nodes. Its argument waits for three more purchases.
@@ -118,6 +158,7 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
     let past = runtime.block_on(archive::put_on_sale(&staff));
     let priced = runtime.block_on(shop::put_on_sale(&staff, &Terms::free(40).priced(4_000)));
     let old = runtime.block_on(shop::buy(&buyer, &priced, 1));
+    let dynamic = runtime.block_on(sell_by_demand(&staff, &buyer));
     let refund =
         format!("/order/{}/refund", shop::id(&runtime.block_on(shop::buy(&buyer, &past, 0))));
     runtime.block_on(archive::move_start(&staff, &past, 2));
@@ -164,6 +205,7 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
             let _ = shop::change(&staff, &priced, &terms).await.expect(200);
             exchange::approve(&cluster, &exchange::begin(&buyer, &priced, &old).await).await;
             assert_eq!(exchange::refunded(&buyer, &old["id"]).await, 3_800);
+            switch_to_scarcity(&cluster, &staff, &buyer, &dynamic).await;
         });
         progress();
     });

@@ -45,12 +45,13 @@ impl Script<'_, '_> {
         self.call(&staff, "getPromo", &code, Value::Null).await;
     }
 
-    /// An event with price tiers: reads, changes and previews its prices.
+    /// An event with tiers, and then with scarcity: reads, changes and previews its prices.
     pub async fn prices(&mut self, venue: &str) {
         let staff = self.coordinator.clone();
         let visitor = self.visitor.clone();
-        let tiers =
-            json!([{"type": "tiers", "tiers": [{"places": 1, "price": 1000}, {"price": 1200}]}]);
+        let until = dated("YYYY-04-01T10:00:00Z");
+        let early = json!({"name": "Early bird", "places": 1, "until": until, "price": 1000});
+        let tiers = json!([{"type": "tiers", "tiers": [early, {"price": 1200}]}]);
         let event = self
             .on_sale(
                 venue,
@@ -67,6 +68,10 @@ impl Script<'_, '_> {
             "reason": "The rest stays at this price.",
         });
         self.call(&staff, "changePrice", &path, change).await;
+        let policy = json!({"type": "scarcity", "floor": 800, "ceiling": 1200});
+        let change = json!({"level": 0, "price": 1000, "policy": policy, "reason": "Slow sales."});
+        self.call(&staff, "changePrice", &path, change).await;
+        self.call(&staff, "previewPrices", &path, json!({"level": 0, "pace": "popular"})).await;
         self.call(&visitor, "listPriceChanges", &path, Value::Null).await;
         let sales = json!([
             {"at": dated("YYYY-03-01T10:00:00Z"), "sold": 0},

@@ -7,12 +7,18 @@ import { html, useEffect, useRef } from "../vendor/preact.js";
 import { DAY } from "./values.js";
 
 const HEIGHT = 220;
+/** The look of each series, which differs also without colour. */
+const LINES = [
+  { stroke: "--text" },
+  { stroke: "--border", dash: [8, 6] },
+  { stroke: "--signal", dash: [2, 5] },
+];
 
 /**
  * @typedef {object} ChartProps
  * @property {string} label what the chart shows, for screen readers
  * @property {number[]} times in milliseconds
- * @property {{label: string, values: number[]}[]} series
+ * @property {{label: string, values: number[]}[]} series at most three
  * @property {(value: number) => string} format
  * @property {string} zone
  * @property {boolean} [isBars] one bar per day, instead of steps
@@ -102,10 +108,10 @@ function optionsOf(uPlot, box, { series, times, format, zone, isBars }) {
       ...series.map(({ label }, at) => ({
         label,
         paths,
-        stroke: color(at === 0 ? "--text" : "--border"),
+        stroke: color(LINES[at].stroke),
         fill: isBars ? color("--text") : undefined,
         width: isBars ? 0 : 2,
-        dash: at === 0 ? undefined : [6, 4],
+        dash: LINES[at].dash,
         points: { show: false },
         value: (/** @type {unknown} */ _, /** @type {number | null} */ value) =>
           value === null ? "" : format(value),

@@ -11,7 +11,6 @@ import { Duplicate } from "./duplicate.js";
 import { useBinding } from "./editor/binding.js";
 import { Draft, keptForm } from "./editor/draft.js";
 import {
-  beginningNow,
   blankForm,
   bodyOf,
   fieldFor,
@@ -21,9 +20,11 @@ import {
   storedPlan,
   usedLevels,
   withPricesMoved,
+  withTiersMoved,
 } from "./editor/form.js";
 import { lookOf, PlanFields, takeVenuePlan } from "./editor/plan.js";
-import { PolicyChart, PolicyFields } from "./editor/pricing.js";
+import { withoutDemand } from "./editor/policy.js";
+import { DemandWarning, PolicyChart, PolicyFields, TierList } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
 import { schedule } from "./overlap.js";
 import { Action, Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
@@ -31,7 +32,7 @@ import { sharedChanges } from "./series/changes.js";
 import { AllDates } from "./series/dates.js";
 import { LaterDates, offerToLaterDates } from "./series/later.js";
 import { shiftText } from "./times.js";
-import { currencyIn } from "./values.js";
+import { currencyIn, localOf } from "./values.js";
 import { currencies } from "./standards.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
@@ -127,15 +128,15 @@ export function Editor({ event, layout }) {
   const palette = Object.keys(PALETTES)[Date.now() % Object.keys(PALETTES).length];
   const first = () =>
     keptForm(event) ?? (event && layout ? formOf(event, layout) : blankForm(ownZone(), palette));
-  const binding = useBinding(first, withPricesMoved);
+  const binding = useBinding(first, (next, before) =>
+    withTiersMoved(withPricesMoved(next, before), before),
+  );
   const { form, field } = binding;
   const [draft] = useState(() => new Draft(binding, event));
   draft.venues = useDefaults(binding);
   const { status, onFocusOut } = useAutosave(binding, draft);
   const { isBusy, run } = useAction();
   const publish = async () => {
-    if (form.pricing.some((policy) => policy?.type === "demand"))
-      binding.set("pricing", beginningNow(form.pricing));
     const wrong = await draft.save(true);
     if (wrong) return binding.refuse(wrong);
     await schedule("POST", `/event/${draft.event?.id}/publish`, {});
@@ -163,6 +164,7 @@ export function Editor({ event, layout }) {
     <div class="editor">
       <div class="stack" ref=${binding.root} onFocusOut=${onFocusOut}>
         ${event?.planned_local && html`<p class="notice error">${shiftText(event)}</p>`}
+        <${DraftDemandWarning} binding=${binding} draft=${draft} />
         <div class="fields">
           ${field("name", "c-event-name", { wide: true, maxlength: 200, required: true })}
           ${field("start", "c-start", {
@@ -189,7 +191,7 @@ export function Editor({ event, layout }) {
             <${About} binding=${binding} />
           <//>
           <${Terms} binding=${binding} />
-          <${Pricing} binding=${binding} id=${draft.event?.id} />
+          <${Pricing} binding=${binding} event=${draft.event} />
         </div>
         <div class="save-bar">
           <${Failure} error=${binding.unplaced.join(" ")} />
@@ -207,6 +209,29 @@ export function Editor({ event, layout }) {
       <${BuyersView} form=${form} />
     </div>
   `;
+}
+
+/** @param {{binding: Binding, draft: Draft}} props */
+function DraftDemandWarning({ binding: { form, set }, draft }) {
+  const [isSwitching, setSwitching] = useState(false);
+  const run = async () => {
+    setSwitching(true);
+    set(
+      "pricing",
+      form.pricing.map((policy) => policy && withoutDemand(policy)),
+    );
+    try {
+      await draft.save(false);
+    } catch (error) {
+      // Until an upgrade is finalized, the draft can only be saved with the old rule.
+      set("pricing", form.pricing);
+      throw error;
+    } finally {
+      setSwitching(false);
+    }
+  };
+  const hasDemand = form.pricing.some((policy) => policy?.type === "demand");
+  return (hasDemand || isSwitching) && html`<${DemandWarning} run=${run} />`;
 }
 
 /**
@@ -330,40 +355,39 @@ function PriceFields({ binding: { form, field, set } }) {
 }
 
 /**
- * @param {{binding: Binding, id?: string}} props `id` of the draft, without which there is no chart
+ * @param {{binding: Binding, event: Draft["event"]}} props without a saved draft, there is no chart
  */
-function Pricing({ binding, id }) {
+function Pricing({ binding, event }) {
   const { form } = binding;
   const { body, errors } = bodyOf(form);
   const levels = usedLevels(form.plan);
-  const layout = storedPlan(form.plan)?.id;
-  const level = (/** @type {(typeof levels)[0]} */ { name, at }) => {
+  const units = { currency: form.currency, zone: form.venue.time_zone };
+  const doorsAt = Date.parse(body.starts_at ?? "") - (body.entry.doors_before_s ?? 0) * 1000;
+  const wrong = Object.keys(errors);
+  const preview = (/** @type {number} */ at) => {
     const policy = body.pricing[at];
-    const own = form.pricing[at];
-    const from = Date.parse(body.on_sale_at ?? own?.since ?? "");
-    const until = Date.parse(body.starts_at ?? "");
-    const canDraw = id && layout && from < until && Object.keys(errors).length === 0;
-    const chart = html`
-      <${PolicyChart}
-        question=${{ event: id, layout, level: at, policy, from, until }}
-        currency=${form.currency}
-        zone=${form.venue.time_zone}
-      />
-    `;
-    return html`
-      <div class="stack" role="group" aria-label=${name || t("c-price")}>
-        ${levels.length > 1 && html`<h3>${name}</h3>`}
-        <${PolicyFields}
-          binding=${binding}
-          path="pricing/${at}"
-          policy=${own}
-          currency=${form.currency}
-        />
-        ${policy.type !== "fixed" &&
-          (canDraw ? chart : html`<p class="hint">${t("c-chart-later")}</p>`)}
-      </div>
-    `;
+    const price = body.prices[at];
+    if (policy.tiers && price !== null && !wrong.some((path) => path.startsWith(`pricing/${at}/`)))
+      return html`<${TierList} tiers=${policy.tiers} ...${units} />`;
+    if (policy.type !== "scarcity") return null;
+    return event && storedPlan(form.plan) && wrong.length === 0
+      ? html`<${PolicyChart} question=${{ event, level: at, price, policy }} ...${units} />`
+      : html`<p class="hint">${t("c-chart-later")}</p>`;
   };
+  const level = (/** @type {(typeof levels)[0]} */ { name, at }) => html`
+    <div class="stack" role="group" aria-label=${name || t("c-price")}>
+      ${levels.length > 1 && html`<h3>${name}</h3>`}
+      <${PolicyFields}
+        binding=${binding}
+        path="pricing/${at}"
+        pricePath="prices/${at}"
+        policy=${form.pricing[at]}
+        doors=${doorsAt > 0 ? localOf(doorsAt, units.zone) : ""}
+        ...${units}
+      />
+      ${preview(at)}
+    </div>
+  `;
   const isFixed = body.pricing.every(({ type }) => type === "fixed");
   return html`
     <${Fold} name="pricing" text=${t(isFixed ? "c-prices-fixed" : "c-prices-move")}>

@@ -128,6 +128,13 @@ export const shifted = (local, ms) =>
   new Date(Date.parse(`${local}Z`) + ms).toJSON()?.slice(0, 16) ?? "";
 
 /**
+ * The milliseconds between two times of date inputs, on the wall clock.
+ * @param {string} from
+ * @param {string} to
+ */
+export const distance = (from, to) => Date.parse(`${to}Z`) - Date.parse(`${from}Z`);
+
+/**
  * The times of the last seven days among sorted times of date inputs, a week later.
  * @param {string[]} times
  */

@@ -21,8 +21,9 @@ import { Announcement, Paragraphs } from "../shared/prose.js";
 import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
-import { html, useEffect } from "../vendor/preact.js";
+import { html, useEffect, useState } from "../vendor/preact.js";
 import { Dates } from "./event/dates.js";
+import { atPrice, isMoving } from "./event/levels.js";
 import { NextStep } from "./event/step.js";
 
 /** @import { OldTickets } from "../shared/sale/exchange.js" */
@@ -32,10 +33,6 @@ export const assets = ["shop/event/event.css", "event.ftl"];
 
 /** How often prices and the state of the sale are read again, in milliseconds. */
 const REFRESH = 5000;
-
-/** @param {Schema<"LevelPrice">} level */
-const isMoving = ({ policy, floor, ceiling }) =>
-  policy.type !== "fixed" && floor.amount < ceiling.amount;
 
 /** @param {ViewProps} props */
 export default function Event({ params }) {
@@ -53,6 +50,8 @@ export default function Event({ params }) {
     ({ level, price }) => price.amount !== event?.prices[level]?.amount,
   );
   useEffect(() => void (isOutdated && prices.reload()), [event]);
+  // An event without seats is sold on this page, at the prices of the live map.
+  const [live, setLive] = useState(/** @type {number[]} */ ([]));
   useTitle(event?.name);
   useUser();
   if (!event)
@@ -60,7 +59,7 @@ export default function Event({ params }) {
       ? html`<${Missing} error=${error} retry=${reload} />`
       : html`<div class="band"></div>`;
   // A plan may have levels that no seat uses.
-  const listed = prices.data?.levels ?? [];
+  const listed = prices.data?.levels.map((one) => atPrice(one, live[one.level])) ?? [];
   const used = listed.filter(({ free, taken }) => free + taken > 0);
   const levels = used.length > 0 ? used : listed;
   const moving = levels.filter(isMoving);
@@ -87,7 +86,7 @@ export default function Event({ params }) {
               </p>
             `}
           <${Announcement} text=${event.announcement} />
-          <${Step} event=${event} levels=${levels} />
+          <${Step} event=${event} levels=${levels} onPrices=${setLive} />
           ${hasPrices && html`<${Types} event=${event} />`}
           ${corrected.length > 0 && html`
             <${Lazy}
@@ -109,7 +108,7 @@ export default function Event({ params }) {
             <${Lazy}
               load=${() => import("./event/history.js")}
               name="PriceHistory"
-              event=${event.id}
+              event=${event}
               levels=${moving}
             />
           `}
@@ -127,8 +126,14 @@ export default function Event({ params }) {
   `;
 }
 
-/** @param {{event: FullEvent, levels: Schema<"LevelPrice">[]}} props */
-function Step({ event, levels }) {
+/**
+ * @param {{
+ *   event: FullEvent,
+ *   levels: Schema<"LevelPrice">[],
+ *   onPrices: (amounts: number[]) => void,
+ * }} props
+ */
+function Step({ event, levels, onPrices }) {
   const draw = (/** @type {OldTickets | undefined} */ old) => html`
     ${old && html`
       <p class="notice">
@@ -136,7 +141,7 @@ function Step({ event, levels }) {
         <a class="link" href="/tickets">${t("exchange-stop")}</a>
       </p>
     `}
-    <${NextStep} event=${event} old=${old}><${Levels} levels=${levels} /><//>
+    <${NextStep} event=${event} old=${old} onPrices=${onPrices}><${Levels} levels=${levels} /><//>
   `;
   if (exchangedTickets().length === 0) return draw(undefined);
   const load = () => import("./buy/exchange.js");
@@ -165,8 +170,8 @@ function Levels({ levels }) {
     .sort((a, b) => b.price.amount - a.price.amount)
     .map((one) => {
       const { level, name, price, floor, ceiling, free, taken } = one;
-      const range =
-        isMoving(one) && t("price-range", { floor: money(floor), ceiling: money(ceiling) });
+      const text = one.policy.type === "tiers" ? "price-range-tiers" : "price-range";
+      const range = isMoving(one) && t(text, { floor: money(floor), ceiling: money(ceiling) });
       const note = free === 0 && taken > 0 ? t("sale-sold-out") : range;
       return html`
         <li key=${level}>

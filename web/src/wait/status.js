@@ -67,18 +67,37 @@ export const time = (at) =>
  * @param {number} places
  */
 export function prices({ min, max, currency }, places) {
-  const money = (/** @type {number} */ amount) => {
-    const digits = amount % 10 ** places ? places : 0;
-    /** @type {Intl.NumberFormatOptions} */
-    const style = {
-      style: "currency",
-      currency,
-      minimumFractionDigits: digits,
-      maximumFractionDigits: digits,
-    };
-    return amount ? (amount / 10 ** places).toLocaleString(language, style) : t("wait-price-free");
-  };
-  return min === max ? money(min) : t("wait-price-range", { min: money(min), max: money(max) });
+  const [low, high] = [min, max].map((amount) =>
+    amount ? money(amount, currency, places) : t("wait-price-free"),
+  );
+  return min === max ? low : t("wait-price-range", { min: low, max: high });
+}
+
+/**
+ * Empty if the prices are fixed.
+ * @param {Schema<"Queue">["price"]} range
+ */
+export function priceNote({ bounds, currency, decimals }) {
+  if (!bounds) return "";
+  const [floor, ceiling] = [bounds.min, bounds.max].map((amount) =>
+    money(amount, currency, decimals),
+  );
+  return t(bounds.tiers ? "wait-price-tiers" : "wait-price-moves", { floor, ceiling });
+}
+
+/**
+ * @param {number} amount
+ * @param {string} currency
+ * @param {number} places
+ */
+function money(amount, currency, places) {
+  const digits = amount % 10 ** places ? places : 0;
+  return (amount / 10 ** places).toLocaleString(language, {
+    style: "currency",
+    currency,
+    minimumFractionDigits: digits,
+    maximumFractionDigits: digits,
+  });
 }
 
 /**

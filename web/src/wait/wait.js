@@ -8,7 +8,7 @@ import { deviceStore, hasLoginCookie, queuePlace, stored, USER } from "../shared
 import { DATE_LOCALE, hasText, language, loadTexts, t } from "../shared/texts.js";
 import { fault } from "./draw.js";
 import { isSolved } from "./sha256.js";
-import { count, duration, pause, prices, tell, time } from "./status.js";
+import { count, duration, pause, priceNote, prices, tell, time } from "./status.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
 /** @import { Own, Place, Status } from "./status.js" */
@@ -335,6 +335,8 @@ async function start() {
     $("waitlist").hidden = queue.free > 0 || queue.sale !== "on_sale";
     $("free").textContent = count(queue.free);
     $("price").textContent = prices(queue.price, event.prices[0]?.decimals ?? 2);
+    $("price-note").textContent = priceNote(queue.price);
+    $("price-note").hidden = !queue.price.bounds;
     $("count").textContent = count(queue.count);
     const next = terms.closing?.early === 0 ? t("wait-draw-none") : time(queue.closes_at);
     $("draw").textContent = terms.draw ? t("wait-draw-done") : next;

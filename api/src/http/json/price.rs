@@ -13,7 +13,7 @@ use super::{Named, Rfc3339, Text};
 use crate::wire::CurrencyCode;
 use crate::wire::decimals;
 
-/// The price policy of a level.
+/// The price policy of a level. The type `demand` is deprecated: use `scarcity`.
 #[derive(Default, Serialize, JsonSchema)]
 pub struct PricePolicyOut {
     #[serde(rename = "type")]
@@ -22,6 +22,10 @@ pub struct PricePolicyOut {
     tiers: Option<Vec<TierOut>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     curve: Option<Vec<CurvePointOut>>,
+    /// For `scarcity`: the price while sales are as planned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    base: Option<u64>,
+    /// If `scarcity` has none, its lowest price is the base.
     #[serde(skip_serializing_if = "Option::is_none")]
     floor: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -41,7 +45,13 @@ pub struct PricePolicyOut {
 #[derive(Serialize, JsonSchema)]
 struct TierOut {
     #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<String>,
+    /// Counted from the start of this tier.
+    #[serde(skip_serializing_if = "Option::is_none")]
     places: Option<u32>,
+    /// The tier ends at this time, even if it has places left.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<Rfc3339>,
     price: u64,
 }
 
@@ -55,32 +65,39 @@ impl PricePolicyOut {
     /// A policy. Amounts are in minor units.
     pub fn new(policy: &Policy) -> Self {
         let out = Self { kind: Named(policy.into()), ..Self::default() };
+        let point =
+            |point: &CurvePoint| CurvePointOut { at: Rfc3339(point.at), sold_bps: point.sold_bps };
         match policy {
             Policy::Fixed => out,
             Policy::Tiers(tiers) => {
                 let tier = |tier: &Tier| TierOut {
+                    name: tier.name.clone(),
                     places: Some(tier.places).filter(|places| *places > 0),
+                    until: tier.until.map(Rfc3339),
                     price: tier.price,
                 };
                 Self { tiers: Some(tiers.iter().map(tier).collect()), ..out }
             }
-            Policy::Demand(demand) => {
-                let point = |point: &CurvePoint| CurvePointOut {
-                    at: Rfc3339(point.at),
-                    sold_bps: point.sold_bps,
-                };
-                Self {
-                    curve: Some(demand.curve.iter().map(point).collect()),
-                    floor: Some(demand.floor),
-                    ceiling: Some(demand.ceiling),
-                    step_max: Some(demand.step_max),
-                    unit: Some(demand.unit),
-                    interval_s: Some(demand.interval.0 / 1000),
-                    gain_bps: Some(demand.gain_bps),
-                    band_bps: Some(demand.band_bps),
-                    ..out
-                }
-            }
+            Policy::Scarcity(scarcity) => Self {
+                curve: (!scarcity.curve.is_empty())
+                    .then(|| scarcity.curve.iter().map(point).collect()),
+                base: Some(scarcity.base),
+                floor: scarcity.floor,
+                ceiling: Some(scarcity.ceiling),
+                unit: Some(scarcity.unit),
+                ..out
+            },
+            Policy::Demand(demand) => Self {
+                curve: Some(demand.curve.iter().map(point).collect()),
+                floor: Some(demand.floor),
+                ceiling: Some(demand.ceiling),
+                step_max: Some(demand.step_max),
+                unit: Some(demand.unit),
+                interval_s: Some(demand.interval.0 / 1000),
+                gain_bps: Some(demand.gain_bps),
+                band_bps: Some(demand.band_bps),
+                ..out
+            },
         }
     }
 }
@@ -101,10 +118,14 @@ pub struct PriceChangeOut {
     cause: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     inputs: Option<PriceInputsOut>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scarcity: Option<ScarcityInputsOut>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tier_start: Option<TierStartOut>,
     /// Index of the new tier, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     tier: Option<u16>,
-    /// Number of held and sold places at that time.
+    /// Number of held and sold places that counted for tiers at that time.
     #[serde(skip_serializing_if = "Option::is_none")]
     taken: Option<u32>,
     /// The new policy.
@@ -118,7 +139,32 @@ pub struct PriceChangeOut {
     corrected_price: Option<u64>,
 }
 
-/// The inputs of a price step.
+/// The inputs of a price under the policy `scarcity`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub struct ScarcityInputsOut {
+    /// Number of places, without free tickets and blocked seats.
+    pub capacity: u32,
+    /// Number of paid places. Held places count too while the event has a queue.
+    pub sold: u32,
+    /// The time for which the planned sales were calculated.
+    pub clock: Rfc3339,
+    /// The opening of the sale.
+    pub opened_at: Rfc3339,
+    /// The end of the sale; absent while it is unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ends_at: Option<Rfc3339>,
+}
+
+/// Where the counting of places starts, after tiers have ended by time.
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub struct TierStartOut {
+    /// Index of the first tier that has not ended by time, from 0.
+    pub tier: u16,
+    /// Number of places that were taken before that tier.
+    pub taken: u32,
+}
+
+/// The inputs of a price step under the policy `demand`.
 #[derive(Serialize, Deserialize, JsonSchema)]
 pub struct PriceInputsOut {
     /// Number of all places: free, held and sold.
@@ -150,6 +196,16 @@ impl PriceChangeOut {
             to: change.to,
             cause: change.cause.into_str(),
             inputs: None,
+            scarcity: change.scarcity.map(|inputs| ScarcityInputsOut {
+                capacity: inputs.capacity,
+                sold: inputs.sold,
+                clock: Rfc3339(inputs.clock),
+                opened_at: Rfc3339(inputs.opened_at),
+                ends_at: inputs.ends_at.map(Rfc3339),
+            }),
+            tier_start: change
+                .tier_start
+                .map(|start| TierStartOut { tier: start.tier, taken: start.taken }),
             tier: None,
             taken: None,
             policy: None,
@@ -169,7 +225,10 @@ impl PriceChangeOut {
                     share_ppm: inputs.share(),
                 });
             }
+            PriceCause::Scarcity => {}
+            PriceCause::Rescheduled { policy } => out.policy = Some(PricePolicyOut::new(policy)),
             PriceCause::TierExhausted { tier, taken }
+            | PriceCause::TierEnded { tier, taken }
             | PriceCause::TierReopened { tier, taken } => {
                 out.tier = Some(*tier);
                 out.taken = Some(*taken);

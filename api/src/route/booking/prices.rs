@@ -107,6 +107,8 @@ struct LevelPriceOut<'a> {
     level: u16,
     name: &'a str,
     price: MoneyOut,
+    /// What staff last set, before any policy moved it. It is the base of a `scarcity` policy.
+    entered_price: MoneyOut,
     /// Increases with each change, from 0.
     version: u32,
     /// Lowest price that the policy allows.
@@ -147,6 +149,7 @@ impl<'a> PricesOut<'a> {
             level: level.level.0,
             name,
             price: amount(level.price),
+            entered_price: amount(level.entered_price),
             version: level.version,
             floor: amount(level.bounds.min),
             ceiling: amount(level.bounds.max),

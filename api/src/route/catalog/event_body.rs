@@ -32,7 +32,7 @@ use crate::config::HOLD_TTL_S_MIN;
 use crate::endpoint::response::HttpResult;
 use crate::http::check::{Check, SERIES, email};
 use crate::http::json::{AmountBody, LINE, Named, Text, clearable, nullable};
-use crate::route::booking::price_policy::{PricePolicyBody, policies};
+use crate::route::booking::price_policy::body::{LevelTerms, PricePolicyBody, policies};
 use crate::state::App;
 use terms::{
     ABANDONED_HOLDS_MAX, EntryBody, HOLD_TTL_S_MAX, OFFER_TTL_S_MAX, RefundPolicyBody,
@@ -45,7 +45,7 @@ pub use terms::{PER_USER, PER_USER_MAX};
 #[serde(deny_unknown_fields)]
 pub struct EventBody {
     /// Makes a new event a copy of this one, with its current prices, capacities and blocked seats.
-    /// Only the start is required then.
+    /// Only the start is required then. A price that follows scarcity starts at its base again.
     #[schemars(with = "Option<Text<EventId>>")]
     pub copy_of: Option<String>,
     #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
@@ -75,8 +75,8 @@ pub struct EventBody {
     /// Ids or names. A name is created unless you or the operators have a performer with it.
     #[schemars(length(max = PERFORMERS_MAX))]
     performers: Option<Vec<String>>,
-    /// A new start also moves the end of the event and its deadlines. They keep their distance
-    /// from it on the venue's clock.
+    /// A new start also moves the end of the event, its deadlines and the times of its price
+    /// tiers. They keep their distance from it on the venue's clock.
     #[schemars(extend("format" = "date-time"))]
     starts_at: Option<String>,
     /// Instead of `starts_at`: the time at the venue, such as `2031-05-01T19:30`.
@@ -90,7 +90,8 @@ pub struct EventBody {
     #[schemars(extend("pattern" = "^[A-Z]{3}$"))]
     currency: Option<String>,
     prices: Option<PricesBody>,
-    /// Price policies by level index. Levels without a policy have a fixed price.
+    /// Price policies by level index. Levels without a policy have a fixed price. The base of a
+    /// `scarcity` policy is always the level's amount in `prices`.
     pricing: Option<Vec<PricePolicyBody>>,
     /// Reduced prices that buyers choose at checkout. A type is identified by its name. After
     /// publishing, types that are left out are switched off.
@@ -200,7 +201,7 @@ impl EventBody {
         let read = event.clone();
         self.apply_times(app, &mut check, &mut event, venue, place.zone.as_ref());
         let moved = event.clone();
-        self.apply_prices(&mut check, &mut event, place.plan());
+        self.apply_prices(app, &mut check, &mut event, place.plan());
         terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
         if let Some(entry) = &self.entry {
             entry.check_doors(&mut check, [&read, &event]);
@@ -396,8 +397,9 @@ impl EventBody {
         }
     }
 
-    /// `plan` is `None` if it is invalid.
-    fn apply_prices(&self, check: &mut Check, event: &mut Event, plan: Option<&Plan>) {
+    /// `plan` is `None` if it is invalid. This runs after the start has moved, so that the times
+    /// of tiers in the request stay as they were sent.
+    fn apply_prices(&self, app: &App, check: &mut Check, event: &mut Event, plan: Option<&Plan>) {
         let terms = &mut event.terms;
         if let Some(currency) =
             self.currency.as_deref().and_then(|code| check.currency("/currency", code))
@@ -430,10 +432,18 @@ impl EventBody {
             return;
         }
         if let Some(bodies) = &self.pricing {
-            terms.pricing = policies(check, bodies, &terms.prices, terms.currency);
-        } else if let Some(InvalidField { pointer, detail }) =
+            let level = LevelTerms::new(app, terms.currency);
+            terms.pricing = policies(check, bodies, &terms.prices, level);
+            return;
+        }
+
+        for (policy, &price) in terms.pricing.iter_mut().zip(&terms.prices) {
+            policy.set_base(price);
+        }
+        if let Some(InvalidField { pointer, detail }) =
             invalid_policies_field(&terms.pricing, &terms.prices)
         {
+            let detail = format!("does not fit the prices ({detail}): send pricing, too");
             check.add_problem(format!("/pricing{pointer}"), "invalid", detail);
         }
     }

@@ -12,6 +12,7 @@ use axum::response::Response;
 use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::model::queue::{Positions, late_position, people_before};
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::seats::QueueState;
 use bytes::Bytes;
 use serde::Deserialize;
@@ -20,7 +21,7 @@ use serde_json::json;
 use super::pass::{QueuePassBody, prove};
 use crate::args;
 use crate::auth::pass::Pass;
-use crate::backend::{Context, DrawView, QueuePlace, QueueView, SaleStage};
+use crate::backend::{Context, DrawView, PriceBounds, QueuePlace, QueueView, SaleStage};
 use crate::endpoint::authenticate::{cookie, cross_site};
 use crate::endpoint::extract::{ClientAddress, Path, RawBody, number};
 use crate::endpoint::response::{HttpResult, with_media_type};
@@ -362,7 +363,11 @@ async fn plain_view(
         let page = PlainPage::new(texts, "page-no-queue", &[]);
         return Ok(PlainPage { next: Some(Step::Leave), ..page });
     }
-    let Some(place) = place else { return Ok(PlainPage::form(texts, Step::EnterEmail)) };
+    let prices = queue.price_bounds.map(|bounds| price_note(texts, bounds, queue.currency));
+    let Some(place) = place else {
+        let paragraphs = prices.into_iter().collect();
+        return Ok(PlainPage { paragraphs, ..PlainPage::form(texts, Step::EnterEmail) });
+    };
     match queue.sale {
         SaleStage::Closed => return Ok(PlainPage::new(texts, "wait-closed", &[])),
         SaleStage::Cancelled => return Ok(PlainPage::new(texts, "wait-cancelled", &[])),
@@ -377,11 +382,18 @@ async fn plain_view(
 
     let draw = app.backend.queue_draw(cx, event).await?.value;
     let (mut page, wait_s) = status(texts, &queue, position(&draw, *place));
+    page.paragraphs.extend(prices);
     page.next = Some(Step::JoinAgain);
     // People who joined at the same time do not reload at the same time.
     let jitter = (place.person.0 % 8) as u64;
     page.reload_s = Some((wait_s / 12).clamp(RELOAD_S.0, RELOAD_S.1 - 8) + jitter);
     Ok(page)
+}
+
+fn price_note(texts: &Texts, bounds: PriceBounds, currency: Currency) -> String {
+    let money = |amount| texts.money(Money { amount, currency });
+    let id = if bounds.tiers { "wait-price-tiers" } else { "wait-price-moves" };
+    texts.format(id, &args!(floor = money(bounds.min), ceiling = money(bounds.max)))
 }
 
 /// The position of a place, once it is known.
@@ -457,8 +469,17 @@ mod tests {
     use super::*;
     use boxoffice_ledger::model::merkle::Hash;
     use boxoffice_ledger::model::pricing::PriceRange;
-    use boxoffice_ledger::money::Currency;
     use boxoffice_ledger::time::Timestamp;
+
+    #[test]
+    fn the_note_on_prices_fits_their_policy() {
+        let texts = Texts::of("en").unwrap();
+        for (tiers, words) in [(false, "rise and fall"), (true, "in steps")] {
+            let bounds = PriceBounds { min: 4_000, max: 8_000, tiers };
+            let note = price_note(&texts, bounds, Currency::parse("EUR").unwrap());
+            assert!([words, "40.00", "80.00"].iter().all(|part| note.contains(part)), "{note}");
+        }
+    }
 
     #[test]
     fn people_learn_their_chances_without_a_script() {
@@ -474,6 +495,7 @@ mod tests {
             per_minute: 1800,
             free: 94_000,
             prices: PriceRange { min: 4_500, max: 18_900 },
+            price_bounds: None,
             currency: Currency::parse("EUR").unwrap(),
             round: None,
             incarnation: 0,

@@ -88,8 +88,10 @@ impl Events for Fake {
         self.written(SavedEvent { view, ready, warnings: Vec::new() })
     }
 
-    async fn copy_of_event(&self, _: WriteContext, _: EventId) -> BackendResult<EventView> {
-        Err(Failure::NotFound("event"))
+    async fn copy_of_event(&self, _: WriteContext, id: EventId) -> BackendResult<EventView> {
+        self.known(id)?;
+        let original = Event::clone(&self.view(None).event);
+        Ok(self.view(Some(Event { version: 0, status: EventStatus::Draft, ..original })))
     }
 
     async fn delete_draft(&self, _: WriteContext, _: EventId) -> BackendResult<Written<()>> {

@@ -43,6 +43,8 @@ fn changed() -> PriceChange {
         from: 12_000,
         to: 12_500,
         cause: PriceCause::Demand(inputs),
+        scarcity: None,
+        tier_start: None,
     }
 }
 
@@ -51,6 +53,7 @@ impl Fake {
         let level = |level: u16, price, version, policy: Policy| PriceView {
             level: LevelIndex(level),
             price,
+            entered_price: if version > 0 { 12_000 } else { price },
             version,
             bounds: policy.bounds(price),
             tier: 0,
@@ -82,7 +85,8 @@ impl Pricing for Fake {
     async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>> {
         self.enter("prices")?;
         self.known(event)?;
-        self.read(cx, self.the_prices(event, demand()))
+        let policy = self.inner.lock().pricing.first().cloned().unwrap_or_else(demand);
+        self.read(cx, self.the_prices(event, policy))
     }
 
     async fn price_history(

@@ -1,6 +1,6 @@
 //! The fake's queue: one person waits, and it is the turn of everyone whose id is even.
 
-use boxoffice_api::backend::{MailClaim, QueueTile};
+use boxoffice_api::backend::{MailClaim, PriceBounds, QueueTile};
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
@@ -139,6 +139,7 @@ impl Queues for Fake {
                 per_minute: 5,
                 free: 41,
                 prices: PriceRange { min: 9_900, max: 12_500 },
+                price_bounds: Some(PriceBounds { min: 9_900, max: 15_000, tiers: false }),
                 currency: euro(),
                 round: Some(ROUND),
                 incarnation,

@@ -227,7 +227,15 @@ async fn price_changes_are_in_deltas_and_snapshots() {
     assert_eq!(socket.next().await.unwrap()["prices"], json!({"0": 12_500, "1": 9_900}));
 
     let cause = PriceCause::TierExhausted { tier: 1, taken: 10 };
-    let change = PriceChange { version: 1, at: Timestamp(5), from: 12_500, to: 13_000, cause };
+    let change = PriceChange {
+        version: 1,
+        at: Timestamp(5),
+        from: 12_500,
+        to: 13_000,
+        cause,
+        scarcity: None,
+        tier_start: None,
+    };
     server.app.fake.publish(
         101,
         &[Change::Price { event: event_id(), level: LevelIndex(0), change: change.into() }],

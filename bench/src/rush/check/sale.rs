@@ -1,4 +1,4 @@
-//! Checks of the sale: seats, payments, replicas, and what it cost.
+//! Checks of the sale: seats, payments, prices, replicas, and what it cost.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,6 +6,7 @@ use boxoffice_ledger::ids::{OrderId, UserId};
 
 use super::{Check, Purchase};
 use crate::rush::observer::Usage;
+use crate::rush::preparation::{CEILING, LIMIT, PRICE};
 
 /// The most bytes of log for each person who waits.
 const LOG_BYTES_MAX: u64 = 24;
@@ -16,6 +17,8 @@ const LOG_BYTES_OTHER: u64 = 2 << 20;
 const MEMORY_BYTES_MAX: u64 = 64;
 /// Memory that does not depend on the number of people, such as the buffers of connections.
 const MEMORY_BYTES_OTHER: u64 = 256 << 20;
+/// Prices are rounded to whole euros at most. In cents.
+const ROUNDING_MAX: u64 = 100;
 
 /// A valid ticket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,6 +26,8 @@ pub struct Ticket {
     pub order: OrderId,
     pub seat: u32,
     pub owner: UserId,
+    /// In cents.
+    pub price: u64,
 }
 
 /// Checks that each seat has one ticket, of the buyer who was told so. `maps` has the sold seats
@@ -46,7 +51,7 @@ pub fn seats(
 
     let mut orders = BTreeSet::<OrderId>::new();
     let mut unsure = BTreeSet::<u32>::new();
-    for Purchase { order, seats } in purchases {
+    for Purchase { order, seats, .. } in purchases {
         let Some(order) = order else {
             unsure.extend(seats);
             continue;
@@ -80,19 +85,65 @@ pub fn seats(
 
 /// Checks that the payment provider has taken the price of the tickets for each order, and nothing
 /// else. `paid` has the amounts by order.
-pub fn payments(paid: &BTreeMap<OrderId, u64>, tickets: &[Ticket], price: u64) -> Check {
+pub fn payments(paid: &BTreeMap<OrderId, u64>, tickets: &[Ticket]) -> Check {
     let mut check =
         Check::new("payments", "no payment without a ticket, and no ticket without a payment");
-    let mut due = BTreeMap::<OrderId, u64>::new();
-    for ticket in tickets {
-        *due.entry(ticket.order).or_default() += price;
-    }
+    let due = totals(tickets);
     for order in paid.keys().chain(due.keys().filter(|order| !paid.contains_key(*order))) {
         let paid = paid.get(order).copied().unwrap_or(0);
         let due = due.get(order).copied().unwrap_or(0);
         check.expect(paid == due, || format!("{order}: {paid} was paid for tickets of {due}"));
     }
     check
+}
+
+/// Checks that buyers paid the totals of their holds, and that the price rose as seats got scarce.
+/// `verified` is the result of `Client::verify_prices`.
+pub fn prices(
+    verified: &(usize, Vec<String>),
+    purchases: &[Purchase],
+    tickets: &[Ticket],
+    seats: u64,
+) -> Check {
+    let mut check = Check::new(
+        "prices",
+        "prices rose within their bounds, every change verifies, and every hold kept its total",
+    );
+    let (right, wrong) = verified;
+    check.checked = *right as u64;
+    for what in wrong {
+        check.expect(false, || what.clone());
+    }
+
+    for Ticket { seat, price, .. } in tickets {
+        check.expect((PRICE..=CEILING).contains(price), || format!("seat {seat} cost {price}"));
+    }
+
+    let due = totals(tickets);
+    for Purchase { order, total, .. } in purchases {
+        let Some(order) = order else { continue };
+        let due = due.get(order).copied().unwrap_or(0);
+        check.expect(due == *total, || format!("{order} was held for {total}, and cost {due}"));
+    }
+
+    // The last buyer found the seats of all others taken. The sale lasts a year, so its plan still
+    // has every seat left.
+    let left = seats.saturating_sub(tickets.len() as u64) + LIMIT as u64;
+    let least = (PRICE * seats / left).min(CEILING);
+    let highest = tickets.iter().map(|ticket| ticket.price).max().unwrap_or(PRICE);
+    check.expect(highest + ROUNDING_MAX > least, || {
+        format!("the highest price was {highest}, and should have reached {least}")
+    });
+    check
+}
+
+/// The sum of the tickets' prices in each order.
+fn totals(tickets: &[Ticket]) -> BTreeMap<OrderId, u64> {
+    let mut totals = BTreeMap::<OrderId, u64>::new();
+    for ticket in tickets {
+        *totals.entry(ticket.order).or_default() += ticket.price;
+    }
+    totals
 }
 
 /// Checks that no tout owns more tickets than the limit, with all accounts together. `accounts` has

@@ -9,7 +9,9 @@ use boxoffice_ledger::model::merkle::{Hash, Tree};
 use boxoffice_ledger::model::queue::{FIRST_LATE, commitment};
 
 use super::queue::{Entry, JoinList, admission, order_of_arrival, threshold};
-use super::sale::{Digests, Ticket, costs, payments, replicas, responses, seats, sold_out, touts};
+use super::sale::{
+    Digests, Ticket, costs, payments, prices, replicas, responses, seats, sold_out, touts,
+};
 use super::{Arrival, Check, ObservedThreshold, Purchase, Visit};
 use crate::rush::observer::Usage;
 use crate::rush::people::{Draw, People, QueuePlace};
@@ -194,7 +196,12 @@ fn a_tout_with_more_than_the_limit_is_found() {
     let check = |owners: &[u128]| {
         let tickets: Vec<_> = (0..)
             .zip(owners)
-            .map(|(seat, owner)| Ticket { order: OrderId(0), seat, owner: UserId(*owner) })
+            .map(|(seat, owner)| Ticket {
+                order: OrderId(0),
+                seat,
+                owner: UserId(*owner),
+                price: 10,
+            })
             .collect();
         touts(&accounts, &tickets, 2)
     };
@@ -244,12 +251,14 @@ fn seats_that_are_sold_twice_or_not_at_all_are_found() {
         order: order(number),
         seat,
         owner: UserId(number),
+        price: 10,
     });
     let purchases = [(Some(order(1)), vec![0, 1]), (None, vec![5, 6])]
-        .map(|(order, seats)| Purchase { order, seats });
+        .map(|(order, seats)| Purchase { order, seats, total: 20 });
     let maps = [("node 1".to_owned(), BTreeSet::from([0, 1, 5]))];
     assert_eq!(seats(&purchases, &tickets, &maps).violated, 0);
-    let again = [&tickets[..], &[Ticket { order: order(3), seat: 5, owner: UserId(3) }]].concat();
+    let again = [&tickets[..], &[Ticket { order: order(3), seat: 5, owner: UserId(3), price: 10 }]]
+        .concat();
     assert_eq!(seats(&purchases, &again, &maps).violated, 1);
     assert_eq!(seats(&purchases, &tickets[1..], &[]).violated, 1, "a sale without its ticket");
     assert_eq!(seats(&purchases[..1], &tickets, &maps).violated, 1, "a ticket that nobody paid");
@@ -259,18 +268,40 @@ fn seats_that_are_sold_twice_or_not_at_all_are_found() {
     );
 
     let paid = BTreeMap::from([(order(1), 20), (order(2), 10)]);
-    assert_eq!(payments(&paid, &tickets, 10).violated, 0);
-    assert_eq!(payments(&paid, &tickets[..2], 10).violated, 1, "a payment without a ticket");
+    assert_eq!(payments(&paid, &tickets).violated, 0);
+    assert_eq!(payments(&paid, &tickets[..2]).violated, 1, "a payment without a ticket");
     assert_eq!(
-        payments(&BTreeMap::from([(order(1), 20)]), &tickets, 10).violated,
+        payments(&BTreeMap::from([(order(1), 20)]), &tickets).violated,
         1,
         "a ticket without a payment"
     );
     assert_eq!(
-        payments(&BTreeMap::from([(order(1), 40), (order(2), 10)]), &tickets, 10).violated,
+        payments(&BTreeMap::from([(order(1), 40), (order(2), 10)]), &tickets).violated,
         1,
         "paid twice"
     );
+}
+
+#[test]
+fn wrong_prices_are_found() {
+    let right = (3, Vec::new());
+    // Of 100 seats, 26 are sold. The last buyer found at most 80 free.
+    let violated = |verified: &(usize, Vec<String>), held: u64, last: u64| {
+        let ticket = |seat: u32| Ticket {
+            order: OrderId(u128::from(seat) << 16),
+            seat,
+            owner: UserId(1),
+            price: if seat == 0 { last } else { 5_000 },
+        };
+        let tickets: Vec<Ticket> = (0..26).map(ticket).collect();
+        let purchase = Purchase { order: Some(OrderId(0)), seats: vec![0], total: held };
+        prices(verified, &[purchase], &tickets, 100).violated
+    };
+    assert_eq!(violated(&right, 6_200, 6_200), 0);
+    assert_eq!(violated(&right, 6_100, 6_100), 1, "the price rose too little");
+    assert_eq!(violated(&right, 6_200, 6_300), 1, "the hold did not keep its total");
+    assert_eq!(violated(&right, 10_100, 10_100), 1, "above the ceiling");
+    assert_eq!(violated(&(2, vec!["a wrong change".into()]), 6_200, 6_200), 1);
 }
 
 #[test]

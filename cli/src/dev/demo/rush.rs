@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::crowd::{Crowd, PAUSE, random_below, seat_map};
+use super::shows::Pricing;
 
 const BUYERS: usize = 300;
 /// Buyers take two seats on average, so some are left for the visitor.
@@ -27,7 +28,7 @@ pub struct Rush {
     partner_key: hmac::Key,
 }
 
-/// Puts a new event on sale, whose prices rise every few seconds while people buy.
+/// Puts a new event on sale, whose prices rise as its seats get scarce.
 pub async fn create_event(staff: &Client) -> anyhow::Result<String> {
     let now = Timestamp::now();
     let start = now + (30 * 24).hours();
@@ -35,17 +36,7 @@ pub async fn create_event(staff: &Client) -> anyhow::Result<String> {
     let venue =
         staff.create_venue("Raft Hall", "Berlin", "DE", "Europe/Berlin", &key("venue")).await?;
     let plan = staff.order_plan(&venue, "hall", "Raft Hall", SEATS as u32, &key("plan")).await?;
-    let prices: Vec<usize> = (0..plan.levels).rev().map(|level| 3000 + 1500 * level).collect();
-    let policy = |price: &usize| {
-        json!({
-            "type": "demand",
-            "curve": [{"at": now, "sold_bps": 0}, {"at": start, "sold_bps": 10_000}],
-            "floor": price,
-            "ceiling": price * 2,
-            "step_max": 200,
-            "interval_s": 5,
-        })
-    };
+    let prices: Vec<u64> = (0..plan.levels as u64).rev().map(|level| 3000 + 1500 * level).collect();
     let body = json!({
         "name": "The Quorum: One Night Only",
         "category": "concert",
@@ -53,7 +44,7 @@ pub async fn create_event(staff: &Client) -> anyhow::Result<String> {
         "venue": venue,
         "currency": "EUR",
         "prices": prices,
-        "pricing": prices.iter().map(policy).collect::<Value>(),
+        "pricing": Pricing::Scarcity.policies(&prices, start),
     });
     let event = text_of(&staff.post("/event", &body, &key("event")).await?, "id")?;
     seat_map(staff, &event).await?;

@@ -7,6 +7,7 @@ use anyhow::Context;
 use jiff::civil::{Time, Weekday};
 use jiff::{RoundMode, Timestamp, ToSpan, Unit, ZonedRound};
 use serde::Deserialize;
+use serde_json::{Value, json};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -62,6 +63,37 @@ impl Photo {
     }
 }
 
+/// The price policy of all levels of an event.
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Pricing {
+    #[default]
+    Fixed,
+    /// Up to twice the price, with the defaults that an organiser gets.
+    Scarcity,
+    /// An early price, a regular one, and a door price.
+    Tiers,
+}
+
+impl Pricing {
+    /// The `pricing` of an event whose levels start at these prices, in minor units.
+    pub fn policies(self, prices: &[u64], doors: Timestamp) -> Vec<Value> {
+        let policy = |&price: &u64| match self {
+            Self::Fixed => None,
+            Self::Scarcity => Some(json!({"type": "scarcity", "ceiling": 2 * price})),
+            Self::Tiers => Some(json!({
+                "type": "tiers",
+                "tiers": [
+                    {"name": "Early bird", "places": 50, "price": price},
+                    {"name": "Regular", "until": doors, "price": price + 400},
+                    {"name": "At the door", "price": price + 800},
+                ],
+            })),
+        };
+        prices.iter().filter_map(policy).collect()
+    }
+}
+
 /// An event, and the state of its sale after the demo's first sales.
 #[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -88,8 +120,7 @@ pub struct Show {
     pub hours: Option<i64>,
     /// The price of the best seats, in minor units. Each further level costs a fifth less.
     pub price: u64,
-    /// Whether simulated buyers keep buying, and the prices follow them.
-    pub follows_demand: bool,
+    pub pricing: Pricing,
     pub sold_percent: usize,
     /// The time until the sale opens, in seconds; `None` = it is open.
     pub opens_in_s: Option<i64>,

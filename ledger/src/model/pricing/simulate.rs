@@ -2,8 +2,64 @@
 
 use alloc::vec::Vec;
 
-use super::{Inputs, Policy};
+use super::scarcity::planned_share;
+use super::{FALL_DELAY, Inputs, PPM, Policy, ScarcityInputs, TierStart};
 use crate::time::Timestamp;
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
+/// The number of equal periods in the course of a [`Pace`].
+const PERIODS: u64 = 300;
+
+/// The level whose prices are simulated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SimulatedSale {
+    /// In minor units.
+    pub price: u64,
+    pub capacity: u32,
+    pub opens_at: Timestamp,
+    /// `None` = not known.
+    pub ends_at: Option<Timestamp>,
+}
+
+/// How well a simulated event sells.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum Pace {
+    /// Half of what the plan expects.
+    Slow,
+    /// Exactly on plan.
+    Expected,
+    /// Sold out after a third of the time.
+    Popular,
+}
+
+impl Pace {
+    /// The sales from the opening to the end, in order of time.
+    pub fn course(
+        self,
+        policy: &Policy,
+        capacity: u32,
+        opens_at: Timestamp,
+        ends_at: Timestamp,
+    ) -> Vec<SalePoint> {
+        let curve = match policy {
+            Policy::Demand(demand) => demand.curve.as_slice(),
+            Policy::Scarcity(scarcity) => &scarcity.curve,
+            Policy::Fixed | Policy::Tiers(_) => &[],
+        };
+        let point = |period| {
+            let at = between(opens_at, ends_at, period, PERIODS);
+            let planned = planned_share(curve, opens_at, Some(ends_at), at);
+            let share = match self {
+                Self::Slow => planned / 2,
+                Self::Expected => planned,
+                Self::Popular => (3 * PPM * period / PERIODS).max(planned).min(PPM),
+            };
+            SalePoint { at, sold: (u64::from(capacity) * share / PPM) as u32, held: 0 }
+        };
+        (0..=PERIODS).map(point).collect()
+    }
+}
 
 /// The state of sales at one time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,19 +97,21 @@ pub struct Simulation {
 
 /// Simulates the prices of a level. `course` has the sales in order of time; between two points
 /// they are interpolated linearly. Under a demand policy the price changes once per interval, as in
-/// a real sale. The simulation stops after `steps_max` steps.
+/// a real sale, and the simulation stops after `steps_max` steps. Other prices are computed after
+/// each ticket and each minute, or as often as `steps_max` allows. Holds do not count for scarcity.
 pub fn simulate(
     policy: &Policy,
-    price: u64,
-    capacity: u32,
+    sale: &SimulatedSale,
     course: &[SalePoint],
     steps_max: usize,
 ) -> Simulation {
     let Some(first) = course.first() else { return Simulation::default() };
-    let price = policy.opening_price(price, first.sold.saturating_add(first.held));
+    let mut tier_start = TierStart::default();
+    let price = price_at(policy, sale, sale.price, &mut tier_start, *first);
     let mut run = Run {
         policy,
-        capacity,
+        sale,
+        tier_start,
         price,
         smooth: 0,
         carry: 0,
@@ -67,8 +125,8 @@ pub fn simulate(
     run.sell(SalePoint { sold: 0, ..*first }, *first);
     let mut steps = 0;
     for point in course.iter().skip(1) {
+        let from = run.last;
         if let Policy::Demand(demand) = policy {
-            let from = run.last;
             loop {
                 let due = run.stepped.at.plus(demand.interval);
                 if due > point.at {
@@ -82,16 +140,25 @@ pub fn simulate(
                 run.advance(interpolate(from, *point, due));
                 run.step();
             }
+        } else {
+            let minutes = point.at.since(from.at).0 / FALL_DELAY.0;
+            let parts = minutes.max(point.sold.abs_diff(from.sold).into());
+            let parts = parts.min((steps_max / course.len()) as u64);
+            for part in 1..parts {
+                run.advance(interpolate(from, *point, between(from.at, point.at, part, parts)));
+                run.follow();
+            }
         }
         run.advance(*point);
-        run.move_tier();
+        run.follow();
     }
     run.out
 }
 
 struct Run<'a> {
     policy: &'a Policy,
-    capacity: u32,
+    sale: &'a SimulatedSale,
+    tier_start: TierStart,
     price: u64,
     smooth: u64,
     carry: i64,
@@ -116,7 +183,7 @@ impl Run<'_> {
         let Policy::Demand(demand) = self.policy else { return };
         let now = self.last;
         let inputs = Inputs {
-            capacity: self.capacity,
+            capacity: self.sale.capacity,
             sold: now.sold,
             sold_before: self.stepped.sold,
             since: self.stepped.at,
@@ -131,11 +198,9 @@ impl Run<'_> {
         self.set(step.price);
     }
 
-    fn move_tier(&mut self) {
-        if let Policy::Tiers(_) = self.policy {
-            let taken = self.last.sold.saturating_add(self.last.held);
-            self.set(self.policy.opening_price(self.price, taken));
-        }
+    fn follow(&mut self) {
+        let price = price_at(self.policy, self.sale, self.price, &mut self.tier_start, self.last);
+        self.set(price);
     }
 
     fn set(&mut self, price: u64) {
@@ -144,6 +209,27 @@ impl Run<'_> {
             self.out.prices.push(Simulated { at: self.last.at, sold: self.last.sold, price });
         }
     }
+}
+
+/// The price at a point, in minor units. Ends the tiers whose time has come.
+fn price_at(
+    policy: &Policy,
+    sale: &SimulatedSale,
+    current: u64,
+    tier_start: &mut TierStart,
+    SalePoint { at, sold, held }: SalePoint,
+) -> u64 {
+    let SimulatedSale { capacity, opens_at, ends_at, .. } = *sale;
+    let taken = sold.saturating_add(held);
+    *tier_start = tier_start.at(policy.tiers(), taken, at);
+    let inputs = ScarcityInputs { capacity, sold, clock: at, opened_at: opens_at, ends_at };
+    policy.price_for(current, *tier_start, taken, (opens_at <= at).then_some(inputs))
+}
+
+/// The time after `part` of `parts` equal periods.
+fn between(from: Timestamp, to: Timestamp, part: u64, parts: u64) -> Timestamp {
+    let length = u128::from(to.0.saturating_sub(from.0));
+    Timestamp(from.0 + (length * u128::from(part)).div_ceil(parts.into()) as u64)
 }
 
 /// Interpolates linearly between two points.

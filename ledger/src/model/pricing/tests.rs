@@ -43,6 +43,34 @@ fn inputs(sold: u32, held: u32) -> Inputs {
     }
 }
 
+fn scarcity() -> Scarcity {
+    Scarcity { base: 4000, floor: None, ceiling: 8000, unit: 100, curve: Vec::new() }
+}
+
+fn days(after: u64) -> Timestamp {
+    seconds(after * 86_400)
+}
+
+/// 500 places are on sale for 90 days.
+fn sold_on(day: u64, sold: u32) -> ScarcityInputs {
+    ScarcityInputs {
+        capacity: 500,
+        sold,
+        clock: days(day),
+        opened_at: days(0),
+        ends_at: Some(days(90)),
+    }
+}
+
+fn sale(price: u64, capacity: u32) -> SimulatedSale {
+    SimulatedSale { price, capacity, opens_at: days(0), ends_at: Some(days(90)) }
+}
+
+fn early_until(day: u64, late_price: u64) -> Policy {
+    let early = Tier { until: Some(days(day)), ..Tier::new(0, 4000) };
+    Policy::Tiers(vec![early, Tier::new(0, late_price)])
+}
+
 #[test]
 fn a_curve_is_straight_between_its_points() {
     let mut demand = demand();
@@ -96,20 +124,14 @@ fn held_places_count_gradually() {
 
 #[test]
 fn tiers_are_taken_in_order() {
-    let tiers =
-        [Tier { places: 10, price: 1 }, Tier { places: 5, price: 2 }, Tier { places: 0, price: 3 }];
+    let start = TierStart::default();
+    let tiers = [Tier::new(10, 1), Tier::new(5, 2), Tier::new(0, 3)];
     assert_eq!(
-        [0, 9, 10, 14, 15, u32::MAX].map(|taken| tier_of(&tiers, taken)),
+        [0, 9, 10, 14, 15, u32::MAX].map(|taken| tier_of(&tiers, start, taken)),
         [0, 0, 1, 1, 2, 2]
     );
-    assert_eq!((tier_of(&tiers[..2], 99), tier_of(&[], 5)), (1, 0));
-    assert_eq!(
-        tier_of(
-            &[Tier { places: u32::MAX, price: 1 }, Tier { places: u32::MAX, price: 2 }],
-            u32::MAX
-        ),
-        1
-    );
+    assert_eq!((tier_of(&tiers[..2], start, 99), tier_of(&[], start, 5)), (1, 0));
+    assert_eq!(tier_of(&[Tier::new(u32::MAX, 1), Tier::new(u32::MAX, 2)], start, u32::MAX), 1);
 }
 
 #[test]
@@ -122,7 +144,7 @@ fn faults_have_a_pointer() {
     };
     let tiers = |tiers: &[(u32, u64)]| {
         pointer(Policy::Tiers(
-            tiers.iter().map(|&(places, price)| Tier { places, price }).collect(),
+            tiers.iter().map(|&(places, price)| Tier::new(places, price)).collect(),
         ))
         .unwrap_or_default()
     };
@@ -163,8 +185,7 @@ fn faults_have_a_pointer() {
 
 /// The price changes of a level whose policy was replaced.
 fn changes() -> Vec<PriceChange> {
-    let tiers =
-        Policy::Tiers(vec![Tier { places: 10, price: 5300 }, Tier { places: 0, price: 5600 }]);
+    let tiers = Policy::Tiers(vec![Tier::new(10, 5300), Tier::new(0, 5600)]);
     let step = inputs(150, 0);
     let change = |version, after, from, to, cause| PriceChange {
         version,
@@ -172,6 +193,8 @@ fn changes() -> Vec<PriceChange> {
         from,
         to,
         cause,
+        scarcity: None,
+        tier_start: None,
     };
     vec![
         change(1, 100, 5000, 5250, PriceCause::Demand(step)),
@@ -219,14 +242,18 @@ fn a_simulation_takes_the_steps_of_a_sale() {
     let point = |after, sold| SalePoint { at: seconds(after), sold, held: 0 };
     let steady: Vec<SalePoint> = vec![point(0, 0), point(1000, 1000)];
     let policy = Policy::Demand(demand());
-    let even = simulate(&policy, 5000, 1000, &steady, 1000);
+    let even = simulate(&policy, &sale(5000, 1000), &steady, 1000);
     assert_eq!(
         (even.prices.len(), even.revenue, even.sold, even.truncated),
         (1, 5_000_000, 1000, false)
     );
 
-    let fast =
-        simulate(&policy, 5000, 1000, &[point(0, 0), point(20, 200), point(1000, 200)], 1000);
+    let fast = simulate(
+        &policy,
+        &sale(5000, 1000),
+        &[point(0, 0), point(20, 200), point(1000, 200)],
+        1000,
+    );
     let prices: Vec<(u64, u64)> =
         fast.prices.iter().map(|one| ((one.at.0 - START) / 1_000_000, one.price)).collect();
     assert_eq!(prices[..3], [(0, 5000), (10, 5450), (20, 5950)]);
@@ -235,16 +262,126 @@ fn a_simulation_takes_the_steps_of_a_sale() {
             && prices.last().is_some_and(|last| last.1 == 4000)
     );
     assert_eq!((fast.revenue, fast.sold), (100 * 5000 + 100 * 5450, 200));
-    assert!(simulate(&policy, 5000, 1000, &steady, 3).truncated);
+    assert!(simulate(&policy, &sale(5000, 1000), &steady, 3).truncated);
 
-    let tiers = Policy::Tiers(vec![Tier { places: 10, price: 50 }, Tier { places: 0, price: 80 }]);
-    let tiered =
-        simulate(&tiers, 50, 100, &[point(0, 0), point(1, 10), point(2, 15), point(3, 5)], 0);
+    let tiers = Policy::Tiers(vec![Tier::new(10, 50), Tier::new(0, 80)]);
+    let tiered = simulate(
+        &tiers,
+        &sale(50, 100),
+        &[point(0, 0), point(1, 10), point(2, 15), point(3, 5)],
+        0,
+    );
     assert_eq!(
         (tiered.revenue, tiered.prices.iter().map(|one| one.price).collect::<Vec<_>>()),
         (10 * 50 + 5 * 80, vec![50, 80, 50])
     );
-    assert_eq!(simulate(&tiers, 50, 100, &[], 5), Simulation::default());
+    assert_eq!(simulate(&tiers, &sale(50, 100), &[], 5), Simulation::default());
+}
+
+#[test]
+fn a_price_by_scarcity_is_round_unless_it_is_the_base_or_a_bound() {
+    let odd = Scarcity { base: 3990, floor: Some(1950), ceiling: 7950, ..scarcity() };
+    let prices = [(0, 0), (0, 5), (0, 10), (0, 499), (45, 0), (90, 499), (999, 0)]
+        .map(|(day, sold)| odd.price(3990, &sold_on(day, sold)));
+    assert_eq!(prices, [3990, 3990, 4100, 7950, 3000, 1950, 1950]);
+
+    let bounds = [(4000, 8000), (400, 800), (4000, 4040), (20, 40)];
+    assert_eq!(bounds.map(|(floor, ceiling)| default_unit(floor, ceiling)), [100, 50, 10, 1]);
+}
+
+#[test]
+fn an_invalid_policy_by_scarcity_names_its_field() {
+    let of = |change: fn(&mut Scarcity)| {
+        let mut scarcity = scarcity();
+        change(&mut scarcity);
+        let invalid = Policy::Scarcity(scarcity).invalid_field(None);
+        invalid.map(|field| field.pointer).unwrap_or_default()
+    };
+    assert_eq!(of(|scarcity| scarcity.ceiling = 4000), "");
+    assert_eq!(of(|scarcity| scarcity.base = 0), "/type");
+    assert_eq!(of(|scarcity| scarcity.ceiling = 3999), "/ceiling");
+    assert_eq!(of(|scarcity| scarcity.ceiling = u64::MAX), "/ceiling");
+    assert_eq!(of(|scarcity| scarcity.floor = Some(0)), "/floor");
+    assert_eq!(of(|scarcity| scarcity.floor = Some(4001)), "/floor");
+    assert_eq!(of(|scarcity| scarcity.unit = 0), "/unit");
+    assert_eq!(of(|scarcity| scarcity.curve = demand().curve.repeat(2)), "/curve/2/at");
+}
+
+#[test]
+fn a_preview_shows_a_slow_an_expected_and_a_popular_sale() {
+    let ranges = |policy: Policy| {
+        [Pace::Slow, Pace::Expected, Pace::Popular].map(|pace| {
+            let course = pace.course(&policy, 500, days(0), days(90));
+            let run = simulate(&policy, &sale(4000, 500), &course, 3000);
+            let prices = || run.prices.iter().map(|one| one.price);
+            (run.sold, prices().min().unwrap(), prices().max().unwrap())
+        })
+    };
+    assert_eq!(
+        ranges(Policy::Scarcity(scarcity())),
+        [(250, 4000, 4000), (500, 4000, 4000), (500, 4000, 8000)]
+    );
+    assert_eq!(ranges(early_until(10, 5000))[0], (250, 4000, 5000));
+}
+
+/// A level switches to scarcity, and then to tiers whose time moves.
+fn dated_changes() -> Vec<PriceChange> {
+    let set = |policy| PriceCause::Policy { policy, taken: 0, reason: String::new(), price: None };
+    let change = |version, day, from, to, cause| PriceChange {
+        version,
+        at: days(day),
+        from,
+        to,
+        cause,
+        scarcity: None,
+        tier_start: None,
+    };
+    vec![
+        PriceChange {
+            scarcity: Some(sold_on(0, 50)),
+            ..change(1, 0, 5000, 4400, set(Policy::Scarcity(scarcity())))
+        },
+        PriceChange {
+            scarcity: Some(sold_on(45, 250)),
+            ..change(2, 45, 4400, 6000, PriceCause::Scarcity)
+        },
+        change(3, 46, 6000, 4000, set(early_until(50, 5000))),
+        change(4, 47, 4000, 4000, PriceCause::Rescheduled { policy: early_until(60, 5000) }),
+        PriceChange {
+            tier_start: Some(TierStart { tier: 1, taken: 250 }),
+            ..change(5, 60, 4000, 5000, PriceCause::TierEnded { tier: 1, taken: 250 })
+        },
+    ]
+}
+
+#[test]
+fn a_forged_change_by_scarcity_or_time_is_noticed() {
+    assert_eq!(walk(&dated_changes()).map(|trail| trail.price), Ok(5000));
+    type Forgery = fn(&mut PriceChange);
+    let forgeries: &[(usize, Forgery)] = &[
+        (0, |change| change.to = 4000),
+        (0, |change| change.scarcity = None),
+        (0, |change| change.cause = PriceCause::Scarcity),
+        (1, |change| change.to += 100),
+        (1, |change| change.scarcity = None),
+        (1, |change| change.scarcity = Some(sold_on(45, 240))),
+        (1, |change| change.scarcity = Some(sold_on(50, 250))),
+        (1, |change| change.scarcity.as_mut().unwrap().ends_at = None),
+        (1, |change| change.cause = PriceCause::Rescheduled { policy: early_until(60, 5000) }),
+        (3, |change| change.to = 5000),
+        (3, |change| change.cause = PriceCause::Rescheduled { policy: early_until(60, 9000) }),
+        (3, |change| change.cause = PriceCause::Rescheduled { policy: Policy::Fixed }),
+        (4, |change| change.to = 4000),
+        (4, |change| change.at = days(59)),
+        (4, |change| change.tier_start = None),
+        (4, |change| change.tier_start = Some(TierStart { tier: 9, taken: 0 })),
+        (4, |change| change.cause = PriceCause::TierReopened { tier: 0, taken: 0 }),
+    ];
+    for (number, &(place, forge)) in forgeries.iter().enumerate() {
+        let mut changes = dated_changes();
+        forge(&mut changes[place]);
+        assert!(walk(&changes[..=place]).is_err(), "{number}");
+    }
 }
 
 fn any_demand() -> impl Strategy<Value = Demand> {
@@ -283,6 +420,18 @@ fn any_inputs() -> impl Strategy<Value = Inputs> {
 
 proptest! {
     #[test]
+    fn a_price_by_scarcity_never_panics_or_exceeds_its_ceiling(
+        (base, floor, ceiling, unit) in any::<(u64, Option<u64>, u64, u64)>(),
+        (capacity, sold, current) in any::<(u32, u32, u64)>(),
+        times in any::<[u64; 3]>(),
+    ) {
+        let [clock, opened_at, end] = times.map(Timestamp);
+        let inputs = ScarcityInputs { capacity, sold, clock, opened_at, ends_at: Some(end) };
+        let scarcity = Scarcity { base, floor, ceiling, unit, curve: Vec::new() };
+        prop_assert!(scarcity.price(current, &inputs) <= ceiling);
+    }
+
+    #[test]
     fn a_step_never_panics(
         demand in any_demand(),
         inputs in any_inputs(),
@@ -292,18 +441,21 @@ proptest! {
         let step = demand.step(price, Timestamp(at), &inputs);
         prop_assert!(step.share <= PPM && step.target <= PPM);
         let policy = Policy::Demand(demand);
-        let _ = (policy.bounds(price), policy.opening_price(price, inputs.sold));
+        let _ = (policy.bounds(price), policy.opening_price(price));
         let trail_policy = policy.clone();
         let mut trail = Trail { version: u32::MAX, price, policy };
         let point = |at, sold, held| SalePoint { at: Timestamp(at), sold, held };
         let ends = [point(0, inputs.sold, inputs.held), point(at, 0, 9)];
-        prop_assert!(simulate(&trail_policy, price, inputs.capacity, &ends, 50).prices.len() <= 52);
+        let sale = sale(price, inputs.capacity);
+        prop_assert!(simulate(&trail_policy, &sale, &ends, 50).prices.len() <= 52);
         let change = PriceChange {
             version: 0,
             at: Timestamp(at),
             from: price,
             to: price,
             cause: PriceCause::Demand(inputs),
+            scarcity: None,
+            tier_start: None,
         };
         prop_assert!(trail.check(&change).is_err());
     }

@@ -4,7 +4,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::{Inputs, Policy, PriceRange};
+use super::{Inputs, Policy, PriceRange, ScarcityInputs, Tier, TierStart, tier_of};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{IntoStaticStr, VariantNames};
@@ -49,6 +49,24 @@ pub enum PriceCause {
         #[n(3)]
         price: Option<u64>,
     },
+    /// More or fewer places are left than planned. The change has the inputs.
+    #[n(4)]
+    Scarcity,
+    /// The time of the previous tier has come.
+    #[n(5)]
+    TierEnded {
+        /// The index of the current tier, from 0.
+        #[n(0)]
+        tier: u16,
+        #[n(1)]
+        taken: u32,
+    },
+    /// The ends of tiers moved with the event. The price is the same.
+    #[n(6)]
+    Rescheduled {
+        #[n(0)]
+        policy: Policy,
+    },
 }
 
 /// A change of a level's price.
@@ -68,6 +86,12 @@ pub struct PriceChange {
     pub to: u64,
     #[n(4)]
     pub cause: PriceCause,
+    /// Set under a policy by scarcity, once the sale has opened.
+    #[n(5)]
+    pub scarcity: Option<ScarcityInputs>,
+    /// Set once a tier has ended by time.
+    #[n(6)]
+    pub tier_start: Option<TierStart>,
 }
 
 /// The price of a level after some of its changes.
@@ -87,7 +111,9 @@ impl Trail {
     pub fn apply_unchecked(&mut self, change: &PriceChange) {
         self.version = change.version;
         self.price = change.to;
-        if let PriceCause::Policy { policy, .. } = &change.cause {
+        if let PriceCause::Policy { policy, .. } | PriceCause::Rescheduled { policy } =
+            &change.cause
+        {
             self.policy.clone_from(policy);
         }
     }
@@ -127,7 +153,16 @@ impl Trail {
 
     /// Calculates the price after a change, and its bounds.
     fn expected_price(&self, change: &PriceChange) -> Result<(u64, PriceRange), String> {
-        let policy = &self.policy;
+        let policy = match &change.cause {
+            PriceCause::Policy { policy, .. } => policy,
+            _ => &self.policy,
+        };
+        let start = change.tier_start.unwrap_or_default();
+        let ends_tier = matches!(change.cause, PriceCause::TierEnded { .. });
+        if ends_tier && !start.is_reached(policy.tiers(), change.at) {
+            return Err(format!("version {} ends a tier before its time", change.version));
+        }
+
         let to = match (&change.cause, policy) {
             (PriceCause::Demand(inputs), Policy::Demand(demand)) => {
                 if change.at < inputs.since.plus(demand.interval) {
@@ -149,19 +184,32 @@ impl Trail {
             }
             (
                 PriceCause::TierExhausted { tier, taken }
-                | PriceCause::TierReopened { tier, taken },
-                Policy::Tiers(_),
+                | PriceCause::TierReopened { tier, taken }
+                | PriceCause::TierEnded { tier, taken },
+                Policy::Tiers(tiers),
             ) => {
-                if policy.tier(*taken) != *tier {
+                if tier_of(tiers, start, *taken) != *tier {
                     return Err(format!(
                         "version {} has tier {tier}, but {taken} places are taken",
                         change.version
                     ));
                 }
-                policy.opening_price(change.from, *taken)
+                policy.price_for(change.from, start, *taken, None)
             }
-            (PriceCause::Policy { policy, taken, price, .. }, _) => {
-                let to = policy.opening_price(price.unwrap_or(change.from), *taken);
+            (PriceCause::Scarcity, Policy::Scarcity(scarcity)) => {
+                let missing = || format!("version {} has no inputs", change.version);
+                scarcity.price(change.from, &change.scarcity.ok_or_else(missing)?)
+            }
+            (PriceCause::Rescheduled { policy: moved }, Policy::Tiers(tiers)) => {
+                let terms = |tier: &Tier| (tier.places, tier.price);
+                if !tiers.iter().map(terms).eq(moved.tiers().iter().map(terms)) {
+                    return Err(format!("version {} changes more than times", change.version));
+                }
+                change.from
+            }
+            (PriceCause::Policy { taken, price, .. }, _) => {
+                let to =
+                    policy.price_for(price.unwrap_or(change.from), start, *taken, change.scarcity);
                 return Ok((to, policy.bounds(to)));
             }
             _ => {

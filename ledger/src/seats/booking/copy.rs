@@ -12,8 +12,8 @@ use crate::seats::transaction::Transaction;
 use crate::states::SeatState;
 
 impl EventSale {
-    /// The terms with the current prices, policies and blocked seats. Tiers start at the first.
-    /// Seats that are set aside count as blocked.
+    /// The terms with the current prices, policies and blocked seats. Tiers start at the first,
+    /// and scarcity at its base. Seats that are set aside count as blocked.
     pub fn current_terms(&self) -> SaleTerms {
         let mut terms = SaleTerms {
             prices: self.prices(),
@@ -23,9 +23,8 @@ impl EventSale {
         };
         if self.has_dynamic_pricing() {
             let levels = self.prices.levels.iter().map(|level| &level.now);
-            (terms.prices, terms.pricing) = levels
-                .map(|now| (now.policy.opening_price(now.price, 0), now.policy.clone()))
-                .unzip();
+            (terms.prices, terms.pricing) =
+                levels.map(|now| (now.policy.opening_price(now.price), now.policy.clone())).unzip();
         }
 
         for seat in 0..self.plan().seat_count() {

@@ -67,6 +67,8 @@ impl Transaction<'_> {
             prices: old.prices.clone(),
             pricing: old.pricing.clone(),
             refunds_opened_at: old.refunds_opened_at,
+            opened_at: old.opened_at,
+            dates: old.dates.clone(),
             ..new.clone()
         };
         terms.ticket_types.extend(old.ticket_types.iter().skip(new.ticket_types.len()).cloned());
@@ -110,6 +112,7 @@ impl Transaction<'_> {
             self.set_sale(next);
         }
         if has_moved {
+            self.record_opening();
             self.start_prices();
         }
         self.sale.waitlist.is_outdated = true;

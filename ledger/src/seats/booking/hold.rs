@@ -77,6 +77,8 @@ impl Transaction<'_> {
             self.check_sale_round(buyer.bounds.sale_round)?;
         }
 
+        // A tier may have ended since the last entry.
+        self.advance_prices();
         let picked = match (choice, buyer.bounds.reservation) {
             (Choice::Chosen { seats, areas }, Some(id)) => {
                 self.check_reserved(id, seats, areas).map(|_| (ascending(seats), areas.clone()))?
@@ -176,7 +178,7 @@ impl Transaction<'_> {
         self.count_user(user, |has| has.held = has.held.saturating_add(count));
         self.mark_chosen(user);
         self.emit_hold(id, user, HoldState::Active);
-        self.exhaust_tiers();
+        self.advance_prices();
         Ok(SeatOutcome::Hold(info))
     }
 

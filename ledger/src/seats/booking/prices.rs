@@ -12,14 +12,16 @@ use crate::command::SaleTerms;
 use crate::cow::{CowMap, CowQueue};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, UserId};
-use crate::model::orders::TicketPlace;
+use crate::level::Level;
+use crate::model::orders::{Order, Tender, TicketPlace};
 use crate::model::plan::LevelIndex;
 use crate::model::pricing::{
-    CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, PriceRange, TIER_REOPEN_DELAY, Trail,
+    CHANGES_MAX, FALL_DELAY, HELD_WEIGHT, Inputs, Policy, PriceCause, PriceChange, PriceRange,
+    ScarcityInputs, Tier, TierStart, Trail, tier_of,
 };
 use crate::seats::event::EventSale;
-use crate::seats::records::Item;
-use crate::states::SeatState;
+use crate::seats::records::Hold;
+use crate::states::{SaleState, SeatState};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -69,6 +71,9 @@ pub(crate) struct LevelPrice {
     /// The change that rounding held back at the last step, in minor units.
     #[n(8)]
     pub(crate) carry: i64,
+    /// `None` = no tier has ended by time.
+    #[n(9)]
+    pub(crate) tier_start: Option<TierStart>,
     #[cbor(skip)]
     pub(crate) changes: CowQueue<PriceChange>,
 }
@@ -81,6 +86,12 @@ pub(crate) struct Use {
     pub(crate) sold: u32,
     /// Like `held`, but each account counts as at most [`HELD_WEIGHT`] places.
     pub(crate) weighted: u32,
+    /// The part of `held` that a code made free, or that the counter may yet give away.
+    pub(crate) held_free: u32,
+    /// The part of `sold` that cost nothing.
+    pub(crate) sold_free: u32,
+    /// The part of `sold_free` that the counter or a code made free.
+    pub(crate) complimentary: u32,
 }
 
 /// The price of a level, as everyone may see it.
@@ -89,6 +100,8 @@ pub struct PriceView {
     pub level: LevelIndex,
     /// In minor units.
     pub price: u64,
+    /// The price that staff last entered, in minor units. With tiers, that of the current one.
+    pub entered_price: u64,
     /// Starts at 0. Each change raises it.
     pub version: u32,
     /// The lowest and highest price possible, in minor units.
@@ -127,6 +140,17 @@ impl Use {
         self.held.saturating_add(self.sold)
     }
 
+    /// The places that use up tiers, at a group's feature level.
+    pub(crate) fn of_tiers(&self, tiers: &[Tier], level: Level) -> u32 {
+        if level < Level::SECOND {
+            return self.taken();
+        }
+        // A tier that costs nothing is used up like any other.
+        let has_free_tier = tiers.iter().any(|tier| tier.price == 0);
+        let sold_free = if has_free_tier { self.complimentary } else { self.sold_free };
+        self.taken().saturating_sub(self.held_free).saturating_sub(sold_free)
+    }
+
     fn of(&mut self, state: SeatState) -> Option<&mut u32> {
         match state {
             SeatState::Held | SeatState::Pinned => Some(&mut self.held),
@@ -139,8 +163,7 @@ impl Use {
 impl LevelPrice {
     /// A level that starts under a policy, with no places taken.
     pub(crate) fn new(policy: &Policy, price: u64) -> Self {
-        let now =
-            Trail { version: 0, price: policy.opening_price(price, 0), policy: policy.clone() };
+        let now = Trail { version: 0, price: policy.opening_price(price), policy: policy.clone() };
         Self { bounds: policy.bounds(price), root: now.clone(), now, ..Self::default() }
     }
 
@@ -148,7 +171,7 @@ impl LevelPrice {
     pub(crate) fn next_step_at(&self) -> Option<Timestamp> {
         match &self.now.policy {
             Policy::Fixed => None,
-            Policy::Tiers(_) => Some(self.changed_at.plus(TIER_REOPEN_DELAY)),
+            Policy::Tiers(_) | Policy::Scarcity(_) => Some(self.changed_at.plus(FALL_DELAY)),
             Policy::Demand(demand) => Some(self.stepped_at.plus(demand.interval)),
         }
     }
@@ -156,12 +179,27 @@ impl LevelPrice {
     /// Like [`LevelPrice::next_step_at`], for a sale that is open. If the last step is later than
     /// `at`, the group's time was set back since. Then the next step is due at once.
     pub(crate) fn due_at(&self, at: Timestamp) -> Option<Timestamp> {
-        let last = if matches!(self.now.policy, Policy::Tiers(_)) {
+        let last = if matches!(self.now.policy, Policy::Tiers(_) | Policy::Scarcity(_)) {
             self.changed_at
         } else {
             self.stepped_at
         };
         self.next_step_at().map(|due| if last > at { at } else { due })
+    }
+
+    /// See [`PriceView::entered_price`]. `published` is the price in the terms.
+    fn entered_price(&self, published: u64) -> u64 {
+        let corrected = |change: &PriceChange| match change.cause {
+            PriceCause::Policy { price, .. } => price,
+            _ => None,
+        };
+        match &self.now.policy {
+            Policy::Fixed | Policy::Tiers(_) => self.now.price,
+            Policy::Scarcity(scarcity) => scarcity.base,
+            policy @ Policy::Demand(_) => policy.opening_price(
+                self.changes.iter().filter_map(corrected).last().unwrap_or(published),
+            ),
+        }
     }
 
     /// Stores a change and applies it to the price. Returns the oldest change if it was dropped.
@@ -235,6 +273,22 @@ impl PriceBook {
         }
     }
 
+    /// Adds the free tickets of an order to the uses, or with a `sign` of -1 removes them.
+    pub(crate) fn count_free_tickets(&mut self, order: &Order, sign: i32) {
+        if self.is_fixed() {
+            return;
+        }
+        let is_gift = order.discount() > 0
+            || order.in_person.as_ref().is_some_and(|sale| sale.tender == Tender::Free);
+        for ticket in order.tickets.iter().filter(|ticket| ticket.price == 0 && !ticket.void) {
+            let Some(uses) = self.uses.get_mut(usize::from(ticket.level.0)) else { continue };
+            uses.sold_free = uses.sold_free.saturating_add_signed(sign);
+            if is_gift {
+                uses.complimentary = uses.complimentary.saturating_add_signed(sign);
+            }
+        }
+    }
+
     /// Adds every record to a digest.
     pub(crate) fn add_hashes(&self, event: EventId, digest: &mut Accumulator) {
         for (number, level) in (0_u16..).zip(&self.levels) {
@@ -283,6 +337,7 @@ impl EventSale {
         Some(PriceView {
             level,
             price: known.now.price,
+            entered_price: known.entered_price(price),
             version: known.now.version,
             bounds: known.bounds,
             policy: known.now.policy.clone(),
@@ -307,33 +362,80 @@ impl EventSale {
         numbers.take(limit).filter_map(|number| known.changes.get(number)).cloned().collect()
     }
 
-    /// Price steps that may be due. The sale must be open. A level with tiers is included only if
-    /// freed places can reopen an earlier tier.
-    pub fn due_steps(&self, at: Timestamp) -> impl Iterator<Item = DueStep> {
-        (0_u16..).zip(&self.prices.levels).filter_map(move |(number, level)| {
-            let place = usize::from(number);
-            let moves = match &level.now.policy {
+    /// The price steps that would change something at `now`, under the rules of the group's feature
+    /// level. Each has the earliest time at which it is accepted.
+    pub fn due_steps(&self, now: Timestamp, rules: Level) -> impl Iterator<Item = DueStep> {
+        let is_open = self.check_open(now).is_ok();
+        (0_u16..).map(LevelIndex).zip(&self.prices.levels).filter_map(move |(number, level)| {
+            let from = level.now.price;
+            let is_delayed_step = match &level.now.policy {
                 Policy::Fixed => false,
-                Policy::Tiers(_) => {
-                    level.now.policy.tier(self.prices.uses.get(place).map_or(0, Use::taken))
-                        < level.tier
+                Policy::Tiers(tiers) => {
+                    let start = level.tier_start.unwrap_or_default();
+                    is_open
+                        && tier_of(tiers, start, self.uses(number).of_tiers(tiers, rules))
+                            < level.tier
                 }
-                Policy::Demand(_) => true,
+                Policy::Demand(_) => is_open,
+                Policy::Scarcity(_) => self.scarcity_price(number, now).is_some_and(|to| to < from),
             };
-            let at = level.due_at(at).filter(|_| moves)?;
-            Some(DueStep {
-                level: LevelIndex(number),
-                version: level.now.version,
-                from: level.now.price,
-                at,
-            })
+            let at = if self.is_price_behind(number, now) {
+                now
+            } else {
+                level.due_at(now).filter(|_| is_delayed_step)?
+            };
+            Some(DueStep { level: number, version: level.now.version, from, at })
+        })
+    }
+
+    /// Whether time alone has ended a tier or raised a price, and no entry has recorded that.
+    pub(super) fn is_price_behind(&self, number: LevelIndex, clock: Timestamp) -> bool {
+        let Some(level) = self.prices.levels.get(usize::from(number.0)) else { return false };
+        let start = level.tier_start.unwrap_or_default();
+        self.head.state != SaleState::Cancelled
+            && (self.scarcity_price(number, clock) > Some(level.now.price)
+                || self.skip_ended_tiers(level.now.policy.tiers(), start, 0, clock) != start)
+    }
+
+    pub(super) fn uses(&self, level: LevelIndex) -> Use {
+        self.prices.uses.get(usize::from(level.0)).copied().unwrap_or_default()
+    }
+
+    /// What a level should cost, in minor units; `None` unless its price follows scarcity now.
+    pub(super) fn scarcity_price(&self, level: LevelIndex, clock: Timestamp) -> Option<u64> {
+        let now = &self.prices.levels.get(usize::from(level.0))?.now;
+        let Policy::Scarcity(scarcity) = &now.policy else { return None };
+        Some(scarcity.price(now.price, &self.scarcity_inputs(level, clock)?))
+    }
+
+    /// `None` before the opening, and after a cancellation.
+    pub(super) fn scarcity_inputs(
+        &self,
+        level: LevelIndex,
+        clock: Timestamp,
+    ) -> Option<ScarcityInputs> {
+        if !self.has_opened(clock) || self.head.state == SaleState::Cancelled {
+            return None;
+        }
+        let uses = self.uses(level);
+        let paid = uses.sold.saturating_sub(uses.sold_free);
+        let available = self.free_by_level.get(usize::from(level.0))?;
+        // A rush would be over before its first payment. But without a queue, any stranger could
+        // raise the price with holds that cost nothing.
+        let held = self.active_queue().map_or(0, |_| uses.held.saturating_sub(uses.held_free));
+        Some(ScarcityInputs {
+            capacity: available.saturating_add(uses.held).saturating_add(paid),
+            sold: paid.saturating_add(held),
+            clock,
+            opened_at: self.terms.opened_at.unwrap_or(clock),
+            ends_at: self.terms.dates.as_ref().and_then(|dates| dates.sales_end),
         })
     }
 
     /// The inputs of the next step of a level's price.
     pub(crate) fn price_inputs(&self, level: LevelIndex) -> Inputs {
         let place = usize::from(level.0);
-        let uses = self.prices.uses.get(place).copied().unwrap_or_default();
+        let uses = self.uses(level);
         let free = self.free_by_level.get(place).copied().unwrap_or(0);
         let before = self.prices.levels.get(place);
         Inputs {
@@ -357,10 +459,15 @@ impl EventSale {
 
     /// Adds the lines of a hold to the places that its account holds, or removes them. Does nothing
     /// if all prices are fixed.
-    pub(crate) fn update_held_items(&mut self, user: UserId, items: &[Item], more: bool) {
-        for item in items {
+    pub(crate) fn update_held_items(&mut self, hold: &Hold, more: bool) {
+        let is_free = hold.is_in_person() || (hold.discount() > 0 && hold.total() == 0);
+        for item in hold.items.as_slice() {
             let level = self.level_of(item.place);
-            self.prices.update_held(user, level, item.count, more);
+            self.prices.update_held(hold.user, level, item.count, more);
+            if is_free && let Some(uses) = self.prices.uses.get_mut(usize::from(level.0)) {
+                let update = if more { u32::saturating_add } else { u32::saturating_sub };
+                uses.held_free = update(uses.held_free, item.count);
+            }
         }
     }
 
@@ -383,7 +490,7 @@ impl EventSale {
         uses
     }
 
-    /// Recomputes the uses from seats and holds, if the event has price records.
+    /// Recomputes the uses from seats, holds and orders, if the event has price records.
     pub(crate) fn derive_prices(&mut self) {
         self.prices.uses = Vec::new();
         self.prices.held_by = CowMap::new();
@@ -393,15 +500,13 @@ impl EventSale {
 
         let levels = self.prices.levels.len() as u16;
         self.prices.uses = (0..levels).map(|level| self.uses_of(LevelIndex(level))).collect();
-        let live: Vec<(UserId, Vec<Item>)> = {
-            let holds = self.holds.sorted().into_iter();
-            holds
-                .filter(|(_, hold)| hold.is_live())
-                .map(|(_, hold)| (hold.user, hold.items.as_slice().to_vec()))
-                .collect()
-        };
-        for (user, items) in live {
-            self.update_held_items(user, &items, true);
+        let holds = self.holds.sorted().into_iter().map(|(_, hold)| hold);
+        let live: Vec<Hold> = holds.filter(|hold| hold.is_live()).cloned().collect();
+        for hold in &live {
+            self.update_held_items(hold, true);
+        }
+        for (_, order) in self.orders.sorted() {
+            self.prices.count_free_tickets(order, 1);
         }
     }
 }

@@ -6,11 +6,13 @@ use alloc::format;
 use alloc::string::ToString;
 
 use super::lifecycle::not_found;
-use super::prices::{LevelPrice, Use, hash_change, hash_level};
+use super::prices::{LevelPrice, hash_change, hash_level};
 use crate::ids::HoldId;
 use crate::model::change::Change;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{Policy, PriceCause, PriceChange, PriceRange};
+use crate::model::pricing::{
+    Policy, PriceCause, PriceChange, PriceRange, Tier, TierStart, tier_of,
+};
 use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::payments::pay::wrong;
@@ -27,7 +29,16 @@ impl Transaction<'_> {
         version: u32,
         from: u64,
     ) -> Result<SeatOutcome, Rejection> {
-        self.check_on_sale(None)?;
+        if self.sale.is_price_behind(level, self.now.clock) {
+            self.advance_prices();
+            return Ok(SeatOutcome::Done);
+        }
+        // A price by scarcity also moves during a pause, so that the sale resumes at the right one.
+        let by_scarcity = self.sale.scarcity_price(level, self.now.clock);
+        if by_scarcity.is_none() {
+            self.check_on_sale(None)?;
+        }
+
         let known = self
             .sale
             .prices
@@ -46,6 +57,12 @@ impl Transaction<'_> {
             Policy::Fixed => Err(wrong("the price is fixed")),
             Policy::Tiers(_) => {
                 self.move_tier(level, true);
+                Ok(SeatOutcome::Done)
+            }
+            Policy::Scarcity(_) => {
+                let change =
+                    by_scarcity.filter(|to| *to != from).map(|to| (to, PriceCause::Scarcity));
+                self.change_price(level, change, |_| ());
                 Ok(SeatOutcome::Done)
             }
             Policy::Demand(demand) => {
@@ -74,11 +91,32 @@ impl Transaction<'_> {
         }
     }
 
-    /// Moves every level whose tier is exhausted to its next tier.
-    pub(crate) fn exhaust_tiers(&mut self) {
-        for level in 0..self.sale.prices.levels.len() as u16 {
-            self.move_tier(LevelIndex(level), false);
+    /// Makes the changes that never wait: tiers end by count or time, and scarce places cost more.
+    pub(crate) fn advance_prices(&mut self) {
+        for level in (0..self.sale.prices.levels.len() as u16).map(LevelIndex) {
+            if self.sale.is_price_behind(level, self.now.clock) {
+                match self.sale.scarcity_price(level, self.now.clock) {
+                    Some(to) => self.change_price(level, Some((to, PriceCause::Scarcity)), |_| ()),
+                    None => self.end_tiers(level),
+                }
+            }
+            self.move_tier(level, false);
         }
+    }
+
+    /// Ends the tiers whose time has come, for good.
+    fn end_tiers(&mut self, number: LevelIndex) {
+        let Some(level) = self.sale.prices.levels.get(usize::from(number.0)) else { return };
+        let policy = &level.now.policy;
+        let taken = self.taken(number, policy.tiers());
+        let start = level.tier_start.unwrap_or_default().at(policy.tiers(), taken, self.now.clock);
+        let tier = tier_of(policy.tiers(), start, taken);
+        let price = policy.price_for(level.now.price, start, taken, None);
+        let change = (tier > level.tier).then_some((price, PriceCause::TierEnded { tier, taken }));
+        self.change_price(number, change, |level| {
+            level.tier_start = Some(start);
+            level.tier = level.tier.max(tier);
+        });
     }
 
     /// Prices take no steps before the opening, so an abandoned hold would raise them until then.
@@ -95,13 +133,14 @@ impl Transaction<'_> {
     fn move_tier(&mut self, number: LevelIndex, back: bool) {
         let place = usize::from(number.0);
         let Some(level) = self.sale.prices.levels.get(place) else { return };
-        let Policy::Tiers(_) = &level.now.policy else { return };
-        let taken = self.taken(number);
-        let tier = level.now.policy.tier(taken);
+        let Policy::Tiers(tiers) = &level.now.policy else { return };
+        let taken = self.taken(number, tiers);
+        let start = level.tier_start.unwrap_or_default();
+        let tier = tier_of(tiers, start, taken);
         if tier == level.tier || (tier < level.tier) != back {
             return;
         }
-        let price = level.now.policy.opening_price(level.now.price, taken);
+        let price = level.now.policy.price_for(level.now.price, start, taken, None);
         let cause = if back {
             PriceCause::TierReopened { tier, taken }
         } else {
@@ -115,10 +154,8 @@ impl Transaction<'_> {
         if self.sale.prices.is_fixed() {
             return;
         }
-        if let Some((user, items)) =
-            self.sale.holds.get(&hold).map(|hold| (hold.user, hold.items.clone()))
-        {
-            self.sale.update_held_items(user, items.as_slice(), begins);
+        if let Some(hold) = self.sale.holds.get(&hold).cloned() {
+            self.sale.update_held_items(&hold, begins);
         }
     }
 
@@ -137,11 +174,10 @@ impl Transaction<'_> {
             return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
 
-        let price = policy.opening_price(corrected.unwrap_or(view.price), view.taken);
-        let taken = view.taken;
-        let PriceRange { min: floor, max: ceiling } = policy.bounds(price);
+        let from = corrected.unwrap_or(view.price);
+        let PriceRange { min: floor, max: ceiling } = policy.bounds(from);
         let clock = self.now.clock;
-        let is_bound = taken > 0
+        let is_bound = view.taken > 0
             && (self.sale.check_open(clock).is_ok() || self.sale.takes_presale_codes(clock));
         if is_bound && ceiling > view.bounds.max {
             let highest = Money { amount: view.bounds.max, currency: self.sale.terms.currency };
@@ -157,7 +193,15 @@ impl Transaction<'_> {
         // A narrower policy keeps the announced bounds, so that staff can return to a wider one.
         let keeps_bounds = is_bound && floor >= view.bounds.min && corrected.is_none();
         self.open_prices();
-        let tier = policy.tier(taken);
+        let is_scarcity = matches!(policy, Policy::Scarcity(_));
+        if is_scarcity {
+            self.estimate_opening();
+        }
+
+        let taken = self.taken(level, policy.tiers());
+        let start = self.start_of_new_tiers(level, policy.tiers());
+        let tier = tier_of(policy.tiers(), start, taken);
+        let price = policy.price_for(from, start, taken, self.sale.scarcity_inputs(level, clock));
         let cause = PriceCause::Policy {
             policy: policy.clone(),
             taken,
@@ -168,14 +212,35 @@ impl Transaction<'_> {
         let sold = self.sale.price_inputs(level).sold;
         self.change_price(level, Some((price, cause)), |level| {
             level.tier = tier;
+            level.tier_start = Some(start).filter(|start| start.tier > 0);
             level.stepped_at = at;
             level.sold_then = sold;
             level.carry = 0;
             if !keeps_bounds {
                 level.bounds = PriceRange { min: floor, max: ceiling };
+            } else if is_scarcity {
+                // Nobody should wait for a price that cannot come.
+                level.bounds.min = floor;
             }
         });
         Ok(SeatOutcome::Done)
+    }
+
+    /// New tiers continue the count of the current ones, if those that have ended are the same.
+    fn start_of_new_tiers(&self, number: LevelIndex, tiers: &[Tier]) -> TierStart {
+        let kept = self.sale.prices.levels.get(usize::from(number.0)).and_then(|level| {
+            let start = level.tier_start?;
+            let end = |tier: &Tier| (tier.places, tier.until);
+            let [old, new] = [level.now.policy.tiers(), tiers]
+                .map(|tiers| tiers.iter().take(start.tier.into()).map(end));
+            old.eq(new).then_some(start)
+        });
+        self.sale.skip_ended_tiers(
+            tiers,
+            kept.unwrap_or_default(),
+            self.taken(number, tiers),
+            self.now.clock,
+        )
     }
 
     /// Now, or the opening of the sale if that is later.
@@ -193,14 +258,14 @@ impl Transaction<'_> {
         }
     }
 
-    /// Number of held or sold places of a level.
-    fn taken(&self, level: LevelIndex) -> u32 {
-        self.sale.prices.uses.get(usize::from(level.0)).map_or(0, Use::taken)
+    /// The number of places of a level that use up these tiers.
+    fn taken(&self, level: LevelIndex, tiers: &[Tier]) -> u32 {
+        self.sale.uses(level).of_tiers(tiers, self.level)
     }
 
     /// Changes the price record of a level. With a new price and its cause, it also stores the
     /// price change and emits it.
-    fn change_price(
+    pub(super) fn change_price(
         &mut self,
         number: LevelIndex,
         new: Option<(u64, PriceCause)>,
@@ -208,16 +273,23 @@ impl Transaction<'_> {
     ) {
         let event = self.sale.id;
         let at = self.now.at;
+        let inputs = self.sale.scarcity_inputs(number, self.now.clock);
         let Some(level) = self.sale.prices.levels.get_mut(usize::from(number.0)) else { return };
         self.digest.remove(hash_level(event, number, level));
         change(level);
         if let Some((to, cause)) = new {
+            let is_by_scarcity = matches!(
+                cause,
+                PriceCause::Scarcity | PriceCause::Policy { policy: Policy::Scarcity(_), .. }
+            );
             let noted = PriceChange {
                 version: level.now.version.saturating_add(1),
                 at,
                 from: level.now.price,
                 to,
                 cause,
+                scarcity: inputs.filter(|_| is_by_scarcity),
+                tier_start: level.tier_start,
             };
             self.digest.add(hash_change(event, number, &noted));
             self.changes.push(Change::Price {

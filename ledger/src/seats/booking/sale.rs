@@ -14,6 +14,7 @@ impl Transaction<'_> {
     pub(crate) fn move_sale(&mut self, action: SaleAction) -> Result<SeatOutcome, Rejection> {
         use SaleState::{Cancelled, Closed, OnSale, Paused, Published};
         let state = self.sale.head.state;
+        let had_opened = self.sale.has_opened(self.now.clock);
         let next = match (action, state) {
             (SaleAction::Open, Published | Closed) | (SaleAction::Resume, Paused | Closed) => {
                 OnSale
@@ -32,6 +33,9 @@ impl Transaction<'_> {
         self.set_sale(next);
         self.sale.waitlist.is_outdated = true;
         if action == SaleAction::Open {
+            if !had_opened {
+                self.record_opening();
+            }
             self.start_prices();
         }
         if next == Cancelled {

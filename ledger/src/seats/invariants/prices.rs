@@ -4,8 +4,9 @@
 use alloc::format;
 
 use super::Check;
-use crate::model::pricing::{CHANGES_MAX, Policy, PriceRange};
-use crate::seats::booking::prices::{LevelPrice, PriceBook, Use};
+use crate::level::Level;
+use crate::model::pricing::{CHANGES_MAX, Policy, PriceRange, tier_of};
+use crate::seats::booking::prices::{LevelPrice, PriceBook};
 use crate::seats::event::EventSale;
 
 pub(super) fn check(sale: &EventSale) -> Check {
@@ -29,7 +30,10 @@ pub(super) fn check(sale: &EventSale) -> Check {
         "the places that an account has of a price level do not match"
     );
     for (number, level) in book.levels.iter().enumerate() {
-        let taken = book.uses.get(number).map_or(0, Use::taken);
+        let taken = book
+            .uses
+            .get(number)
+            .map_or(0, |uses| uses.of_tiers(level.now.policy.tiers(), Level::newest()));
         check_level(level, taken).map_err(|what| format!("price level {number}: {what}"))?;
         let PriceRange { min: from, max: to } = level.now.policy.bounds(level.now.price);
         let kept = level.bounds.min <= from && to <= level.bounds.max;
@@ -73,7 +77,7 @@ fn check_level(level: &LevelPrice, taken: u32) -> Check {
             level.tier
         );
         must!(
-            level.now.policy.tier(taken) <= level.tier,
+            tier_of(tiers, level.tier_start.unwrap_or_default(), taken) <= level.tier,
             "tier {} is sold out: {taken} places are taken",
             level.tier
         );

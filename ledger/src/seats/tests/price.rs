@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause, Tier};
+use crate::model::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause, Scarcity, Tier};
 
 fn demand() -> Demand {
     Demand {
@@ -21,10 +21,7 @@ fn demand() -> Demand {
 }
 
 fn pricing() -> Vec<Policy> {
-    vec![
-        Policy::Demand(demand()),
-        Policy::Tiers(vec![Tier { places: 1, price: 0 }, Tier { places: 0, price: 900 }]),
-    ]
+    vec![Policy::Demand(demand()), Policy::Tiers(vec![Tier::new(1, 0), Tier::new(0, 900)])]
 }
 
 fn set(number: u128, level: u16, policy: Policy) -> SeatCommand {
@@ -61,11 +58,7 @@ fn price_scenario() -> Vec<SeatCommand> {
         reprice(0, 0, 2500),
         hold(2, &[2], &[]),
         set(301, 0, Policy::Demand(Demand { floor: 2100, ..demand() })),
-        set(
-            302,
-            1,
-            Policy::Tiers(vec![Tier { places: 2, price: 0 }, Tier { places: 0, price: 900 }]),
-        ),
+        set(302, 1, Policy::Tiers(vec![Tier::new(2, 0), Tier::new(0, 900)])),
         SeatCommand::Audited(crate::command::Audited {
             version: None,
             actor: USER,
@@ -90,6 +83,23 @@ fn prices_survive_encoding() {
 }
 
 #[test]
+fn scarcity_and_the_names_and_times_of_tiers_need_the_second_level() {
+    let scarcity = Scarcity { base: 2500, floor: None, ceiling: 4000, unit: 1, curve: vec![] };
+    let tiers = |first| Policy::Tiers(vec![first, Tier::new(0, 900)]);
+    let policies = [
+        (1, tiers(Tier::new(1, 0))),
+        (1, Policy::Demand(demand())),
+        (2, Policy::Scarcity(scarcity)),
+        (2, tiers(Tier { name: Some("Early bird".into()), ..Tier::new(1, 0) })),
+        (2, tiers(Tier { until: Some(Timestamp(9)), ..Tier::new(1, 0) })),
+    ];
+    for (level, policy) in policies {
+        assert_eq!(SaleTerms { pricing: vec![policy.clone()], ..terms() }.level().0, level);
+        assert_eq!(set(1, 0, policy).level().0, level);
+    }
+}
+
+#[test]
 fn a_damaged_snapshot_of_prices_is_refused() {
     check_flipped_bytes(&priced());
 }
@@ -106,6 +116,7 @@ fn damage_to_prices_in_memory_is_noticed() {
     wound(|sale| sale.prices.levels.truncate(1));
     wound(|sale| sale.prices.uses[0].sold += 1);
     wound(|sale| sale.prices.uses[0].weighted += 1);
+    wound(|sale| sale.prices.uses[1].sold_free += 1);
     wound(|sale| assert!(sale.prices.held_by.remove(&(0, USER)).is_some()));
 }
 

@@ -2,6 +2,7 @@
 
 mod fees;
 mod limits;
+mod prices;
 mod quotes;
 mod reports;
 mod seat_changes;
@@ -59,6 +60,7 @@ struct Balance {
 pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     tickets::check_step(theatre, step)?;
     quotes::check_step(theatre, step)?;
+    prices::check_step(step)?;
     seat_changes::check_step(step)?;
     shares::check_step(theatre, step)?;
     limits::check_step(theatre, step)?;

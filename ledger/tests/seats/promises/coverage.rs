@@ -6,8 +6,11 @@ use std::fmt::Debug;
 use boxoffice_ledger::command::{
     ArchiveCommand, PaymentCommand, QueueCommand, ReservationAction, SeatCommand,
 };
+use boxoffice_ledger::model::plan::LevelIndex;
+use boxoffice_ledger::model::pricing::PriceCause;
 use boxoffice_ledger::model::promos::PromoAction;
 use boxoffice_ledger::model::tickets::TicketAction;
+use boxoffice_ledger::seats::EventSale;
 use strum::VariantNames;
 
 /// Kinds of commands, such as `PaymentCommand::Refund`.
@@ -39,6 +42,13 @@ pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
     kinds
 }
 
+/// Why the price of the seats has changed in between.
+pub fn price_causes_of(before: &EventSale, after: &EventSale) -> Vec<String> {
+    let version = before.price_versions().first().copied().unwrap_or(0);
+    let changes = after.price_changes(LevelIndex(0), version, usize::MAX);
+    changes.iter().map(|change| kind(&change.cause)).collect()
+}
+
 pub fn check(mut covered: Coverage) {
     for (name, variants, reason) in LEFT_OUT {
         for variant in variants.split(' ') {
@@ -56,6 +66,9 @@ pub fn check(mut covered: Coverage) {
         all::<TicketAction>(),
         all::<PromoAction>(),
         all::<ReservationAction>(),
+        ["Scarcity", "TierExhausted", "TierEnded", "Rescheduled"]
+            .map(qualified::<PriceCause>)
+            .to_vec(),
     ]
     .concat();
     missing.retain(|kind| !covered.contains(kind));

@@ -34,6 +34,8 @@ pub enum Action {
     AtProvider(OrderId, Incident),
     /// The workers finish everything, and staff read the reports.
     Settle,
+    /// The worker takes the price steps that are due.
+    Reprice,
     /// In seconds.
     Wait(u64),
     Raise,
@@ -98,7 +100,7 @@ impl Theatre {
         let dates = self.dates.created();
         match action {
             Action::Request(_, line) if self.is_at_first_level() && needs_raise(line) => Ok(()),
-            Action::Request(date, line) if line.starts_with("date") => self.run(*date, line),
+            Action::Request(date, line) if line.starts_with("date ") => self.run(*date, line),
             Action::Request(date, _) | Action::Cancel(date) | Action::Archive(date)
                 if !dates.contains(date) =>
             {
@@ -111,6 +113,7 @@ impl Theatre {
                 self.at_provider(*order, *incident);
                 Ok(())
             }
+            Action::Reprice => dates.into_iter().try_for_each(|date| self.reprice(date)),
             Action::Settle => self.settle(),
             Action::Wait(seconds) => {
                 let line = format!("pulse at={}s", self.seconds() + seconds);
@@ -152,6 +155,7 @@ impl Theatre {
             before: &before,
             after: &after,
         };
+        self.coverage.extend(coverage::price_causes_of(&before, &after));
         self.books.record(&self.dates, &step);
         checks::after_step(self, &step)
     }
@@ -173,5 +177,7 @@ impl Theatre {
 
 /// Whether nodes refuse the line at level 1.
 fn needs_raise(line: &str) -> bool {
-    ["exchange=", "replaces=", "presale", "reseat"].iter().any(|word| line.contains(word))
+    ["exchange=", "replaces=", "presale", "reseat", "dates", "scarcity", "Early"]
+        .iter()
+        .any(|word| line.contains(word))
 }

@@ -2,6 +2,7 @@
 //! provider, and sends the result, which may arrive late, twice or never.
 
 use boxoffice_ledger::ids::{OrderId, RefundId};
+use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::OpenAttempt;
 use boxoffice_ledger::states::AttemptState;
 
@@ -73,6 +74,13 @@ impl Theatre {
             }
         }
         Err(Broken { promise: "the workers finish", detail: "they repeat a step".into() })
+    }
+
+    pub fn reprice(&mut self, date: Date) -> Checked {
+        let now = self.dates.now();
+        let due = self.dates.sale(date).due_steps(now, self.dates.ledger(date).level());
+        let levels: Vec<_> = due.filter(|due| due.at <= now).map(|due| due.level.0).collect();
+        levels.into_iter().try_for_each(|level| self.run(date, &format!("reprice {level}")))
     }
 
     pub fn archive(&mut self, date: Date) -> Checked {

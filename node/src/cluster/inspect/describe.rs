@@ -191,6 +191,9 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         SeatCommand::SetTerms { event, terms, .. } => {
             vec![("event", event.to_string()), ("version", terms.version.to_string())]
         }
+        SeatCommand::SetDates { event, dates, .. } => {
+            vec![("event", event.to_string()), ("version", dates.version.to_string())]
+        }
         SeatCommand::SetCapacity { event, capacity, .. } => {
             vec![("event", event.to_string()), ("capacity", capacity.to_string())]
         }

@@ -14,8 +14,10 @@ use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_macros::async_trait;
 
 use crate::service::Service;
+use crate::service::base::context::linearizable;
 use crate::service::base::input::invalid;
 use crate::service::base::writes::audited;
+use crate::service::views::sale_dates::set_dates;
 
 #[async_trait]
 impl Pricing for Service {
@@ -50,8 +52,10 @@ impl Pricing for Service {
         change: PolicyChange,
     ) -> BackendResult<Written<PricesView>> {
         let WriteContext { cx, caller, request } = write;
-        let terms = self.event_to_manage(cx, caller, event).await?.terms;
+        let listed = self.event_to_manage(linearizable(cx), caller, event).await?;
+        let terms = &listed.terms;
         let PolicyChange { level, policy, price, reason } = change;
+        self.check_supported(cx, policy.level()).await?;
         if let Some(detail) = price.and_then(|price| self.price_error(terms.currency, price)) {
             return Err(invalid("/price", "not_payable", &detail));
         }
@@ -61,7 +65,19 @@ impl Pricing for Service {
             &[price.unwrap_or(0)],
         )?;
         let mut new = self.frozen_sale(cx, event).await?.value.current_terms();
+        if policy.needs_dates()
+            && let Some(dates) = self.newer_dates(&listed, &new)
+        {
+            let command = set_dates(&listed, &new, dates);
+            self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        }
+
         let at = usize::from(level.0);
+        // Switching scarcity off must not keep a price that has risen.
+        let price = match (new.pricing.get(at), &policy) {
+            (Some(Policy::Scarcity(old)), Policy::Fixed) => price.or(Some(old.base)),
+            _ => price,
+        };
         new.pricing.resize(new.prices.len(), Policy::Fixed);
         if let Some((new_price, new_policy)) = new.prices.get_mut(at).zip(new.pricing.get_mut(at)) {
             *new_price =

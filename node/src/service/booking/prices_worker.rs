@@ -8,12 +8,13 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::seats::{DueStep, EventSale, SeatLedger};
-use boxoffice_ledger::states::SaleState;
 
 use crate::service::Service;
 use crate::service::base::items::Failed;
 use crate::service::base::workers::{Worker, leads, write};
+use crate::service::views::sale_dates::set_dates;
 
 const EVERY: Duration = Duration::from_secs(1);
 
@@ -24,17 +25,10 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         if !leads(&service, group) {
             continue;
         }
-        let now = service.clock();
-        let is_open = |sale: &&EventSale| {
-            sale.has_dynamic_pricing()
-                && sale.state() == SaleState::OnSale
-                && sale.terms().opens_at.is_none_or(|opens_at| opens_at <= now)
-        };
-        let open: Vec<EventId> =
-            replica.read().events().filter(is_open).map(EventSale::id).collect();
-        // Only the catalog knows when a sale ends.
-        let open = open.into_iter().filter(|event| !service.is_over(*event));
-        for event in open.take_while(|_| leads(&service, group)) {
+        let is_dynamic = |sale: &&EventSale| sale.has_dynamic_pricing();
+        let events: Vec<EventId> =
+            replica.read().events().filter(is_dynamic).map(EventSale::id).collect();
+        for event in events.into_iter().take_while(|_| leads(&service, group)) {
             let _ = service.run_item(Worker::Prices, event, reprice(&service, event)).await;
         }
     }
@@ -43,13 +37,36 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 /// Proposes the changes that are due by the cluster's clock. One that is proposed too early is
 /// refused, which only costs its entry.
 async fn reprice(service: &Service, event: EventId) -> Result<(), Failed> {
+    let group = service.event_group(event);
+    if let Some(command) = dates_to_deliver(service, event) {
+        write::<SeatLedger>(service, group, &command).await?;
+    }
+
     let now = service.clock();
-    let due = |sale: &EventSale| sale.due_steps(now).filter(|step| step.at <= now).collect();
+    let rules = service.level(group);
+    // Steps by demand would go on for ever. The others set the price at the door.
+    let is_over = service.is_over(event);
+    let due = |sale: &EventSale| {
+        let is_by_demand = |level| {
+            sale.price_view(level).is_some_and(|view| matches!(view.policy, Policy::Demand(_)))
+        };
+        sale.due_steps(now, rules)
+            .filter(|step| step.at <= now && !(is_over && is_by_demand(step.level)))
+            .collect()
+    };
     let steps: Vec<DueStep> =
         service.seats(event)?.read().event(event).map(due).unwrap_or_default();
     for DueStep { level, version, from, .. } in steps {
         let command = SeatCommand::Reprice { event, level, version, from };
-        write::<SeatLedger>(service, service.event_group(event), &command).await?;
+        write::<SeatLedger>(service, group, &command).await?;
     }
     Ok(())
+}
+
+/// The command that tells a sale of dates that have changed in the catalog.
+fn dates_to_deliver(service: &Service, event: EventId) -> Option<SeatCommand> {
+    let sale = service.seats(event).ok()?.read().frozen(event).filter(|sale| sale.needs_dates())?;
+    let listed = service.replicas.catalog.read().event(event).cloned()?;
+    let dates = service.newer_dates(&listed, sale.terms())?;
+    Some(set_dates(&listed, &sale.current_terms(), dates))
 }

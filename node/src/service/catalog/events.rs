@@ -147,6 +147,7 @@ impl Events for Service {
         if event.provisioned {
             let CurrentTerms { terms, area_capacities, .. } =
                 self.ask_event(linearizable(cx), id).current_terms(id).await?.value;
+            let terms = self.with_moved_tiers(&event, terms);
             event.terms = SaleTerms {
                 prices: terms.prices,
                 pricing: terms.pricing,

@@ -10,6 +10,7 @@ use boxoffice_ledger::command::{
     CatalogCommand, Event, EventStatus, SaleAction, SaleSummary, SeatCommand,
 };
 use boxoffice_ledger::ids::{EventId, Request, RequestId};
+use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
@@ -20,6 +21,7 @@ use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::items::Failed;
 use crate::service::base::workers::{PAUSE, Worker, context, leads_catalog, wait_for_work, write};
+use crate::service::views::sale_dates::set_dates;
 
 /// Events that are set up concurrently.
 const CONCURRENCY: usize = 128;
@@ -113,6 +115,11 @@ async fn create_sale(service: &Service, event: &Event) -> Result<(), Failed> {
         SeatCommand::CreateEvent { event: event.id, plan: event.plan, terms: event.terms.clone() },
     )
     .await?;
+    if event.terms.pricing.iter().any(Policy::needs_dates)
+        && let Some(dates) = service.newer_dates(event, &event.terms)
+    {
+        send(service, event, set_dates(event, &event.terms, dates)).await?;
+    }
     if !event.terms.opens_by_hand
         && summary(service, event).await?.is_none_or(|sale| sale.state == SaleState::Published)
     {

@@ -1,10 +1,11 @@
-//! Warnings about a stored event: deadlines and presale codes that leave buyers no time.
+//! Warnings about a stored event: deadlines, tiers and presale codes that leave buyers no time.
 
 use boxoffice_api::backend::{Context, Problem};
 use boxoffice_ledger::command::{Deadline, Event, EventStatus};
 use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
+use crate::service::views::sale_dates::tier_ends;
 
 /// Each deadline with the code of its warning.
 const DEADLINES: [(Deadline, &str); 4] = [
@@ -41,6 +42,10 @@ impl Service {
             }
         }
 
+        if self.has_tier_without_time(cx, old, new).await {
+            let detail = "a price tier has ended, or ends before the sale opens".into();
+            warnings.push(Problem { pointer: "/pricing".into(), code: "no_time_for_tier", detail });
+        }
         if old.is_some_and(|old| old.terms.opens_by_hand || old.terms.opens_at > Some(now))
             && let Ok(sale) = self.ask_event(cx, new.id).current_terms(new.id).await
         {
@@ -54,5 +59,28 @@ impl Service {
             }));
         }
         warnings
+    }
+
+    /// A published event is checked only if its sale gets shorter.
+    async fn has_tier_without_time(
+        &self,
+        cx: Context,
+        published: Option<&Event>,
+        new: &Event,
+    ) -> bool {
+        let terms = match published {
+            None => new.terms.clone(),
+            Some(old)
+                if new.starts_at < old.starts_at || new.terms.opens_at > old.terms.opens_at =>
+            {
+                let Ok(sale) = self.ask_event(cx, new.id).current_terms(new.id).await else {
+                    return false;
+                };
+                self.with_moved_tiers(new, sale.value.terms)
+            }
+            Some(_) => return false,
+        };
+        let from = new.terms.opens_at.max(Some(self.clock()));
+        tier_ends(&terms).any(|until| Some(until) <= from)
     }
 }

@@ -7,13 +7,14 @@ use std::sync::Arc;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, MailClaim, Page,
-    QueuePlace, QueueProof, QueueStatus, QueueTile, QueueView, Queues, Read, Revision, SaleRound,
-    WriteContext, Written,
+    PriceBounds, QueuePlace, QueueProof, QueueStatus, QueueTile, QueueView, Queues, Read, Revision,
+    SaleRound, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::command::{QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::TILE;
+use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
 use boxoffice_ledger::model::queue::{
@@ -208,6 +209,7 @@ impl Queues for Service {
                     min: prices.iter().min().copied().unwrap_or(0),
                     max: prices.iter().max().copied().unwrap_or(0),
                 },
+                price_bounds: price_bounds(sale),
                 currency: sale.terms().currency,
                 round: Some(SaleRound { incarnation, number: sale.sale_round(now) }),
                 incarnation,
@@ -660,6 +662,15 @@ pub(super) fn lacks_beacon(queue: &Queue, now: Timestamp) -> bool {
         && queue
             .closing()
             .is_some_and(|closing| closing.at.plus(BEACON_DELAY).plus(BEACON_GRACE) <= now)
+}
+
+fn price_bounds(sale: &EventSale) -> Option<PriceBounds> {
+    // With fixed prices, each view would count all seats.
+    if !sale.has_dynamic_pricing() {
+        return None;
+    }
+    let levels = (0..=u16::MAX).map_while(|level| sale.price_view(LevelIndex(level)));
+    PriceBounds::of(&levels.collect::<Vec<_>>())
 }
 
 fn draw_view(queue: &Queue) -> DrawView {

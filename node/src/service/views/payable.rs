@@ -2,7 +2,7 @@
 
 use boxoffice_api::backend::{BackendResult, Failure, Problem};
 use boxoffice_ledger::command::{HoldBounds, SaleTerms};
-use boxoffice_ledger::model::pricing::Policy;
+use boxoffice_ledger::model::pricing::{Policy, PriceRange};
 use boxoffice_ledger::money::{Currency, Money};
 
 use crate::payments::Payable;
@@ -94,7 +94,8 @@ impl Service {
         prices: &[u64],
     ) -> BackendResult<()> {
         let fault = |price| self.price_error(currency, price);
-        let has_steps = self.payable_totals(currency).total_step > 1;
+        let step = self.payable_totals(currency).total_step;
+        let has_steps = step > 1;
         let wrong = |(at, (policy, &price)): (usize, (&Policy, &u64))| {
             let detail = match policy {
                 Policy::Fixed => None,
@@ -103,8 +104,15 @@ impl Service {
                     "{} is paid in fixed steps, which demand pricing cannot keep to: use tiers",
                     currency.code()
                 )),
-                Policy::Demand(_) => {
-                    [policy.bounds(price).min, policy.bounds(price).max].into_iter().find_map(fault)
+                Policy::Scarcity(scarcity) if has_steps && scarcity.unit % step != 0 => {
+                    Some(format!(
+                        "{} is paid in steps of {step}: send a unit that is a multiple of that",
+                        currency.code()
+                    ))
+                }
+                Policy::Demand(_) | Policy::Scarcity(_) => {
+                    let PriceRange { min, max } = policy.bounds(price);
+                    [min, policy.opening_price(price), max].into_iter().find_map(fault)
                 }
             };
             Some((at, detail?))

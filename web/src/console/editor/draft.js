@@ -9,6 +9,7 @@ import { write } from "../data.js";
 import { Invalid } from "../values.js";
 import { finishPlan } from "./plan.js";
 import { bodyOf, storedPlan } from "./form.js";
+import { upgradedPolicy } from "./policy.js";
 
 /** @import { Schema } from "../../types.js" */
 /** @import { EventForm } from "./form.js" */
@@ -20,15 +21,20 @@ const storageKey = (id) => `boxoffice.console.${session.user?.id}.${id ?? "new"}
 
 /**
  * The form that this device has of a draft, unless the draft has changed since.
- * @param {{id: string, version: number}} [event]
+ * @param {{id: string, version: number, pricing?: Schema<"PricePolicy">[]}} [event]
  */
 export function keptForm(event) {
   const kept = stored(deviceStore, storageKey(event?.id), null);
-  // A form that 0.1.0 has kept lacks it.
+  if (!kept || kept.version !== event?.version) return null;
+  // A form that 0.1.0 has kept lacks the exchange, and its policies have another shape.
   const exchange = { on: false, hours: "", fixed: "" };
-  return kept && kept.version === event?.version
-    ? /** @type {EventForm} */ ({ exchange, ...kept.form })
-    : null;
+  /** @type {EventForm} */
+  const form = { exchange, removed: [], ...kept.form };
+  return {
+    ...form,
+    pricing: form.pricing.map((policy, at) => upgradedPolicy(policy, event?.pricing?.[at])),
+    removed: form.removed.map((level) => ({ ...level, policy: upgradedPolicy(level.policy) })),
+  };
 }
 
 export class Draft {

@@ -3,9 +3,11 @@
 
 import { t } from "../../shared/texts.js";
 import { currencyIn, decimalsOf, localOf, MINUTE, Parser, scaled, unscaled } from "../values.js";
+import { movedTiers, policyBody, policyForm, startingPrice } from "./policy.js";
 import { blankLine, layoutOf } from "./rows.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { PolicyForm } from "./policy.js" */
 /** @typedef {ReturnType<typeof blankForm>} EventForm */
 /**
  * @typedef {object} StoredPlan
@@ -25,16 +27,6 @@ import { blankLine, layoutOf } from "./rows.js";
  *   accompanied: boolean,
  *   active: boolean,
  * }} TypeForm
- */
-/**
- * @typedef {object} PolicyForm
- * @property {string} type
- * @property {{after: string, price: string}[]} steps
- * @property {string} floor
- * @property {string} ceiling
- * @property {string} since when the sale is expected to begin, unless it has a time
- * @property {Schema<"PricePolicy">} [tuned] the policy of a running sale, whose
- *   curve and steps stay
  */
 
 /**
@@ -62,6 +54,8 @@ export function colorsIn(palette) {
 export const blankForm = (zone, palette = "petrol") => ({
   name: "",
   start: "",
+  /** The last complete start, while another one is being typed. */
+  lastStart: "",
   end: "",
   description: "",
   category: "concert",
@@ -208,81 +202,20 @@ export function withPricesMoved(form, before) {
 }
 
 /**
- * @param {Schema<"PricePolicy"> | undefined} policy
- * @param {number} decimals
- * @returns {PolicyForm}
+ * Moves the tiers' times when the start changes.
+ * @param {EventForm} form
+ * @param {EventForm} before
+ * @returns {EventForm}
  */
-export function policyForm(policy, decimals) {
-  const tiers = policy?.tiers ?? [];
-  let sold = 0;
-  const steps = tiers
-    .slice(1)
-    .map(({ price }, at) => ({
-      after: String((sold += tiers[at].places ?? 0)),
-      price: unscaled(price, decimals),
-    }));
-  return {
-    type: policy?.type ?? "fixed",
-    steps: steps.length > 0 ? steps : [{ after: "", price: "" }],
-    floor: unscaled(policy?.floor, decimals),
-    ceiling: unscaled(policy?.ceiling, decimals),
-    since: policy?.curve?.[0].at ?? new Date().toISOString(),
-  };
-}
-
-/**
- * The price and the policy of a level in a running sale.
- * @param {Schema<"LevelPrice">} level
- */
-export const levelForm = ({ price: { amount, decimals }, policy }) => ({
-  price: unscaled(policy.tiers?.[0].price ?? amount, decimals),
-  policy: { ...policyForm(policy, decimals), tuned: policy.type === "demand" ? policy : undefined },
-});
-
-/**
- * The policies of a sale that begins now.
- * @param {EventForm["pricing"]} pricing
- */
-export const beginningNow = (pricing) =>
-  pricing.map((policy) => policy && { ...policy, since: new Date().toISOString() });
-
-/**
- * By demand, the price rises when tickets sell faster than evenly from the opening to the start,
- * and falls when they sell more slowly.
- * @param {PolicyForm | null | undefined} form
- * @param {number | null} price
- * @param {{opens: string | null, start: string | null}} times
- * @param {Parser} parse
- * @param {string} path
- */
-export function policyBody(form, price, { opens, start }, parse, path) {
-  if (!form || form.type === "fixed") return { type: "fixed" };
-  if (form.type === "tiers") {
-    let sold = 0;
-    const prices = [
-      price,
-      ...form.steps.map((step, at) => parse.amount(`${path}/steps/${at}/price`, step.price, true)),
-    ];
-    const places = form.steps.map((step, at) => {
-      const before = sold;
-      const after = parse.whole(`${path}/steps/${at}/after`, step.after, true);
-      if (after !== null && after <= before)
-        parse.errors[`${path}/steps/${at}/after`] = t("c-invalid-step", { before });
-      return (sold = after ?? sold) - before;
-    });
-    return { type: "tiers", tiers: prices.map((own, at) => ({ price: own, places: places[at] })) };
-  }
-  const floor = parse.amount(`${path}/floor`, form.floor, true);
-  const ceiling = parse.amount(`${path}/ceiling`, form.ceiling, true);
-  if (price !== null && floor !== null && (floor > price || floor === 0))
-    parse.errors[`${path}/floor`] = t("c-invalid-floor");
-  if (price !== null && ceiling !== null && ceiling < price)
-    parse.errors[`${path}/ceiling`] = t("c-invalid-ceiling");
-  const curve = [
-    { at: opens ?? form.since, sold_bps: 0 },
-    { at: start, sold_bps: 10_000 },
-  ];
-  return { type: "demand", curve, ...form.tuned, floor, ceiling };
+export function withTiersMoved(form, before) {
+  if (form.start === before.start) return form;
+  const isComplete = (/** @type {string} */ start) => /^2\d{3}-/.test(start);
+  const lastStart = isComplete(before.start) ? before.start : before.lastStart;
+  if (!lastStart || !isComplete(form.start)) return { ...form, lastStart };
+  const pricing = form.pricing.map(
+    (policy) => policy && { ...policy, tiers: movedTiers(policy.tiers, lastStart, form.start) },
+  );
+  return { ...form, pricing };
 }
 
 /**
@@ -372,7 +305,6 @@ export function bodyOf(form) {
   // range of prices as it is.
   const highest = Math.max(...[...typed.values()].map(Number));
   const prices = levelsOf(plan).map((_, at) => (typed.has(at) ? (typed.get(at) ?? null) : highest));
-  const times = { opens: terms.on_sale_at, start };
   const hasOrganiser = organiser.name.trim() || organiser.email.trim();
   const body = {
     name: parse.text("name", form.name),
@@ -400,7 +332,7 @@ export function bodyOf(form) {
     currency: form.currency,
     prices,
     pricing: prices.map((price, at) =>
-      policyBody(typed.has(at) ? form.pricing[at] : null, price, times, parse, `pricing/${at}`),
+      policyBody(typed.has(at) ? form.pricing[at] : null, price, parse, `pricing/${at}`),
     ),
     tax_ppm: parse.percent("tax", form.tax, false, 4) ?? 0,
     ...terms,
@@ -491,9 +423,9 @@ export function formOf(event, layout) {
     currency,
     isCurrencyGuessed: false,
     prices: event.prices.map(({ amount }, at) =>
-      unscaled(policies[at]?.tiers?.[0].price ?? amount, decimals),
+      unscaled(startingPrice(policies[at], amount), decimals),
     ),
-    pricing: policies.map((policy) => policyForm(policy, decimals)),
+    pricing: policies.map((policy) => policyForm(policy, decimals, zone)),
     types: (event.ticket_types ?? []).map((type) => ({
       name: type.name,
       unit: type.amount === undefined ? "percent" : "amount",

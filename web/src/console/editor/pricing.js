@@ -1,117 +1,176 @@
-// How the price of one level moves: not at all, in steps, or by demand. The server simulates the
+// How the price of one level moves: not at all, in tiers, or by scarcity. The server simulates the
 // result for the chart.
 
-import { money } from "../../shared/format.js";
+import { count, money, shortDate } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { Chart } from "../chart.js";
-import { Choices } from "../parts.js";
-import { DAY, moneyOf } from "../values.js";
-import { placesIn, policyForm } from "./form.js";
+import { Action, Choices, reasonOf, sum, Table } from "../parts.js";
+import { moneyOf } from "../values.js";
+import { blankPolicy, hasDoorTier, withDoorTier, withoutTier, withTier } from "./policy.js";
 
 /** @import { Schema } from "../../types.js" */
+/** @import { PolicyForm, TierBody, TierForm } from "./policy.js" */
+/**
+ * @typedef {object} PolicyProps
+ * @property {import("./binding.js").Binding<any>} binding
+ * @property {string} path
+ * @property {string} pricePath the field of the level's price, which is also the first tier's
+ * @property {PolicyForm} [policy]
+ * @property {string} currency
+ * @property {string} zone
+ * @property {string} doors when the doors open, as in a date input; empty if unknown
+ * @property {unknown} [children] shown before the policy's own fields
+ */
 
 /** The points of a chart. */
-const POINTS = 60;
-/** The most steps that a simulation may take. */
-const STEPS = 400;
+const POINTS = 120;
+const PACES = ["popular", "expected", "slow"];
+const TIERS_MAX = 20;
+const TIER_NAME_CHARS_MAX = 40;
 
-/**
- * @param {{
- *   binding: import("./binding.js").Binding<any>,
- *   path: string,
- *   policy?: import("./form.js").PolicyForm,
- *   currency: string,
- * }} props
- */
-export function PolicyFields({ binding: { set, field }, path, policy: given, currency }) {
-  const policy = given ?? policyForm(undefined, 0);
-  const { type, steps } = policy;
+/** @param {PolicyProps} props */
+export function PolicyFields(props) {
+  const { binding, path, currency, children } = props;
+  const { set, field } = binding;
+  const policy = props.policy ?? blankPolicy();
+  const { type, stored } = policy;
   const amount = { inputmode: "decimal", unit: currency };
-  const options = ["fixed", "tiers", "demand"].map((name) => [name, t(`c-policy-${name}`)]);
-  const button = (/** @type {string} */ label, /** @type {unknown} */ next) => html`
-    <button type="button" class="link" onClick=${() => set(`${path}/steps`, next)}>${label}</button>
-  `;
+  const types = ["fixed", "tiers", "scarcity", ...(stored?.type === "demand" ? ["demand"] : [])];
+  const floor = field(`${path}/floor`, "c-floor", amount);
+  const ceiling = field(`${path}/ceiling`, "c-ceiling", amount);
   return html`
     <div class="fields">
       <${Choices}
         label=${t("c-fold-pricing")}
-        options=${options}
+        options=${types.map((name) => [name, t(`c-policy-${name}`)])}
         value=${type}
         set=${(/** @type {string} */ chosen) => set(path, { ...policy, type: chosen })}
       />
       ${type !== "fixed" && html`<p class="hint is-wide">${t(`c-policy-${type}-text`)}</p>`}
-      ${type === "tiers" && html`
-        ${steps.map((_, at) => [
-          field(`${path}/steps/${at}/after`, "c-step-after", { inputmode: "numeric" }),
-          field(`${path}/steps/${at}/price`, "c-step-price", amount),
-        ])}
-        <p class="actions is-wide">
-          ${button(t("c-add-step"), [...steps, { after: "", price: "" }])}
-          ${steps.length > 1 && button(t("c-remove-step"), steps.slice(0, -1))}
-        </p>
+      ${children}
+      ${type === "tiers" && html`<${TierFields} ...${props} tiers=${policy.tiers} />`}
+      ${type === "scarcity" && html`
+        ${ceiling}
+        ${field(`${path}/mayFall`, "c-may-fall", { type: "checkbox" })}
+        ${policy.mayFall && floor}
+        <p class="hint is-wide">${t("c-rush-needs-queue")}</p>
       `}
-      ${type === "demand" && [
-        field(`${path}/floor`, "c-floor", amount),
-        field(`${path}/ceiling`, "c-ceiling", amount),
-      ]}
+      ${type === "demand" && [floor, ceiling]}
     </div>
   `;
 }
 
+/** @param {PolicyProps & {tiers: TierForm[]}} props */
+function TierFields({ binding: { set, field }, path, pricePath, tiers, currency, zone, doors }) {
+  const setTiers = (/** @type {TierForm[]} */ next) => set(`${path}/tiers`, next);
+  const remove = (/** @type {number} */ at) => {
+    if (at === 0 && tiers[1].price) set(pricePath, tiers[1].price);
+    setTiers(withoutTier(tiers, at));
+  };
+  const button = (/** @type {string} */ label, /** @type {() => void} */ onClick) => html`
+    <button type="button" class="link" onClick=${onClick}>${t(label)}</button>
+  `;
+  const one = (/** @type {TierForm} */ { name }, /** @type {number} */ at) => {
+    const own = `${path}/tiers/${at}`;
+    return html`
+      <div class="fields tier is-wide" role="group" aria-label=${tierName(name, at)}>
+        ${field(`${own}/name`, "field-name", { maxlength: TIER_NAME_CHARS_MAX })}
+        ${field(at === 0 ? pricePath : `${own}/price`, "c-price", {
+          inputmode: "decimal",
+          unit: currency,
+        })}
+        ${at < tiers.length - 1 && [
+          field(`${own}/places`, "c-tier-places", { inputmode: "numeric" }),
+          field(`${own}/until`, "c-tier-until", {
+            type: "datetime-local",
+            hint: t("c-zone-text", { zone }),
+          }),
+        ]}
+        ${tiers.length > 1 && html`<p class="is-wide">${button("c-remove", () => remove(at))}</p>`}
+      </div>
+    `;
+  };
+  const addDoor = () => setTiers(withDoorTier(tiers, doors));
+  return html`
+    ${tiers.map(one)}
+    ${tiers.length < TIERS_MAX && html`
+      <p class="actions is-wide">
+        ${button("c-add-tier", () => setTiers(withTier(tiers)))}
+        ${!hasDoorTier(tiers) && button("c-add-door-price", addDoor)}
+      </p>
+    `}
+  `;
+}
+
 /**
- * @typedef {{
- *   event: string,
- *   layout: string,
- *   level: number,
- *   policy: object,
- *   from: number,
- *   until: number,
- * }} Question
+ * @param {string | undefined} name
+ * @param {number} index from 0
+ */
+export const tierName = (name, index) => name || t("c-tier-number", { number: index + 1 });
+
+/** @param {{tiers: TierBody[], currency: string, zone: string}} props */
+export function TierList({ tiers, currency, zone }) {
+  const endOf = (/** @type {TierBody} */ { places, until }) => {
+    if (!until) return places ? t("c-tier-by-count", { places }) : t("c-tier-rest");
+    const date = shortDate(until, zone);
+    return places ? t("c-tier-by-both", { places, date }) : t("c-tier-by-time", { date });
+  };
+  const rows = tiers.map((tier, at) => [
+    html`<b>${tierName(tier.name, at)}</b>`,
+    endOf(tier),
+    sum(tier.price ?? 0, currency),
+  ]);
+  const head = [t("field-name"), t("c-tier-applies"), t("c-price")];
+  return html`<${Table} label=${t("c-tiers")} main=${0} head=${head} right=${[2]} rows=${rows} />`;
+}
+
+/** @param {{run: () => Promise<unknown>}} props `run` switches all levels that have the rule */
+export const DemandWarning = ({ run }) => html`
+  <div class="notice error stack demand-warning">
+    <p><b>${t("c-demand-warning")}</b> ${t("c-policy-demand-text")}</p>
+    <p>${t("c-demand-switch-text")}</p>
+    <div class="actions"><${Action} run=${run}>${t("c-demand-switch")}<//></div>
+  </div>
+`;
+
+/**
+ * @typedef {object} Question
+ * @property {{id: string, version: number}} event the server takes dates and places from it
+ * @property {number} level
+ * @property {number} price in minor units
+ * @property {object} policy exactly as it is saved
  */
 
 /**
- * The prices of a level if it sells out in half the time, and if only half of it sells.
+ * The prices and the revenue of a level at each pace.
  * @param {Question} question
  */
-async function simulate({ event, layout, level, policy, from, until }) {
-  const places = placesIn(await api.get(`/layout/${layout}/compact`))[level];
+async function simulate({ event, ...body }) {
+  const path = `/event/${event.id}/price/preview?consistency=linearizable`;
+  /** @type {Schema<"PricePreview">[]} */
+  const previews = await Promise.all(PACES.map((pace) => api.post(path, { ...body, pace })));
+  const from = Date.parse(previews[0].from);
+  const until = Math.max(...previews.map((preview) => Date.parse(preview.until)));
   const times = Array.from({ length: POINTS + 1 }, (_, at) =>
     Math.round(from + ((until - from) * at) / POINTS),
   );
-  // With its real interval, a sale of months has more steps than the server simulates.
-  const interval = "curve" in policy && {
-    interval_s: Math.min(7 * (DAY / 1000), Math.max(300, Math.ceil((until - from) / 1000 / STEPS))),
-  };
-  const run = async (/** @type {string} */ label, /** @type {number} */ pace) => {
-    const sales = times.map((at, point) => ({
-      at: new Date(at),
-      sold: Math.min(places, Math.round((places * pace * point) / POINTS)),
-    }));
-    /** @type {Schema<"PricePreview">} */
-    const { prices } = await api.post(`/event/${event}/price/preview`, {
-      level,
-      policy: { ...policy, ...interval },
-      sales,
-    });
-    return {
-      label,
-      values: times.map(
-        (time) => (prices.findLast(({ at }) => Date.parse(at) <= time) ?? prices[0]).price,
-      ),
-    };
-  };
-  return {
-    times,
-    series: await Promise.all([run(t("c-sells-fast"), 2), run(t("c-sells-slowly"), 0.5)]),
-  };
+  const series = previews.map(({ prices, sold, revenue }, index) => ({
+    label: t(`c-sells-${PACES[index]}`),
+    values: times.map(
+      (time) => (prices.findLast(({ at }) => Date.parse(at) <= time) ?? prices[0]).price,
+    ),
+    sold,
+    revenue,
+  }));
+  return { times, series };
 }
 
 /** @param {{question: Question, currency: string, zone: string}} props */
 export function PolicyChart({ question, currency, zone }) {
-  const [state, setState] = useState(
+  const [{ chart, error }, setState] = useState(
     /** @type {{chart?: Awaited<ReturnType<typeof simulate>>, error?: unknown}} */ ({}),
   );
   useEffect(() => {
@@ -126,12 +185,19 @@ export function PolicyChart({ question, currency, zone }) {
     const timer = setTimeout(ask, 300);
     return () => ((isCurrent = false), clearTimeout(timer));
   }, [JSON.stringify(question)]);
+  if (!chart) return html`<${Failure} error=${error && reasonOf(error)} />`;
+
   const format = (/** @type {number} */ amount) =>
     money(moneyOf(Math.round(amount), currency), { exact: amount === 0 });
+  const rows = chart.series.map(({ label, sold, revenue }, index) => [
+    html`<b>${label}</b> <span class="soft">${t(`c-sells-${PACES[index]}-text`)}</span>`,
+    count(sold),
+    money(revenue, { exact: true }),
+  ]);
+  const head = [t("c-fold-sale"), t("c-sold"), t("c-revenue")];
   return html`
-    <${Failure} error=${state.error} />
-    ${state.chart && html`
-      <${Chart} label=${t("c-price-chart")} format=${format} zone=${zone} ...${state.chart} />
-    `}
+    <${Chart} label=${t("c-price-chart")} format=${format} zone=${zone} ...${chart} />
+    <${Table} label=${t("c-revenue")} main=${0} head=${head} right=${[1, 2]} rows=${rows} />
+    <p class="hint">${t("c-preview-text")}</p>
   `;
 }

@@ -2,17 +2,18 @@
 
 import { ApiError } from "../../shared/api.js";
 import { count, money } from "../../shared/format.js";
+import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
-import { Failure, useAction } from "../../shared/ui.js";
+import { announce, Failure, useAction } from "../../shared/ui.js";
 import { html, useRef, useState } from "../../vendor/preact.js";
-import { useRead, write } from "../data.js";
+import { read, refresh, useRead, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
-import { levelForm, policyBody } from "../editor/form.js";
-import { PolicyChart, PolicyFields } from "../editor/pricing.js";
-import { fieldErrors, Opens, reasonOf, Section, Table } from "../parts.js";
+import { levelForm, policyBody, withoutDemand } from "../editor/policy.js";
+import { DemandWarning, PolicyChart, PolicyFields, TierList, tierName } from "../editor/pricing.js";
+import { fieldErrors, Opens, reasonOf, Section, stateOf, Table } from "../parts.js";
 import { isSame, priceOf } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
-import { Parser } from "../values.js";
+import { localOf, Parser } from "../values.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
@@ -22,7 +23,9 @@ export function Prices({ event }) {
   const { data, error, reload } = useRead(`/event/${event.id}/price`);
   const rows = (data?.levels ?? []).map((level) => [
     html`<b>${level.name}</b>`,
-    t(`c-policy-${level.policy.type}`),
+    level.tier === undefined
+      ? t(`c-policy-${level.policy.type}`)
+      : t("c-tier-current", { name: tierName(level.policy.tiers?.[level.tier]?.name, level.tier) }),
     count(level.taken),
     money(level.price, { exact: true }),
     html`
@@ -45,27 +48,67 @@ export function Prices({ event }) {
   `;
 }
 
+/**
+ * A correction, as it is offered to the later dates of a series.
+ * @param {FullEvent} event
+ * @param {Schema<"LevelPrice">} level
+ * @param {ReturnType<typeof levelForm>} before
+ * @param {ReturnType<typeof levelForm>} after
+ */
+function changeOf(event, level, before, after) {
+  const start = localOf(event.starts_at, event.time_zone);
+  return {
+    path: ["prices", `${level.price.currency} ${level.name}`],
+    from: priceOf(before.price, before.policy, start),
+    to: priceOf(after.price, after.policy, start),
+  };
+}
+
+/** @param {{event: FullEvent}} props */
+export function SaleDemandWarning({ event }) {
+  const path = `/event/${event.id}/price`;
+  const mayMove = event.dynamic_pricing && !["cancelled", "over"].includes(stateOf(event));
+  /** @type {import("../data.js").Read<Schema<"Prices">>} */
+  const { data } = useRead(mayMove ? path : null);
+  const byDemand = (/** @type {Schema<"Prices">} */ { levels }) =>
+    levels.filter(({ policy }) => policy.type === "demand");
+  const switchAll = async () => {
+    const reason = t("c-demand-switch-reason");
+    const changes = [];
+    for (const level of byDemand(await read(path))) {
+      const before = levelForm(level, event.time_zone);
+      const after = { ...before, policy: withoutDemand(before.policy) };
+      const parse = new Parser(level.price.currency);
+      const price = parse.amount("price", after.price);
+      const policy = policyBody(after.policy, price, parse, "policy");
+      // A request with a price would be published as a correction.
+      const body = { level: level.level, policy: { ...policy, base: price }, reason };
+      await write("PATCH", path, body, { isQuiet: true });
+      changes.push(changeOf(event, level, before, after));
+    }
+    announce(t("command-done"));
+    offerToLaterDates(event, { changes, reason });
+  };
+  if (!data || byDemand(data).length === 0) return null;
+  return html`<${DemandWarning} run=${() => switchAll().finally(refresh)} />`;
+}
+
 /** @param {{event: FullEvent, level: Schema<"LevelPrice">, close: () => void}} props */
 function Correction({ event, level, close }) {
   const { currency } = level.price;
-  const [base] = useState(() => levelForm(level));
+  const { id, version, time_zone: zone } = event;
+  const [base] = useState(() => levelForm(level, zone));
   const binding = useBinding(() => ({ ...base, reason: "" }));
   const { form, field, refuse } = binding;
   const [needsPause, setNeedsPause] = useState(false);
   const hasPaused = useRef(false);
   const { isBusy, run } = useAction();
-  const parse = new Parser(currency, event.time_zone);
+  const parse = new Parser(currency, zone);
   const price = parse.amount("price", form.price, true);
-  const policy = policyBody(
-    form.policy,
-    price,
-    { opens: null, start: event.starts_at },
-    parse,
-    "policy",
-  );
-  const from = Date.parse(form.policy.since);
-  const until = Date.parse(event.starts_at);
-  const canDraw = policy.type !== "fixed" && Object.keys(parse.errors).length === 0 && from < until;
+  const policy = policyBody(form.policy, price, parse, "policy");
+  const isValid = Object.keys(parse.errors).length === 0;
+  const hasTimeLeft =
+    !event.date_unknown && api.now() < Date.parse(event.sales_end_at ?? event.starts_at);
   const move = (/** @type {string} */ verb) => write("POST", `/event/${event.id}/${verb}`);
   const correct = async () => {
     const reason = parse.text("reason", form.reason);
@@ -73,7 +116,7 @@ function Correction({ event, level, close }) {
     if (Object.keys(parse.errors).length > 0) return;
     if (needsPause && !hasPaused.current) (await move("pause"), (hasPaused.current = true));
     try {
-      // With steps, the number of sold tickets decides the price.
+      // Tiers have their own prices.
       const body = {
         level: level.level,
         price: policy.type === "tiers" ? undefined : price,
@@ -85,11 +128,7 @@ function Correction({ event, level, close }) {
       if (hasPaused.current) (await move("resume"), (hasPaused.current = false));
     }
     close();
-    const change = {
-      path: ["prices", `${currency} ${level.name}`],
-      from: priceOf(base.price, base.policy),
-      to: priceOf(form.price, form.policy),
-    };
+    const change = changeOf(event, level, base, form);
     if (!isSame(change.from, change.to))
       offerToLaterDates(event, { changes: [change], reason: form.reason.trim() });
   };
@@ -106,25 +145,23 @@ function Correction({ event, level, close }) {
     submit.preventDefault(),
     run(() => correct().catch(failed))
   );
-  const question = {
-    event: event.id,
-    layout: event.layout,
-    level: level.level,
-    policy,
-    from,
-    until,
-  };
+  const question = { event: { id, version }, level: level.level, price, policy };
+  const units = { currency, zone };
   return html`
     <form class="form" ref=${binding.root} onSubmit=${onSubmit}>
-      ${field("price", "c-price", { inputmode: "decimal", unit: currency })}
       <${PolicyFields}
         binding=${binding}
         path="policy"
+        pricePath="price"
         policy=${form.policy}
-        currency=${currency}
-      />
-      ${canDraw && html`
-        <${PolicyChart} question=${question} currency=${currency} zone=${event.time_zone} />
+        doors=${localOf(event.entry.doors_open_at ?? event.starts_at, zone)}
+        ...${units}
+      >
+        ${!policy.tiers && field("price", "c-price", { inputmode: "decimal", unit: currency })}
+      <//>
+      ${isValid && policy.tiers && html`<${TierList} tiers=${policy.tiers} ...${units} />`}
+      ${isValid && policy.type === "scarcity" && hasTimeLeft && html`
+        <${PolicyChart} question=${question} ...${units} />
       `}
       ${field("reason", "c-reason", { hint: t("c-reason-public"), maxlength: 255 })}
       <${Failure} error=${binding.unplaced.join(" ")} />

@@ -1,13 +1,18 @@
 // Carries a change from one date of a series to another. Pure.
 
-import { bodyOf, changesOf, policyForm, usedLevels } from "../editor/form.js";
-import { shifted } from "../values.js";
+import { bodyOf, changesOf, usedLevels } from "../editor/form.js";
+import { blankPolicy, movedTiers } from "../editor/policy.js";
+import { distance, shifted } from "../values.js";
 
-/** @import { EventForm, PolicyForm } from "../editor/form.js" */
+/** @import { EventForm } from "../editor/form.js" */
+/** @import { PolicyForm } from "../editor/policy.js" */
 /**
  * @typedef {{path: string[], from: any, to: any}} Change of one value of `sharedOf`, such as
  *   `["entry", "before"]`
  */
+
+/** The tiers of different dates are compared as if all dates had this start. */
+const COMMON_START = "2000-01-01T00:00";
 
 /**
  * Ticket holders get an e-mail about these changes.
@@ -19,13 +24,15 @@ export const isMailed = ({ path }) =>
 /**
  * @param {string} price
  * @param {PolicyForm | null | undefined} policy
+ * @param {string} start of the date, as in a date input
  */
-export function priceOf(price, policy) {
-  const { type, steps, floor, ceiling } = policy ?? policyForm(undefined, 0);
+export function priceOf(price, policy, start) {
+  const { type, tiers, mayFall, floor, ceiling } = policy ?? blankPolicy();
   return {
     price,
     type,
-    ...(type === "tiers" && { steps }),
+    ...(type === "tiers" && { tiers: movedTiers(tiers, start, COMMON_START) }),
+    ...(type === "scarcity" && { mayFall, floor: mayFall ? floor : "", ceiling }),
     ...(type === "demand" && { floor, ceiling }),
   };
 }
@@ -52,11 +59,10 @@ function sharedOf(form) {
     entry,
   } = form;
   const { ends, ...sale } = form.sale;
-  const offset = (/** @type {string} */ local) =>
-    local ? Date.parse(`${local}Z`) - Date.parse(`${form.start}Z`) : null;
+  const offset = (/** @type {string} */ local) => (local ? distance(form.start, local) : null);
   const prices = usedLevels(form.plan).map(({ name, at }) => [
     `${form.currency} ${name}`,
-    priceOf(form.prices[at], form.pricing[at]),
+    priceOf(form.prices[at], form.pricing[at], form.start),
   ]);
   return structuredClone({
     about: {
@@ -104,6 +110,8 @@ export function sharedChanges(before, after) {
   // A new start alone also changes the distance to these times.
   if (before.end === after.end) to.times.end = from.times.end;
   if (before.sale.ends === after.sale.ends) to.times.ends = from.times.ends;
+  if (isSame(before.pricing, after.pricing))
+    to.prices = sharedOf({ ...after, start: before.start }).prices;
   const inGroup = (/** @type {string} */ group) =>
     Object.keys({ ...from[group], ...to[group] }).map((name) => ({
       path: [group, name],
@@ -127,8 +135,12 @@ export function applied(own, changes, mustReplace = false) {
   const shared = sharedOf(own);
   const valueAt = (/** @type {string[]} */ [group, name]) => shared[group][name];
   const open = changes.filter(({ path, to }) => !isSame(valueAt(path), to));
-  const taken = open.filter(({ path, from }) =>
-    mustReplace ? path[0] !== "prices" || valueAt(path) : isSame(valueAt(path), from),
+  // No date gets the deprecated type `demand` unless it already has it.
+  const mayReplace = (/** @type {Change} */ { path, to }) =>
+    path[0] !== "prices" ||
+    (to.type === "demand" ? valueAt(path)?.type === "demand" : valueAt(path));
+  const taken = open.filter((change) =>
+    mustReplace ? mayReplace(change) : isSame(valueAt(change.path), change.from),
   );
   for (const { path, to } of taken) shared[path[0]][path[1]] = to;
   const { about, times, types, prices, sale, refunds, exchange, entry } = shared;
@@ -149,8 +161,9 @@ export function applied(own, changes, mustReplace = false) {
   );
   for (const { name, at } of levels) {
     const { price, ...policy } = prices[`${own.currency} ${name}`];
+    if (policy.tiers) policy.tiers = movedTiers(policy.tiers, COMMON_START, own.start);
     form.prices[at] = price;
-    form.pricing[at] = { ...(own.pricing[at] ?? policyForm(undefined, 0)), ...policy };
+    form.pricing[at] = { ...(own.pricing[at] ?? blankPolicy()), ...policy };
   }
   const next = bodyOf(form);
   const last = bodyOf(own);

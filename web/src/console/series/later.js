@@ -9,7 +9,8 @@ import { t } from "../../shared/texts.js";
 import { Dialog, Failure, useAction } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { read, refresh, useLoad, write } from "../data.js";
-import { formOf, levelForm } from "../editor/form.js";
+import { formOf } from "../editor/form.js";
+import { levelForm } from "../editor/policy.js";
 import { schedule } from "../overlap.js";
 import { stateOf } from "../parts.js";
 import { applied, isMailed } from "./changes.js";
@@ -146,7 +147,9 @@ async function changeDate(id, { changes, reason = t("c-later-reason") }, mustRep
   const own = formOf(event, await read(`/layout/${event.layout}/compact`));
   const isDraft = event.state === "draft";
   for (const level of isDraft ? [] : (await read(`${path}/price`)).levels) {
-    ({ price: own.prices[level.level], policy: own.pricing[level.level] } = levelForm(level));
+    const { price, policy } = levelForm(level, event.time_zone);
+    own.prices[level.level] = price;
+    own.pricing[level.level] = policy;
   }
   const { body, levels, hasOwn, problem } = applied(own, changes, mustReplace);
   if (problem) throw new Error(problem);

@@ -178,8 +178,13 @@ export class Checkout {
    */
   async sendHold(body) {
     const named = this.round ? { ...body, sale_round: this.round } : body;
+    // A hold with an unknown outcome may have raised the price itself. Its retry keeps the total,
+    // and so the key.
+    const [, sent] = JSON.parse(this.intent?.body ?? "[]");
+    const retry = { ...named, expect_total: sent?.expect_total };
+    const isRetry = JSON.stringify(retry) === JSON.stringify(sent);
     try {
-      return await this.send("hold", named, this.pass());
+      return await this.send("hold", isRetry ? sent : named, this.pass());
     } catch (error) {
       const next =
         error instanceof ApiError && error.code === "sale_round_changed"

@@ -1,6 +1,7 @@
 // An event's sale while it is on the screen: its plan, seats and prices, kept up to date, and the
 // buyer's selection. Does not use the DOM.
 
+import { money } from "../format.js";
 import { deviceStore, tabStore } from "../storage.js";
 import { Checkout } from "./checkout.js";
 import { Exchange } from "./exchange.js";
@@ -60,6 +61,11 @@ export class Sale {
     );
     this.seats.replace(decodeStates(map.states, this.model.count), indexOf(map.$revision));
     this.prices = new Prices(map.prices);
+    /**
+     * The total that a refusal named for a selection. It counts until the prices catch up.
+     * @type {{choice: string, amount: number} | null}
+     */
+    this.quote = null;
     /** The state of the sale, as the server last named it. */
     this.state = map.sale;
     /** Free places by the name of a section or area. */
@@ -121,12 +127,14 @@ export class Sale {
    */
   after(changed, { agg = {}, sale, prices }) {
     const before = this.total().amount;
+    const listed = this.listPrice().amount;
     this.state = sale ?? this.state;
     for (const [name, [available]] of Object.entries(agg)) this.available.set(name, available);
     if (this.prices.take(prices).length > 0) this.cheapest.clear();
+    if (this.listPrice().amount !== listed) this.quote = null;
     for (const seat of changed) this.cheapest.delete(this.model.section[seat]);
     if (this.total().amount !== before && this.checkout.phase === "choosing")
-      this.checkout.notice = { id: "repriced" };
+      this.checkout.notice = this.repriced();
     this.version++;
     this.selection.sawChanges();
     this.notify(changed);
@@ -138,14 +146,33 @@ export class Sale {
   }
 
   /**
-   * Holds the selection at the total that is shown, or the best seats.
+   * Holds the selection, or the best seats. If the total has risen, asks the buyer instead.
+   * @param {number} seen the total that the buyer agreed to, in minor units
    * @param {Schema<"BestBody">} [best]
    */
-  async hold(best) {
+  async hold(seen, best) {
+    if (this.total().amount > seen) {
+      this.checkout.tell(this.repriced());
+      return null;
+    }
     const refusal = await (best
       ? this.selection.holdBest(best)
       : this.selection.holdChosen(this.total()));
     return this.catchUp(refusal);
+  }
+
+  /**
+   * Asks the buyer to accept the new total. Only the server knows a code's discount.
+   * @returns {import("./checkout.js").Notice}
+   */
+  repriced() {
+    if (this.selection.promo.trim()) return { id: "repriced" };
+    return { id: "repriced-total", args: { total: money(this.total(), { exact: true }) } };
+  }
+
+  /** What a quote depends on, as text to compare. */
+  choice() {
+    return JSON.stringify([this.selection.body(), this.selection.promo]);
   }
 
   /** Moves the old tickets to the selection. Rejects if the outcome is unknown. */
@@ -166,11 +193,12 @@ export class Sale {
         {},
       );
     if (refusal?.code === "price_changed") {
-      // If this fails, the next hold is refused again: it never costs more than the
-      // total that was shown.
-      /** @type {Schema<"SeatMap"> | null} */
+      this.quote = { choice: this.choice(), amount: refusal.problem.total.amount };
+      this.checkout.tell(this.repriced());
+      /** @type {(Schema<"SeatMap"> & {$revision: string | null}) | null} */
       const map = await this.api.get(`/event/${this.event.id}/seat`).catch(() => null);
-      if (map)
+      // A cached map can be older than the live updates.
+      if (map && indexOf(map.$revision) > this.seats.rev)
         this.after([], {
           prices: Object.fromEntries(map.prices.map(({ level, price }) => [level, price.amount])),
         });
@@ -183,11 +211,12 @@ export class Sale {
     return this.prices.total(this.model, this.selection.chosen, this.selection.areas);
   }
 
-  /** The same, but nothing for a change of seats, and at least the old worth for an exchange. */
+  /** The same, but nothing for a change of seats, and at least a quote or an exchange's worth. */
   total() {
     const price = this.listPrice();
     if (this.exchange?.keepsLevels(this.selection)) return { ...price, amount: 0 };
-    return { ...price, amount: Math.max(price.amount, this.exchange?.worth ?? 0) };
+    const quoted = this.quote && this.quote.choice === this.choice() ? this.quote.amount : 0;
+    return { ...price, amount: Math.max(price.amount, quoted, this.exchange?.worth ?? 0) };
   }
 
   /** The prices by level, in minor units. */

@@ -3,7 +3,7 @@
 import { money } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { Failure, Lazy } from "../../shared/ui.js";
-import { html } from "../../vendor/preact.js";
+import { html, useLayoutEffect } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
 import { Message, Stepper } from "../../shared/sale/parts.js";
 
@@ -14,9 +14,20 @@ export const assets = ["shared/sale/buy.css", "buy.ftl"];
 /** With this many places or fewer, an area says how many are left. */
 const FEW = 20;
 
-/** @param {{event: import("../../types.js").FullEvent, old?: OldTickets}} props */
-export function Areas({ event, old }) {
+/**
+ * @param {{
+ *   event: import("../../types.js").FullEvent,
+ *   old?: OldTickets,
+ *   onPrices?: (amounts: number[]) => void,
+ * }} props `onPrices` gets the live prices by level, in minor units, and none once they end
+ */
+export function Areas({ event, old, onPrices }) {
   const { sale, error, load } = useSale(event, old);
+  const amounts = sale?.amounts() ?? [];
+  useLayoutEffect(() => {
+    onPrices?.(amounts);
+    return () => onPrices?.([]);
+  }, [amounts.join()]);
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
   if (sale.isSoldOut() && !selection.promo && !checkout.hold && selection.quantity() === 0) {

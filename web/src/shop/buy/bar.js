@@ -8,7 +8,7 @@ import { Sale } from "../../shared/sale/sale.js";
 import { api, session, useNow, useUser } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Dialog, Field, Form, Lazy } from "../../shared/ui.js";
-import { html, useEffect, useLayoutEffect, useState } from "../../vendor/preact.js";
+import { html, useEffect, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { noticeText, useRedraw } from "../../shared/sale/parts.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
@@ -89,11 +89,15 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
   const left = hold && holdCountdown(hold, now);
   useEffect(() => void (left?.over && checkout.expired()));
 
+  // A dialog covers the total, so the buyer has not seen what changes meanwhile.
+  const seen = useRef(0);
+  if (!dialog) seen.current = sale.total().amount;
+
   /** @returns {Promise<string>} why the promo code was refused, or empty */
   const send = async () => {
     // A code may have come with a selection that needs no hold, or cannot have one.
     if (exchange?.keepsLevels(selection) || exchange?.obstacle(selection)) return "";
-    const refusal = await sale.hold(selection.quantity() > 0 ? undefined : best);
+    const refusal = await sale.hold(seen.current, selection.quantity() > 0 ? undefined : best);
     if (checkout.hold) navigate(withExchange(`/checkout/${event.id}/${checkout.hold.id}`));
     if (refusal?.code === "unauthenticated") setDialog("details");
     if (refusal?.code === "sale_not_open" && isPresale(event, api.now())) {
@@ -187,7 +191,8 @@ function Total({ sale, askCode }) {
   if (exchange?.keepsLevels(selection)) return count > 0 && t("move-free");
   const hasTotal = exchange ? count === exchange.ids.length : count > 0;
   const total = money(sale.total(), { exact: true });
-  const isCarried = hasTotal && sale.total().amount > sale.listPrice().amount;
+  const isCarried =
+    hasTotal && sale.total().amount === exchange?.worth && exchange.worth > sale.listPrice().amount;
   if (isCarried && !selection.promo && !exchange?.allocation)
     return t("exchange-old-price", { total });
   return html`

@@ -1,5 +1,6 @@
 // Next to the map: what the party wants, offers that fit, the selection, and advice about it.
 
+import { ApiError } from "../../shared/api.js";
 import { money } from "../../shared/format.js";
 import { ACCESSIBLE, FREE, RESTRICTED } from "../../shared/map/state.js";
 import { findOffers, keepPositions, orphans } from "../../shared/sale/offers.js";
@@ -262,6 +263,14 @@ export function adviceOf(sale, take) {
     return {
       text: `${t(checkout.notice.id)} ${t("maybe-free")}`,
       action: [t("hold-again", { count: 2 }), () => checkout.holdAgain()],
+    };
+  }
+  const error = checkout.notice && "error" in checkout.notice && checkout.notice.error;
+  if (checkout.accepted && error instanceof ApiError && error.code === "price_changed") {
+    return {
+      text: t("repriced-total", { total: money(checkout.accepted, { exact: true }) }),
+      isUrgent: true,
+      action: [t("continue"), () => checkout.holdAgain()],
     };
   }
   if (checkout.notice)

@@ -32,10 +32,14 @@ const hasEntered = (event, now) =>
   Date.parse(stored(deviceStore, queuePlace(event)).session?.until) > now;
 
 /**
- * @param {{event: FullEvent, old?: OldTickets, children: ComponentChildren}} props `children` is
- *   the list of prices
+ * @param {{
+ *   event: FullEvent,
+ *   old?: OldTickets,
+ *   onPrices: (amounts: number[]) => void,
+ *   children: ComponentChildren,
+ * }} props `children` is the list of prices
  */
-export function NextStep({ event, old, children: prices }) {
+export function NextStep({ event, old, onPrices, children: prices }) {
   const now = useNow();
   const { id, sale } = event;
   const state = event.state === "cancelled" ? "cancelled" : (saleState(event, now) ?? "published");
@@ -82,6 +86,7 @@ export function NextStep({ event, old, children: prices }) {
         name="Areas"
         event=${event}
         old=${old}
+        onPrices=${onPrices}
       />
     `;
   if (sale?.available === 0) {

@@ -113,6 +113,7 @@ area-short = { $available ->
     [0] { $area } ist jetzt ausverkauft. Wähle etwas anderes.
    *[other] { $area }: nur noch { $available } frei. Wir haben deine Auswahl angepasst. Prüfe sie, bevor du weitergehst.
 }
+repriced-total = Der Preis hat sich gerade geändert. Die neue Summe ist { $total }. Geh weiter, um sie anzunehmen.
 repriced = Der Preis hat sich gerade geändert. Prüfe die neue Summe, bevor du weitergehst.
 
 ## A guest's details, and promo codes

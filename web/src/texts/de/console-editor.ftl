@@ -211,23 +211,55 @@ c-fold-pricing = Dynamische Preise
 c-prices-fixed = Die Preise bleiben, wie sie sind.
 c-prices-move = Die Preise ändern sich im Verkauf. Der Shop zeigt ihre Spanne.
 c-policy-fixed = Fest
-c-policy-tiers = In Stufen
-c-policy-demand = Nach Nachfrage
-c-policy-tiers-text = Der Verkauf beginnt mit deinem Preis. Er ändert sich, sobald genug Tickets verkauft sind.
-c-policy-demand-text = Der Preis steigt, solange schneller verkauft wird, als bis zum Beginn nötig wäre, und fällt, solange es langsamer geht.
-c-step-after = Sobald so viele verkauft sind
-c-step-price = Wird der Preis
-c-add-step = Stufe hinzufügen
-c-remove-step = Letzte entfernen
+c-policy-tiers = In Phasen
+c-policy-scarcity = Nach Knappheit
+c-policy-demand = Alte Regel
+c-policy-tiers-text = Eine Phase endet, sobald ihre Tickets verkauft sind oder ihre Zeit abläuft. Gib eines oder beides ein. Die Zeiten verschieben sich mit dem Beginn.
+c-policy-scarcity-text = Der Preis steigt, wenn die Tickets früh knapp werden, und kehrt zu deinem Preis zurück, wenn der Verkauf nachlässt.
+c-policy-demand-text = Die Regel „Nach Nachfrage“ kann binnen eines Tages auf den niedrigsten Preis fallen und verpasst einen Ansturm. Sie bringt oft weniger ein als ein fester Preis.
+c-demand-warning = Diese Veranstaltung nutzt eine alte Preisregel.
+c-demand-switch-text = Nach dem Wechsel bleibt jeder Preis zwischen deinem eingegebenen und deinem höchsten Preis.
+c-demand-switch = Zu Preisen nach Knappheit wechseln
+c-demand-switch-reason = Der Preis hängt jetzt davon ab, wie viele Tickets übrig sind.
+c-tiers = Phasen
+c-tier-early = Early Bird
+c-tier-regular = Vorverkauf
+c-tier-door = Abendkasse
+c-tier-number = Phase { $number }
+c-tier-current = In Phasen: { $name }
+c-tier-places = Tickets zu diesem Preis
+c-tier-until = Bis
+c-tier-applies = Gilt für
+c-tier-by-count = { $places ->
+    [one] 1 Ticket
+   *[other] { $places } Tickets
+  }
+c-tier-by-time = Käufe bis { $date }
+c-tier-by-both = { $places ->
+    [one] 1 Ticket
+   *[other] { $places } Tickets
+  }, bis { $date }
+c-tier-rest = Alle übrigen Tickets
+c-add-tier = Phase hinzufügen
+c-add-door-price = Abendkassenpreis hinzufügen
 c-floor = Niedrigster Preis
 c-ceiling = Höchster Preis
-c-invalid-step = Gib mehr als { $before } ein.
+c-may-fall = Bei langsamem Verkauf unter meinen Preis gehen
+c-rush-needs-queue = Wenn du einen Ansturm erwartest, richte vor dem Verkaufsstart eine Warteschlange ein. Ohne sie erhöhen nur bezahlte Tickets den Preis, und alle können reserviert sein, bevor er steigt.
+c-invalid-tier-end = Gib mindestens 1 Ticket ein, oder lass das Feld leer und gib eine Zeit ein.
+c-invalid-tier-order = Gib eine Zeit nach denen der früheren Phasen ein.
 c-invalid-floor = Gib mehr als 0 und höchstens deinen Preis ein.
 c-invalid-ceiling = Gib mindestens deinen Preis ein.
+c-invalid-free = Ein Preis von 0 kann nicht steigen. Gib einen höheren Preis ein, oder nutze Phasen.
 c-chart-later = Hier erscheint ein Diagramm, sobald der Entwurf vollständig ist.
-c-price-chart = Der Preis bis zum Beginn, bei schnellem und bei langsamem Verkauf
-c-sells-fast = Nach halber Zeit ausverkauft
-c-sells-slowly = Nur die Hälfte verkauft
+c-price-chart = Der Preis bei starkem, erwartetem und langsamem Verkauf
+c-sells-popular = Stark
+c-sells-popular-text = nach einem Drittel der Zeit ausverkauft
+c-sells-expected = Erwartet
+c-sells-expected-text = am Ende ausverkauft
+c-sells-slow = Langsam
+c-sells-slow-text = zur Hälfte verkauft
+c-preview-text = Jedes Beispiel beginnt ohne Verkäufe und nimmt an, dass alle den vollen Preis zahlen.
 
 c-fold-exchange = Umtausch
 c-exchange-off-text = Nur an der Kasse.
@@ -244,6 +276,7 @@ c-warnings = Warnungen
 c-warnings-dismiss = Ausblenden
 c-warning-no_presale = Mit einem Presale-Code kann niemand mehr vorab kaufen. Ändere ihn unter Codes, oder starte den Verkauf später zu einer festen Zeit.
 c-warning-no_time_for_sale = Niemand kann online kaufen, weil das Verkaufsende vorbei ist.
+c-warning-no_time_for_tier = Eine Preisphase ist vorbei oder endet vor dem Verkaufsstart.
 c-warning-no_time_for_transfers = Für die Weitergabe bleibt keine Zeit. Die Frist ist vorbei oder endet vor dem Verkaufsstart.
 c-warning-no_time_for_refunds = Für Erstattungen bleibt keine Zeit. Die Frist ist vorbei oder endet vor dem Verkaufsstart.
 c-warning-no_time_for_exchanges = Für einen Umtausch bleibt keine Zeit. Die Frist ist vorbei oder endet vor dem Verkaufsstart.

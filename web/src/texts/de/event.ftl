@@ -46,10 +46,12 @@ transfer-never = Tickets können nicht weitergegeben werden.
 
 ## Dynamic prices
 
-price-range = Schwankt zwischen { $floor } und { $ceiling }
-price-moves-demand = Dieser Preis folgt der Nachfrage
+price-range = Kann zwischen { $floor } und { $ceiling } steigen und fallen
+price-range-tiers = Ändert sich in Stufen zwischen { $floor } und { $ceiling }
+price-moves = Dieser Preis folgt der Nachfrage
 price-moves-tiers = Dieser Preis ändert sich in Stufen
-price-promise = Er bleibt zwischen { $floor } und { $ceiling } und ist für alle gleich. Sobald du Tickets reservierst, steht dein Preis fest.
+price-promise = Er kann zwischen { $floor } und { $ceiling } steigen und fallen und ist für alle gleich. Sobald du Tickets reservierst, steht dein Preis fest.
+price-promise-tiers = Er bleibt zwischen { $floor } und { $ceiling } und ist für alle gleich. Sobald du Tickets reservierst, steht dein Preis fest.
 price-ceiling = Nie über { $price }
 price-floor = Nie unter { $price }
 price-now = Jetzt
@@ -60,6 +62,17 @@ price-since = { $count ->
 price-unmoved = Bisher hat er sich nicht geändert.
 price-corrected = { $level }: Der Veranstalter hat den Preis am { $date } von { $from } auf { $to } korrigiert.
 price-reason = Grund: { $reason }
+tier-number = Stufe { $number }
+tier-places = Endet nach { $count } { $count ->
+    [one] Ticket
+   *[other] Tickets
+}
+tier-until = Bis { $date }
+tier-places-until = { tier-places }, gilt längstens bis { $date }
+tier-no-date = zu einem noch offenen Termin
+tier-last = Bis zum Verkaufsende
+tier-current = Aktueller Preis
+tier-past = Beendet
 
 fact-exchange = Umtausch
 presale-from = Mit einem Presale-Code kannst du ab { $date } kaufen.

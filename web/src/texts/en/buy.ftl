@@ -113,6 +113,7 @@ area-short = { $available ->
     [0] { $area } has just sold out. Choose something else.
    *[other] { $area } has only { $available } left, so we changed your choice. Check it and continue.
 }
+repriced-total = The price has just changed. The new total is { $total }. Continue to accept it.
 repriced = The price has just changed. Check the new total before you continue.
 
 ## A guest's details, and promo codes

@@ -211,23 +211,55 @@ c-fold-pricing = Dynamic prices
 c-prices-fixed = Prices stay as they are.
 c-prices-move = Prices change during the sale. Buyers see their range.
 c-policy-fixed = Fixed
-c-policy-tiers = In steps
-c-policy-demand = By demand
-c-policy-tiers-text = The sale begins at your price, which changes once enough tickets are sold.
-c-policy-demand-text = The price rises while tickets sell faster than needed to sell out by the start, and falls while they sell more slowly.
-c-step-after = Once this many are sold
-c-step-price = The price becomes
-c-add-step = Add a step
-c-remove-step = Remove the last
+c-policy-tiers = In tiers
+c-policy-scarcity = By scarcity
+c-policy-demand = Old rule
+c-policy-tiers-text = A tier ends when its tickets are sold or at its time, whichever comes first. Enter one or both. The times move with the event’s start.
+c-policy-scarcity-text = The price rises when tickets get scarce early, and returns to your price when sales slow down.
+c-policy-demand-text = The rule “By demand” can drop to the lowest price within a day, and misses a rush. It often earns less than a fixed price.
+c-demand-warning = This event uses an old price rule.
+c-demand-switch-text = After the switch, each price stays between the price that you entered and your highest price.
+c-demand-switch = Switch to prices by scarcity
+c-demand-switch-reason = The price now depends on how many tickets are left.
+c-tiers = Tiers
+c-tier-early = Early bird
+c-tier-regular = Regular
+c-tier-door = At the door
+c-tier-number = Tier { $number }
+c-tier-current = In tiers: { $name }
+c-tier-places = Tickets at this price
+c-tier-until = Until
+c-tier-applies = Applies to
+c-tier-by-count = { $places ->
+    [one] 1 ticket
+   *[other] { $places } tickets
+  }
+c-tier-by-time = Sales until { $date }
+c-tier-by-both = { $places ->
+    [one] 1 ticket
+   *[other] { $places } tickets
+  }, until { $date }
+c-tier-rest = All remaining tickets
+c-add-tier = Add a tier
+c-add-door-price = Add a door price
 c-floor = Lowest price
 c-ceiling = Highest price
-c-invalid-step = Enter more than { $before }.
+c-may-fall = Go below my price if sales are slow
+c-rush-needs-queue = If you expect a rush, set up a queue before the sale opens. Without one, only paid tickets raise the price, so all may be on hold before it rises.
+c-invalid-tier-end = Enter at least 1 ticket, or leave this empty and enter a time.
+c-invalid-tier-order = Enter a time after those of the earlier tiers.
 c-invalid-floor = Enter more than 0, and at most your price.
 c-invalid-ceiling = Enter at least your price.
+c-invalid-free = A price of 0 cannot rise. Enter a higher price, or use tiers.
 c-chart-later = A chart appears here when the draft is complete.
-c-price-chart = The price until the start, if tickets sell fast and if they sell slowly
-c-sells-fast = Sold out in half the time
-c-sells-slowly = Only half is sold
+c-price-chart = The price during a popular, an expected and a slow sale
+c-sells-popular = Popular
+c-sells-popular-text = sold out in a third of the time
+c-sells-expected = Expected
+c-sells-expected-text = sold out at the end
+c-sells-slow = Slow
+c-sells-slow-text = half is sold
+c-preview-text = Each example starts with nothing sold, and assumes that everybody pays the full price.
 
 c-fold-exchange = Exchange
 c-exchange-off-text = Only at the box office.
@@ -244,6 +276,7 @@ c-warnings = Warnings
 c-warnings-dismiss = Dismiss
 c-warning-no_presale = A presale code no longer lets anybody buy early. Change it under Codes, or open the sale at a later, set time.
 c-warning-no_time_for_sale = Nobody can buy online, because the end of the sale has passed.
+c-warning-no_time_for_tier = A price tier has ended, or ends before the sale opens. Check its time.
 c-warning-no_time_for_transfers = Buyers have no time for transfers. The deadline has passed, or passes before the sale opens.
 c-warning-no_time_for_refunds = Buyers have no time for refunds. The deadline has passed, or passes before the sale opens.
 c-warning-no_time_for_exchanges = Buyers have no time for exchanges. The deadline has passed, or passes before the sale opens.

@@ -46,10 +46,12 @@ transfer-never = Tickets cannot be transferred.
 
 ## Dynamic prices
 
-price-range = Moves between { $floor } and { $ceiling }
-price-moves-demand = This price follows demand
-price-moves-tiers = This price changes as tickets sell
-price-promise = It stays between { $floor } and { $ceiling }, and is the same for everyone. Once you hold tickets, your price is fixed.
+price-range = Can rise and fall between { $floor } and { $ceiling }
+price-range-tiers = Changes in steps between { $floor } and { $ceiling }
+price-moves = This price follows demand
+price-moves-tiers = This price changes in steps
+price-promise = It can rise and fall between { $floor } and { $ceiling }, and is the same for everyone. Once you hold tickets, your price is fixed.
+price-promise-tiers = It stays between { $floor } and { $ceiling }, and is the same for everyone. Once you hold tickets, your price is fixed.
 price-ceiling = Never above { $price }
 price-floor = Never below { $price }
 price-now = Now
@@ -60,6 +62,17 @@ price-since = { $count ->
 price-unmoved = It has not changed yet.
 price-corrected = { $level }: the organiser corrected the price from { $from } to { $to } on { $date }.
 price-reason = Reason: { $reason }
+tier-number = Tier { $number }
+tier-places = Ends after { $count } { $count ->
+    [one] ticket
+   *[other] tickets
+}
+tier-until = Until { $date }
+tier-places-until = { tier-places }, or on { $date } at the latest
+tier-no-date = a date to be announced
+tier-last = Until sales end
+tier-current = Current price
+tier-past = Ended
 
 fact-exchange = Exchange
 presale-from = With a presale code, you can buy from { $date }.

@@ -40,7 +40,7 @@ pub(super) fn pass_time(turn: &mut Turn<'_>) -> Option<()> {
     let seconds = turn.pick([70, 70, 600, 90_000]);
     let action =
         turn.pick([Action::Wait(seconds), Action::Wait(seconds), Action::Settle, Action::Restart]);
-    turn.actions.push(action);
+    turn.actions.extend([action, Action::Reprice]);
     Some(())
 }
 

@@ -1,9 +1,11 @@
 //! What staff do. They share the account 9.
 
 use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::states::SeatState;
 
 use super::{ACTIONS_PER_SEED, Action, BUYERS, DATES, Turn, buyers, payments};
+use crate::price;
 use crate::render::{hold_name, order_name, seat_name};
 use crate::script::ticket_id;
 
@@ -16,6 +18,14 @@ const CODES: [&str; 4] = [
     "CLUB percent=1000 opens=Club",
 ];
 
+/// They begin at a price of 40, and need level 2.
+const POLICIES: [&str; 4] = [
+    "scarcity",
+    "scarcity:floor=2000/ceiling=5500/unit=1",
+    "tiers:Early/2/150s=4000,Regular/3/90000s=4500,Door=5500",
+    "tiers:Early/600s=4000,Regular/2=5000,Door=5500",
+];
+
 /// One season in five begins at level 1.
 pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
     let is_raised = !turn.one_in(5);
@@ -23,6 +33,8 @@ pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
     for date in DATES {
         turn.date = date;
         let has_presale = is_raised && turn.one_in(4);
+        let policy = if is_raised { turn.pick(POLICIES) } else { "fixed" };
+        let moving = format!("prices=4000,3000 pricing={policy}|fixed");
         let terms = [
             turn.pick([
                 "prices=10000,3000",
@@ -30,6 +42,9 @@ pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
                 "prices=4000,0",
                 "prices=4000,3333 pricing=tiers:2=4000,rest=5500|fixed",
                 "pricing=demand|fixed",
+                &moving,
+                &moving,
+                &moving,
             ]),
             turn.pick(["", "", "limit=2", "limit=4"]),
             turn.pick(["", "keep=0+500", "keep=333+20", "refunds=staff"]),
@@ -38,6 +53,7 @@ pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
             if has_presale { "opens=80s" } else { "" },
         ];
         turn.request(format!("date start=200000s {} {TYPES}", terms.join(" ")));
+        turn.request("dates v=1 start=200000s");
         turn.request("open");
         let code = if has_presale {
             "FANS presale since=0s tickets=6"
@@ -140,7 +156,7 @@ pub(super) fn change_terms(turn: &mut Turn<'_>) -> Option<()> {
         let start = turn.start() + 86_400;
         turn.request(format!("correct start={start}s refunds=buyer keep=0+0 until={start}s"));
         turn.request(format!("queue ends end={start}s"));
-        return Some(());
+        return postpone_tiers(turn, start);
     }
     let change = turn.pick([
         "limit=1",
@@ -163,10 +179,9 @@ pub(super) fn change_terms(turn: &mut Turn<'_>) -> Option<()> {
 pub(super) fn change_prices(turn: &mut Turn<'_>) -> Option<()> {
     let level = turn.pick([0, 1]);
     let code = turn.pick(CODES);
-    match turn.rng.u8(..5) {
-        _ if turn.sale().due_steps(turn.theatre.dates.now()).next().is_some() => {
-            turn.request("reprice 0")
-        }
+    let policy = turn.pick(POLICIES);
+    turn.actions.push(Action::Reprice);
+    match turn.rng.u8(..8) {
         0 => turn.request(format!("policy {level} fixed price=1999")),
         1 => {
             let stop = turn.pick(["pause", "close"]);
@@ -175,6 +190,12 @@ pub(super) fn change_prices(turn: &mut Turn<'_>) -> Option<()> {
             turn.request("resume");
         }
         2 => turn.request(format!("code {code}")),
+        3 => turn.request(format!("policy {level} is={policy} price=4000")),
+        4 => postpone_tiers(turn, turn.start())?,
+        5 => {
+            let end = turn.pick(["undated", "end=1000s", ""]);
+            turn.request(format!("dates v={} start={}s {end}", turn.number, turn.start()));
+        }
         _ => {
             let verb = turn.pick(["codeoff", "codeon", "codeset"]);
             turn.request(format!(
@@ -217,6 +238,18 @@ pub(super) fn interrupt(turn: &mut Turn<'_>) -> Option<()> {
     } else {
         turn.actions.extend([Action::Wait(4000), Action::Settle, Action::Archive(turn.date)]);
     }
+    Some(())
+}
+
+/// By a day. `start` is that of the date, in seconds.
+fn postpone_tiers(turn: &mut Turn<'_>, start: u64) -> Option<()> {
+    let ends = price::tier_ends(&turn.sale().price_view(LevelIndex(0))?);
+    let moves: Vec<_> = ends
+        .split(' ')
+        .filter_map(|end| end.strip_suffix('s')?.parse::<u64>().ok())
+        .map(|end| format!("{end}s:{}s", end + 86_400))
+        .collect();
+    turn.request(format!("dates v={} start={start}s moved={}", turn.number, moves.join("+")));
     Some(())
 }
 
