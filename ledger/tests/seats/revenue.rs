@@ -35,7 +35,7 @@ const CHECKOUT_S: u64 = 120;
 /// A node admits every second, which gives the same prices and a slower test.
 const QUEUE_STEP_S: u64 = 10;
 
-/// From so many visitors on, an event is popular.
+/// An event with at least this many visitors counts as popular.
 const POPULAR: usize = 2500;
 
 #[derive(Clone, Copy, PartialEq)]
