@@ -7,7 +7,6 @@
 use super::{Event, EventStatus, RefundPolicy, RefundWho};
 use crate::level::Level;
 use crate::model::orders::ExchangeTerms;
-use crate::model::pricing::Policy;
 use crate::time::{Millis, Timestamp};
 
 /// The time that a buyer has to complete an exchange before the doors open.
@@ -74,15 +73,7 @@ impl Event {
             self.terms.refunds.until.as_mut().filter(|_| moves_refunds),
             self.terms.exchange.as_mut().and_then(|terms| terms.until.as_mut()),
         ];
-        // After publishing, the event's group has the tiers: see `SeatCommand::SetDates`.
-        let tier_ends =
-            self.terms.pricing.iter_mut().filter(move |_| is_draft).flat_map(Policy::tier_ends_mut);
-        in_terms
-            .into_iter()
-            .flatten()
-            .filter(move |_| can_change)
-            .chain(self.sales_end.as_mut())
-            .chain(tier_ends)
+        in_terms.into_iter().flatten().filter(move |_| can_change).chain(self.sales_end.as_mut())
     }
 
     pub fn due(&self, deadline: Deadline) -> Due {
@@ -229,6 +220,10 @@ impl Event {
         self.duration = self.ends_at().map(|end| moved(end).since(starts_at));
         for time in self.moving_times() {
             *time = moved(*time);
+        }
+        // After publishing, the event's group has the tiers: see `SeatCommand::SetDates`.
+        if self.status == EventStatus::Draft {
+            self.terms.pricing.iter_mut().for_each(|policy| policy.move_tier_ends(0, moved));
         }
         if self.status == EventStatus::Published {
             self.terms.moves = self.terms.moves.map(|count| count.wrapping_add(1));

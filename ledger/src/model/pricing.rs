@@ -152,10 +152,18 @@ impl Policy {
         if let Self::Tiers(tiers) = self { tiers } else { &[] }
     }
 
-    /// The times at which its tiers end.
-    pub(crate) fn tier_ends_mut(&mut self) -> impl Iterator<Item = &mut Timestamp> {
-        let tiers = if let Self::Tiers(tiers) = self { tiers.as_mut_slice() } else { &mut [] };
-        tiers.iter_mut().filter_map(|tier| tier.until.as_mut())
+    /// Moves the ends of the tiers from index `first` on. They keep their order, also if a clock
+    /// change would swap them.
+    pub(crate) fn move_tier_ends(&mut self, first: u16, moved: impl Fn(Timestamp) -> Timestamp) {
+        let Self::Tiers(tiers) = self else { return };
+        let mut earliest = Timestamp(0);
+        for (index, tier) in (0..).zip(tiers) {
+            let Some(until) = &mut tier.until else { continue };
+            if index >= first {
+                *until = moved(*until).max(earliest);
+            }
+            earliest = until.plus(Millis(1));
+        }
     }
 
     /// Whether it depends on the event's [`SaleDates`].

@@ -75,7 +75,7 @@ impl Script<'_, '_> {
         self.call(&visitor, "listPriceChanges", &path, Value::Null).await;
         let sales = json!([
             {"at": dated("YYYY-03-01T10:00:00Z"), "sold": 0},
-            {"at": dated("YYYY-03-02T10:00:00Z"), "sold": 20},
+            {"at": dated("YYYY-03-02T10:00:00Z"), "sold": 2},
         ]);
         self.call(&staff, "previewPrices", &path, json!({"level": 0, "sales": sales})).await;
         self.call(&visitor, "getSeats", &path, Value::Null).await;

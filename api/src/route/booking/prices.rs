@@ -108,6 +108,7 @@ struct LevelPriceOut<'a> {
     name: &'a str,
     price: MoneyOut,
     /// What staff last set, before any policy moved it. It is the base of a `scarcity` policy.
+    /// With `tiers`, it is the price of the current tier, which only a new `policy` changes.
     entered_price: MoneyOut,
     /// Increases with each change, from 0.
     version: u32,

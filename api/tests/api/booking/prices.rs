@@ -181,6 +181,7 @@ async fn a_preview_says_what_a_policy_would_do() {
         (json!({"level": 0, "pace": "brisk"}), "/pace"),
         (json!({"level": 0, "pace": "slow", "price": 15_001}), "/price"),
         (json!({"level": 0, "sales": []}), "/sales"),
+        (json!({"level": 0, "sales": [{"at": at(1), "sold": 21}]}), "/sales/0/sold"),
         (
             json!({"level": 0, "sales": [{"at": at(1), "sold": 0}, {"at": at(1), "sold": 1}]}),
             "/sales/1/at",

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::command::{Deadline, RefundPolicy};
+use crate::model::pricing::{Policy, Tier};
 use crate::model::tickets::{Doors, Reentry};
 
 fn hours(count: u64) -> Millis {
@@ -113,6 +114,15 @@ fn no_deadline_passes_while_an_event_has_no_date() {
         (event.is_undated, event.sales_end(), event.refunds_until(&policy)),
         (false, hour(199), Some(hour(176)))
     );
+}
+
+#[test]
+fn tiers_keep_their_order_across_a_clock_change() {
+    let until = |number| Tier { until: Some(hour(number)), ..Tier::new(0, 50) };
+    let mut draft = Event { status: EventStatus::Draft, ..published() };
+    draft.terms.pricing = vec![Policy::Tiers(vec![until(2), until(3), Tier::new(0, 80)])];
+    draft.move_start(hour(124), |time| (time <= hour(3)).then_some(hour(26)));
+    assert_eq!(draft.terms.pricing[0].invalid_field(None), None);
 }
 
 #[test]

@@ -107,7 +107,8 @@ pub fn simulate(
 ) -> Simulation {
     let Some(first) = course.first() else { return Simulation::default() };
     let mut tier_start = TierStart::default();
-    let price = price_at(policy, sale, sale.price, &mut tier_start, *first);
+    let unsold = SalePoint { sold: 0, held: 0, ..*first };
+    let price = price_at(policy, sale, sale.price, &mut tier_start, unsold);
     let mut run = Run {
         policy,
         sale,
@@ -116,13 +117,13 @@ pub fn simulate(
         smooth: 0,
         carry: 0,
         stepped: *first,
-        last: *first,
-        out: Simulation {
-            prices: alloc::vec![Simulated { at: first.at, sold: first.sold, price }],
-            ..Simulation::default()
-        },
+        last: unsold,
+        out: Simulation::default(),
     };
-    run.sell(SalePoint { sold: 0, ..*first }, *first);
+    let parts_max = (steps_max / course.len()) as u64;
+    run.follow_to(*first, parts_max);
+    run.out.prices = alloc::vec![Simulated { at: first.at, sold: first.sold, price: run.price }];
+
     let mut steps = 0;
     for point in course.iter().skip(1) {
         let from = run.last;
@@ -137,20 +138,13 @@ pub fn simulate(
                     return run.out;
                 }
                 steps += 1;
-                run.advance(interpolate(from, *point, due));
+                let part = due.0.saturating_sub(from.at.0);
+                let parts = point.at.0.saturating_sub(from.at.0).max(1);
+                run.advance(interpolate(from, *point, part, parts));
                 run.step();
             }
-        } else {
-            let minutes = point.at.since(from.at).0 / FALL_DELAY.0;
-            let parts = minutes.max(point.sold.abs_diff(from.sold).into());
-            let parts = parts.min((steps_max / course.len()) as u64);
-            for part in 1..parts {
-                run.advance(interpolate(from, *point, between(from.at, point.at, part, parts)));
-                run.follow();
-            }
         }
-        run.advance(*point);
-        run.follow();
+        run.follow_to(*point, parts_max);
     }
     run.out
 }
@@ -169,14 +163,21 @@ struct Run<'a> {
 
 impl Run<'_> {
     fn advance(&mut self, point: SalePoint) {
-        self.sell(self.last, point);
+        let more = u64::from(point.sold.saturating_sub(self.last.sold));
+        self.out.sold = self.out.sold.saturating_add(more);
+        self.out.revenue = self.out.revenue.saturating_add(more.saturating_mul(self.price));
         self.last = point;
     }
 
-    fn sell(&mut self, from: SalePoint, to: SalePoint) {
-        let more = u64::from(to.sold.saturating_sub(from.sold));
-        self.out.sold = self.out.sold.saturating_add(more);
-        self.out.revenue = self.out.revenue.saturating_add(more.saturating_mul(self.price));
+    /// Sells up to this point, with a new price after each ticket and each minute.
+    fn follow_to(&mut self, point: SalePoint, parts_max: u64) {
+        let from = self.last;
+        let minutes = point.at.since(from.at).0 / FALL_DELAY.0;
+        let parts = minutes.max(point.sold.abs_diff(from.sold).into()).min(parts_max).max(1);
+        for part in 1..=parts {
+            self.advance(interpolate(from, point, part, parts));
+            self.follow();
+        }
     }
 
     fn step(&mut self) {
@@ -232,12 +233,12 @@ fn between(from: Timestamp, to: Timestamp, part: u64, parts: u64) -> Timestamp {
     Timestamp(from.0 + (length * u128::from(part)).div_ceil(parts.into()) as u64)
 }
 
-/// Interpolates linearly between two points.
-fn interpolate(from: SalePoint, to: SalePoint, at: Timestamp) -> SalePoint {
-    let width = i128::from(to.at.0.saturating_sub(from.at.0)).max(1);
-    let gone = i128::from(at.0.saturating_sub(from.at.0)).min(width);
+/// The point after `part` of `parts` equal steps on the line between two points.
+fn interpolate(from: SalePoint, to: SalePoint, part: u64, parts: u64) -> SalePoint {
+    let at = between(from.at, to.at, part, parts);
     let line = |from: u32, to: u32| {
-        (i128::from(from) + (i128::from(to) - i128::from(from)) * gone / width) as u32
+        let rise = i128::from(to) - i128::from(from);
+        (i128::from(from) + rise * i128::from(part) / i128::from(parts)) as u32
     };
     SalePoint { at, sold: line(from.sold, to.sold), held: line(from.held, to.held) }
 }

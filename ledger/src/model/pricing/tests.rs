@@ -276,6 +276,9 @@ fn a_simulation_takes_the_steps_of_a_sale() {
         (10 * 50 + 5 * 80, vec![50, 80, 50])
     );
     assert_eq!(simulate(&tiers, &sale(50, 100), &[], 5), Simulation::default());
+
+    let late = simulate(&tiers, &sale(50, 100), &[point(0, 15)], 100);
+    assert_eq!((late.revenue, late.prices.len(), late.prices[0].price), (10 * 50 + 5 * 80, 1, 80));
 }
 
 #[test]

@@ -5,11 +5,11 @@ use alloc::boxed::Box;
 use crate::command::SaleTerms;
 use crate::level::Level;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{Policy, PriceCause, SaleDates, Tier, TierStart};
+use crate::model::pricing::{PriceCause, SaleDates, Tier, TierStart};
 use crate::outcome::SeatOutcome;
 use crate::seats::event::EventSale;
 use crate::seats::transaction::Transaction;
-use crate::time::{Millis, Timestamp};
+use crate::time::Timestamp;
 
 impl EventSale {
     /// Whether a price policy depends on the event's [`SaleDates`].
@@ -52,19 +52,10 @@ impl Transaction<'_> {
 
     fn move_tier_ends(&mut self, number: LevelIndex, moved: &[(Timestamp, Timestamp)]) {
         let Some(level) = self.sale.prices.levels.get(usize::from(number.0)) else { return };
-        let Policy::Tiers(mut tiers) = level.now.policy.clone() else { return };
-        let first = level.tier_start.unwrap_or_default().tier;
-        let mut earliest = Timestamp(0);
-        for (index, tier) in (0..).zip(&mut tiers) {
-            let Some(until) = &mut tier.until else { continue };
-            if index >= first {
-                let new = moved.iter().find(|(old, _)| old == until).map_or(*until, |pair| pair.1);
-                *until = new.max(earliest);
-            }
-            earliest = until.plus(Millis(1));
-        }
-
-        let policy = Policy::Tiers(tiers);
+        let mut policy = level.now.policy.clone();
+        policy.move_tier_ends(level.tier_start.unwrap_or_default().tier, |until| {
+            moved.iter().find(|(old, _)| *old == until).map_or(until, |(_, new)| *new)
+        });
         if policy != level.now.policy {
             let change = (level.now.price, PriceCause::Rescheduled { policy });
             self.change_price(number, Some(change), |_| ());

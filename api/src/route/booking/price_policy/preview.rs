@@ -65,7 +65,7 @@ async fn preview(
     let asked = level_terms(&app, &mut check, terms.currency, body.price, entered_price);
     let policy = new_policy(&mut check, body.policy.as_ref(), &current, asked);
     let pace = check.variant("/pace", body.pace);
-    let sales = sales(&mut check, &body);
+    let sales = sales(&mut check, &body, capacity);
     check.done()?;
 
     // A pace runs the sale from its opening, before a policy has moved the price.
@@ -117,7 +117,7 @@ fn course_at(pace: Pace, policy: &Policy, sale: &SimulatedSale) -> HttpResult<Ve
 }
 
 /// The caller's own course; empty if the request has a pace.
-fn sales(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
+fn sales(check: &mut Check, body: &PricePreviewBody, capacity: u32) -> Vec<SalePoint> {
     let Some(points) = &body.sales else {
         if body.pace.is_none() {
             check.add_problem("/sales", "missing", "one of pace and sales is required");
@@ -145,6 +145,7 @@ fn sales(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
                 "must be later than the previous point",
             );
         }
+        check.range(&format!("/sales/{place}/sold"), u64::from(point.sold), 0, u64::from(capacity));
         sales.push(SalePoint { at, sold: point.sold, held: point.held.unwrap_or(0) });
     }
     sales
