@@ -31,9 +31,9 @@ pub struct Env {
     /// Runs the loops of the log. `None`: on their own threads, or with `inline_blocking` as tasks
     /// of the caller's runtime.
     pub log_loops: Option<Arc<dyn Spawn + Send + Sync>>,
-    /// Continues this start, as [`RaftNode::boot`](crate::node::RaftNode::boot) names it, and goes
-    /// on leading in the same terms. Peers then see no restart. This is unsafe, and only for tests
-    /// of a machine that is reverted with its memory.
+    /// Continues this start, as [`RaftNode::boot`](crate::node::RaftNode::boot) names it. Peers
+    /// then see no restart. This is unsafe, and only for tests of a machine that is reverted with
+    /// its memory.
     pub resumed_boot: Option<Boot>,
 }
 

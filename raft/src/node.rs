@@ -311,7 +311,7 @@ impl Inner {
             Arc::new(GrpcPeers::new(options.node, acceptor.clone(), Handle::current()))
         });
         let (env, transport) = crate::testing::planted::plant(env, transport);
-        let config = supervise::raft_config(&options.tuning, &options.cluster.0, &env)
+        let config = supervise::raft_config(&options.tuning, &options.cluster.0)
             .map_err(StartError::Options)?;
         env.disk
             .create_dir_all(&options.data_dir)

@@ -1,40 +1,19 @@
-//! The async runtime for openraft: tokio, with timers rounded up to a common grid.
-//!
-//! The core of each group ticks about fifty times a second, at its own phase. On a node with a
-//! dozen groups, that is hundreds of unnecessary wake-ups per second. On a common grid, one wake-up
-//! serves the ticks of all groups.
+//! The async runtime for openraft: tokio, where a panic in any task ends the process.
 
 use std::future::Future;
 use std::io;
-use std::sync::LazyLock;
 use std::time::Duration;
 
 use boxoffice_cluster_config::critical;
 use openraft::OptionalSend;
-use openraft_rt::{AsyncRuntime, Instant as _};
+use openraft_rt::AsyncRuntime;
 use openraft_rt_tokio::{TokioInstant, TokioRuntime};
-use tokio::time::Instant;
 
-/// Step of the grid. Ticks only check the election timeout, which is at least twenty times as long
-/// by default.
-const GRID: Duration = Duration::from_millis(50);
-
-/// Start of the grid.
-static ORIGIN: LazyLock<Instant> = LazyLock::new(Instant::now);
-
-/// Tokio with aligned timers.
+/// Tokio, with every task [critical].
 #[derive(Debug)]
-pub struct Aligned(TokioRuntime);
+pub struct CriticalTokio(TokioRuntime);
 
-/// The first point of the grid at or after this moment.
-fn aligned(at: Instant) -> Instant {
-    let offset = at.saturating_duration_since(*ORIGIN).as_micros();
-    let step = GRID.as_micros();
-    let rounded = u64::try_from(offset.div_ceil(step) * step).unwrap_or(u64::MAX);
-    ORIGIN.checked_add(Duration::from_micros(rounded)).unwrap_or(at).max(at)
-}
-
-impl AsyncRuntime for Aligned {
+impl AsyncRuntime for CriticalTokio {
     type JoinError = <TokioRuntime as AsyncRuntime>::JoinError;
     type JoinHandle<T: OptionalSend + 'static> = <TokioRuntime as AsyncRuntime>::JoinHandle<T>;
     type Sleep = <TokioRuntime as AsyncRuntime>::Sleep;
@@ -60,11 +39,8 @@ impl AsyncRuntime for Aligned {
         TokioRuntime::sleep(duration)
     }
 
-    /// Ticks use only this call, so it is the only one that is aligned.
     fn sleep_until(deadline: Self::Instant) -> Self::Sleep {
-        let now = TokioInstant::now();
-        let left = if deadline > now { deadline - now } else { Duration::ZERO };
-        tokio::time::sleep_until(aligned(Instant::now() + left))
+        TokioRuntime::sleep_until(deadline)
     }
 
     fn timeout<R, F: Future<Output = R> + OptionalSend>(
@@ -106,20 +82,5 @@ impl AsyncRuntime for Aligned {
         T: Send + 'static,
     {
         TokioRuntime::spawn_blocking(work)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn alarms_fall_together_and_never_early() {
-        let begin = *ORIGIN + GRID * 7;
-        let micros = Duration::from_micros;
-        assert_eq!(aligned(begin), begin);
-        assert_eq!(aligned(begin + micros(1)), begin + GRID);
-        assert_eq!(aligned(begin + GRID - micros(1)), begin + GRID);
-        assert_eq!(aligned(*ORIGIN), *ORIGIN);
     }
 }

@@ -8,12 +8,12 @@ use openraft::impls::leader_id_adv::LeaderId;
 use openraft::impls::{BoxedErrorSource, EmptyNode, Entry, InlineBatch};
 use openraft::raft::ClientWriteResult;
 use openraft::raft::responder::Responder;
-use openraft::{EntryPayload, OptionalSend, RaftTypeConfig, alias};
+use openraft::{ChangeMembers, EntryPayload, OptionalSend, RaftTypeConfig, alias};
 use openraft_rt::deterministic_rng::DeterministicRng;
 
 use crate::log::{EntryId, Vote};
 use crate::proto;
-use crate::runtime::Aligned;
+use crate::runtime::CriticalTokio;
 
 /// Chooses openraft's types.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -62,9 +62,11 @@ impl RaftTypeConfig for Config {
     type Term = u64;
     type LeaderId = LeaderId<u64, u64>;
     type Vote = openraft::impls::Vote<Self::LeaderId>;
-    type Payload = EntryPayload<Batch, u64, EmptyNode>;
+    type Membership = Membership;
+    type MembershipEdit = ChangeMembers<u64, EmptyNode>;
+    type Payload = EntryPayload<Batch, Membership>;
     type Entry = Entry<LeaderId<u64, u64>, Self::Payload>;
-    type AsyncRuntime = DeterministicRng<Aligned>;
+    type AsyncRuntime = DeterministicRng<CriticalTokio>;
     type Responder<T>
         = Callback<T>
     where

@@ -12,8 +12,7 @@ use openraft::network::{
     Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential,
 };
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, VoteRequest,
-    VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, VoteRequest, VoteResponse,
 };
 use openraft::raft::{TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse};
 
@@ -25,10 +24,10 @@ use crate::log::EntryId;
 use crate::peers::CallError;
 use crate::proto::{self, appended, reply, request};
 use crate::snapshot::store::Snapshot;
-use crate::types::{Config, RaftVote, entry_id};
+use crate::types::{Config, RaftVote, entry_id, log_id};
 
 type RpcError = RPCError<Config>;
-type Replies<'a> = BoxStream<'a, Result<StreamAppendResult<Config>, RpcError>>;
+type Replies<'a> = BoxStream<'a, Result<AppendResult<Config>, RpcError>>;
 type RaftSnapshot = openraft::alias::SnapshotOf<Config, Snapshot>;
 
 /// Timeout for the acknowledgement of entries. They are sent again after that.
@@ -114,7 +113,7 @@ impl Connection {
         let ask = proto::AskVote {
             vote: Some((&ask.vote).into()),
             last: ask.last_log_id.as_ref().map(Into::into),
-            leadership_transfer: ask.leadership_transfer,
+            leadership_transfer: ask.leadership_transfer_from.is_some(),
         };
         let body = if before { request::Body::PreVote(ask) } else { request::Body::Vote(ask) };
         match self.call(Lane::Heartbeat, body, option.hard_ttl()).await? {
@@ -134,7 +133,7 @@ impl RaftNetworkV2<Config> for Connection {
         &mut self,
         append: AppendEntriesRequest<Config>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Config>, RpcError> {
+    ) -> Result<AppendResult<Config>, RpcError> {
         if self.lane == Lane::Data && self.core.is_replication_paused(self.target) {
             return Err(RPCError::Unreachable(Unreachable::from_string(
                 "replication is paused: the follower is too far behind",
@@ -168,13 +167,14 @@ impl RaftNetworkV2<Config> for Connection {
         self.core.followers_applied.lock().insert(self.target, appended.applied);
         self.acknowledged = last.filter(|_| appended.result() == appended::Result::Success);
         Ok(match appended.result() {
-            appended::Result::Success => AppendEntriesResponse::Success,
-            appended::Result::Partial => {
-                AppendEntriesResponse::PartialSuccess(appended.matched.map(Into::into))
-            }
-            appended::Result::Conflict => AppendEntriesResponse::Conflict,
+            appended::Result::Success => Ok(last.map(log_id)),
+            appended::Result::Partial => Ok(appended.matched.map(Into::into)),
+            appended::Result::Conflict => Err(AppendError::Conflict {
+                log_id: append.prev_log_id.ok_or_else(wrong_response)?,
+                hint: None,
+            }),
             appended::Result::HigherVote => {
-                AppendEntriesResponse::HigherVote(appended.higher.unwrap_or_default().into())
+                Err(AppendError::HigherVote(appended.higher.unwrap_or_default().into()))
             }
         })
     }

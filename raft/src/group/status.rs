@@ -175,7 +175,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
     let membership = metrics.membership_config.membership();
     status.voters =
         membership.voter_ids().collect::<BTreeSet<_>>().into_iter().map(NodeId).collect();
-    status.learners = membership.learner_ids().map(NodeId).collect();
+    status.learners = membership.non_write_voter_ids().map(NodeId).collect();
     status.membership =
         metrics.membership_config.log_id().as_ref().map(entry_id).unwrap_or_default();
     status.is_joint = membership.get_joint_config().len() > 1;

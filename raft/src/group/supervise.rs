@@ -19,10 +19,10 @@ use super::core::GroupCore;
 use super::install::fetch_from_any;
 use super::log_store::LogStore;
 use super::network::Network;
-use crate::env::{Env, Random};
+use crate::env::Random;
 use crate::error::ProposeError;
 use crate::options::Tuning;
-use crate::runtime::Aligned;
+use crate::runtime::CriticalTokio;
 use crate::state_machine::Machines;
 use crate::types::{entry_id, log_id};
 
@@ -39,30 +39,25 @@ pub struct Opener {
     pub config: Arc<openraft::Config>,
 }
 
-/// openraft's settings. `enable_leader_restore` is off unless a test resumes a node, because a
-/// restarted leader would reuse log ids.
+/// openraft's settings.
 ///
 /// # Errors
 /// If the intervals contradict each other.
-pub fn raft_config(
-    tuning: &Tuning,
-    cluster: &str,
-    env: &Env,
-) -> Result<Arc<openraft::Config>, String> {
+pub fn raft_config(tuning: &Tuning, cluster: &str) -> Result<Arc<openraft::Config>, String> {
     let config = openraft::Config {
         cluster_name: cluster.to_owned(),
         heartbeat_interval: tuning.heartbeat_ms,
         // Sent for all groups at once, see `housekeeping`.
-        enable_heartbeat: false,
+        enable_tick: false,
         election_timeout_min: tuning.election_min_ms,
         election_timeout_max: tuning.election_max_ms,
         enable_pre_vote: Some(true),
-        enable_leader_restore: Some(env.resumed_boot.is_some()),
+        // A restarted leader would campaign without a pre-vote, and could depose its successor.
+        enable_leader_restore: Some(false),
         allow_log_reversion: Some(false),
         max_payload_entries: 64,
         max_append_entries: Some(256),
-        api_batch_capacity: 256,
-        api_batch_linger_ms: 0,
+        api_batch_capacity: Some(256),
         // Snapshots and purges are scheduled for the whole node, see `housekeeping`.
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: u64::MAX,
@@ -122,7 +117,7 @@ async fn open(core: &Arc<GroupCore>, opener: &Opener) -> io::Result<Raft> {
     let machine = Adapter::new((opener.machines)(core.id), core.context.clone());
     let network = Network::new(core.clone());
     let start = Raft::new(core.node.0, opener.config.clone(), network, log, machine);
-    let raft = DeterministicRng::<Aligned>::scope(opener.random.next_u64(), start)
+    let raft = DeterministicRng::<CriticalTokio>::scope(opener.random.next_u64(), start)
         .await
         .map_err(io::Error::other)?;
     core.note_role(&raft);

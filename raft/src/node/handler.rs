@@ -9,7 +9,8 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
 use boxoffice_cluster_config::trace;
 use boxoffice_macros::async_trait;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest};
+use openraft::async_runtime::WatchReceiver;
+use openraft::raft::{AppendEntriesRequest, AppendError, VoteRequest};
 use openraft::raft::{TransferLeaderError, TransferLeaderRequest};
 use tokio::time::{Instant, timeout_at};
 use tracing::{Span, debug_span};
@@ -141,26 +142,20 @@ impl Handler {
             entries: entries.map_err(|error| refusal(Reason::Other, &error.to_string()))?,
             leader_commit: append.committed.map(Into::into),
         };
+        let last = request.entries.last().map(|entry| entry.log_id).or(request.prev_log_id);
         let response = raft
             .append_entries(request)
             .await
             .map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
-        if matches!(
-            response,
-            AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_)
-        ) {
+        if response.is_ok() {
             report.into_iter().for_each(|report| core.note_report(report));
         }
 
         let (result, matched, higher) = match response {
-            AppendEntriesResponse::Success => (appended::Result::Success, None, None),
-            AppendEntriesResponse::PartialSuccess(matched) => {
-                (appended::Result::Partial, matched, None)
-            }
-            AppendEntriesResponse::Conflict => (appended::Result::Conflict, None, None),
-            AppendEntriesResponse::HigherVote(vote) => {
-                (appended::Result::HigherVote, None, Some(vote))
-            }
+            Ok(matched) if matched == last => (appended::Result::Success, None, None),
+            Ok(matched) => (appended::Result::Partial, matched, None),
+            Err(AppendError::Conflict { .. }) => (appended::Result::Conflict, None, None),
+            Err(AppendError::HigherVote(vote)) => (appended::Result::HigherVote, None, Some(vote)),
         };
         let matched = matched.as_ref().map(Into::into);
         let higher = higher.as_ref().map(Into::into);
@@ -181,7 +176,9 @@ impl Handler {
             ask.vote.unwrap_or_default().into(),
             ask.last.map(Into::into),
         );
-        request.leadership_transfer = ask.leadership_transfer;
+        // Any transfer may end the lease, also a late one, because no read relies on the lease.
+        request.leadership_transfer_from =
+            ask.leadership_transfer.then(|| raft.server_metrics().borrow_watched().vote);
         let response = if before { raft.pre_vote(request).await } else { raft.vote(request).await };
         let response = response.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
         Ok(reply::Body::Voted(proto::Voted {

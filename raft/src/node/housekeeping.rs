@@ -179,25 +179,12 @@ pub async fn heartbeat(groups: Vec<Arc<GroupCore>>, every: Duration) {
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         ticks.tick().await;
-        groups.iter().for_each(|core| switch_election_timer(core));
         let led = groups.iter().filter(|core| core.leadership().is_leader);
         let beats = led
             .filter_map(|core| core.raft())
             .map(|raft| async move { raft.trigger().heartbeat().await });
         // A stopped core needs no heartbeat, and a stuck one must not delay the others.
         let _ = timeout(every / 4, futures::future::join_all(beats)).await;
-    }
-}
-
-/// Lets a core check its election timeout only if that could expire before the next call. Other
-/// checks would find nothing. The lease is not taken into account, because a leadership transfer
-/// ends it.
-fn switch_election_timer(core: &GroupCore) {
-    let early =
-        Duration::from_millis(core.tuning.election_min_ms.saturating_sub(core.tuning.heartbeat_ms));
-    let could_expire = core.contact_age().is_none_or(|age| age > early);
-    if let Some(raft) = core.raft() {
-        raft.runtime_config().tick(could_expire);
     }
 }
 

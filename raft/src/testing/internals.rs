@@ -13,7 +13,7 @@ pub use crate::group::progress::{Progress, SnapshotEvery};
 pub use crate::group::queue::Proposal;
 pub use crate::node::balance::group_to_hand_over;
 pub use crate::peers::refusals::Refusals;
-pub use crate::runtime::Aligned;
+pub use crate::runtime::CriticalTokio;
 pub use crate::snapshot::store::Store;
 pub use crate::storage::identity::{Founding, Identity};
 pub use crate::transport::{GrpcPeers, PeerAcceptor, Security, serve};

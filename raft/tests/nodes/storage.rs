@@ -12,7 +12,7 @@ use boxoffice_raft::log::{Entry, EntryId, FREE_BYTES_MIN, Log, LogOptions, Vote}
 use boxoffice_raft::state_machine::Frozen;
 use boxoffice_raft::testing::internals::proto::{LogId, SnapshotHead, SnapshotOffer};
 use boxoffice_raft::testing::internals::{
-    Adapter, Aligned, Config, GroupContext, LogStore, Progress, SnapshotEvery, Store,
+    Adapter, Config, CriticalTokio, GroupContext, LogStore, Progress, SnapshotEvery, Store,
 };
 use boxoffice_raft::time::ClusterTime;
 use openraft::testing::log::{StoreBuilder, Suite};
@@ -72,7 +72,7 @@ impl StoreBuilder<Config, LogStore, Adapter> for Builder {
 
 async fn run(builder: Builder) {
     let suite = Suite::<Config, LogStore, Adapter, Builder, ()>::test_all(builder);
-    DeterministicRng::<Aligned>::scope(7, suite).await.expect("the suite passes");
+    DeterministicRng::<CriticalTokio>::scope(7, suite).await.expect("the suite passes");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -143,7 +143,7 @@ fn every_dependency_is_used_and_explained() {
 fn a_crate_lists_only_what_its_code_names() {
     // Used only by generated code or for feature selection, or listed to pin a version. No source
     // line names them.
-    let silent = ["tonic-prost", "prost", "openraft-macros", "idna_adapter"];
+    let silent = ["tonic-prost", "prost", "idna_adapter"];
     let for_features = ["aho-corasick", "memchr", "num-traits", "regex", "regex-automata"];
     let mut complaints = Vec::new();
     for member in members() {
