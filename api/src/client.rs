@@ -330,6 +330,7 @@ impl Client {
                     {
                         break;
                     }
+                    Err(error) if self.token.is_none() => return Err(error.with_token_advice()),
                     settled => return settled,
                 },
                 Err(error) if error.is_connect() => ClientError::Unavailable(error.to_string()),
@@ -348,6 +349,16 @@ impl Client {
 }
 
 impl ClientError {
+    /// If a call is refused because it had no token, says how a command gets one.
+    fn with_token_advice(mut self) -> Self {
+        if let Self::Refused { code, detail, .. } = &mut self
+            && code == "unauthenticated"
+        {
+            detail.push_str(" Add --config with a node's configuration file, or --token.");
+        }
+        self
+    }
+
     fn is_worth_another_try(&self) -> bool {
         match self {
             Self::Refused { status, .. } => matches!(status, 429 | 503),

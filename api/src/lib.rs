@@ -22,6 +22,7 @@ pub mod http;
 pub mod limits;
 pub mod live;
 pub mod openapi;
+pub mod outcomes;
 pub mod pages;
 pub mod server;
 pub mod state;

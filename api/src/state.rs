@@ -23,6 +23,7 @@ use crate::limits::Limits;
 use crate::limits::visitor::VisitorMarks;
 use crate::live::Hub;
 use crate::metrics::Metrics;
+use crate::outcomes::Outcomes;
 use crate::pages::content_policy::ContentPolicies;
 use crate::pages::page_cache::{PageCache, Variants};
 use crate::pages::queue_page::QueuePages;
@@ -69,6 +70,8 @@ pub struct AppState {
     pub hub: Arc<Hub>,
     pub ids: RequestIds,
     pub metrics: Metrics,
+    /// By route. The node reports those that keep failing.
+    pub outcomes: Arc<Outcomes>,
 }
 
 impl AppState {

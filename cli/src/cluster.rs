@@ -14,6 +14,7 @@ pub mod log;
 mod members;
 mod plan;
 mod remove;
+mod replace;
 pub mod replay;
 mod status;
 mod time;
@@ -26,7 +27,6 @@ use anyhow::{Context as _, bail, ensure};
 use boxoffice_api::backend::MemberView;
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
-use boxoffice_ledger::model::members::MemberState;
 use clap::{Args, Subcommand};
 
 use super::connection::Connection;
@@ -97,6 +97,12 @@ pub enum ClusterCommand {
                       remove 3 --yes"
     )]
     Remove(remove::RemoveArgs),
+    /// Replace a lost node: remove it, invite its successor, issue its certificate, and wait until
+    /// it votes. Run it where the CA's key is. If it is interrupted, repeat it.
+    #[command(after_help = "Examples:\n  \
+        boxoffice cluster replace 3 --config arena/n1/node.toml --dir arena/certificates\n  \
+        boxoffice cluster replace 3 --dir certificates --peer box4:7580 --http http://box4:7480")]
+    Replace(replace::ReplaceArgs),
     /// Transfer the leadership of a group to a node, for at least ten minutes.
     #[command(after_help = "Example:\n  boxoffice cluster transfer-leader --group 3 --to 2")]
     TransferLeader(leaders::TransferArgs),
@@ -148,6 +154,7 @@ pub fn run(command: ClusterCommand) -> anyhow::Result<ExitCode> {
             ClusterCommand::Join(args) => join::run(&args).await,
             ClusterCommand::Drain(args) => drain::run(&args).await,
             ClusterCommand::Remove(args) => remove::run(&args).await,
+            ClusterCommand::Replace(args) => replace::run(&args).await,
             ClusterCommand::TransferLeader(args) => leaders::transfer(&args).await,
             ClusterCommand::Rebalance(args) => leaders::rebalance(&args).await,
             ClusterCommand::Finalize(args) => finalize::run(&args).await,
@@ -168,8 +175,7 @@ async fn member(client: &Client, node: u64) -> anyhow::Result<MemberView> {
 
 /// Warns if a group of `leaving` would be left with too few active replicas.
 async fn warn_about_replicas(client: &Client, leaving: &MemberView) -> anyhow::Result<()> {
-    if leaving.is_front() || !matches!(leaving.state.0, MemberState::Active | MemberState::Draining)
-    {
+    if leaving.is_front() || !leaving.is_serving() {
         return Ok(());
     }
     let counts = coverage::read_counts(client).await?;

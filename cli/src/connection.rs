@@ -7,7 +7,6 @@ use boxoffice_api::backend::MemberView;
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::model::members::MemberState;
 use clap::Args;
 
 use super::accounts::token::sign;
@@ -141,6 +140,19 @@ impl Connection {
         Ok(Client::new(self.find(false)?.endpoints, None)?)
     }
 
+    /// The registry's list. It keeps the URL that a node had when it joined, so the URLs of a
+    /// configuration that names the cluster take precedence.
+    pub async fn members(&self) -> anyhow::Result<Vec<MemberView>> {
+        let mut members = self.client()?.members().await?;
+        let Some(path) = self.with_variables().config else { return Ok(members) };
+        for founder in read_config_anywhere(&path)?.members {
+            if let Some(member) = members.iter_mut().find(|member| member.node == founder.node.0) {
+                member.http = founder.http;
+            }
+        }
+        Ok(members)
+    }
+
     /// One client per node, each with the node's address. A configuration lists only the founders,
     /// so the cluster is asked for its members.
     pub async fn each(&self) -> anyhow::Result<Vec<(String, Client)>> {
@@ -148,10 +160,9 @@ impl Connection {
         let named = self.with_variables();
         if named.config.is_some() && named.endpoint.is_empty() {
             let is_serving = |member: &MemberView| {
-                matches!(member.state.0, MemberState::Active | MemberState::Draining)
-                    && (member.reachable || !member.is_front())
+                member.is_serving() && (member.reachable || !member.is_front())
             };
-            match self.client()?.members().await {
+            match self.members().await {
                 Ok(members) => {
                     target.endpoints =
                         members.into_iter().filter(is_serving).map(|member| member.http).collect()

@@ -11,6 +11,7 @@ mod machine;
 mod on_sale;
 mod payments;
 
+use std::cmp::Reverse;
 use std::process::ExitCode;
 
 use clap::Args;
@@ -44,6 +45,9 @@ const FILES_ADVICE: &str =
 pub struct DoctorArgs {
     #[command(flatten)]
     connection: Connection,
+    /// Also list the checks that passed. JSON always has them.
+    #[arg(long)]
+    all: bool,
     /// How to print the report.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -97,6 +101,14 @@ impl Finding {
         (self.verdict != Verdict::Ok).then(|| format!("{EMERGENCIES}#{}", self.section))
     }
 
+    fn row(&self) -> Vec<String> {
+        let detail = match self.runbook() {
+            None => self.detail.clone(),
+            Some(runbook) => format!("{}: {} ({runbook})", self.detail, self.advice),
+        };
+        vec![self.verdict.into_str().to_owned(), self.check.clone(), self.place.clone(), detail]
+    }
+
     fn json(&self) -> Value {
         let advice = (!self.advice.is_empty()).then_some(&self.advice);
         json!({
@@ -147,27 +159,7 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
         )),
     }
     match args.output {
-        Output::Table => {
-            let row = |found: &Finding| {
-                let detail = match found.runbook() {
-                    None => found.detail.clone(),
-                    Some(runbook) => format!("{}: {} ({runbook})", found.detail, found.advice),
-                };
-                vec![
-                    found.verdict.into_str().to_owned(),
-                    found.check.clone(),
-                    found.place.clone(),
-                    detail,
-                ]
-            };
-            print!(
-                "{}",
-                table(
-                    &["", "check", "where", "found"],
-                    &findings.iter().map(row).collect::<Vec<_>>()
-                )
-            );
-        }
+        Output::Table => print!("{}", report(&findings, args.all)),
         Output::Json => {
             let findings: Vec<Value> = findings.iter().map(Finding::json).collect();
             args.output.print_json(&json!({"object": "doctor", "findings": findings}));
@@ -180,9 +172,52 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
     Ok(if worst == Verdict::Fail { ExitCode::from(exit::VIOLATION) } else { ExitCode::SUCCESS })
 }
 
+/// The verdict, the failures, the warnings, and then the passed checks or their number.
+fn report(findings: &[Finding], shows_all: bool) -> String {
+    let count = |verdict: Verdict| findings.iter().filter(|found| found.verdict == verdict).count();
+    let counted = |verdict: Verdict, noun: &str| match count(verdict) {
+        1 => format!("1 {noun}"),
+        number => format!("{number} {noun}s"),
+    };
+    let mut text = format!(
+        "{}: {}, {}.\n",
+        if count(Verdict::Fail) == 0 { "Healthy" } else { "Not healthy" },
+        counted(Verdict::Fail, "failure"),
+        counted(Verdict::Warn, "warning")
+    );
+
+    let mut shown: Vec<&Finding> =
+        findings.iter().filter(|found| shows_all || found.verdict != Verdict::Ok).collect();
+    shown.sort_by_key(|found| Reverse(found.verdict));
+    let rows: Vec<Vec<String>> = shown.into_iter().map(Finding::row).collect();
+    if !rows.is_empty() {
+        text += &table(&["", "check", "where", "found"], &rows);
+    }
+    if rows.len() < findings.len() {
+        text += &format!("{} passed. Add --all to list them.\n", counted(Verdict::Ok, "check"));
+    }
+    text
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_verdict_and_the_failures_come_first_and_passed_checks_are_folded() {
+        let findings = [Verdict::Ok, Verdict::Ok, Verdict::Warn, Verdict::Fail]
+            .map(|verdict| Finding::new(verdict, Check::Problems, "n1", "bad", "act"));
+        let expected = "\
+Not healthy: 1 failure, 1 warning.
+      check     where  found
+fail  problems  n1     bad: act (docs/emergencies.md#start-here)
+warn  problems  n1     bad: act (docs/emergencies.md#start-here)
+2 checks passed. Add --all to list them.
+";
+        assert_eq!(report(&findings, false), expected);
+        assert!(report(&findings, true).ends_with("ok    problems  n1     bad\n"));
+        assert!(report(&findings[..2], false).starts_with("Healthy: 0 failures, 0 warnings.\n2 "));
+    }
 
     #[test]
     fn only_warnings_and_failures_have_advice() {

@@ -27,6 +27,30 @@ pub fn has_valid_host(address: &str) -> bool {
     }
 }
 
+/// Checks the form `host:port` of a new node's address. The error says what is expected.
+pub fn check_peer_address(peer: &str) -> Result<(), &'static str> {
+    let has_port = peer
+        .rsplit_once(':')
+        .is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok());
+    if !has_port || !is_plain(peer) {
+        return Err("must be an address such as host:7580");
+    }
+    if has_valid_host(peer) { Ok(()) } else { Err(HOST_ADVICE) }
+}
+
+/// The same for the URL at which clients reach it.
+pub fn check_node_url(http: &str) -> Result<(), &'static str> {
+    if !(http.starts_with("http://") || http.starts_with("https://")) || !is_plain(http) {
+        return Err("must be a URL such as http://host:7480");
+    }
+    if has_valid_host(http) { Ok(()) } else { Err(HOST_ADVICE) }
+}
+
+/// Whether an address is printable ASCII without spaces, which every part of the cluster can parse.
+fn is_plain(address: &str) -> bool {
+    address.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
 /// How a cluster whose nodes are on loopback gets nodes on other machines.
 pub const MOVE_ADVICE: &str =
     "move to new machines with a backup: see \"Grow to three nodes\" in docs/one-server.md";

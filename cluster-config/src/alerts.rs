@@ -9,11 +9,11 @@ use crate::site::is_email;
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Alerts {
-    /// The address that gets an e-mail about each new kind of problem, and then one a day. Default:
-    /// `site.contact_email`.
+    /// The address that gets an e-mail when a problem begins, daily while it lasts, and when it is
+    /// over. Default: `site.contact_email`.
     pub email: Option<String>,
     /// The URL of a monitor, which the node calls with GET every five minutes while it is ready and
-    /// has no problem. `{node}` stands for the node's number.
+    /// has no problem other than work for staff. `{node}` stands for the node's number.
     pub ping_url: Option<String>,
 }
 

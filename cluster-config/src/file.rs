@@ -269,12 +269,11 @@ impl Limits {
 pub struct RaftTuning {
     /// Milliseconds between a leader's heartbeats, at least 20.
     pub heartbeat_ms: u64,
-    /// The shortest election timeout, in milliseconds: at least three times `raft.heartbeat_ms`. It
-    /// starts at the end of the leader's lease.
+    /// The shortest election timeout, in milliseconds: at least three times `raft.heartbeat_ms`. A
+    /// leader is replaced when a majority has not heard from it for this long.
     pub election_min_ms: u64,
     /// The longest election timeout, and the length of the leader's lease after each heartbeat, in
-    /// milliseconds. It must be above `raft.election_min_ms`. A silent leader is replaced within
-    /// twice this time, unless votes are split.
+    /// milliseconds. It must be above `raft.election_min_ms`.
     pub election_max_ms: u64,
     /// The number of log entries between two snapshots of a group, at least 10. Large groups wait
     /// longer: this number is added again for every 32 MiB of the last snapshot.

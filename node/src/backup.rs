@@ -35,6 +35,7 @@ pub mod reading;
 pub mod replay;
 pub mod restore;
 pub mod retention;
+pub mod scrub;
 pub mod seal;
 pub mod status;
 pub mod target;

@@ -6,7 +6,9 @@ pub mod events;
 pub mod health;
 pub mod http;
 pub mod none;
+pub mod observed;
 pub mod pacer;
+pub mod reachability;
 pub mod signature;
 pub mod stripe;
 
@@ -32,7 +34,8 @@ use crate::standby::Standby;
 /// State of an attempt at the provider, as of now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProviderStatus {
-    /// The rate limit has no room for its creation, so this call did nothing: try again later.
+    /// The rate limit has no room for its creation, or only other nodes reach the provider. This
+    /// call did nothing: queue the attempt.
     RateLimited,
     /// The buyer has to do something, such as 3-D Secure.
     RequiresAction {
@@ -236,6 +239,12 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// these events, the next pages describe every object that can have changed since then instead.
     /// `since_s` is before the cluster's first payment. Times are seconds since the Unix epoch.
     async fn events(&self, cursor: &str, since_s: u64, now_s: u64) -> Result<Events, NoResponse>;
+
+    /// A cheap read that shows whether the provider responds and accepts the key. A 429 is a
+    /// response. The caller paces it.
+    async fn probe(&self) -> Result<(), NoResponse> {
+        self.list(u64::from(u32::MAX), None).await.map(drop)
+    }
 
     /// Verifies and parses a webhook message: its raw body and signature header, at `now_s` seconds
     /// since the Unix epoch. `None` if it does not concern this cluster.

@@ -19,11 +19,16 @@ pub enum Kind {
     DiskFilling,
     CertificateExpiring,
     PaymentAccount,
+    ProviderUnreachable,
     RefundFailed,
     EmailFailing,
     EmailGivenUp,
     StartShifted,
     WorkStuck,
+    RequestsFailing,
+    PaymentsFailing,
+    CrashLoop,
+    Panic,
 }
 
 impl Kind {
@@ -51,7 +56,8 @@ impl Kind {
                 "This node sells nothing. See BoxofficeNotReady in docs/operations.md."
             }
             Self::NodeDown => {
-                "Start that node, or replace it: see \"A dead node\" in docs/members.md."
+                "Start that node, or run `boxoffice cluster replace`: see \"A dead node\" in \
+                 docs/members.md."
             }
             Self::ReplicasDiffer => "See \"Replicas that differ\" in docs/operations.md.",
             Self::DiskFilling => {
@@ -62,8 +68,12 @@ impl Kind {
                  loads them by itself."
             }
             Self::PaymentAccount => {
-                "Nobody can pay. Check the key and the account; the node's log has the provider's \
-                 reason."
+                "Nobody can pay, unless other nodes have a valid key. Check the key and the \
+                 account; the node's log has the provider's reason."
+            }
+            Self::ProviderUnreachable => {
+                "Other nodes handle this node's payments. Check its network, DNS, proxy and \
+                 payment.key_file."
             }
             Self::RefundFailed => {
                 "Refund again, or pay these buyers in another way. The console lists their orders. \
@@ -81,6 +91,19 @@ impl Kind {
                 "This version has newer rules for the venue's time zone. Open each event in the \
                  console, and choose its start."
             }
+            Self::RequestsFailing => {
+                "Search the node's log for \"request failed\". Status 500 is a bug: report it. For \
+                 503 and 504, check the disks and the network between the nodes."
+            }
+            Self::PaymentsFailing => {
+                "Buyers cannot pay. Check the provider's status page, the network and the node's \
+                 log."
+            }
+            Self::CrashLoop => {
+                "Read the node's log before each start. If it has no reason, check whether the \
+                 system kills the process for lack of memory."
+            }
+            Self::Panic => "This is a bug in boxoffice: report it with the node's log.",
             Self::WorkStuck => {
                 "The work is retried, and other work goes on. Remove the cause. A panic is a bug: \
                  report it with the node's log."
@@ -101,17 +124,61 @@ impl Kind {
             Self::DiskFilling => "a-disk-is-full-or-slow",
             Self::CertificateExpiring => "a-certificate-expires",
             Self::PaymentAccount => "nobody-can-pay",
+            Self::ProviderUnreachable => "a-node-cannot-reach-the-provider",
             Self::RefundFailed => "a-refund-has-failed",
             Self::EmailFailing | Self::EmailGivenUp => "e-mails-do-not-arrive",
             Self::StartShifted => "an-event-shows-the-wrong-time",
             Self::WorkStuck => "background-work-is-stuck",
+            Self::RequestsFailing => "requests-fail",
+            Self::PaymentsFailing => "nobody-can-pay",
+            Self::CrashLoop | Self::Panic => "a-node-crashes-or-panics",
         }
     }
 
     /// A name that only a newer node knows gets the first section.
     pub fn section_of(name: &str) -> &'static str {
-        let kind = Self::VARIANTS.iter().find(|kind| kind.into_str() == name);
-        kind.map_or("start-here", |kind| kind.section())
+        Self::named(name).map_or("start-here", Self::section)
+    }
+
+    /// `None` for a name that only a newer node knows.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::VARIANTS.iter().copied().find(|kind| kind.into_str() == name)
+    }
+
+    /// False for work of the staff. That can wait for days, during which a monitor that is already
+    /// alarmed would hide a dead server.
+    pub fn stops_ping(self) -> bool {
+        match self {
+            Self::RefundFailed | Self::EmailGivenUp | Self::StartShifted => false,
+            Self::GroupHalted
+            | Self::BrokenInvariant
+            | Self::DamagedFile
+            | Self::BackupFailing
+            | Self::NotReady
+            | Self::NodeDown
+            | Self::ReplicasDiffer
+            | Self::DiskFilling
+            | Self::CertificateExpiring
+            | Self::PaymentAccount
+            | Self::ProviderUnreachable
+            | Self::EmailFailing
+            | Self::WorkStuck
+            | Self::RequestsFailing
+            | Self::PaymentsFailing
+            | Self::CrashLoop
+            | Self::Panic => true,
+        }
+    }
+
+    /// The kinds during which this one is expected, and gets no e-mail of its own.
+    pub fn explained_by(self) -> &'static [Self] {
+        match self {
+            Self::NodeDown | Self::BackupFailing | Self::WorkStuck | Self::RequestsFailing => {
+                &[Self::NotReady]
+            }
+            Self::PaymentsFailing => &[Self::PaymentAccount, Self::ProviderUnreachable],
+            _ => &[],
+        }
     }
 
     /// `cause` says what is wrong and where. It must not contain personal data.

@@ -3,6 +3,7 @@
 pub(crate) mod blocking;
 pub(crate) mod disk_space;
 pub mod files;
+pub(crate) mod panics;
 pub mod permissions;
 pub mod scheduling;
 pub mod secret;

@@ -140,13 +140,14 @@ async fn start(
         order_cache: OrderCache::new(&config.data_dir, config.archive.cache_mib),
     };
     let service = assemble(&config, &secret, outside, replicas, feed, &raft)?;
-    workers::start(&service);
 
     let clock = Arc::clone(&service);
     api.clock = Arc::new(move || clock.clock().0);
     let api = Api::new(Arc::clone(&service) as Arc<dyn Backend>, api, hub)
         .context("cannot set up the HTTP API")?;
     service.answers.api.get_or_init(|| api.clone());
+    service.record_start(&config.data_dir, Arc::clone(&api.state().outcomes));
+    workers::start(&service);
     if let Some(address) = &config.probes {
         let listener = tokio::net::TcpListener::bind(address)
             .await
@@ -293,6 +294,7 @@ async fn serve(
         .context("cannot serve HTTP")?;
     service.finish_answers().await;
     service.snapshot_broken_groups().await;
+    service.record_successful_start().await;
     service.raft.shutdown().await;
     tracing::info!("stopped");
     Ok(())
@@ -365,7 +367,8 @@ fn check_member(config: &Config) -> anyhow::Result<()> {
     ensure!(
         config.is_founder() || is_prepared(&RealDisk, &config.data_dir),
         "node {} is not a member of the cluster, and {} was not prepared for joining it: ask an \
-         admin to run `boxoffice cluster add`, then run `boxoffice cluster join` on this machine",
+         admin to run `boxoffice cluster add`, or `boxoffice cluster replace` if it has lost its \
+         data, then run `boxoffice cluster join` on this machine",
         config.node.0,
         config.data_dir.display()
     );

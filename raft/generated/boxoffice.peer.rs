@@ -512,6 +512,18 @@ pub struct Pong {
     pub has_slow_disk: bool,
     #[prost(message, repeated, tag = "24")]
     pub replicas: ::prost::alloc::vec::Vec<ReplicaState>,
+    /// Absent in 0.1.0.
+    #[prost(message, optional, tag = "25")]
+    pub fitness: ::core::option::Option<Fitness>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Fitness {
+    #[prost(bool, tag = "1")]
+    pub is_writable: bool,
+    #[prost(uint32, tag = "2")]
+    pub unreachable: u32,
+    #[prost(bool, optional, tag = "3")]
+    pub reaches_provider: ::core::option::Option<bool>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReplicaState {

@@ -252,6 +252,12 @@ impl Group {
         self.core.leadership().leader
     }
 
+    /// Completes when a call to this leader that begins now should be given up: another leader is
+    /// known, and this one has had an election timeout to respond.
+    pub async fn leader_replaced(&self, leader: NodeId) {
+        self.core.leader_replaced(leader).await;
+    }
+
     /// Whether this node leads, as far as it knows. Only a commit or a read barrier proves it.
     pub fn is_leader(&self) -> bool {
         self.core.leadership().is_leader && self.core.progress.halted().is_none()

@@ -69,6 +69,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
 
 use crate::disk::Disk;
 use memory::{Cell, Memory};
@@ -246,6 +247,11 @@ impl Log {
     /// Refuse proposals then, before they reach consensus.
     pub fn writable(&self) -> bool {
         self.handle.shared.writable()
+    }
+
+    /// How long the current write has taken so far; zero if there is none.
+    pub fn stalled_for(&self) -> Duration {
+        self.handle.shared.stalled_for()
     }
 
     /// Whether the disk is too full for new entries.

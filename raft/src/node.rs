@@ -6,11 +6,12 @@ mod failover;
 mod handler;
 mod housekeeping;
 mod scrub;
+mod stall;
+mod standings;
 mod trim;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -26,7 +27,7 @@ use tokio::sync::{Notify, Semaphore};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::timeout;
 
-use crate::disk::files::snapshot_dir;
+use crate::disk::files::{Damaged, snapshot_dir};
 use crate::env::{Boot, Env, PeerService, Peers};
 use crate::error::{ProposeError, StartError};
 use crate::group::Group;
@@ -45,6 +46,7 @@ use crate::peers::blobs::{BlobPeers, BlobServer, Blobs};
 use crate::peers::bootstrap::{Bootstrap, BootstrapError};
 use crate::peers::builds;
 use crate::peers::calls::Calls;
+use crate::peers::fitness::Fitness;
 use crate::peers::records::PeerRecords;
 use crate::peers::settings::Fingerprints;
 use crate::peers::synced::{SyncedGroup, SyncedGroups};
@@ -58,7 +60,7 @@ use handler::Handler;
 
 /// How long a stopping node tries to transfer leadership of its groups.
 const HAND_OVER_MAX: Duration = Duration::from_secs(3);
-/// A peer that responded within this time can take over a group.
+/// A peer that responded within this time is reachable.
 const ALIVE: Duration = Duration::from_secs(3);
 
 /// A running node.
@@ -83,8 +85,8 @@ struct Running {
     tasks: Mutex<Vec<AbortHandle>>,
     /// Set when the node starts to shut down.
     stopping: AtomicBool,
-    /// Small files that were found damaged, and are not reported yet.
-    damaged: Mutex<Vec<PathBuf>>,
+    /// Small files that were found damaged, and are not reported or not replaced yet.
+    damaged: Mutex<Vec<Damaged>>,
 }
 
 impl RaftNode {
@@ -216,6 +218,16 @@ impl RaftNode {
     /// The newest feature level that a member's build supports; `None` unless it responds now.
     pub async fn ask_level(&self, node: NodeId) -> Option<u32> {
         self.inner.peers.ask_level(node).await
+    }
+
+    /// Tells peers whether this node reaches the payment provider; `None` if that is unknown.
+    pub fn set_reaches_provider(&self, reaches: Option<bool>) {
+        self.inner.peers.set_reaches_provider(reaches);
+    }
+
+    /// The fitness of this node, and of the peers that have reported theirs in the last 3 seconds.
+    pub fn fitness(&self) -> BTreeMap<NodeId, Fitness> {
+        self.inner.peers.fitness(&self.inner.log)
     }
 
     /// The status of the node and its groups.
@@ -505,24 +517,8 @@ impl Inner {
 
     /// Transfers each group that this node leads to a reachable voter, all concurrently.
     async fn hand_over(&self) {
-        join_all(self.groups.values().filter(|core| core.leadership().is_leader).map(|core| {
-            let alive = core
-                .voters()
-                .into_iter()
-                .filter(|voter| self.peers.health(*voter, ALIVE).is_some());
-            let alive = self.peers.without_slow(alive.collect());
-            async move {
-                let Some(&to) = alive.get(core.id.0 as usize % alive.len().max(1)) else { return };
-                let group = Group { core: core.clone() };
-                match group.transfer_leader(NodeId(to)).await {
-                    Ok(()) => tracing::info!(group = %core.id, to, "leadership transferred"),
-                    Err(error) => {
-                        tracing::info!(group = %core.id, to, %error, "leadership transfer failed")
-                    }
-                }
-            }
-        }))
-        .await;
+        let groups: Vec<_> = self.groups.values().cloned().collect();
+        balance::hand_over(&groups, 0, |_| true).await;
     }
 }
 

@@ -6,6 +6,7 @@ pub mod blobs;
 pub mod bootstrap;
 pub(crate) mod builds;
 pub mod calls;
+pub mod fitness;
 pub(crate) mod outages;
 pub(crate) mod records;
 pub(crate) mod refusals;
@@ -30,6 +31,7 @@ use crate::storage::identity::Identity;
 use crate::storage::incarnation::Incarnation;
 use address_book::{AddressBook, StoredAddressBook};
 use builds::Builds;
+use fitness::Fitness;
 use records::{Admission, PeerRecords};
 use refusals::Refusals;
 use settings::Settings;
@@ -62,6 +64,15 @@ pub struct Health {
     pub heard: Instant,
     /// Whether its disk has room.
     pub writable: bool,
+    /// `None` from 0.1.0.
+    pub fitness: Option<Fitness>,
+}
+
+impl Health {
+    /// Whether its disk has room, and shows no sign of hanging.
+    pub fn can_write(&self) -> bool {
+        self.fitness.map_or(self.writable, |fitness| fitness.is_writable)
+    }
 }
 
 /// Calls the peers of this node, and admits their calls.
@@ -81,6 +92,7 @@ pub struct PeerClient {
     refusals: Arc<Refusals>,
     settings: Settings,
     builds: Builds,
+    fitness_inputs: fitness::Inputs,
     /// What pongs say about this node.
     pub has_slow_disk: AtomicBool,
     /// When each peer was last slow.
@@ -118,6 +130,7 @@ impl PeerClient {
             refusals,
             settings,
             builds,
+            fitness_inputs: fitness::Inputs::default(),
             has_slow_disk: AtomicBool::new(false),
             slow_at: Mutex::default(),
         };
@@ -336,10 +349,7 @@ impl PeerClient {
 
     /// Expels this node for good, also after a restart, because a peer has shown that it lost data.
     pub fn expel_as_stale(&self, peer: u64, detail: &str) {
-        let replace = format!(
-            "replace it with `boxoffice cluster remove {}` and `boxoffice cluster add`",
-            self.node
-        );
+        let replace = format!("replace it with `boxoffice cluster replace {}`", self.node);
         let reason = format!("n{peer} refuses this node: {detail}; {replace}");
         if let Err(error) = self.identity.record_refusal(&reason) {
             tracing::warn!(%error, "failed to record the refusal in the data directory");
@@ -480,7 +490,9 @@ impl PeerClient {
 
     /// Records that a peer responded to a ping.
     pub fn record_pong(&self, node: u64, pong: &proto::Pong) {
-        self.health.lock().insert(node, Health { heard: Instant::now(), writable: pong.writable });
+        let fitness = pong.fitness.map(Fitness::from);
+        let health = Health { heard: Instant::now(), writable: pong.writable, fitness };
+        self.health.lock().insert(node, health);
         self.replicas.lock().insert(node, pong.replicas.clone());
     }
 

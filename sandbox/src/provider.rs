@@ -46,6 +46,8 @@ pub struct Counts {
     requests: u64,
     /// Those of them that read the list of events.
     event_lists: u64,
+    /// Those of them that list a single intent, as nodes do to test their connection.
+    probes: u64,
     rate_limited: u64,
     error_before: u64,
     error_after: u64,
@@ -181,6 +183,8 @@ impl Provider {
             let faults = inner.books.faults().clone();
             inner.counts.requests += 1;
             inner.counts.event_lists += u64::from(call.path == "/v1/events");
+            inner.counts.probes +=
+                u64::from(call.path == "/v1/payment_intents" && call.query == "limit=1");
             if faults.stripe_limits && !inner.limiter.admit(call) {
                 inner.counts.rate_limited += 1;
                 return Some(ApiError::too_many().into());

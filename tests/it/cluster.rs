@@ -1,6 +1,7 @@
 //! Failovers, members, shards, upgrades, TLS and monitoring.
 
-mod damage;
+pub mod alerts;
+pub mod damage;
 mod failover;
 mod forwarding;
 mod front;
@@ -8,6 +9,7 @@ mod halts;
 mod logging;
 mod members;
 mod metrics;
+mod replace;
 mod restart;
 mod rolling;
 mod shards;

@@ -6,4 +6,5 @@ mod provider;
 mod reconcile;
 mod seat_change;
 mod slow_provider;
+mod unreachable;
 mod worth;

@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 use std::process::Command;
 
 use boxoffice_tests::budget::{Load, permit};
+use boxoffice_tests::sim::fault::{Fault, Leaders};
 use boxoffice_tests::sim::options::{Layout, Options};
 
 /// Runs the simulator on the one core that its permit reserves. Returns its output.
@@ -78,6 +79,40 @@ fn seeds_11_to_45_keep_every_promise() {
 #[ignore = "long campaign"]
 fn seeds_46_to_80_keep_every_promise() {
     assert_promises_are_kept(46..=80);
+}
+
+/// Runs one seed of each lasting fault that has this effect on leaders.
+fn assert_liveness(leaders: Leaders) {
+    for fault in Fault::lasting() {
+        if fault.promise().is_some_and(|promise| promise.leaders == leaders) {
+            let text = simulate(&["--seeds", "1", "--fault", &fault.name()]);
+            assert!(text.contains("1 seeds, 0 broken") && text.contains("; 1 faults"), "{text}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn sales_go_on_while_a_leader_is_dead_or_silent() {
+    assert_liveness(Leaders::FailOver);
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn a_half_dead_leader_yields_and_gets_its_groups_back_after_a_minute() {
+    assert_liveness(Leaders::Yield);
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn a_shared_fault_or_a_wrong_clock_moves_no_leader() {
+    assert_liveness(Leaders::Stay);
+}
+
+#[test]
+fn new_seeds_have_every_lasting_fault() {
+    let drawn: Vec<_> = (1_000..1_500).filter_map(|seed| Options::draw(seed, 1).lasting).collect();
+    assert!(Fault::lasting().iter().all(|fault| drawn.contains(fault)), "{drawn:?}");
 }
 
 #[test]

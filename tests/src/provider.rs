@@ -87,11 +87,11 @@ impl Provider {
             .expect(200)
     }
 
-    /// The requests that it has received, without those for the list of events.
+    /// The requests that it has received, without probes and those for the list of events.
     pub async fn calls(&self) -> u64 {
         let counts = self.client().get("/sandbox/counts").await.expect(200);
         let count = |name: &str| counts[name].as_u64().expect("a number");
-        count("requests") - count("event_lists")
+        count("requests") - count("event_lists") - count("probes")
     }
 
     /// Its ledger: one line per attempt, oldest first.

@@ -16,6 +16,7 @@
 //!   |  skew                     a ticket is delivered to a shard whose time differs
 //!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit;
 //!   |                           a node that loses acknowledged data
+//!   |  fault, liveness          the kinds of faults; one lasts, and sales must go on meanwhile
 //!   |  revert                   a running node goes back to an earlier state, with its memory
 //!   |  late_copy                a copy of a refused hold reaches a node that is behind
 //!   |  watch, verdict, cuts     checks during the run, at its end, and after a restore to any time
@@ -30,6 +31,7 @@ pub mod archive_files;
 pub mod client;
 pub mod clock;
 pub mod disk;
+pub mod fault;
 pub mod history;
 pub mod members;
 pub mod nemesis;

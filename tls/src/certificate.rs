@@ -19,6 +19,8 @@ pub struct Certificate {
     pub not_before_s: u64,
     /// End of the validity, in seconds since the Unix epoch.
     pub not_after_s: u64,
+    /// The raw key of the subject, without its algorithm.
+    pub public_key: Vec<u8>,
 }
 
 impl Certificate {
@@ -36,6 +38,7 @@ impl Certificate {
             addresses: Vec::new(),
             not_before_s: body.validity().not_before.to_unix_duration().as_secs(),
             not_after_s: body.validity().not_after.to_unix_duration().as_secs(),
+            public_key: body.subject_public_key_info().subject_public_key.raw_bytes().to_vec(),
         };
         if let Some((_, alternatives)) =
             body.get_extension::<SubjectAltName>().map_err(unreadable)?
@@ -125,6 +128,7 @@ mod tests {
             addresses: vec!["10.0.0.1".parse().unwrap(), "::1".parse().unwrap()],
             not_before_s: 100,
             not_after_s: 200,
+            public_key: Vec::new(),
         };
         for host in
             ["a.example.net", "A.Example.NET", "x.shop.example.net", "10.0.0.1", "[::1]", "::1"]
@@ -147,6 +151,7 @@ mod tests {
             addresses: Vec::new(),
             not_before_s: 1_000,
             not_after_s: 2_000,
+            public_key: Vec::new(),
         };
         assert_eq!((certificate.why_invalid(1_000), certificate.why_invalid(2_000)), (None, None));
         assert!(certificate.why_invalid(2_000 + 3 * 86_400).unwrap().contains("3 days ago"));

@@ -106,12 +106,37 @@ impl Folder {
         validity: Validity,
         existing: Existing,
     ) -> Result<(), TlsError> {
+        let (certificate, key) = self.sign(names, validity)?;
+        write(&self.node(node).own, &certificate.pem(), &key.serialize_pem(), existing)
+    }
+
+    /// Signs a certificate for these names as a trial, and writes nothing. Returns the signer's
+    /// [`Certificate::public_key`].
+    ///
+    /// # Errors
+    /// When the folder has no valid CA of this cluster, or a name is invalid.
+    pub fn check_ca(&self, names: &[String]) -> Result<Vec<u8>, TlsError> {
+        if let Some(why) = self.read_ca()?.why_invalid(now_s()) {
+            return Err(TlsError::Unfit(format!("the certificate of the CA: {why}")));
+        }
+        self.sign(names, Validity::days(NODE_DAYS))?;
+        Ok(self.read_ca_key()?.public_key_raw().to_vec())
+    }
+
+    fn read_ca_key(&self) -> Result<KeyPair, TlsError> {
+        let key = crate::files::read_key(&self.ca().key)?;
+        KeyPair::try_from(&key).map_err(creation_error)
+    }
+
+    fn sign(
+        &self,
+        names: &[String],
+        validity: Validity,
+    ) -> Result<(rcgen::Certificate, KeyPair), TlsError> {
         let ca = self.ca();
         let own = read_certificates(&ca.certificate)?;
         let until_s = validity.until_s.min(Certificate::read(&own[0])?.not_after_s);
-        let ca_key = crate::files::read_key(&ca.key)?;
-        let ca_key = KeyPair::try_from(&ca_key).map_err(creation_error)?;
-        let issuer = Issuer::new(self.ca_params(), ca_key);
+        let issuer = Issuer::new(self.ca_params(), self.read_ca_key()?);
 
         let key = KeyPair::generate().map_err(creation_error)?;
         let mut params = CertificateParams::default();
@@ -132,7 +157,7 @@ impl Folder {
             &own,
             names.first().map_or("", String::as_str),
         )?;
-        write(&self.node(node).own, &certificate.pem(), &key.serialize_pem(), existing)
+        Ok((certificate, key))
     }
 
     /// Reads a node's certificate.
@@ -205,13 +230,14 @@ fn write(
         return Err(TlsError::Exists { path: path.to_path_buf() });
     }
     for (path, text, mode) in all {
-        replace(path, text, mode).map_err(|error| TlsError::Write { path: path.clone(), error })?;
+        write_atomically(path, text, mode)
+            .map_err(|error| TlsError::Write { path: path.clone(), error })?;
     }
     Ok(())
 }
 
-/// Replaces a file atomically.
-fn replace(path: &Path, text: &str, mode: u32) -> std::io::Result<()> {
+/// Creates or replaces a file, with the permissions `mode`.
+pub fn write_atomically(path: &Path, text: &str, mode: u32) -> std::io::Result<()> {
     let temporary =
         path.with_extension(format!("{}.new", path.extension().unwrap_or_default().display()));
     // A file that is left over from an interrupted attempt may have another mode.

@@ -41,6 +41,17 @@ fn folder(dir: &Path) -> Folder {
     folder
 }
 
+#[test]
+fn a_trial_tells_apart_two_cas_with_the_same_name() {
+    let dir = tempfile::tempdir().unwrap();
+    let [ours, other] = ["ours", "other"].map(|name| folder(&dir.path().join(name)));
+    let trusted = ours.read_ca().unwrap().public_key;
+    assert_eq!(ours.check_ca(&[name(3)]).unwrap(), trusted);
+    assert_ne!(other.check_ca(&[name(3)]).unwrap(), trusted);
+    fs::copy(other.ca().key, ours.ca().key).unwrap();
+    assert!(ours.check_ca(&[name(3)]).is_err(), "the key does not match the certificate");
+}
+
 /// Performs a handshake and sends one byte each way, because a client learns of a refusal only when
 /// it reads.
 async fn meet(

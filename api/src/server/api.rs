@@ -91,6 +91,7 @@ impl Api {
             openapi: openapi::text,
             ids: RequestIds::new(process),
             metrics: Metrics::default(),
+            outcomes: Arc::default(),
             backend,
             config,
             hub,

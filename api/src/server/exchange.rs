@@ -4,7 +4,9 @@
 use std::fmt::Display;
 use std::net::IpAddr;
 use std::panic::AssertUnwindSafe;
-use std::time::Instant;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
 
 use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, Response, header};
@@ -19,9 +21,13 @@ use super::cors;
 use crate::backend::{Context, Freshness};
 use crate::bugs;
 use crate::endpoint::{Class, Verb};
-use crate::http::error::HttpProblem;
+use crate::http::error::{Code, HttpProblem};
 use crate::http::headers::set_vary;
+use crate::outcomes::{self, Action};
 use crate::state::{AppState, REQUEST_ID};
+
+/// A body that arrives later has used up too much of the time until the deadline.
+const BODY_TIME: Duration = Duration::from_secs(1);
 
 type Outcome = Result<Response<Body>, HttpProblem>;
 
@@ -32,17 +38,41 @@ pub struct Exchange {
     origin: Option<HeaderValue>,
     started: Instant,
     method: Verb,
+    /// The path with its parameters in braces.
+    route: &'static str,
     class: Class,
+    /// Whether the client itself may have made the request miss its deadline.
+    is_delayed_by_client: AtomicBool,
 }
 
 impl Exchange {
-    pub fn begin(app: &AppState, method: Verb, class: Class, headers: &HeaderMap) -> Self {
+    pub fn begin(
+        app: &AppState,
+        method: Verb,
+        route: &'static str,
+        class: Class,
+        headers: &HeaderMap,
+    ) -> Self {
         Self {
             id: app.ids.take(headers),
             origin: cors::allowed(&app.config, headers),
             started: Instant::now(),
             method,
+            route,
             class,
+            is_delayed_by_client: AtomicBool::new(false),
+        }
+    }
+
+    /// From now on, a missed deadline does not count as a failure of this node.
+    pub fn excuse_delay(&self) {
+        self.is_delayed_by_client.store(true, Relaxed);
+    }
+
+    /// Call it after waiting for the body.
+    pub fn excuse_late_body(&self) {
+        if self.started.elapsed() > BODY_TIME {
+            self.excuse_delay();
         }
     }
 
@@ -69,10 +99,11 @@ impl Exchange {
 
     /// The span of the request, which continues the caller's trace. It has the route and its ids,
     /// because a path may contain a token.
-    pub fn span(&self, route: &str, path: &str, headers: &HeaderMap) -> Span {
+    pub fn span(&self, path: &str, headers: &HeaderMap) -> Span {
         if self.class == Class::Probe {
             return Span::none();
         }
+        let route = self.route;
         let id = |prefix: &str| path.split('/').find(|part| part.starts_with(prefix));
         let span = tracing::debug_span!(
             target: LOG_TARGET,
@@ -110,7 +141,10 @@ impl Exchange {
 
     /// Counts and logs the outcome, and returns the complete response.
     pub fn end(self, app: &AppState, path: &dyn Display, outcome: Outcome) -> Response<Body> {
-        let Self { id, origin, started, method, class } = self;
+        let Self { id, origin, started, method, route, class, is_delayed_by_client } = self;
+        if let Some(counted) = counted_as(&outcome, is_delayed_by_client.into_inner()) {
+            app.outcomes.count(Action { verb: method.name(), object: route }, counted);
+        }
         let mut response = outcome.unwrap_or_else(|problem| {
             app.metrics.count_problem(problem.code);
             problem
@@ -152,6 +186,19 @@ impl Exchange {
     }
 }
 
+/// `None` for what a client can cause at will, for shed load, and for deliberate refusals. Payments
+/// are counted by the node, and the failure of a forwarded request where it ran.
+fn counted_as(outcome: &Outcome, is_delayed_by_client: bool) -> Option<outcomes::Outcome> {
+    match outcome.as_ref().map_err(|problem| problem.code) {
+        Ok(response) if response.status().as_u16() < 400 => Some(outcomes::Outcome::Success),
+        Err(Code::Internal) => Some(outcomes::Outcome::Failure),
+        Err(Code::NoQuorum | Code::OutcomeUnknown) if !is_delayed_by_client => {
+            Some(outcomes::Outcome::Outage)
+        }
+        _ => None,
+    }
+}
+
 /// Sets the headers of every response.
 pub fn set_headers(app: &AppState, headers: &mut HeaderMap, id: HeaderValue) {
     if app.config.secure_cookies {
@@ -168,5 +215,20 @@ pub fn set_headers(app: &AppState, headers: &mut HeaderMap, id: HeaderValue) {
         set_vary(headers);
     } else {
         headers.insert(header::CACHE_CONTROL, crate::http::headers::NO_STORE);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_our_own_failures_are_counted() {
+        let counted = |is_delayed| -> Vec<Code> {
+            let outcome = |code| counted_as(&Err(HttpProblem::new(code, "No.")), is_delayed);
+            Code::all().filter(|code| outcome(*code).is_some()).collect()
+        };
+        assert_eq!(counted(false), [Code::Internal, Code::NoQuorum, Code::OutcomeUnknown]);
+        assert_eq!(counted(true), [Code::Internal]);
     }
 }

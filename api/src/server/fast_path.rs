@@ -41,13 +41,15 @@ pub fn respond(
     match *request.method() {
         Method::GET => {
             let page = app.queues.get(event, app.config.now_us())?;
-            let exchange = Exchange::begin(app, Verb::Get, Class::Normal, headers);
+            let exchange =
+                Exchange::begin(app, Verb::Get, "/event/{id}/queue", Class::Normal, headers);
             let outcome = app.limits.address(from).map(|()| page.response(headers));
             Some(Either::Left(std::future::ready(exchange.end(app, &uri.path(), outcome))))
         }
         Method::POST => {
             let person = PassHeader(headers.get(PASS).cloned()).read(app, event)?.person()?;
-            let exchange = Exchange::begin(app, Verb::Post, Class::Normal, headers);
+            let exchange =
+                Exchange::begin(app, Verb::Post, "/event/{id}/queue/join", Class::Normal, headers);
             let app = app.clone();
             Some(Either::Right(async move {
                 let joining = async {

@@ -45,25 +45,25 @@ pub async fn guard(
     request: Request,
 ) -> Response {
     let (parts, mut body) = request.into_parts();
-    let exchange = Exchange::begin(&app, route.method, route.class, &parts.headers);
+    let exchange = Exchange::begin(&app, route.method, route.path, route.class, &parts.headers);
     let uri = parts.uri.clone();
     let coding = Coding::accepted(&parts.headers);
     let expects_continue = expects_continue(&parts.headers);
     let cx = exchange.context(&app, from.0);
-    let span = exchange.span(route.path, uri.path(), &parts.headers);
+    let span = exchange.span(uri.path(), &parts.headers);
 
     // Pinned in place: a future that is moved takes its room twice in this one.
     let result = {
         let responding = pin!(async {
             check_rate(&app, route, from.0, &parts)?;
             let Some(owner) = forward::owner_elsewhere(&app, route, &parts, &cx).await? else {
-                return check_and_run(&app, route, &cx, from.0, parts, &mut body).await;
+                return check_and_run(&app, route, &exchange, &cx, from.0, parts, &mut body).await;
             };
             let is_read = route.method == Verb::Get;
             let body = if is_read {
                 Bytes::new()
             } else {
-                read_body(&app, route, &parts.headers, &mut body).await?
+                read_body(&app, route, &exchange, &parts.headers, &mut body).await?
             };
             let if_none_match =
                 parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
@@ -111,6 +111,7 @@ fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResu
 async fn check_and_run(
     app: &App,
     route: &Route,
+    exchange: &Exchange,
     cx: &Context,
     from: IpAddr,
     mut parts: Parts,
@@ -136,6 +137,10 @@ async fn check_and_run(
     let known = route.query.as_ref().filter(|_| !parts.uri.path().ends_with(".ics"));
     known.map_or(Ok(()), |known| extract::check_query(&parts.uri, known))?;
     let freshness = extract::requested_freshness(&parts.headers, known.and(parts.uri.query()))?;
+    // A client can wait for a revision that never comes.
+    if freshness.is_some_and(|wanted| wanted.at_least().next().is_some()) {
+        exchange.excuse_delay();
+    }
     let key = match route.key {
         Key::None => None,
         Key::Optional => idempotency::key_of(&parts.headers)?,
@@ -143,8 +148,11 @@ async fn check_and_run(
             Some(idempotency::key_of(&parts.headers)?.ok_or_else(idempotency::key_required)?)
         }
     };
-    let body =
-        if is_read { Bytes::new() } else { read_body(app, route, &parts.headers, body).await? };
+    let body = if is_read {
+        Bytes::new()
+    } else {
+        read_body(app, route, exchange, &parts.headers, body).await?
+    };
     if !body.is_empty() {
         check_media_type(route.body_kind, &parts.headers)?;
     }
@@ -250,6 +258,7 @@ async fn drain(app: &AppState, body: Body) -> bool {
 async fn read_body(
     app: &AppState,
     route: &Route,
+    exchange: &Exchange,
     headers: &HeaderMap,
     body: &mut Body,
 ) -> HttpResult<Bytes> {
@@ -271,7 +280,11 @@ async fn read_body(
     // Most bodies arrive together with the headers, and need no timer.
     let read = match reading.as_mut().now_or_never() {
         Some(read) => Ok(read),
-        None => tokio::time::timeout(app.config.body_timeout, reading).await,
+        None => {
+            let read = tokio::time::timeout(app.config.body_timeout, reading).await;
+            exchange.excuse_late_body();
+            read
+        }
     };
     match read {
         Ok(Ok(read)) => Ok(read.to_bytes()),

@@ -71,7 +71,7 @@ async fn shop_page(
     uri: &Uri,
     headers: &HeaderMap,
 ) -> Response {
-    let exchange = Exchange::begin(app, Verb::Get, Class::Normal, headers);
+    let exchange = Exchange::begin(app, Verb::Get, "/{page}", Class::Normal, headers);
     let responding = async {
         app.limits.address(from)?;
         let _permit = app.limits.request()?;

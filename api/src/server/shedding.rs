@@ -33,7 +33,8 @@ pub fn refuse(
     from: IpAddr,
     reason: Failure,
 ) -> impl Future<Output = Response<Body>> + use<> {
-    let exchange = Exchange::begin(app, Verb::Post, Class::Normal, request.headers());
+    let exchange =
+        Exchange::begin(app, Verb::Post, "/event/{id}/hold", Class::Normal, request.headers());
     let mut response =
         exchange.end(app, &request.uri().path(), app.limits.address(from).and(Err(reason.into())));
     let app = app.clone();

@@ -434,6 +434,8 @@ fn node_view() -> NodeView {
         feature_level: 1,
         feature_level_supported: 1,
         writable: true,
+        unreachable_nodes: Vec::new(),
+        reaches_provider: None,
         expelled: None,
         problems: Vec::new(),
     }

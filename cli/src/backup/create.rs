@@ -1,7 +1,7 @@
 //! `boxoffice backup create`: lets a running cluster create a backup, or creates one from the data
 //! of stopped nodes.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -321,7 +321,7 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
     warn_of_minorities(configs, config.groups, state.catalog.machine.members());
     let images: Vec<MediaHash> = state.images().into_iter().collect();
     let get = |image| async move { read_image(configs, image).await }.boxed();
-    let missing = media::add(&target, images, &mut HashSet::new(), &get).await?;
+    let missing = media::repair(&target, images, &get).await?;
     if missing > 0 {
         print_progress(format!(
             "warning: {missing} images of events were not found and are not in the backup"

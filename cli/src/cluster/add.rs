@@ -2,18 +2,24 @@
 
 use std::process::ExitCode;
 
-use boxoffice_api::backend::NodeView;
-use boxoffice_api::client::{ClientError, without_nulls};
-use boxoffice_cluster_config::addresses::check_reachable;
+use anyhow::{anyhow, ensure};
+use boxoffice_api::backend::{MemberView, NodeView};
+use boxoffice_api::client::{Client, ClientError};
+use boxoffice_cluster_config::addresses::{check_node_url, check_peer_address, check_reachable};
 use boxoffice_cluster_config::groups::Shard;
-use boxoffice_ledger::model::members::MemberState;
+use boxoffice_ledger::model::members::{ADDRESS_BYTES_MAX, MemberState};
+use boxoffice_node::cluster::certificates::host;
 use clap::Args;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::coverage;
 use crate::connection::Connection;
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, definite_result};
+
+/// The default lifetime of a join token.
+pub const HOURS: u64 = 24;
 
 /// Arguments.
 #[derive(Args)]
@@ -35,7 +41,7 @@ pub struct AddArgs {
     #[arg(long, conflicts_with = "shard")]
     front: bool,
     /// How long the token is valid, in hours.
-    #[arg(long, default_value_t = 24, value_parser = clap::value_parser!(u64).range(1..=168))]
+    #[arg(long, default_value_t = HOURS, value_parser = clap::value_parser!(u64).range(1..=168))]
     hours: u64,
     /// Print what would be done, but do nothing.
     #[arg(long)]
@@ -45,6 +51,24 @@ pub struct AddArgs {
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
+}
+
+/// Where a new node will be reached.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Addresses {
+    /// `host:port`.
+    pub peer: String,
+    /// A base URL.
+    pub http: String,
+}
+
+/// The response to `POST /cluster/member`.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(tag = "object", rename = "invitation")]
+pub struct Invitation {
+    pub node: u64,
+    pub token: String,
+    expires_at: String,
 }
 
 /// Invites a node.
@@ -59,13 +83,10 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
              shard, invite it with --shard"
         );
     }
+    let addresses = Addresses { peer: args.peer.clone(), http: args.http.clone() };
     if args.dry_run {
         let members = client.members().await?;
-        members
-            .iter()
-            .filter(|member| !matches!(member.state.0, MemberState::Invited | MemberState::Removed))
-            .try_for_each(|member| check_reachable(&args.peer, member.node, &member.peer))
-            .map_err(anyhow::Error::msg)?;
+        addresses.check(members.iter())?;
         let next = members.iter().map(|member| member.node).max().unwrap_or(0) + 1;
         eprintln!(
             "dry run: would invite node {next} at {} and {}, with shard {}",
@@ -76,37 +97,90 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
 
     let cluster = status.cluster;
     let key = args.attempt.key();
-    let body = without_nulls(json!({
-        "peer": args.peer,
-        "http": args.http,
-        "shard": shard,
-        "ttl_s": args.hours * 3600,
-    }));
-    let invited = definite_result(&key, client.post("/cluster/member", &body, &key).await)?;
-    let number = invited["node"]
-        .as_u64()
-        .ok_or_else(|| ClientError::Response("it has no node number".into()))?;
-    match args.output {
-        Output::Table => {
-            println!("node   {number}");
-            println!("token  {}", invited["token"].as_str().unwrap_or_default());
-            println!("until  {}", invited["expires_at"].as_str().unwrap_or_default());
-        }
-        output => output.print_json(&invited),
-    }
+    let invited = invite(&client, &addresses, shard, args.hours, &key).await;
+    let invitation = definite_result(&key, invited)?;
+    invitation.print(args.output);
 
-    let host = args.peer.rsplit_once(':').map_or("", |(host, _)| host);
+    let node = invitation.node;
+    let hosts = addresses.hosts().join(" --host ");
     eprintln!("\nnext, on the machine with the CA:");
     eprintln!(
-        "  boxoffice cluster cert node --dir certificates --cluster {cluster} --node {number} \
-         --host {host}"
+        "  boxoffice cluster cert node --dir certificates --cluster {cluster} --node {node} \
+         --host {hosts}"
     );
-    eprintln!(
-        "then copy the configuration of another node to the new machine. Set node = {number}, \
-         check its addresses, and add its certificate;"
-    );
-    eprintln!("do not change members. Save the token in a file that only you can read, and run:");
-    eprintln!("  boxoffice cluster join --config node.toml --token-file token");
-    eprintln!("  boxoffice serve --config node.toml");
+    eprintln!("save the token on the new machine as n{node}.token, which only you may read,");
+    print_join_steps(node);
     Ok(ExitCode::SUCCESS)
+}
+
+/// Gets a number and a token that is valid for `hours`. `key` is the idempotency key.
+pub async fn invite(
+    client: &Client,
+    Addresses { peer, http }: &Addresses,
+    shard: Shard,
+    hours: u64,
+    key: &str,
+) -> Result<Invitation, ClientError> {
+    let body = json!({"peer": peer, "http": http, "shard": shard, "ttl_s": hours * 3600});
+    serde_json::from_value(client.post("/cluster/member", &body, key).await?)
+        .map_err(|error| ClientError::Response(error.to_string()))
+}
+
+/// Tells the operator, on stderr, what to do on the new machine.
+pub fn print_join_steps(node: u64) {
+    eprintln!(
+        "then copy the configuration and secrets of another node there. Set node = {node}, check \
+         its addresses, and add its certificate;"
+    );
+    eprintln!("do not change members. With an empty data directory, run as the node's user:");
+    eprintln!("  boxoffice cluster join --config node.toml --token-file n{node}.token");
+    eprintln!("  boxoffice serve --config node.toml");
+}
+
+impl Addresses {
+    pub fn of(member: &MemberView) -> Self {
+        Self { peer: member.peer.clone(), http: member.http.clone() }
+    }
+
+    /// Refuses what a cluster of these members would refuse in an invitation.
+    pub fn check<'a>(&self, members: impl Iterator<Item = &'a MemberView>) -> anyhow::Result<()> {
+        let Self { peer, http } = self;
+        check_peer_address(peer).map_err(|why| anyhow!("--peer {peer:?}: {why}"))?;
+        check_node_url(http).map_err(|why| anyhow!("--http {http:?}: {why}"))?;
+        ensure!(
+            peer.len().max(http.len()) <= ADDRESS_BYTES_MAX,
+            "an address has at most {ADDRESS_BYTES_MAX} characters"
+        );
+        for member in members.filter(|member| member.state.0 != MemberState::Removed) {
+            let node = member.node;
+            ensure!(member.peer != *peer, "n{node} already uses {peer}");
+            ensure!(member.http != *http, "n{node} already uses {http}");
+            if member.state.0 != MemberState::Invited {
+                check_reachable(peer, node, &member.peer).map_err(anyhow::Error::msg)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// One or two names or IP addresses, as a certificate lists them.
+    pub fn hosts(&self) -> Vec<String> {
+        let both = [self.peer.rsplit_once(':').map(|(name, _)| name), host(&self.http)];
+        let mut hosts: Vec<String> =
+            both.iter().flatten().map(|name| name.trim_matches(['[', ']']).to_owned()).collect();
+        hosts.dedup();
+        hosts
+    }
+}
+
+impl Invitation {
+    pub fn print(&self, output: Output) {
+        match output {
+            Output::Table => {
+                println!("node   {}", self.node);
+                println!("token  {}", self.token);
+                println!("until  {}", self.expires_at);
+            }
+            output => output.print_json(&json!(self)),
+        }
+    }
 }

@@ -120,7 +120,7 @@ pub fn run(command: CertCommand) -> anyhow::Result<ExitCode> {
     match command {
         CertCommand::Ca(args) => make_ca(&args),
         CertCommand::Node(args) => {
-            let names = names(&args.place, args.node, &args.host)?;
+            let names = names(&args.place.cluster, args.node, &args.host);
             make_node(&args.place, args.node, &names, args.days, existing(args.replace))
         }
         CertCommand::Renew(args) => renew(&args),
@@ -190,11 +190,7 @@ fn make_node(
 
 fn renew(args: &RenewArgs) -> anyhow::Result<ExitCode> {
     let folder = folder(&args.place)?;
-    ensure!(
-        folder.ca().key.exists(),
-        "{} does not exist: --dir must be the CA's folder, such as arena/certificates",
-        folder.ca().key.display()
-    );
+    check_key_exists(&folder)?;
     let known = folder
         .read_node(args.node)
         .context("no certificate to renew; create one with `boxoffice cluster cert node`")?;
@@ -223,12 +219,21 @@ fn folder(place: &FolderArgs) -> anyhow::Result<Folder> {
     Ok(Folder::at(&place.dir, &place.cluster))
 }
 
-fn names(place: &FolderArgs, node: u64, hosts: &[String]) -> anyhow::Result<Vec<String>> {
-    folder(place)?;
-    Ok([peer_name(&ClusterName(place.cluster.clone()), NodeId(node))]
+pub fn check_key_exists(folder: &Folder) -> anyhow::Result<()> {
+    ensure!(
+        folder.ca().key.exists(),
+        "{} does not exist: --dir must be the CA's folder, such as arena/certificates",
+        folder.ca().key.display()
+    );
+    Ok(())
+}
+
+/// What a node's certificate is for: its name among its peers, and then `hosts`.
+pub fn names(cluster: &str, node: u64, hosts: &[String]) -> Vec<String> {
+    [peer_name(&ClusterName(cluster.to_owned()), NodeId(node))]
         .into_iter()
         .chain(hosts.iter().cloned())
-        .collect())
+        .collect()
 }
 
 fn print(place: &FolderArgs, node: Option<u64>, files: &KeyFiles, made: &Certificate) {

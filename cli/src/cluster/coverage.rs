@@ -96,9 +96,7 @@ pub async fn other_members(
                 .iter()
                 .any(|(url, _)| url.trim_end_matches('/') == member.http.trim_end_matches('/'))
     };
-    let others = members
-        .into_iter()
-        .filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining));
+    let others = members.into_iter().filter(MemberView::is_serving);
     let token = connection.target()?.token;
     others
         .filter(|member| !is_asked(member) && (member.reachable || !member.is_front()))

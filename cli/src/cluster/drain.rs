@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
+use boxoffice_ledger::model::members::MemberState;
 use clap::Args;
 use serde_json::json;
 
@@ -34,7 +35,8 @@ pub struct DrainArgs {
     output: Output,
 }
 
-/// Drains a node and waits until it neither leads nor votes, or makes it active again.
+/// Drains a node and waits until it neither leads nor votes, or undoes that and waits until it
+/// votes again.
 ///
 /// # Errors
 /// When the cluster refuses or cannot be reached, or draining takes too long.
@@ -43,7 +45,8 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
     let node = args.node;
     let now = member(&client, node).await?;
     let (wanted, verb) = if args.undo { ("active", "undrain") } else { ("draining", "drain") };
-    if now.state.0.into_str() != wanted {
+    let is_returning = args.undo && now.state.0 == MemberState::Joining;
+    if now.state.0.into_str() != wanted && !is_returning {
         if !args.undo {
             warn_about_replicas(&client, &now).await?;
         }
@@ -60,13 +63,11 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
             client.post(&format!("/cluster/member/{node}/{verb}"), &json!({}), &key).await,
         )?;
     }
-    if !args.undo {
-        let timeout = Duration::from_secs(args.wait);
-        wait_for_member(&client, node, timeout, |member| {
-            member.leader_groups == 0 && member.voter_groups == 0
-        })
-        .await?;
-    }
+    wait_for_member(&client, node, Duration::from_secs(args.wait), |member| match args.undo {
+        true => member.state.0 == MemberState::Active,
+        false => member.leader_groups == 0 && member.voter_groups == 0,
+    })
+    .await?;
     match args.output {
         Output::Table => println!("n{node} is {wanted}"),
         output => output.print_json(&json!({"object": "member", "node": node, "state": wanted})),

@@ -30,7 +30,7 @@ pub struct JoinArgs {
     /// The new node's configuration file.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
     config: PathBuf,
-    /// A file with the token from `cluster add`. Default: the environment variable
+    /// A file with the token from `cluster add` or `replace`. Default: the environment variable
     /// BOXOFFICE_JOIN_TOKEN.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
@@ -166,8 +166,9 @@ fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
     made.with_context(|| {
         format!(
             "cannot write {}; the token is used up: invite the node again with `boxoffice \
-             cluster add`",
-            config.data_dir.display()
+             cluster replace {}`",
+            config.data_dir.display(),
+            joined.node
         )
     })
 }

@@ -11,9 +11,12 @@ use clap::Args;
 use serde_json::json;
 
 use super::{member, wait_for_member, warn_about_replicas};
-use crate::connection::Connection;
+use crate::connection::{Connection, Target};
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, Consent, definite_result};
+
+/// How long the groups get to go on without a node, unless an option says otherwise.
+pub const WAIT_S: u64 = 600;
 
 /// Arguments.
 #[derive(Args)]
@@ -28,7 +31,7 @@ pub struct RemoveArgs {
     #[arg(long)]
     force: bool,
     /// How long to wait until it is removed from all groups, in seconds.
-    #[arg(long, value_name = "SECONDS", default_value_t = 600)]
+    #[arg(long, value_name = "SECONDS", default_value_t = WAIT_S)]
     wait: u64,
     #[command(flatten)]
     consent: Consent,
@@ -65,7 +68,8 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     }
 
     // The removed node no longer learns about changes of its groups, so the others are asked.
-    let client = client_without(args, &client, &now).await?;
+    let others = target_without(args.connection.target()?, &client.members().await?, &now);
+    let client = Client::new(others.endpoints, others.token)?;
     wait_for_member(&client, node, Duration::from_secs(args.wait), |member| member.gone).await?;
     match args.output {
         Output::Table => println!("n{node} is removed"),
@@ -74,22 +78,14 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// A client for all nodes but the removed one.
-async fn client_without(
-    args: &RemoveArgs,
-    client: &Client,
-    gone: &MemberView,
-) -> anyhow::Result<Client> {
-    let members = client.members().await?;
-    let others = members
-        .iter()
-        .filter(|member| matches!(member.state.0, MemberState::Active | MemberState::Draining))
-        .map(|member| &member.http);
-    let is_gone = |url: &String| url.trim_end_matches('/') == gone.http.trim_end_matches('/');
-    let target = args.connection.target()?;
-    let mut urls: Vec<String> =
-        target.endpoints.iter().chain(others).filter(|url| !is_gone(url)).cloned().collect();
+/// The endpoints of `target`, and then those of the other members. The URL of `gone` is left out,
+/// unless a successor serves there.
+pub fn target_without(target: Target, members: &[MemberView], gone: &MemberView) -> Target {
+    let mut endpoints = target.endpoints;
+    endpoints.retain(|url| url.trim_end_matches('/') != gone.http.trim_end_matches('/'));
+    let others = members.iter().filter(|member| member.node != gone.node && member.is_serving());
+    endpoints.extend(others.map(|member| member.http.clone()));
     let mut known = BTreeSet::new();
-    urls.retain(|url| known.insert(url.clone()));
-    Ok(Client::new(urls, target.token)?)
+    endpoints.retain(|url| known.insert(url.clone()));
+    Target { endpoints, token: target.token }
 }

@@ -19,13 +19,14 @@ use crate::terminal::output::{Output, level, table_without};
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Queries all nodes, and prints their status. The exit code is that of a violation if a node does
-/// not respond or is expelled, or if no replica of a group responds. Front nodes may be off.
+/// not respond or is expelled, if it lacks its disk, a peer or the payment provider, or if no
+/// replica of a group responds. Front nodes may be off.
 ///
 /// # Errors
 /// When no node of the cluster responds.
 pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let token = args.connection.target()?.token;
-    let members = args.connection.client()?.members().await?;
+    let members = args.connection.members().await?;
     let members: Vec<MemberView> = members
         .into_iter()
         .filter(|member| !matches!(member.state.0, MemberState::Removed | MemberState::Invited))
@@ -80,7 +81,7 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// The nodes that take no part in the cluster, and the groups that this stops, each with what to
-/// do.
+/// do. Then the faults of the running nodes.
 fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
     let is_led = |group: &u32| {
         statuses
@@ -97,7 +98,7 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
             (false, _) if line["shard"] == "front" => None,
             (false, true) => Some(format!(
                 "n{node} does not respond: start it, or replace it with `boxoffice cluster \
-                 remove {node}`"
+                 replace {node}`"
             )),
             // Without a quorum, no node can be removed.
             (false, false) => Some(format!("n{node} does not respond: start it")),
@@ -110,6 +111,11 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
             "no leader for {groups}: a group needs a majority of its nodes. If their disks are \
              lost, see docs/emergencies.md#a-majority-is-lost-for-good"
         ));
+    }
+    let running: Vec<u64> = statuses.iter().map(|status| status.node).collect();
+    for status in statuses {
+        let faults = status.faults(&running);
+        problems.extend(faults.iter().map(|fault| format!("n{}: {fault}", status.node)));
     }
     problems.extend(coverage::describe_missing(&coverage::missing(statuses)));
     problems
@@ -205,7 +211,13 @@ fn line(member: &MemberView, response: Option<&Value>, lags: &BTreeMap<u64, u64>
     line["learner_groups"] = roles("learner").into();
     line["lag"] = lags.get(&member.node).copied().into();
     line["writable"] = response["writable"].clone();
-    for field in ["version", "feature_level", "feature_level_supported"] {
+    for field in [
+        "version",
+        "feature_level",
+        "feature_level_supported",
+        "unreachable_nodes",
+        "reaches_provider",
+    ] {
         line[field] = response[field].clone();
     }
     line["expelled"] = response["expelled"].clone();
@@ -220,7 +232,7 @@ fn row(line: &Value) -> Vec<String> {
     };
     let disk = match line["writable"].as_bool() {
         Some(true) => "ok",
-        Some(false) => "full",
+        Some(false) => "fail",
         None => "-",
     };
     let level = match (line["feature_level"].as_u64(), line["feature_level_supported"].as_u64()) {
@@ -242,6 +254,24 @@ mod tests {
 
     use super::*;
     use crate::cluster::coverage::tests::{member, status};
+
+    #[test]
+    fn running_nodes_are_named_with_their_faults_but_not_for_a_dead_peer() {
+        let statuses = [
+            NodeView { writable: false, ..status(1, "1/1") },
+            NodeView { unreachable_nodes: vec![1, 5], ..status(2, "1/1") },
+            NodeView { reaches_provider: Some(false), ..status(3, "1/1") },
+            NodeView { unreachable_nodes: vec![5], ..status(4, "1/1") },
+        ];
+        assert_eq!(
+            problems(&[], &statuses),
+            [
+                "n1: its disk is too full or too slow for new log entries",
+                "n2: it cannot reach n1, which is running",
+                "n3: it cannot reach the payment provider",
+            ]
+        );
+    }
 
     #[test]
     fn the_table_shows_nodes_that_are_silent_or_behind() {
@@ -284,7 +314,7 @@ mod tests {
 node  state   reachable  leads  votes  follows  lag  disk  version   level  http
    1  active  yes            1      2        0    0  ok      0.2.0  1 of 2  http://box1:7480
    2  active  no             -      -        -    -  -           -       -  http://box2:7480
-   3  active  yes            0      1        1   30  full    0.1.0       1  http://box3:7480
+   3  active  yes            0      1        1   30  fail    0.1.0       1  http://box3:7480
 ";
         assert_eq!(table(&lines), expected);
     }

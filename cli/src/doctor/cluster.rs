@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use boxoffice_api::backend::{NodeView, ProblemView};
+use boxoffice_api::backend::{NodeFault, NodeView, ProblemView};
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::members::MemberState;
@@ -41,6 +41,17 @@ pub async fn check_cluster(
     let first = Client::new(target.endpoints.clone(), target.token.clone())?;
     let members = match timeout(TIMEOUT, first.members()).await {
         Ok(Ok(members)) => members,
+        Ok(Err(error @ ClientError::Refused { status: 401 | 403, .. })) => {
+            let advice = "the checks need the role operator";
+            let detail = error.to_string();
+            return Ok(vec![Finding::new(
+                Verdict::Fail,
+                Check::Connection,
+                "the cluster",
+                detail,
+                advice,
+            )]);
+        }
         Ok(Err(error)) => return Ok(vec![unreachable("the cluster", &error.to_string())]),
         Err(_) => return Ok(vec![unreachable("the cluster", "no response in time")]),
     };
@@ -83,6 +94,7 @@ pub async fn check_cluster(
     let responded: Vec<&NodeResponses> =
         responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
     let statuses: Vec<&NodeView> = responded.iter().map(|response| &response.sample.node).collect();
+    findings.extend(check_faults(&statuses));
     findings.extend(check_problems(&statuses));
     findings.extend(super::groups::check(&members, &statuses));
     findings.extend(check_all(&responded));
@@ -158,16 +170,7 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
             Check::Member,
             name,
             why,
-            "upgrade or replace it",
-        ));
-    }
-    if response.status["writable"] == false {
-        findings.push(Finding::new(
-            Verdict::Fail,
-            Check::Disk,
-            name,
-            "too full or too slow for new log entries",
-            "free some space, or check the disk; the node then recovers by itself",
+            "upgrade it, or run `boxoffice cluster replace`",
         ));
     }
     if let Some(slow) = percentile(&sample.steps("log_fsync_seconds"), 0.99) {
@@ -203,6 +206,31 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
             format!("limit {most:.0}"),
             FILES_ADVICE,
         ));
+    }
+    findings
+}
+
+fn check_faults(nodes: &[&NodeView]) -> Vec<Finding> {
+    let running: Vec<u64> = nodes.iter().map(|node| node.node).collect();
+    let mut findings = Vec::new();
+    for node in nodes {
+        let name = format!("n{}", node.node);
+        for fault in node.faults(&running) {
+            let (check, advice) = match fault {
+                NodeFault::Disk => (
+                    Check::Disk,
+                    "free some space, or check the disk; the node then recovers by itself",
+                ),
+                NodeFault::Link(_) => {
+                    (Check::Reachable, "check the network and the firewalls between the two")
+                }
+                NodeFault::Provider => (
+                    Check::PaymentProvider,
+                    "check this node's DNS and firewall, and the provider's status",
+                ),
+            };
+            findings.push(Finding::new(Verdict::Fail, check, &name, fault.to_string(), advice));
+        }
     }
     findings
 }
@@ -372,6 +400,25 @@ mod tests {
     }
 
     #[test]
+    fn each_fault_of_a_running_node_is_a_failure() {
+        let node = |node| sample(node, json!([]), "").node;
+        let unfit = NodeView {
+            writable: false,
+            unreachable_nodes: vec![2],
+            reaches_provider: Some(false),
+            ..node(1)
+        };
+        assert_eq!(
+            words(&check_faults(&[&unfit, &node(2)])),
+            [
+                "fail disk its disk is too full or too slow for new log entries",
+                "fail reachable it cannot reach n2, which is running",
+                "fail payment provider it cannot reach the payment provider",
+            ]
+        );
+    }
+
+    #[test]
     fn metrics_of_a_node_become_findings() {
         let metrics = "boxoffice_log_fsync_seconds_bucket{le=\"0.01\"} 10\n\
                        boxoffice_log_fsync_seconds_bucket{le=\"0.05\"} 100\n\
@@ -379,16 +426,12 @@ mod tests {
                        boxoffice_search_lag_seconds 45\n\
                        boxoffice_setting_mismatches{setting=\"tickets\"} 2\n\
                        boxoffice_setting_mismatches{setting=\"groups\"} 0\n";
-        let found = check_node(
-            "n1",
-            &node_responses(Some("the disk is full"), json!({"writable": false}), metrics),
-        );
+        let found = check_node("n1", &node_responses(Some("the disk is full"), json!({}), metrics));
         assert_eq!(
             words(&found),
             [
                 "fail ready the disk is full",
                 "warn settings `tickets` differs between nodes",
-                "fail disk too full or too slow for new log entries",
                 "warn log sync p99 within 50 ms",
                 "fail search 45 s behind the catalog",
             ]

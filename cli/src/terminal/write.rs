@@ -10,7 +10,7 @@ use clap::Args;
 use boxoffice_node::new_id;
 
 /// The idempotency key of a write.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Clone, Debug, Default)]
 pub struct Attempt {
     /// A command that is repeated with the same key takes effect only once. Default: a new key.
     #[arg(long, value_name = "KEY")]
@@ -47,6 +47,10 @@ pub struct Consent {
 }
 
 impl Consent {
+    pub fn is_dry_run(self) -> bool {
+        self.dry_run
+    }
+
     /// Whether to do what `what` describes, such as "cancel evt_1". Asks for confirmation unless
     /// the options decide.
     ///

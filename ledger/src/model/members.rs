@@ -54,7 +54,7 @@ pub enum MemberState {
     /// It has joined and is receiving replicas.
     #[n(1)]
     Joining,
-    /// It votes and can lead, unless it is a front node.
+    /// It may vote and lead, unless it is a front node. The API shows this state once it votes.
     #[n(2)]
     Active,
     /// It keeps its replicas, but no longer votes or leads.

@@ -49,6 +49,11 @@ impl StoredFiles {
         Ok(Self(Some(intact)))
     }
 
+    /// Whether the target had this file when it was last listed or written.
+    pub fn has(&self, id: ArchiveId) -> bool {
+        self.0.as_ref().is_some_and(|stored| stored.contains(&id))
+    }
+
     /// Adds the files that the target does not have yet. Returns those that were not available; the
     /// next call tries them again.
     ///

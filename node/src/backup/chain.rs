@@ -17,7 +17,7 @@ use boxoffice_raft::time::stamp::{Stamp, is_ahead};
 use prost::Message;
 
 use super::format::{
-    BaseNote, End, Entries, Head, Logged, Manifest, Part, Round, VERSION, name, time_of,
+    BaseNote, End, Entries, Head, Logged, Manifest, ObjectNote, Part, Round, VERSION, name, time_of,
 };
 use super::reading::{Stored, read_round};
 use super::seal::{self, Sealed};
@@ -179,6 +179,11 @@ impl PendingBackup {
         is_sound: bool,
     ) -> anyhow::Result<Chain> {
         self.manifest.is_suspect = !is_sound;
+        let mut pace = Throttle::new(u32::MAX);
+        for name in super::lists::stored(target, self.chain.backup).await? {
+            let hash = target.hash(&name, &mut pace).await?;
+            self.manifest.join_lists.push(ObjectNote { name, hash });
+        }
         self.chain.add(target, cut).await?;
         let place = name::manifest(self.chain.backup);
         let (bytes, _) = seal::object(&place, target.key(), [self.manifest.encode_to_vec()])?;
@@ -245,6 +250,7 @@ pub async fn begin(
         cluster_id: about.cluster_id.to_wire(),
         secret: about.secret.clone(),
         is_suspect: false,
+        join_lists: Vec::new(),
     };
     Ok(PendingBackup { chain, manifest })
 }

@@ -46,6 +46,19 @@ pub struct Manifest {
     /// Whether an invariant was broken when the backup was made, or could not be checked.
     #[prost(bool, tag = "13")]
     pub is_suspect: bool,
+    /// The join lists that were stored before the manifest. Version 0.1.0 lists none.
+    #[prost(message, repeated, tag = "14")]
+    pub join_lists: Vec<ObjectNote>,
+}
+
+#[derive(Clone, PartialEq, Message)]
+pub struct ObjectNote {
+    /// Its path in the cluster's folder.
+    #[prost(string, tag = "1")]
+    pub name: String,
+    /// BLAKE3 hash of the object.
+    #[prost(bytes = "vec", tag = "2")]
+    pub hash: Vec<u8>,
 }
 
 /// A group's snapshot.
@@ -200,7 +213,12 @@ pub mod name {
 
     /// The join list of an event's queue.
     pub fn join_list(backup: BackupId, event: EventId) -> String {
-        format!("{backup}/queue/{event}")
+        format!("{}/{event}", join_lists(backup))
+    }
+
+    /// The folder of a backup's join lists.
+    pub fn join_lists(backup: BackupId) -> String {
+        format!("{backup}/queue")
     }
 
     pub fn image(hash: MediaHash) -> String {

@@ -78,6 +78,12 @@ pub async fn add_from_data_dir(
     add(target, backup, queue.event, queue.tree.clone(), u32::MAX, read).await
 }
 
+/// The paths of the join lists that a backup has, in the cluster's folder.
+pub(super) async fn stored(target: &Target, backup: BackupId) -> anyhow::Result<Vec<String>> {
+    let folder = name::join_lists(backup);
+    Ok(target.names_in(&folder).await?.iter().map(|event| format!("{folder}/{event}")).collect())
+}
+
 /// The join list of a queue as a file: the ids one after the other. `None` when the backup does not
 /// have it.
 ///

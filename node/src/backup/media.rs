@@ -1,5 +1,5 @@
 //! Images in backups. Each is stored once, under its hash, for all backups of a cluster. They are
-//! never deleted.
+//! never deleted. All backups depend on that one copy, so each full backup verifies it.
 
 use std::collections::HashSet;
 
@@ -10,7 +10,7 @@ use futures::future::BoxFuture;
 
 use super::format::name;
 use super::seal::{self, ObjectReader};
-use super::target::Target;
+use super::target::{Target, is_outage};
 use crate::media::hash_of;
 
 /// Bytes per frame.
@@ -44,6 +44,33 @@ pub async fn add(
             put_file(target, &place, &bytes).await?;
         }
         known.insert(image);
+    }
+    Ok(missing)
+}
+
+/// Reads these images, and writes those that are missing or damaged. Returns how many of them were
+/// not available.
+///
+/// # Errors
+/// When the target cannot be read or written.
+pub async fn repair(
+    target: &Target,
+    images: Vec<MediaHash>,
+    get: Get<'_>,
+) -> anyhow::Result<usize> {
+    let images: HashSet<MediaHash> = images.into_iter().collect();
+    let mut missing = 0;
+    for image in images {
+        match read(target, image).await {
+            Ok(Some(_)) => continue,
+            Ok(None) => {}
+            Err(error) if is_outage(&error) => return Err(error),
+            Err(error) => tracing::warn!("an image in the backup will be replaced: {error:#}"),
+        }
+        match get(image).await {
+            Some(bytes) => put_file(target, &name::image(image), &bytes).await?,
+            None => missing += 1,
+        }
     }
     Ok(missing)
 }

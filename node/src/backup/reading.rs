@@ -291,7 +291,10 @@ pub fn read_round(
     Ok((round, frames.map(read).collect::<anyhow::Result<_>>()?))
 }
 
-async fn read_one<M: Message + Default>(target: &Target, place: &str) -> anyhow::Result<M> {
+pub(super) async fn read_one<M: Message + Default>(
+    target: &Target,
+    place: &str,
+) -> anyhow::Result<M> {
     let bytes = target.get(place).await?.with_context(|| format!("{place} is missing"))?;
     let mut frames = ObjectReader::open(place, &bytes, target.key())?;
     let frame = frames.next().with_context(|| format!("{place} is empty"))??;

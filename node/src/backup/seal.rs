@@ -329,10 +329,20 @@ impl Iterator for ObjectReader<'_> {
         if self.ended {
             return None;
         }
-        let item = self.read_frame().transpose();
+        // The errors of zstd do not name the object.
+        let named = self.read_frame().map_err(|error| match error.kind() {
+            ErrorKind::InvalidData => error,
+            _ => damaged(&self.name, &error.to_string()),
+        });
+        let item = named.transpose();
         self.ended = !matches!(item, Some(Ok(_)));
         item
     }
+}
+
+/// Whether an object is encrypted although no key is set, or the other way round.
+pub fn is_key_mismatch(error: &anyhow::Error) -> bool {
+    error.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == ErrorKind::InvalidInput)
 }
 
 fn damaged(name: &str, what: &str) -> io::Error {

@@ -104,15 +104,39 @@ impl Target {
         }
     }
 
+    /// The BLAKE3 hash of an object, which is read in parts. Fails if it is missing.
+    pub(super) async fn hash(&self, name: &str, pace: &mut Throttle) -> anyhow::Result<Vec<u8>> {
+        let place = Place::from(name);
+        let size = match self.objects.head(&place).await {
+            Err(object_store::Error::NotFound { .. }) => anyhow::bail!("{name} is missing"),
+            found => found.with_context(|| format!("cannot look up {name}"))?.size,
+        };
+        let mut hasher = blake3::Hasher::new();
+        for start in (0..size).step_by(PART_BYTES) {
+            let range = start..size.min(start + PART_BYTES as u64);
+            let part = self.objects.get_range(&place, range).await;
+            let part = part.with_context(|| format!("cannot read {name}"))?;
+            hasher.update(&part);
+            tokio::time::sleep(pace.throttle(part.len())).await;
+        }
+        Ok(hasher.finalize().as_bytes().to_vec())
+    }
+
     /// Checks that the disk is still there and has room. A write would otherwise create the folder
     /// again, in the mount point.
     async fn check_writable(&self) -> anyhow::Result<()> {
+        self.check_mounted().await?;
+        self.check_room()
+    }
+
+    /// Fails if the cluster's folder is missing. A bucket always passes.
+    pub(super) async fn check_mounted(&self) -> anyhow::Result<()> {
         if let Some(folder) = self.folder.clone() {
             // A network disk can hang.
             let checked = tokio::task::spawn_blocking(move || disk::check_folder(&folder));
             bugs::joined(checked).await.map_err(task_error)??;
         }
-        self.check_room()
+        Ok(())
     }
 
     /// A backup must not take the space that its own node needs for bookings.
@@ -283,6 +307,11 @@ impl Target {
     }
 }
 
+/// Whether the storage has failed, so that the error says nothing about an object's content.
+pub(super) fn is_outage(error: &anyhow::Error) -> bool {
+    error.chain().any(|cause| cause.is::<object_store::Error>())
+}
+
 /// Runs work on its own thread with low priority. The receiver gets the result.
 ///
 /// # Errors
@@ -378,6 +407,13 @@ mod tests {
         let failing = bucket_refusing("500 Internal Server Error");
         assert!(failing.create("a/round", Bytes::new()).await.is_err());
         assert!(!failing.has("a/round").await.unwrap());
+    }
+
+    #[tokio::test]
+    async fn a_failing_bucket_is_an_outage_and_a_missing_object_is_not() {
+        let bucket = bucket_refusing("503 Service Unavailable");
+        assert!(is_outage(&bucket.create("a/round", Bytes::new()).await.unwrap_err()));
+        assert!(!is_outage(&bucket.hash("a/round", &mut Throttle::new(1)).await.unwrap_err()));
     }
 
     /// Otherwise backups fill the disk of one leader after the other, until nothing can be booked.

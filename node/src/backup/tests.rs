@@ -1,5 +1,6 @@
 //! A backup from its creation to its replay, on a single node with real ledgers.
 
+mod damage;
 mod leaders;
 
 use std::collections::BTreeMap;

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::tls::peer_name;
+use boxoffice_ledger::ids::Hex;
 use boxoffice_tls::certificate::{Certificate, format_duration};
 use boxoffice_tls::clients::Clients;
 use boxoffice_tls::files::{KeyFiles, PeerFiles};
@@ -52,6 +53,12 @@ impl Certificates {
             Clients::open(files).map(Arc::new).context("tls.clients")
         });
         Ok(Self { peers: peers.transpose()?, clients: clients.transpose()? })
+    }
+
+    /// One for each CA that peers may use, in hexadecimal. Empty without TLS between nodes.
+    pub fn ca_public_keys(&self) -> Vec<String> {
+        let authorities = self.peers.iter().flat_map(|peers| peers.authorities());
+        authorities.map(|ca| Hex(&ca.public_key).to_string()).collect()
     }
 
     /// The certificates as they are now, each with its use.
@@ -146,7 +153,7 @@ fn expiry_warning(of: &str, certificate: &Certificate, now_s: u64) -> Option<Str
 }
 
 /// The host of an `http(s)://host:port` address.
-fn host(url: &str) -> Option<&str> {
+pub fn host(url: &str) -> Option<&str> {
     let authority = url.split_once("://")?.1.split('/').next()?;
     match authority.rsplit_once(':') {
         Some((host, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => Some(host),
@@ -166,6 +173,7 @@ mod tests {
             addresses: Vec::new(),
             not_before_s: 0,
             not_after_s: 100 * day,
+            public_key: Vec::new(),
         };
         assert_eq!(expiry_warning("peers", &certificate, 69 * day), None);
         assert!(

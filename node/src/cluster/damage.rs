@@ -8,10 +8,35 @@ use boxoffice_ledger::time::Timestamp;
 use crate::problems::{Kind, Problem};
 
 /// How long a replaced file is reported, in microseconds.
-const REPORTED_US: u64 = 24 * 3_600_000_000;
+pub const REPORTED_US: u64 = 24 * 3_600_000_000;
 /// A file that was not seen damaged for this long was replaced, in microseconds. Those that are
 /// still damaged are seen several times a minute.
 const REPLACED_AFTER_US: u64 = 60_000_000;
+
+/// Wall time from the start of a node to its first checks, in microseconds.
+const FIRST_AFTER_US: u64 = 60_000_000;
+
+/// When a check is due: soon after the start, so that a node that restarts daily misses none, and
+/// then at an interval of wall time.
+pub struct Schedule {
+    due_us: u64,
+    every_us: u64,
+}
+
+impl Schedule {
+    pub fn new(now: Timestamp, every_us: u64) -> Self {
+        Self { due_us: now.0 + FIRST_AFTER_US, every_us }
+    }
+
+    /// Whether a check is due. If so, the next interval starts.
+    pub fn take_due(&mut self, now: Timestamp) -> bool {
+        let is_due = now.0 >= self.due_us;
+        let next_us = now.0 + self.every_us;
+        // Clocks that were ahead must not delay the next check.
+        self.due_us = if is_due { next_us } else { self.due_us.min(next_us) };
+        is_due
+    }
+}
 
 /// When each file was last seen damaged.
 #[derive(Default)]
@@ -37,6 +62,14 @@ impl Damage {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn checks_are_due_after_a_minute_and_then_daily_even_if_clocks_were_ahead() {
+        let mut schedule = Schedule::new(Timestamp(0), 24 * 3_600_000_000);
+        let mut minutes = vec![0, 1, 2, 1_440, 1_441, 900_000, 2_000, 3_440];
+        minutes.retain(|minute: &u64| schedule.take_due(Timestamp(minute * 60_000_000)));
+        assert_eq!(minutes, [1, 1_441, 900_000, 3_440]);
+    }
 
     #[test]
     fn a_replaced_file_is_reported_for_a_day_and_a_damaged_one_for_good() {

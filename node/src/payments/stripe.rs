@@ -393,6 +393,10 @@ impl PaymentProvider for StripeProvider {
         events::after(&self.wire, &self.cluster, cursor, since_s, now_s).await
     }
 
+    async fn probe(&self) -> Result<(), NoResponse> {
+        self.wire.probe().await
+    }
+
     fn receive(
         &self,
         body: &[u8],

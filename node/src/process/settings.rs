@@ -34,13 +34,15 @@ pub fn read(path: &Path) -> anyhow::Result<Config> {
 /// mistakes.
 pub fn for_this_machine(sources: &Sources) -> anyhow::Result<Config> {
     let config = sources.config()?;
-    let mut mistakes: Vec<String> = config
-        .files()
-        .into_iter()
-        .filter_map(|(setting, file)| file_error(&config, &setting, file))
-        .collect();
+    let mut mistakes = file_errors(&config);
     mistakes.extend(data_dir_error(&config.data_dir));
     if mistakes.is_empty() { Ok(config) } else { Err(sources.explain(mistakes).into()) }
+}
+
+/// What is wrong with each file that the settings name, and how to correct it. Blocks.
+pub fn file_errors(config: &Config) -> Vec<String> {
+    let files = config.files().into_iter();
+    files.filter_map(|(setting, file)| file_error(config, &setting, file)).collect()
 }
 
 fn file_error(config: &Config, setting: &str, file: &Path) -> Option<String> {

@@ -9,7 +9,7 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry};
 
-use super::stderr;
+use super::{panics, stderr};
 
 const USUAL: &str = "warn,boxoffice=info,boxoffice_node=info,boxoffice_sandbox=info,\
                      boxoffice_api=info,boxoffice_raft=info,boxoffice_search=info,\
@@ -22,6 +22,7 @@ pub type Exporter = Box<dyn Layer<Registry> + Send + Sync>;
 /// blocks or fails from then on.
 pub fn start(exporter: Option<Exporter>) {
     std::panic::set_hook(Box::new(|panic| {
+        panics::record(panic.location().map(ToString::to_string).unwrap_or_default());
         let thread = std::thread::current();
         let backtrace = Backtrace::capture();
         stderr::print(&format!("thread '{}' {panic}", thread.name().unwrap_or_default()));
@@ -32,6 +33,7 @@ pub fn start(exporter: Option<Exporter>) {
     critical::enable(|reason| {
         tracing::error!(reason, "aborting");
         stderr::flush();
+        panics::save();
     });
     let filter = |said: &str| EnvFilter::try_new(format!("{},{said}", boxoffice_raft::LOG_FILTER));
     let said = std::env::var("BOXOFFICE_LOG").ok().and_then(|said| filter(&said).ok());

@@ -4,6 +4,7 @@
 mod after_restore;
 pub mod after_restore_worker;
 pub mod checks_worker;
+mod damage;
 mod invariants;
 mod jobs;
 pub mod jobs_worker;
@@ -33,6 +34,8 @@ pub struct State {
     secret: [u8; 32],
     /// The result of the last check of each group.
     broken: Mutex<BTreeMap<GroupId, Vec<Violation>>>,
+    /// The newest backup that this node has found damaged.
+    damage: Mutex<Option<damage::Found>>,
 }
 
 impl State {
@@ -43,7 +46,13 @@ impl State {
             status: Arc::default(),
             secret: fingerprint(secret),
             broken: Mutex::default(),
+            damage: Mutex::default(),
         }
+    }
+
+    /// Whether this is the secret that the node was started with.
+    pub fn has_secret(&self, secret: &[u8; 32]) -> bool {
+        fingerprint(secret) == self.secret
     }
 
     /// Opens the directory or bucket with the backups.

@@ -10,6 +10,7 @@ pub mod members;
 pub mod members_worker;
 mod metrics;
 mod new_replicas;
+mod outcomes;
 mod problems;
 pub mod readiness;
 pub mod registry;
@@ -37,7 +38,10 @@ pub struct State {
     /// What the current membership change waits for, on the leader of the catalog.
     settling: Mutex<Option<String>>,
     damage: Mutex<Damage>,
+    /// For the daily check of the files that it names.
+    config: Config,
     alerts: alerts_worker::State,
+    outcomes: outcomes::State,
 }
 
 impl State {
@@ -54,7 +58,9 @@ impl State {
             shared_files,
             settling: Mutex::default(),
             damage: Mutex::default(),
+            config: config.clone(),
             alerts: alerts_worker::State::new(config),
+            outcomes: outcomes::State::default(),
         }
     }
 

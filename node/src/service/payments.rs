@@ -7,9 +7,11 @@ mod exchange;
 mod metrics;
 mod options;
 pub mod orders;
+mod outcomes;
 mod pay;
 pub mod provider_reports;
 pub mod provider_reports_worker;
+pub mod reachability_worker;
 pub mod reconcile;
 pub mod reconcile_worker;
 pub mod records;
@@ -22,6 +24,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::Context;
 use boxoffice_api::cache::Cache;
+use boxoffice_api::outcomes::Outcomes;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::ids::AttemptId;
@@ -31,7 +34,9 @@ use tokio::sync::Mutex;
 use super::Service;
 use super::base::context::context_of_system;
 use crate::payments::health::EventStats;
+use crate::payments::observed::ObservedProvider;
 use crate::payments::pacer::{GlobalLimiter, Pacer};
+use crate::payments::reachability::Reachability;
 use crate::payments::{NoResponse, PaymentProvider, Payments};
 
 /// How long a node waits for a reservation from the catalog's leader. After that, it paces by
@@ -44,7 +49,9 @@ pub const UNDECIDED: &str = "the provider is still processing it, or repeats an 
 pub struct State {
     provider: Arc<dyn PaymentProvider>,
     pacer: Arc<Pacer>,
+    reachability: Arc<Reachability>,
     event_stats: EventStats,
+    outcomes: Outcomes,
     /// The attempts that this node is authorizing; see `calls.rs`.
     calls: parking_lot::Mutex<BTreeSet<AttemptId>>,
     /// When the provider was last asked about each attempt at a bank. Locked while it is asked; see
@@ -57,10 +64,14 @@ pub struct State {
 
 impl State {
     pub fn new(provider: Arc<dyn PaymentProvider>, pacer: Arc<Pacer>, config: &Payment) -> Self {
+        let reachability = Arc::new(Reachability::default());
+        let observed = ObservedProvider { inner: provider, reachability: reachability.clone() };
         Self {
-            provider,
+            provider: Arc::new(observed),
             pacer,
+            reachability,
             event_stats: EventStats::default(),
+            outcomes: Outcomes::default(),
             calls: Default::default(),
             bank_checks: Cache::new(bank::CHECKS_MAX),
             bank_time_ms: config.bank_time_ms(),

@@ -50,18 +50,47 @@ pub fn write_checked(disk: &dyn Disk, dir: &Path, name: &str, bytes: &[u8]) -> i
     disk.sync_dir(dir)
 }
 
-/// Verifies a file of [`write_checked`], if it exists, and calls `rewrite` if it is damaged.
-/// Returns its path in that case.
+/// A small file or a folder that was found damaged or missing.
+pub struct Damaged {
+    pub path: PathBuf,
+    pub is_replaced: bool,
+}
+
+/// Verifies a file of [`write_checked`], and calls `rewrite` if it is damaged or missing.
 pub fn scrub_checked(
     disk: &dyn Disk,
-    path: PathBuf,
+    dir: &Path,
+    name: &str,
     rewrite: impl FnOnce() -> io::Result<()>,
-) -> Option<PathBuf> {
-    let error =
-        read_checked(disk, &path).err().filter(|error| error.kind() != ErrorKind::NotFound)?;
+) -> Option<Damaged> {
+    let path = dir.join(name);
+    let error = read_checked(disk, &path).err()?;
     tracing::error!(file = %path.display(), %error, "file damaged, writing it again");
-    if let Err(error) = rewrite() {
+    Some(replace(disk, dir, path, rewrite))
+}
+
+/// Creates the folders of the log and the snapshots if they are missing, so that their files can be
+/// replaced.
+pub fn scrub_folders(disk: &dyn Disk, dir: &Path) -> Vec<Damaged> {
+    let missing = [log_dir(dir), snapshot_dir(dir)].into_iter().filter(|path| !disk.exists(path));
+    missing.map(|path| replace(disk, dir, path.clone(), || disk.create_dir_all(&path))).collect()
+}
+
+/// Writes nothing to a directory that has lost both its identity and its log. It may be an empty
+/// mount point, and with an identity, the next start would take it for this node's data.
+fn replace(
+    disk: &dyn Disk,
+    dir: &Path,
+    path: PathBuf,
+    write: impl FnOnce() -> io::Result<()>,
+) -> Damaged {
+    let written = if is_claimed(disk, dir) {
+        write()
+    } else {
+        Err(io::Error::other("the data directory was emptied, or its disk is not mounted"))
+    };
+    if let Err(error) = &written {
         tracing::error!(file = %path.display(), %error, "failed to replace a damaged file");
     }
-    Some(path)
+    Damaged { path, is_replaced: written.is_ok() }
 }

@@ -18,7 +18,6 @@ use super::adapter::Raft;
 use super::core::GroupCore;
 use super::queue::{BatchMax, BatchSlot, Committed, Drained, Outcome, Pending};
 use crate::codec::encode_batch;
-use crate::env::Lane;
 use crate::error::ProposeError;
 use crate::peers::CallError;
 use crate::proto::{self, forward_outcome, refused::Reason, reply, request};
@@ -271,7 +270,7 @@ fn forward(core: &Arc<GroupCore>, leader: u64, commands: Vec<Pending>, slot: Bat
             commands: forwarded,
             after_us: core.time.observed_us(),
         });
-        let response = core.peers.call(leader, core.id.0, Lane::Data, body, timeout).await;
+        let response = core.call_leader(leader, body, timeout).await;
         complete_forward(flight, response);
     });
 }

@@ -11,7 +11,7 @@ use openraft::async_runtime::WatchReceiver;
 use parking_lot::{Mutex, RwLock};
 use tokio::runtime::Handle;
 use tokio::sync::watch;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 
 use super::adapter::GroupContext;
 use super::adapter::Raft;
@@ -19,13 +19,13 @@ use super::freshness::{Freshness, Report};
 use super::progress::Progress;
 use super::queue::Queue;
 use super::readers::ReadRounds;
+use crate::env::Lane;
 use crate::histogram::Meter;
 use crate::log::{GroupLog, Log};
 use crate::options::Tuning;
 use crate::peers::synced::SyncedGroup;
-use crate::peers::{PeerClient, refusal};
-use crate::proto;
-use crate::proto::refused::Reason;
+use crate::peers::{CallError, PeerClient, refusal};
+use crate::proto::{self, refused::Reason, reply, request};
 use crate::snapshot::store::{IncomingSnapshot, Store};
 use crate::time::ClusterTime;
 use crate::types::{entry_id, vote};
@@ -78,8 +78,15 @@ pub struct GroupCore {
     pub has_halted_for_all: AtomicBool,
     /// Whether the group has halted here, and the machine has the state of the last good entry.
     pub is_rolled_back: AtomicBool,
+    /// Milliseconds since a leader's last message, counted only while this node runs. So a pause
+    /// of this node is not mistaken for silence.
+    pub silence_ms: AtomicU64,
+    /// See [`Self::set_silenced`].
+    is_silenced: AtomicBool,
     raft: RwLock<Option<Raft>>,
     leadership: watch::Sender<Leadership>,
+    /// The last term in which this node was elected.
+    led_term: AtomicU64,
     led_since: Mutex<Instant>,
     freshness: Freshness,
     /// When the current core was opened.
@@ -115,6 +122,7 @@ impl GroupCore {
     /// The running core, or the refusal for a peer while the group does not run here.
     pub fn running(&self) -> Result<Raft, proto::Refused> {
         self.raft()
+            .filter(|_| !self.is_silenced())
             .ok_or_else(|| refusal(Reason::NotReady, "the group is not running on this node"))
     }
 
@@ -144,8 +152,11 @@ impl GroupCore {
             followers_applied: Mutex::default(),
             has_halted_for_all: AtomicBool::new(false),
             is_rolled_back: AtomicBool::new(false),
+            silence_ms: AtomicU64::new(0),
+            is_silenced: AtomicBool::new(false),
             raft: RwLock::new(None),
             leadership: watch::Sender::new(Leadership::default()),
+            led_term: AtomicU64::new(0),
             led_since: Mutex::new(Instant::now()),
             freshness: Freshness::default(),
             opened: Mutex::new(Instant::now()),
@@ -335,13 +346,54 @@ impl GroupCore {
         self.set_leadership(Leadership { term, leader: None, is_leader: false });
     }
 
-    fn set_leadership(&self, new: Leadership) {
+    /// While silenced, the group neither sends nor answers calls of Raft, and knows no leader.
+    pub fn set_silenced(&self, is_silenced: bool) {
+        if self.is_silenced.swap(is_silenced, Relaxed) != is_silenced && is_silenced {
+            self.forget_leader();
+        }
+    }
+
+    pub fn is_silenced(&self) -> bool {
+        self.is_silenced.load(Relaxed)
+    }
+
+    /// Completes when a call to this leader that begins now is no longer worth waiting for, because
+    /// another leader is known. That takes at least an election timeout: a leader that has handed
+    /// over still responds, and only its response says that a write was not executed.
+    pub async fn leader_replaced(&self, leader: NodeId) {
+        sleep(Duration::from_millis(self.tuning.election_min_ms)).await;
+        let is_replaced = |now: &Leadership| now.leader.is_some_and(|known| known != leader);
+        // The sender is a field of `self`, so this cannot fail.
+        let _ = self.watch_leadership().wait_for(is_replaced).await;
+    }
+
+    /// Calls the leader. The call is `Lost` once that [is replaced](Self::leader_replaced).
+    pub async fn call_leader(
+        &self,
+        leader: u64,
+        body: request::Body,
+        time_limit: Duration,
+    ) -> Result<reply::Body, CallError> {
+        tokio::select! {
+            biased;
+            response = self.peers.call(leader, self.id.0, Lane::Data, body, time_limit) => response,
+            () = self.leader_replaced(NodeId(leader)) => {
+                Err(CallError::Lost("another node leads the group now".to_owned()))
+            }
+        }
+    }
+
+    fn set_leadership(&self, mut new: Leadership) {
         let changed = self.leadership.send_if_modified(|old| {
+            if self.is_silenced() {
+                new = Leadership { term: new.term, ..Leadership::default() };
+            }
             let changed = *old != new;
             if new.leader.is_some() && (old.leader, old.term) != (new.leader, new.term) {
                 self.leader_changes.fetch_add(1, Relaxed);
+                self.silence_ms.store(0, Relaxed);
             }
-            if new.is_leader && (!old.is_leader || old.term != new.term) {
+            if new.is_leader && self.led_term.swap(new.term, Relaxed) != new.term {
                 // A quorum has just voted for this node.
                 self.note_report(Report { confirmed: Instant::now(), committed: None });
             }

@@ -18,7 +18,6 @@ use tokio::time::timeout;
 use super::Group;
 use super::adapter::Raft;
 use super::core::GroupCore;
-use crate::env::Lane;
 use crate::log::EntryId;
 use crate::peers::{CallError, refusal};
 use crate::proto::{self, refused::Reason, reply, request};
@@ -149,7 +148,7 @@ async fn ask(
     body: request::Body,
 ) -> Result<reply::Body, MembershipError> {
     let leader = leader.filter(|leader| *leader != core.node).ok_or(MembershipError::NoLeader)?;
-    match core.peers.call(leader.0, core.id.0, Lane::Data, body, STEP_MAX).await {
+    match core.call_leader(leader.0, body, STEP_MAX).await {
         Ok(body) => Ok(body),
         Err(CallError::Refused(Reason::Failed, detail)) => Err(MembershipError::Failed(detail)),
         Err(CallError::Refused(..) | CallError::NotSent(_) | CallError::Lost(_)) => {

@@ -97,6 +97,9 @@ impl Connection {
         body: request::Body,
         timeout: Duration,
     ) -> Result<reply::Body, RpcError> {
+        if self.core.is_silenced() {
+            return Err(RPCError::Unreachable(Unreachable::from_string("this node's disk hangs")));
+        }
         self.core
             .peers
             .call(self.target, self.core.id.0, lane, body, timeout)

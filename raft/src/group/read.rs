@@ -12,7 +12,6 @@ use tokio::time::{Instant, timeout};
 
 use super::core::GroupCore;
 use super::readers::{ReadPoint, Reader};
-use crate::env::Lane;
 use crate::error::ReadError;
 use crate::proto::{self, reply, request};
 
@@ -88,7 +87,7 @@ async fn ask_leader(core: &Arc<GroupCore>, leader: u64, readers: &[Reader]) -> R
     let named = readers.iter().map(|reader| reader.request).filter(|request| !request.is_none());
     let requests = named.take(READERS_NAMED_MAX).flat_map(|request| request.halves()).collect();
     let body = request::Body::ReadIndex(proto::ReadIndex { requests });
-    match core.peers.call(leader, core.id.0, Lane::Data, body, ROUND_MAX).await {
+    match core.call_leader(leader, body, ROUND_MAX).await {
         Ok(reply::Body::ReadPoint(point)) => Ok(point.index),
         Ok(_) | Err(_) => Err(ReadError::NoLeader),
     }

@@ -54,6 +54,8 @@ pub struct GroupStatus {
     pub membership: EntryId,
     /// The voters, according to this node's log.
     pub voters: Vec<NodeId>,
+    /// Those of them that an unfinished change adds or removes.
+    pub pending_voters: Vec<NodeId>,
     /// Members without a vote.
     pub learners: Vec<NodeId>,
     /// Whether the voters are being changed. Two sets of voters then have to agree.
@@ -139,6 +141,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         term: core.leadership().term,
         membership: EntryId::default(),
         voters: Vec::new(),
+        pending_voters: Vec::new(),
         learners: Vec::new(),
         is_joint: false,
         last_index: state.last.map_or(0, |last| last.index),
@@ -175,6 +178,9 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
     let membership = metrics.membership_config.membership();
     status.voters =
         membership.voter_ids().collect::<BTreeSet<_>>().into_iter().map(NodeId).collect();
+    let committed = metrics.committed_membership_config.membership().get_joint_config();
+    let is_pending = |node: &NodeId| committed.iter().any(|voters| !voters.contains(&node.0));
+    status.pending_voters = status.voters.iter().copied().filter(is_pending).collect();
     status.learners = membership.non_write_voter_ids().map(NodeId).collect();
     status.membership =
         metrics.membership_config.log_id().as_ref().map(entry_id).unwrap_or_default();

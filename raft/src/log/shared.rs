@@ -7,6 +7,7 @@ use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::time::Duration;
 
 use parking_lot::{Condvar, Mutex, RwLock};
 use tokio::sync::Notify;
@@ -106,6 +107,8 @@ struct Queue {
     bytes: usize,
     /// Why the log accepts no more operations.
     shut: Option<LogError>,
+    /// Since when the writer has had work without completing a step.
+    busy_since: Option<Instant>,
 }
 
 pub(super) struct Shared {
@@ -117,8 +120,6 @@ pub(super) struct Shared {
     queue: Mutex<Queue>,
     /// Size of the queued payload and its overhead, readable without the lock.
     queued_bytes: AtomicU64,
-    /// When the current step of the writer began.
-    step_began: Mutex<Option<Instant>>,
     /// Wakes the writer.
     pub work: Notify,
     /// Whether the writer will look at the queue within `LogOptions::held`, by itself.
@@ -163,7 +164,6 @@ impl Shared {
             groups: RwLock::default(),
             queue: Mutex::default(),
             queued_bytes: AtomicU64::new(0),
-            step_began: Mutex::default(),
             work: Notify::new(),
             has_timer: AtomicBool::new(false),
             preallocate: Notify::new(),
@@ -217,6 +217,7 @@ impl Shared {
         // Read under the lock, which the writer takes after it has cleared this.
         let can_wait = matches!(op.kind, OpKind::Committed { .. }) && self.has_timer.load(Relaxed);
         queue.ops.push_back(op);
+        queue.busy_since.get_or_insert_with(Instant::now);
         drop(queue);
         if !can_wait {
             self.work.notify_one();
@@ -295,20 +296,22 @@ impl Shared {
 
     /// Runs a step of the writer, which blocks on the disk.
     pub fn in_step<T>(&self, step: impl FnOnce() -> T) -> T {
-        *self.step_began.lock() = Some(Instant::now());
+        self.queue.lock().busy_since = Some(Instant::now());
         let done = step();
-        *self.step_began.lock() = None;
+        let mut queue = self.queue.lock();
+        queue.busy_since = (!queue.ops.is_empty()).then(Instant::now);
         done
     }
 
-    fn is_stalled(&self) -> bool {
-        self.step_began.lock().is_some_and(|began| began.elapsed() > self.options.stalled_after)
+    pub fn stalled_for(&self) -> Duration {
+        self.queue.lock().busy_since.map_or(Duration::ZERO, |since| since.elapsed())
     }
 
     /// Whether the log accepts new proposals, see [`Log::writable`](super::Log::writable).
     pub fn writable(&self) -> bool {
         let is_long = self.queued_bytes.load(Relaxed) > self.options.queue_bytes as u64;
-        !self.is_full() && !is_long && !self.is_stalled() && self.close_reason().is_none()
+        let is_stalled = self.stalled_for() > self.options.stalled_after;
+        !self.is_full() && !is_long && !is_stalled && self.close_reason().is_none()
     }
 
     /// Counters and sizes.

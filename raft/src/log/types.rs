@@ -181,7 +181,7 @@ pub enum LogError {
         "log damaged in segment {segment} at byte {offset}: {detail}; groups with state here: \
          {groups:?}. The node must not continue with an incomplete log, because it may have \
          forgotten a vote: restore the undamaged file, or replace the node with `boxoffice cluster \
-         remove` and `boxoffice cluster add`"
+         replace`"
     )]
     Damaged {
         /// Number of the segment; its file is `<number as 16 hex digits>.log`.

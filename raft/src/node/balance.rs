@@ -1,13 +1,16 @@
-//! Balances leaders over the nodes, and moves them off a node whose disk is full. There is one
-//! transfer at a time. Balancing pauses while any node is unhealthy or the target is slow, and
-//! after a failure.
+//! Moves leaders off this node if others are fitter, and otherwise balances them over the nodes.
+//! Balancing makes one transfer at a time. It pauses while a data node is down, while the target
+//! is slow or was recently unfit, and after a failure.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::NodeId;
+use futures::future::join_all;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 
+use super::standings::Standings;
+use crate::error::TransferError;
 use crate::group::Group;
 use crate::group::core::GroupCore;
 use crate::log::Log;
@@ -18,8 +21,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const BACKOFF_MAX: Duration = Duration::from_secs(60);
 const ALIVE: Duration = Duration::from_millis(2500);
 
-/// Runs until the node stops. A `spread_after` of zero disables balancing, but not the moves off a
-/// full disk.
+/// Runs until the node stops. A `spread_after` of zero disables balancing, but an unfit node
+/// still yields.
 pub async fn run(
     groups: Vec<Arc<GroupCore>>,
     peers: Arc<PeerClient>,
@@ -30,30 +33,53 @@ pub async fn run(
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut backoff = POLL_INTERVAL;
     let mut next_at = Instant::now();
-    loop {
+    let mut standings = Standings::default();
+    for round in 0.. {
         ticks.tick().await;
-        if log.writable() && Instant::now() < next_at {
-            continue;
-        }
-        let hand_over = if log.writable() {
-            first_misplaced_group(&groups, &peers, spread_after)
-        } else {
-            group_to_hand_over(&groups, &peers)
-        };
-        let Some((core, to)) = hand_over else { continue };
-        let group = Group { core: core.clone() };
-        match group.transfer_leader(NodeId(to)).await {
-            Ok(()) => {
+        let book = peers.book().current();
+        let mut ranks = peers.fitness(&log);
+        ranks.retain(|node, _| !book.is_front(*node));
+        standings.update(peers.identity().node, &ranks);
+        // A log that refuses entries cannot wait.
+        hand_over(&groups, round, |voter| !log.writable() || standings.yields_to(voter)).await;
+
+        if Instant::now() >= next_at
+            && let Some((core, to)) = first_misplaced_group(&groups, &peers, spread_after)
+            && standings.is_trusted(NodeId(to))
+        {
+            if transfer(core, to).await.is_ok() {
                 backoff = POLL_INTERVAL;
-                tracing::info!(group = %core.id, to, "leadership transferred");
-            }
-            Err(error) => {
+            } else {
                 backoff = BACKOFF_MAX.min(backoff * 2);
                 next_at = Instant::now() + backoff;
-                tracing::info!(group = %core.id, to, %error, "leadership transfer failed");
             }
         }
     }
+}
+
+/// Transfers the groups that this node leads to eligible voters, all at once, so that one that
+/// fails delays no other. Each `round` tries another of the equally fit voters.
+pub async fn hand_over(
+    groups: &[Arc<GroupCore>],
+    round: usize,
+    is_eligible: impl Fn(NodeId) -> bool,
+) {
+    let mut transfers = Vec::new();
+    for core in groups.iter().filter(|core| core.leadership().is_leader) {
+        let successors = successors(core, &is_eligible);
+        let turn = (core.id.0 as usize + round) % successors.len().max(1);
+        transfers.extend(successors.get(turn).map(|to| transfer(core, *to)));
+    }
+    join_all(transfers).await;
+}
+
+async fn transfer(core: &Arc<GroupCore>, to: u64) -> Result<(), TransferError> {
+    let result = Group { core: core.clone() }.transfer_leader(NodeId(to)).await;
+    match &result {
+        Ok(()) => tracing::info!(group = %core.id, to, "leadership transferred"),
+        Err(error) => tracing::info!(group = %core.id, to, %error, "leadership transfer failed"),
+    }
+    result
 }
 
 /// The first group of the cluster that is not led by its preferred leader, and that leader. `None`
@@ -66,8 +92,9 @@ fn first_misplaced_group<'a>(
 ) -> Option<(&'a Arc<GroupCore>, u64)> {
     if spread_after.is_zero()
         || peers
-            .others()
-            .any(|peer| peers.health(peer, ALIVE).is_none_or(|health| !health.writable))
+            .other_data_nodes()
+            .into_iter()
+            .any(|peer| peers.health(peer.0, ALIVE).is_none_or(|health| !health.writable))
     {
         return None;
     }
@@ -86,14 +113,20 @@ fn first_misplaced_group<'a>(
         .then_some((first, wanted))
 }
 
-/// A group that this node leads, and a voter with room on its disk that can take it over. For a
-/// node whose own disk is full. Nodes with a full disk do not vote. So if too many of them have
-/// one, the group stays here, or it would have no leader at all.
-pub fn group_to_hand_over<'a>(
-    groups: &'a [Arc<GroupCore>],
-    peers: &PeerClient,
-) -> Option<(&'a Arc<GroupCore>, u64)> {
-    let takes = |peer: &u64| peers.health(*peer, ALIVE).is_some_and(|health| health.writable);
-    let led = groups.iter().filter(|core| core.leadership().is_leader && core.has_room());
-    led.filter_map(|core| Some((core, core.voters().into_iter().find(takes)?))).next()
+/// The fittest of the eligible voters that can take a group over. Nodes that cannot write do not
+/// vote. So if there are too many of them, the group stays here, or it would have no leader at all.
+pub fn successors(core: &GroupCore, is_eligible: impl Fn(NodeId) -> bool) -> Vec<u64> {
+    let voters = core.voters();
+    let health = |voter: &u64| Some((*voter, core.peers.health(*voter, ALIVE)?));
+    let mut able: Vec<_> = voters.iter().filter_map(health).collect();
+    able.retain(|(_, health)| health.can_write());
+    if able.len() + usize::from(core.peers.own_fitness(&core.log).is_writable) <= voters.len() / 2 {
+        return Vec::new();
+    }
+
+    able.retain(|(voter, _)| is_eligible(NodeId(*voter)));
+    let ranks: Vec<_> = able.iter().filter_map(|(_, health)| health.fitness).collect();
+    let is_exceeded = |rank| ranks.iter().any(|other| other.exceeds(rank));
+    able.retain(|(_, health)| !health.fitness.is_some_and(is_exceeded));
+    core.peers.without_slow(able.into_iter().map(|(voter, _)| voter).collect())
 }

@@ -1,16 +1,18 @@
-//! Replaces a leader whose process has died, without waiting for the election timeout.
+//! Replaces a leader that has died or gone silent, without waiting for its lease to expire.
 //!
-//! A follower whose connections to the leader are refused ends its own lease, and asks for
-//! pre-votes. It wins only if a majority has seen the same, so one mistaken follower changes
-//! nothing. Safety does not depend on the lease, because every read asks a quorum.
+//! A follower that suspects the leader ends its own lease, and asks for pre-votes. It wins only if
+//! a majority suspects the same, so one mistaken follower changes nothing. Safety does not depend
+//! on the lease, because every read asks a quorum.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver;
 use openraft::raft::TransferLeaderRequest;
-use tokio::time::{Instant, sleep};
+use tokio::sync::Notify;
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep};
 
 use crate::group::core::GroupCore;
 use crate::types::RaftVote;
@@ -23,23 +25,52 @@ const STAGGER: Duration = Duration::from_millis(50);
 /// each election, so that a slow disk gets enough.
 const ELECTION_TIME: Duration = Duration::from_millis(300);
 
+/// The resolution with which silence is measured.
+const TICK_MS: u64 = 50;
+
 /// Runs until the node stops.
 pub async fn run(groups: Vec<Arc<GroupCore>>) {
-    join_all(groups.iter().map(|core| watch_leader(core))).await;
+    let suspicion = Notify::new();
+    let watchers = join_all(groups.iter().map(|core| watch_leader(core, &suspicion)));
+    tokio::join!(measure_silence(&groups, &suspicion), watchers);
+}
+
+async fn measure_silence(groups: &[Arc<GroupCore>], suspicion: &Notify) {
+    let mut ticks = interval(Duration::from_millis(TICK_MS));
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        ticks.tick().await;
+        for core in groups {
+            let silence_ms = core.silence_ms.fetch_add(TICK_MS, Relaxed);
+            // Later, openraft's own timeout has taken over.
+            let is_recent = silence_ms < core.tuning.election_min_ms + core.tuning.election_max_ms;
+            if is_recent && followed_leader(core).is_some_and(|leader| is_suspect(core, leader)) {
+                suspicion.notify_waiters();
+            }
+        }
+    }
+}
+
+fn followed_leader(core: &GroupCore) -> Option<u64> {
+    core.leadership().leader.filter(|leader| *leader != core.node).map(|leader| leader.0)
+}
+
+/// Whether a leader refuses connections, is silent, or has lost its quorum by its own fault. In
+/// the last case, its heartbeats may still arrive and would keep the lease alive for ever.
+fn is_suspect(core: &GroupCore, leader: u64) -> bool {
+    core.peers.is_refusing(leader)
+        || core.silence_ms.load(Relaxed) > core.tuning.election_min_ms
+        || (core.has_lost_quorum() && core.peers.is_cut_off(leader))
 }
 
 /// Whether this node must deny a pre-vote. openraft does not renew a lease that was ended, so a
 /// follower that was mistaken once would otherwise support every later candidate of this term.
 pub fn follows_live_leader(core: &GroupCore) -> bool {
-    let leadership = core.leadership();
-    let timeout = Duration::from_millis(core.tuning.election_min_ms);
-    let is_reachable = !leadership.is_leader
-        && leadership.leader.is_some_and(|leader| !core.peers.is_refusing(leader.0));
-    is_reachable && core.contact_age().is_some_and(|age| age < timeout)
+    followed_leader(core).is_some_and(|leader| !is_suspect(core, leader))
 }
 
 /// The last messages of a dead node can arrive after its first refusal, so either may come first.
-async fn watch_leader(core: &GroupCore) -> Option<()> {
+async fn watch_leader(core: &GroupCore, suspicion: &Notify) -> Option<()> {
     let mut refusing = core.peers.refusing();
     let mut leadership = core.watch_leadership();
     loop {
@@ -47,33 +78,37 @@ async fn watch_leader(core: &GroupCore) -> Option<()> {
             biased;
             changed = refusing.changed() => changed.ok()?,
             changed = leadership.changed() => changed.ok()?,
+            () = suspicion.notified() => {}
         }
         replace_leader(core).await;
     }
 }
 
-/// Stands for election if the leader or candidate that has this node's vote refuses connections.
+/// Stands for election if this node voted for a suspect leader, or for a candidate that has died.
 /// Goes on until the ordinary timeout takes over, also after an election: a late candidate can
 /// depose the winner, and then lack the entries to win itself.
 async fn replace_leader(core: &GroupCore) -> Option<()> {
     let raft = core.raft()?;
     let metrics = raft.server_metrics();
     let current_vote = || metrics.borrow_watched().vote;
-    let is_dead = |vote: RaftVote| core.peers.is_refusing(vote.leader_id.node_id);
-    if !is_dead(current_vote()) {
+    let is_dead = |vote: RaftVote| match vote.leader_id.node_id {
+        leader if vote.committed && leader != core.node.0 => is_suspect(core, leader),
+        candidate => core.peers.is_refusing(candidate),
+    };
+    let mut before = current_vote();
+    if !is_dead(before) {
         return None;
     }
 
     // Groups start with different voters, so that the new leaders are spread.
-    let voters: Vec<u64> =
-        core.voters().into_iter().filter(|voter| !core.peers.is_refusing(*voter)).collect();
+    let mut voters = core.voters();
+    voters.retain(|voter| *voter != before.leader_id.node_id && !core.peers.is_refusing(*voter));
     let position = voters.iter().position(|voter| *voter == core.node.0)?;
     let turn = (position + core.id.0 as usize) % voters.len();
 
     let until = Instant::now() + Duration::from_millis(core.tuning.election_max_ms);
     let mut pause = FIRST_PAUSE + STAGGER * turn as u32;
     let mut election_time = ELECTION_TIME;
-    let mut before = current_vote();
     while Instant::now() < until {
         if is_dead(before) {
             // A transfer to another node only ends the lease.

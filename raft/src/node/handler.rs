@@ -70,6 +70,8 @@ impl Handler {
             return Err(refusal(Reason::Other, "unknown kind of request"));
         };
         if let request::Body::Ping(ping) = &body {
+            self.peers.record_ping_from(request.from);
+            let fitness = self.peers.own_fitness(&self.log);
             // A node that was away for long may not know the address of the current leader.
             let book = self.peers.book().current();
             let book = (book.revision > ping.revision).then(|| (&*book).into());
@@ -78,6 +80,7 @@ impl Handler {
                 cluster_us: self.time.agreed_us(),
                 writable: self.log.writable(),
                 has_slow_disk: self.peers.has_slow_disk.load(Relaxed),
+                fitness: Some(fitness.into()),
                 replicas: self.groups.values().map(|core| halts::state_of(core)).collect(),
                 book,
                 introduction: Some(self.peers.introduction()),
@@ -129,6 +132,9 @@ impl Handler {
     }
 
     async fn append(&self, core: &GroupCore, append: proto::Append) -> HandlerResult {
+        if append.vote.is_some_and(|vote| vote.term >= core.leadership().term) {
+            core.silence_ms.store(0, Relaxed);
+        }
         if !append.entries.is_empty() && !self.log.writable() {
             return Err(refusal(Reason::DiskFull, "the disk is full"));
         }

@@ -14,6 +14,7 @@ use tokio::sync::{Notify, Semaphore};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, timeout};
 use tracing::Span;
 
+use super::stall;
 use crate::blocking::blocking;
 use crate::env::Lane;
 use crate::group::adapter::Raft;
@@ -158,7 +159,8 @@ pub async fn watch_disk(peers: Arc<PeerClient>, log: Log) {
         sleep(PING_EVERY).await;
         let after = log.stats().fsync;
         let mean_us = (after.sum_us - before.sum_us).checked_div(after.count() - before.count());
-        peers.has_slow_disk.store(mean_us > Some(SLOW_SYNC_US), Relaxed);
+        let is_slow = mean_us > Some(SLOW_SYNC_US) || log.stalled_for() > PING_EVERY;
+        peers.has_slow_disk.store(is_slow, Relaxed);
     }
 }
 
@@ -179,6 +181,7 @@ pub async fn heartbeat(groups: Vec<Arc<GroupCore>>, every: Duration) {
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         ticks.tick().await;
+        stall::check(&groups);
         let led = groups.iter().filter(|core| core.leadership().is_leader);
         let beats = led
             .filter_map(|core| core.raft())

@@ -1,4 +1,4 @@
-//! Rereads the files of a running node, and replaces those that are damaged.
+//! Rereads the files of a running node, and replaces those that are damaged or missing.
 
 use std::path::PathBuf;
 
@@ -10,8 +10,14 @@ impl RaftNode {
     pub fn scrub(&self, pace: &mut dyn FnMut(usize)) {
         let inner = &self.inner;
         let peers = &inner.peers;
-        let small = [peers.identity().scrub(), peers.book().scrub(), peers.records().scrub()];
-        inner.running.damaged.lock().extend(small.into_iter().flatten());
+        let mut found = peers.identity().scrub();
+        found.extend(peers.book().scrub());
+        found.extend(peers.records().scrub());
+        let mut damaged = inner.running.damaged.lock();
+        damaged.retain(|earlier| earlier.is_replaced);
+        damaged.extend(found);
+        drop(damaged);
+
         inner.groups.values().for_each(|core| core.snapshots.scrub(pace));
         inner.log.scrub(pace);
     }
@@ -20,7 +26,11 @@ impl RaftNode {
     /// call.
     pub fn take_damaged_files(&self) -> Vec<PathBuf> {
         let inner = &self.inner;
-        let mut paths = std::mem::take(&mut *inner.running.damaged.lock());
+        let mut small = inner.running.damaged.lock();
+        let mut paths: Vec<PathBuf> = small.iter().map(|one| one.path.clone()).collect();
+        small.retain(|one| !one.is_replaced);
+        drop(small);
+
         paths.extend(inner.groups.values().flat_map(|core| core.snapshots.take_damaged()));
         paths.extend(inner.log.take_damaged());
         paths

@@ -10,11 +10,11 @@ use std::sync::Arc;
 
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
 use prost::Message;
 
 use crate::disk::Disk;
-use crate::disk::files::{is_claimed, read_checked, scrub_checked, write_checked};
+use crate::disk::files::{Damaged, is_claimed, read_checked, scrub_checked, write_checked};
 use crate::proto;
 
 const BOOK_FILE: &str = "peers";
@@ -176,6 +176,9 @@ pub struct StoredAddressBook {
     /// an operator can move nodes to other addresses while there is no quorum.
     given: BTreeMap<NodeId, String>,
     book: RwLock<Arc<AddressBook>>,
+    /// Whether the file must exist. Held while it is written, so that readers of `book` never wait
+    /// for the disk.
+    is_stored: Mutex<bool>,
 }
 
 impl StoredAddressBook {
@@ -190,11 +193,10 @@ impl StoredAddressBook {
         configured: AddressBook,
     ) -> io::Result<Self> {
         let given = configured.members.clone();
-        let book = RwLock::new(Arc::new(corrected(
-            read(disk.as_ref(), dir, cluster)?.unwrap_or(configured),
-            &given,
-        )));
-        Ok(Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), given, book })
+        let stored = read(disk.as_ref(), dir, cluster)?;
+        let is_stored = Mutex::new(stored.is_some());
+        let book = RwLock::new(Arc::new(corrected(stored.unwrap_or(configured), &given)));
+        Ok(Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), given, book, is_stored })
     }
 
     /// The current book.
@@ -203,9 +205,13 @@ impl StoredAddressBook {
     }
 
     /// See [`scrub_checked`].
-    pub(crate) fn scrub(&self) -> Option<PathBuf> {
-        scrub_checked(self.disk.as_ref(), self.dir.join(BOOK_FILE), || {
-            write(self.disk.as_ref(), &self.dir, &self.cluster, &self.book.write())
+    pub(crate) fn scrub(&self) -> Option<Damaged> {
+        if !*self.is_stored.lock() {
+            return None;
+        }
+        scrub_checked(self.disk.as_ref(), &self.dir, BOOK_FILE, || {
+            let _writing = self.is_stored.lock();
+            write(self.disk.as_ref(), &self.dir, &self.cluster, &self.current())
         })
     }
 
@@ -213,14 +219,16 @@ impl StoredAddressBook {
     /// A failed write is only logged.
     pub fn replace(&self, book: AddressBook) -> bool {
         let book = corrected(book, &self.given);
-        let mut known = self.book.write();
-        if book.revision < known.revision || book.members.is_empty() || **known == book {
+        let mut is_stored = self.is_stored.lock();
+        let known = self.current();
+        if book.revision < known.revision || book.members.is_empty() || *known == book {
             return false;
         }
         if let Err(error) = write(self.disk.as_ref(), &self.dir, &self.cluster, &book) {
             tracing::warn!(%error, "failed to store the address book");
         }
-        *known = Arc::new(book);
+        *is_stored = true;
+        *self.book.write() = Arc::new(book);
         true
     }
 }

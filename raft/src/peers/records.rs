@@ -47,7 +47,7 @@ use tokio::sync::Notify;
 use super::synced::{Synced, from_wire, to_wire};
 use crate::blocking::blocking;
 use crate::disk::Disk;
-use crate::disk::files::{read_checked, scrub_checked, write_checked};
+use crate::disk::files::{Damaged, read_checked, scrub_checked, write_checked};
 use crate::env::Boot;
 use crate::proto;
 
@@ -90,8 +90,8 @@ pub struct PeerRecords {
     dir: PathBuf,
     inline: bool,
     state: Mutex<State>,
-    /// Held while the file is written.
-    writing: Mutex<()>,
+    /// Whether the file must exist. Held while it is written.
+    is_stored: Mutex<bool>,
     unknown: Notify,
 }
 
@@ -108,15 +108,9 @@ impl PeerRecords {
             Err(error) => return Err(error),
         };
         let admitted = records.iter().map(|(node, record)| (*node, record.boot.nonce)).collect();
+        let is_stored = Mutex::new(disk.exists(&dir.join(RECORDS_FILE)));
         let state = Mutex::new(State { records, admitted, ..State::default() });
-        Ok(Self {
-            disk,
-            dir: dir.to_owned(),
-            inline,
-            state,
-            writing: Mutex::new(()),
-            unknown: Notify::new(),
-        })
+        Ok(Self { disk, dir: dir.to_owned(), inline, state, is_stored, unknown: Notify::new() })
     }
 
     /// The start of a node that may take part, if there is one.
@@ -221,15 +215,18 @@ impl PeerRecords {
     }
 
     /// See [`scrub_checked`].
-    pub(crate) fn scrub(&self) -> Option<PathBuf> {
-        scrub_checked(self.disk.as_ref(), self.dir.join(RECORDS_FILE), || {
+    pub(crate) fn scrub(&self) -> Option<Damaged> {
+        if !*self.is_stored.lock() {
+            return None;
+        }
+        scrub_checked(self.disk.as_ref(), &self.dir, RECORDS_FILE, || {
             self.state.lock().changed = true;
             self.write()
         })
     }
 
     fn write(&self) -> io::Result<()> {
-        let _writing = self.writing.lock();
+        let mut is_stored = self.is_stored.lock();
         let bytes = {
             let mut state = self.state.lock();
             if !std::mem::take(&mut state.changed) {
@@ -238,6 +235,7 @@ impl PeerRecords {
             encode(&state.records)
         };
         let written = write_checked(self.disk.as_ref(), &self.dir, RECORDS_FILE, &bytes);
+        *is_stored |= written.is_ok();
         if written.is_err() {
             self.state.lock().changed = true;
         }

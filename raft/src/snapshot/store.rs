@@ -18,7 +18,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{ClusterName, GroupId};
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::time::Instant;
 
 use super::file::{Reader, Writer, verify};
@@ -325,7 +325,7 @@ impl Store {
         {
             tracing::error!(file = %path.display(), %error, "snapshot damaged, replacing it");
             self.damaged.lock().push(path);
-            self.prune(&mut self.kept.lock());
+            self.prune(self.kept.lock());
         }
         verified
     }
@@ -387,6 +387,7 @@ impl Store {
             self.verify_newest()?;
             let mut kept = self.kept.lock();
             let older = (kept.len() == KEPT).then(|| kept.remove(0));
+            drop(kept);
             return older.map_or(Ok(()), |older| self.disk.remove(&self.dir.join(older.name)));
         }
         Err(self.no_room(lacking))
@@ -482,16 +483,21 @@ impl Store {
         kept.retain(|other| other.last != last);
         kept.push(snapshot.clone());
         kept.sort_by_key(|snapshot| snapshot.last);
-        self.prune(&mut kept);
+        self.prune(kept);
         Ok(snapshot)
     }
 
     /// Deletes damaged snapshots other than the newest, and the oldest beyond [`KEPT`].
-    fn prune(&self, kept: &mut Vec<Snapshot>) {
+    fn prune(&self, mut kept: MutexGuard<'_, Vec<Snapshot>>) {
         let damaged =
             |kept: &[Snapshot]| kept.split_last()?.1.iter().position(Snapshot::is_damaged);
-        while let Some(at) = damaged(kept).or((kept.len() > KEPT).then_some(0)) {
-            let old = kept.remove(at);
+        let mut pruned = Vec::new();
+        while let Some(at) = damaged(&kept).or((kept.len() > KEPT).then_some(0)) {
+            pruned.push(kept.remove(at));
+        }
+        // The node's status reads the list, and must not wait for the disk.
+        drop(kept);
+        for old in pruned {
             if let Err(error) = self.disk.remove(&self.dir.join(&old.name)) {
                 tracing::warn!(
                     group = %self.group,

@@ -15,7 +15,9 @@ use parking_lot::Mutex;
 use prost::Message;
 
 use crate::disk::Disk;
-use crate::disk::files::{IDENTITY_FILE, read_checked, scrub_checked, write_checked};
+use crate::disk::files::{
+    Damaged, IDENTITY_FILE, read_checked, scrub_checked, scrub_folders, write_checked,
+};
 use crate::env::{Boot, Random};
 use crate::error::StartError;
 use crate::proto;
@@ -174,12 +176,14 @@ impl Identity {
         self.write(self.founding(), refused.as_deref())
     }
 
-    /// See [`scrub_checked`].
-    pub(crate) fn scrub(&self) -> Option<PathBuf> {
-        scrub_checked(self.disk.as_ref(), self.dir.join(IDENTITY_FILE), || {
+    /// See [`scrub_folders`] and [`scrub_checked`].
+    pub(crate) fn scrub(&self) -> Vec<Damaged> {
+        let mut damaged = scrub_folders(self.disk.as_ref(), &self.dir);
+        damaged.extend(scrub_checked(self.disk.as_ref(), &self.dir, IDENTITY_FILE, || {
             let refused = self.refused.lock();
             self.write(self.founding(), refused.as_deref())
-        })
+        }));
+        damaged
     }
 
     fn write(&self, founding: Option<&Founding>, refused: Option<&str>) -> io::Result<()> {
@@ -330,6 +334,25 @@ mod tests {
             assert_eq!(owner(&RealDisk, dir.path()).err().unwrap().to_string(), expected);
             assert_eq!(read_checked(&RealDisk, &dir.path().join(IDENTITY_FILE)).unwrap(), other);
         }
+    }
+
+    #[test]
+    fn a_deleted_identity_is_written_again_unless_the_log_is_gone_too() {
+        let dir = tempfile::tempdir().unwrap();
+        let identity = claim(dir.path(), "a", 1).unwrap();
+        let replaced = || identity.scrub().iter().map(|one| one.is_replaced).collect::<Vec<_>>();
+        assert_eq!(replaced(), [true, true], "the two folders");
+        assert!(replaced().is_empty());
+
+        let path = dir.path().join(IDENTITY_FILE);
+        std::fs::remove_file(&path).unwrap();
+        assert_eq!(replaced(), [true]);
+        assert_eq!(claim(dir.path(), "a", 1).unwrap().directory, identity.directory);
+
+        std::fs::remove_file(&path).unwrap();
+        std::fs::remove_dir(dir.path().join("log")).unwrap();
+        assert_eq!(replaced(), [false, false]);
+        assert!(!path.exists());
     }
 
     #[test]

@@ -11,7 +11,7 @@ use crate::group::core::GroupCore;
 pub use crate::group::log_store::LogStore;
 pub use crate::group::progress::{Progress, SnapshotEvery};
 pub use crate::group::queue::Proposal;
-pub use crate::node::balance::group_to_hand_over;
+pub use crate::node::balance::successors;
 pub use crate::peers::refusals::Refusals;
 pub use crate::runtime::CriticalTokio;
 pub use crate::snapshot::store::Store;

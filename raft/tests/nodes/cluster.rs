@@ -26,6 +26,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::counter::{Counter, State};
+use super::hanging_disk::HangingDisk;
 
 /// How long a test waits for something that must happen.
 pub const SOON: Duration = Duration::from_secs(60);
@@ -42,6 +43,8 @@ struct WireState {
     cut: BTreeSet<(u64, u64)>,
     /// Connections on which calls arrive but responses are lost, as (from, to).
     deaf: BTreeSet<(u64, u64)>,
+    /// A node whose calls, in both directions, neither arrive nor fail.
+    frozen: Option<u64>,
     /// Calls that match are never sent.
     refuse: Option<fn(&proto::Request) -> bool>,
     /// Number of calls for a read point.
@@ -72,6 +75,10 @@ impl Wires {
             state.cut.insert((node, other));
             state.cut.insert((other, node));
         }
+    }
+
+    pub fn freeze(&self, node: u64) {
+        self.0.lock().frozen = Some(node);
     }
 
     /// Calls from `from` reach `to`, but the responses are lost.
@@ -118,6 +125,7 @@ impl Wires {
         state.cut.clear();
         state.deaf.clear();
         state.refuse = None;
+        state.frozen = None;
     }
 }
 
@@ -129,6 +137,9 @@ impl Peers for Wires {
 
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
         let way = (request.from().0, request.to().0);
+        if self.0.lock().frozen.is_some_and(|node| node == way.0 || node == way.1) {
+            return std::future::pending().await;
+        }
         if matches!(request.0.body, Some(proto::request::Body::ReadSnapshot(_))) {
             let piece_takes = self.0.lock().piece_takes;
             tokio::time::sleep(piece_takes).await;
@@ -171,6 +182,8 @@ pub struct Cluster {
     pub wires: Wires,
     pub nodes: BTreeMap<u64, RaftNode>,
     pub disks: BTreeMap<u64, SimDisk>,
+    /// Only in a cluster [on this thread](Self::on_this_thread).
+    pub hangs: BTreeMap<u64, Arc<HangingDisk>>,
     pub groups: Vec<GroupId>,
     pub tuning: Tuning,
     /// The newest feature level that the next started nodes support.
@@ -233,12 +246,13 @@ impl Cluster {
         cluster
     }
 
-    /// Starts one group on the caller's runtime, whose time can be paused.
-    pub async fn on_this_thread(tuning: Tuning) -> Self {
-        let mut cluster = Self::stopped(1, tuning);
+    /// Starts the nodes on the caller's runtime, whose time can be paused.
+    pub async fn on_this_thread(groups: u32, tuning: Tuning) -> Self {
+        let mut cluster = Self::stopped(groups, tuning);
         for node in 1..=3 {
             let (env, machines) = cluster.parts_of(node);
-            let env = Env { inline_blocking: true, ..env };
+            let log_loops = Some(cluster.hangs.entry(node).or_default().clone() as _);
+            let env = Env { inline_blocking: true, log_loops, ..env };
             let opened =
                 RaftNode::open(cluster.options(node), env, machines).await.expect("a node");
             cluster.wires.plug(node, opened.peer_service());
@@ -253,8 +267,8 @@ impl Cluster {
         crate::_deadline::start();
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
-        let (nodes, shards, views) = Default::default();
-        Self { wires: Wires::default(), nodes, disks, groups, tuning, level: 0, shards, views }
+        let (wires, nodes, hangs, shards, views) = Default::default();
+        Self { wires, nodes, disks, hangs, groups, tuning, level: 0, shards, views }
     }
 
     pub fn id(&self) -> ClusterId {

@@ -11,7 +11,7 @@ const COMMITS: u64 = 20;
 
 #[tokio::test(start_paused = true)]
 async fn a_commit_needs_few_messages() {
-    let cluster = Cluster::on_this_thread(quick()).await;
+    let cluster = Cluster::on_this_thread(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("a commit");
     cluster.converge(0).await;
     let leader = cluster.leader(0).await;

@@ -10,6 +10,8 @@ mod costs;
 mod counter;
 mod entries;
 mod faults;
+mod fitness;
+mod hanging_disk;
 mod history;
 mod identity;
 mod leaders;

@@ -55,7 +55,7 @@ impl Scenario {
     }
 
     /// Reverts the saved leader, which has written another command in the place of the lost one
-    /// before it reaches a peer. A resumed leader has no lease and accepts no commands, so this
+    /// before it reaches a peer. A resumed node does not lead, and accepts no commands, so this
     /// writes into its log.
     async fn revert_and_write(&mut self) {
         self.revert();

@@ -313,6 +313,33 @@ async fn a_scrub_replaces_damaged_files_so_that_all_nodes_still_start() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_scrub_replaces_deleted_files_so_that_all_nodes_still_start() {
+    let mut cluster = Cluster::new(1, quick()).await;
+    cluster.add(1, 0, MARKER).await.expect("healthy");
+    cluster.converge(0).await;
+    for node in 1..=3 {
+        let raft = &cluster.nodes[&node];
+        let disk = &cluster.disks[&node];
+        let (segment, _) = find_marker(disk);
+        cluster.group(node, 0).snapshot_now().await.expect("healthy");
+        let [identity, records] =
+            ["identity", "peer-records"].map(|name| Path::new(DATA_DIR).join(name));
+        eventually("the records of the peers", || disk.exists(&records)).await;
+        let deleted = [identity, files(&cluster, node).remove(0), segment];
+        deleted.iter().chain([&records]).for_each(|path| disk.remove(path).expect("it is there"));
+        raft.scrub(&mut |_| {});
+        let reported = raft.take_damaged_files();
+        assert!(deleted.iter().all(|path| reported.contains(path)), "{reported:?}");
+        assert!(disk.exists(&records));
+        eventually("the files to be replaced", || raft.take_damaged_files().is_empty()).await;
+    }
+
+    (1..=3).for_each(|node| cluster.kill(node));
+    (1..=3).for_each(|node| cluster.start(node));
+    assert_eq!(sum(&cluster.add(1, 0, 1).await.expect("healthy")), MARKER + 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_sends_a_snapshot_in_place_of_a_damaged_entry() {
     let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::error::{ProposeError, ReadError};
-use boxoffice_raft::testing::internals::{core_of, group_to_hand_over};
+use boxoffice_raft::testing::internals::{core_of, successors};
 use bytes::Bytes;
 use tokio::time::Instant;
 
@@ -141,7 +141,7 @@ async fn a_leader_with_a_full_disk_keeps_a_group_that_nobody_else_can_lead() {
         let disk = &cluster.disks[&leader];
         disk.set_capacity(Some(disk.used()));
         eventually("the disk to be full", || !core.log.writable()).await;
-        group_to_hand_over(std::slice::from_ref(&core), &core.peers).map(|(_, to)| to)
+        successors(&core, |_| true).pop()
     })
     .await;
     assert_eq!(heir, None);

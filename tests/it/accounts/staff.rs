@@ -49,6 +49,16 @@ async fn a_house_builds_a_team_and_sees_an_outage() {
     }
 }
 
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn the_status_is_degraded_while_a_node_is_out_of_reach() {
+    let cluster = Cluster::start(Default::default()).expect("the cluster starts");
+    cluster.kill(3);
+    let operator = cluster.client(1, Role::Operator);
+    let status = status_when(&operator, |status| status["verdict"] == "degraded").await;
+    assert!(status["nodes"][2]["problem"].is_string(), "{status}");
+}
+
 /// Gives a role to a new account, which works only once its address is confirmed. Returns its
 /// session at node 1.
 async fn appoint(cluster: &Cluster, role: &str) -> Client {

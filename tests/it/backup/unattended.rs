@@ -227,3 +227,30 @@ async fn a_snapshot_that_cannot_be_loaded_is_a_problem_and_evicts_no_good_backup
     shop::eventually("the exit", TIMEOUT, async || cluster.has_died(1).then_some(())).await;
     assert!(cluster.log(1).contains("restore a backup"));
 }
+
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_flipped_bit_in_the_newest_backup_is_reported_and_a_full_backup_follows() {
+    if faketime::library().is_none() {
+        return requirements::skip("faketime", "apt-get install faketime");
+    }
+    let dir = tempfile::tempdir().expect("a folder");
+    let from = dir.path().display().to_string();
+    let cluster = Cluster::start(Options {
+        nodes: 1,
+        clocks: vec!["+0".into()],
+        backup: Backup { interval_hours: 72, ..backups_in(dir.path()) },
+        ..Options::default()
+    })
+    .expect("it starts");
+    shipped(&cluster).await;
+    let verify = ["verify", "--from", &from];
+    let newest = json_of(&verify);
+    let [cluster_id, id] = ["cluster_id", "id"].map(|name| newest[name].as_str().expect("an id"));
+    flip(&dir.path().join(cluster_id).join(id).join("g0/snapshot"));
+
+    cluster.set_clock(1, "+1d");
+    crate::cluster::damage::wait_for_problems(&cluster, 1, "damaged_file", true).await;
+    let is_valid = async || backup(&verify).status.success().then_some(());
+    shop::eventually("a valid backup", TIMEOUT, is_valid).await;
+}

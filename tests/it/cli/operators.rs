@@ -132,6 +132,25 @@ fn the_doctor_checks_machine_nodes_and_cluster() {
 }
 
 #[test]
+#[ignore = "long campaign"]
+fn the_doctor_begins_with_its_verdict_and_commands_without_a_token_name_config() {
+    // This cluster has no backups.
+    let report = operator().run(&["doctor"]).out;
+    let lines: Vec<&str> = report.lines().collect();
+    assert!(lines[0].starts_with("Not healthy") && lines[2].starts_with("fail"), "{report}");
+    assert!(!report.contains("\nok "), "{report}");
+
+    let nobody = Caller { endpoint: operator().endpoint, ..Caller::default() };
+    for words in
+        [&["doctor"][..], &["cluster", "status"], &["backup", "create"], &["check", "ledger"]]
+    {
+        let done = nobody.run(words);
+        let said = done.out + &done.err;
+        assert!(said.contains("--config"), "{words:?}: {said}");
+    }
+}
+
+#[test]
 #[ignore = "campaign"]
 fn unreachable_nodes_are_reported_and_the_others_checked() {
     let operator = operator();

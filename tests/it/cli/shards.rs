@@ -71,7 +71,7 @@ async fn commands_cover_all_shards_and_fail_without_one() {
                     done.code
                 );
                 assert!(
-                    !said.contains("cluster remove"),
+                    !said.contains("cluster replace"),
                     "{words:?} advises what is refused without a quorum: {said}"
                 );
             });

@@ -51,3 +51,24 @@ async fn a_single_server_replaces_a_damaged_log_within_a_day() {
     assert_eq!(visitor.get(&format!("/event/{event}")).await.expect(200)["name"], terms.name);
     assert_eq!(shop::seat_states(&visitor, &event, 2).await, [0, 2]);
 }
+
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_single_server_replaces_a_deleted_identity_within_a_day() {
+    if faketime::library().is_none() {
+        return skip("faketime", "install libfaketime");
+    }
+    let options = Options { nodes: 1, clocks: vec!["+0".into()], ..Options::default() };
+    let cluster = Cluster::start(options).expect("the cluster starts");
+    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(2)).await;
+    shop::buy(&cluster.client(1, Role::Customer), &event, 1).await;
+
+    let dir = cluster.data_dir(1);
+    std::fs::remove_file(dir.join("identity")).expect("it is there");
+    cluster.set_clock(1, "+1d");
+    wait_for_problems(&cluster, 1, "damaged_file", true).await;
+
+    cluster.kill(1);
+    cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("the node starts");
+    assert_eq!(shop::seat_states(&cluster.anonymous_client(1), &event, 2).await, [0, 2]);
+}

@@ -84,12 +84,9 @@ async fn joins(cluster: &mut Cluster, event: &str) {
     assert!(!cluster.config(4).with_file_name("other").exists(), "nothing was written");
 
     is(cluster, 1, 4, "active").await;
+    assert!(listed(cluster, 1, 4).await["voter_groups"].as_u64() > Some(0));
     cluster.wait_ready().expect("all are ready");
     let _ = shop::buy(&cluster.client(4, Role::Customer), event, 1).await;
-    shop::eventually("node 4 to vote somewhere", SOON, async || {
-        (listed(cluster, 4, 4).await["voter_groups"].as_u64()? > 0).then_some(())
-    })
-    .await;
     check::replicas_agree(cluster).await.expect("four equal replicas of each group");
     let status = cluster.json(&["cluster", "status", "-o", "json"]).expect("it prints");
     let nodes = status["nodes"].as_array().expect("nodes");

@@ -350,8 +350,14 @@ async fn one_server_sells_for_five_years_and_its_operator_hears_of_every_mishap(
         };
         club.await_mail(&sale.buyer, "Your tickets").await;
         club.await_calm().await;
+        if mishaps > 0 {
+            club.pass(SignedDuration::from_hours(1));
+            let is_over =
+                async |club: &Club| club.mails_to(CONTACT)[alerts..].concat().contains("Now over");
+            club.minutes_until("the e-mail that it is over", is_over).await;
+        }
         let told = club.mails_to(CONTACT).split_off(alerts);
-        assert_eq!(told.len(), mishaps, "year {year}: {told:#?}");
+        assert_eq!(told.len(), 2 * mishaps, "year {year}: {told:#?}");
         sales.push(sale);
     }
 

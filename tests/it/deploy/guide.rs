@@ -132,7 +132,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
 
     // Its verdict on the disk depends on this machine.
     let report = shop::eventually("the first backup", TIMEOUT, async || {
-        let report = output(&mut shell(folder, &format!("{doctor} || true")));
+        let report = output(&mut shell(folder, &format!("{doctor} --all || true")));
         report.contains("last full one").then_some(report)
     })
     .await;

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
-    wire beacon backend bugs config cache layout http metrics limits auth changes pages live state \
-        endpoint
+    wire beacon backend bugs outcomes config cache layout http metrics limits auth changes pages \
+        live state endpoint
     pages::assets pages::page_response route pages::shop client openapi server fuzz
 ";
 

@@ -1,8 +1,11 @@
 //! Delays the tasks of the log, so that a crash can happen between a request and its completion.
+//! While the disk hangs, they do not run at all.
 
 use std::future::Future;
 use std::io;
 use std::pin::Pin;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -11,11 +14,15 @@ use tokio::time::{Sleep, sleep};
 
 use super::rng::Rng;
 
+/// How soon a task notices that its disk works again.
+const HUNG_POLL: Duration = Duration::from_millis(20);
+
 pub struct SlowLoops {
     /// The source of the delays.
     pub rng: Rng,
     /// The maximum delay, in microseconds.
     pub most_us: u64,
+    pub is_hung: Arc<AtomicBool>,
 }
 
 impl Spawn for SlowLoops {
@@ -26,6 +33,7 @@ impl Spawn for SlowLoops {
     ) -> io::Result<()> {
         let rng = self.rng.clone();
         let most_us = self.most_us;
+        let is_hung = Arc::clone(&self.is_hung);
         let mut pause: Option<Pin<Box<Sleep>>> = None;
         tokio::spawn(std::future::poll_fn(move |cx| {
             let most_us = if rng.per_mille(100) { most_us } else { most_us / 10 + 1 };
@@ -33,6 +41,11 @@ impl Spawn for SlowLoops {
                 Box::pin(sleep(Duration::from_micros(rng.range(1, most_us))))
             });
             if wait.as_mut().poll(cx).is_pending() {
+                return Poll::Pending;
+            }
+            if is_hung.load(Relaxed) {
+                pause = Some(Box::pin(sleep(HUNG_POLL)));
+                cx.waker().wake_by_ref();
                 return Poll::Pending;
             }
             pause = None;

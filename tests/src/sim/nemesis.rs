@@ -11,7 +11,9 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::archive_files;
+use super::fault::Fault;
 use super::options::Layout;
+use super::provider::Outage;
 use super::rng::Rng;
 use super::scenario::growth::Growth;
 use super::scenario::past::Past;
@@ -22,26 +24,6 @@ const INTERRUPTED_MAX: u32 = 4;
 /// How much longer than planned the faults may last, so that they also hit the last steps of a
 /// growth.
 const GROWTH_MAX: Duration = Duration::from_secs(30);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fault {
-    Kill,
-    Power,
-    PowerAll,
-    KillLeader,
-    CutLeader,
-    CutHalves,
-    CutOneWay,
-    RefuseFollower,
-    PowerInAWrite,
-    SyncFails,
-    WritesFail,
-    DiskFull,
-    ClockJumps,
-    HandOver,
-    PowerShard,
-    CutShard,
-}
 
 /// More frequent faults are listed several times.
 const NETWORK: [Fault; 12] = [
@@ -66,6 +48,17 @@ const DISKS: [Fault; 5] = [
     Fault::DiskFull,
 ];
 const SHARDS: [Fault; 2] = [Fault::PowerShard, Fault::CutShard];
+const PARTIAL: [Fault; 9] = [
+    Fault::Freeze,
+    Fault::CutInbound,
+    Fault::CutLink,
+    Fault::CutLinkOneWay,
+    Fault::DiskHangs,
+    Fault::AllDisksHang,
+    Fault::ProviderRefuses,
+    Fault::ProviderHangs,
+    Fault::ProviderDown,
+];
 
 pub struct Nemesis {
     pub(super) world: Arc<World>,
@@ -263,7 +256,9 @@ impl Nemesis {
         if self.mended_at.is_some_and(|at| at <= now) {
             self.mended_at = None;
             self.world.net.heal(false);
-            for disk in self.world.disks.values() {
+            self.world.provider.end_outages();
+            for (node, disk) in &self.world.disks {
+                self.world.set_disk_hung(*node, false);
                 disk.set_capacity(None);
                 disk.fail_writes(false);
             }
@@ -318,16 +313,35 @@ impl Nemesis {
         let mut faults = NETWORK.to_vec();
         faults.extend(DISKS.iter().filter(|_| self.world.options.disks));
         faults.extend(SHARDS.iter().filter(|_| self.world.options.layout != Layout::Whole));
+        faults.extend(PARTIAL.iter().filter(|_| self.world.options.has_partial_faults()));
         let Some(fault) = (match self.world.options.clocks && self.rng.per_mille(100) {
             true => Some(Fault::ClockJumps),
             false => self.rng.pick(&faults),
         }) else {
             return;
         };
-        let up = self.world.up();
-        let Some(node) = self.rng.pick(&up) else { return };
+        let Some(node) = self.rng.pick(&self.world.up()) else { return };
+        self.record(fault, node);
+        self.apply(fault, node).await;
+
+        let is_crash = matches!(
+            fault,
+            Fault::Kill | Fault::Power | Fault::PowerAll | Fault::PowerShard | Fault::KillLeader
+        );
+        if !is_crash && !matches!(fault, Fault::ClockJumps | Fault::HandOver) {
+            self.mended_at
+                .get_or_insert(Instant::now() + Duration::from_millis(self.rng.range(100, 8000)));
+        }
+    }
+
+    pub(super) fn record(&mut self, fault: Fault, node: u64) {
         self.count += 1;
         self.world.trace.log(|| format!("{fault:?}, node {node}"));
+    }
+
+    /// Begins a fault. Those that hit a leader or a random set of nodes choose their own target.
+    pub(super) async fn apply(&mut self, fault: Fault, node: u64) {
+        let up = self.world.up();
         match fault {
             Fault::Kill => self.bring_down(node, Crash::Kill),
             Fault::Power => self.bring_down(node, Crash::Power(self.rng.next())),
@@ -359,6 +373,24 @@ impl Nemesis {
                     if self.rng.per_mille(500) { (node, other) } else { (other, node) };
                 self.world.net.cut(from, to);
             }),
+            Fault::CutInbound => self
+                .all()
+                .filter(|other| *other != node)
+                .for_each(|other| self.world.net.cut(other, node)),
+            Fault::CutLink | Fault::CutLinkOneWay => {
+                let peer = self.peer_of(node);
+                let (from, to) = if self.rng.per_mille(500) { (node, peer) } else { (peer, node) };
+                self.world.trace.log(|| format!("node {from} no longer reaches node {to}"));
+                self.world.net.cut(from, to);
+                if fault == Fault::CutLink {
+                    self.world.net.cut(to, from);
+                }
+            }
+            Fault::Freeze => {
+                self.world.net.freeze(node);
+                self.world.set_disk_hung(node, true);
+                self.world.provider.begin_outage(node, Outage::Hanging);
+            }
             Fault::RefuseFollower => self
                 .leader()
                 .filter(|to| *to != node)
@@ -373,15 +405,17 @@ impl Nemesis {
                 let disk = &self.world.disks[&node];
                 disk.set_capacity(Some(disk.used() + self.rng.below(20_000)));
             }
-        }
-
-        let is_crash = matches!(
-            fault,
-            Fault::Kill | Fault::Power | Fault::PowerAll | Fault::PowerShard | Fault::KillLeader
-        );
-        if !is_crash && !matches!(fault, Fault::ClockJumps | Fault::HandOver) {
-            self.mended_at
-                .get_or_insert(Instant::now() + Duration::from_millis(self.rng.range(100, 8000)));
+            Fault::DiskHangs => self.world.set_disk_hung(node, true),
+            Fault::AllDisksHang => {
+                up.into_iter().for_each(|node| self.world.set_disk_hung(node, true))
+            }
+            Fault::ProviderRefuses => self.world.provider.begin_outage(node, Outage::Refused),
+            Fault::ProviderHangs => self.world.provider.begin_outage(node, Outage::Hanging),
+            Fault::ProviderDown => {
+                let outage =
+                    if self.rng.per_mille(500) { Outage::Refused } else { Outage::Hanging };
+                self.all().for_each(|node| self.world.provider.begin_outage(node, outage));
+            }
         }
     }
 
@@ -389,7 +423,13 @@ impl Nemesis {
         self.world.nodes().into_iter()
     }
 
-    fn isolate(&self, side: &[u64]) {
+    /// Any other node, running or not.
+    pub(super) fn peer_of(&self, node: u64) -> u64 {
+        let others: Vec<u64> = self.all().filter(|other| *other != node).collect();
+        self.rng.pick(&others).unwrap_or(node)
+    }
+
+    pub(super) fn isolate(&self, side: &[u64]) {
         for (one, other) in self.all().flat_map(|one| self.all().map(move |other| (one, other))) {
             if side.contains(&one) != side.contains(&other) {
                 self.world.net.cut(one, other);
@@ -480,6 +520,17 @@ impl Nemesis {
                 self.down.insert(node, Instant::now());
             }
             self.repair().await;
+        }
+    }
+
+    /// Stops nodes whose log or power fails, and leaves them down. Never returns.
+    pub(super) async fn stop_failed_nodes(&mut self) {
+        loop {
+            let due = Instant::now() + Duration::from_millis(100);
+            if let Ok(Some((node, boot))) = timeout_at(due, self.failed.recv()).await {
+                self.end_process(node, boot);
+            }
+            self.stop_powerless_nodes();
         }
     }
 

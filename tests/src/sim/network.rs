@@ -37,6 +37,8 @@ struct State {
     cut: BTreeSet<(u64, u64)>,
     /// The directions in which requests for files and snapshots wait: from, to.
     stalled: BTreeSet<(u64, u64)>,
+    /// The nodes whose messages wait, in both directions.
+    frozen: BTreeSet<u64>,
     /// For each node, the peers that refuse its connections.
     refusing: BTreeMap<u64, watch::Sender<BTreeSet<NodeId>>>,
     broken_calls: u64,
@@ -49,13 +51,14 @@ impl Net {
     /// A network without partitions.
     pub fn new(rng: Rng, trace: Trace, options: &Options) -> Self {
         let Options { broken_calls, loss, repeat, delay_us, .. } = *options;
-        let (nodes, boots, resumed, cut, stalled, refusing) = Default::default();
+        let (nodes, boots, resumed, cut, stalled, frozen, refusing) = Default::default();
         let state = Mutex::new(State {
             nodes,
             boots,
             resumed,
             cut,
             stalled,
+            frozen,
             refusing,
             broken_calls,
             loss,
@@ -70,6 +73,7 @@ impl Net {
         let mut state = self.0.state.lock();
         state.nodes.remove(&node);
         state.resumed.remove(&node);
+        state.frozen.remove(&node);
         let boot = state.boots.entry(node).or_default();
         *boot += 1;
         *boot
@@ -122,11 +126,28 @@ impl Net {
         self.0.state.lock().stalled.contains(&(from, to))
     }
 
+    /// Delays all messages to and from a node, until it crashes or [`Net::heal`]. No connection
+    /// breaks.
+    pub fn freeze(&self, node: u64) {
+        self.0.state.lock().frozen.insert(node);
+    }
+
+    fn is_frozen(&self, node: u64) -> bool {
+        self.0.state.lock().frozen.contains(&node)
+    }
+
+    async fn wait_while_frozen(&self, from: u64, to: u64) {
+        while self.is_frozen(from) || self.is_frozen(to) {
+            sleep(Duration::from_millis(100)).await;
+        }
+    }
+
     /// Removes all partitions. With `permanently`, messages are no longer lost or repeated either.
     pub fn heal(&self, permanently: bool) {
         let mut state = self.0.state.lock();
         state.cut.clear();
         state.stalled.clear();
+        state.frozen.clear();
         state.refusing.values().for_each(|peers| peers.send_modify(BTreeSet::clear));
         if permanently {
             state.broken_calls = 0;
@@ -187,6 +208,7 @@ impl Peers for Port {
         let rng = &self.net.0.rng;
         let from = request.from().0;
         let to = request.to().0;
+        net.wait_while_frozen(from, to).await;
         if !net.is_current(self.node, self.boot) {
             std::future::pending::<()>().await;
         }
@@ -213,6 +235,7 @@ impl Peers for Port {
         // The receiver continues even if the caller has given up.
         let call = tokio::spawn(async move { service.handle(request).await });
         let Ok(reply) = call.await else { return lost(rng, true).await };
+        net.wait_while_frozen(to, from).await;
         let broken_calls = net.0.state.lock().broken_calls;
         if lane == Lane::Calls && broken_calls > 0 && rng.per_mille(broken_calls) {
             return Err(PeerError::Lost("the connection broke".to_owned()));

@@ -1,12 +1,19 @@
 //! The parameters of a run. All are derived from the seed, so that seeds differ in more than the
 //! times of their faults.
 
+use boxoffice_raft::options::Tuning;
+
+use super::fault::Fault;
 use super::rng::Rng;
 
 /// A node that lost its data is started six times, which takes longer than a shorter run.
 const DATA_LOSS_SECS_MIN: u64 = 6;
 /// Seeds that are a multiple of this have two shards. Such a run costs as much as several others.
 const SHARDS_EVERY: u64 = 7;
+/// The tests run the seeds up to this one, and count on their cost and on the bugs that they find.
+const FIXED_SEEDS: u64 = 80;
+/// Later seeds that are a multiple of this have a lasting fault, of one kind after the other.
+const LASTING_EVERY: u64 = 11;
 
 /// How the groups are spread over the nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,6 +31,8 @@ pub struct Options {
     pub seed: u64,
     /// Simulated seconds with faults. The time without faults at the end is not included.
     pub secs: u64,
+    /// The only fault of the run, which ignores `secs`; `None` = many short ones.
+    pub lasting: Option<Fault>,
     pub layout: Layout,
     /// The number of founders: 3 or 5, or 6 in two shards.
     pub nodes: u64,
@@ -100,6 +109,7 @@ impl Options {
         let mut options = Self {
             seed,
             secs: if is_long { secs * 4 } else { secs },
+            lasting: None,
             layout: Layout::Whole,
             nodes: of(&[3, 3, 3, 3, 5]),
             event_groups: of(&[1, 1, 2]) as u32,
@@ -147,7 +157,47 @@ impl Options {
         // An event that is over would be running again after a correction of the clocks.
         options.archive = options.all_ahead_h == 0 && rng.per_mille(450);
         options.join = options.archive && !options.may_lose_a_node() && rng.per_mille(500);
+        if seed > FIXED_SEEDS && seed.is_multiple_of(LASTING_EVERY) {
+            let faults = Fault::lasting();
+            return options.with_lasting(faults[(seed / LASTING_EVERY) as usize % faults.len()]);
+        }
         if seed.is_multiple_of(SHARDS_EVERY) { options.with_shards(&rng) } else { options }
+    }
+
+    /// Production's timers, a light load, and nothing but this fault that could fail a request.
+    pub fn with_lasting(self, fault: Fault) -> Self {
+        let tuning = Tuning::default();
+        Self {
+            lasting: Some(fault),
+            layout: Layout::Whole,
+            nodes: if fault == Fault::CutHalves || self.seed.is_multiple_of(5) { 5 } else { 3 },
+            // Each of three nodes leads an event group and one other.
+            event_groups: 3,
+            user_groups: 2,
+            clients: 1,
+            events: 1,
+            price: 1500,
+            think_ms: 4000,
+            loss: 0,
+            broken_calls: 0,
+            repeat: 0,
+            disk_us: self.disk_us.min(3_000),
+            clocks: false,
+            disks: false,
+            flip: false,
+            data_loss: false,
+            revert: false,
+            snapshot_every: tuning.snapshot_every_entries,
+            keep_entries: tuning.keep_entries,
+            timers: (tuning.heartbeat_ms, tuning.election_min_ms, tuning.election_max_ms),
+            no_response: 0,
+            declined: 0,
+            queue: false,
+            archive: false,
+            join: false,
+            all_ahead_h: 0,
+            ..self
+        }
     }
 
     /// Half of the runs with shards start with them, and the others grow.
@@ -176,7 +226,12 @@ impl Options {
 
     /// Whether fans change seats and exchange tickets. They do in about half of the runs.
     pub fn has_series(&self) -> bool {
-        self.event_groups > 1 || self.seed.is_multiple_of(4)
+        self.lasting.is_none() && (self.event_groups > 1 || self.seed.is_multiple_of(4))
+    }
+
+    /// Whether the short faults include hangs, single cut links and outages of the provider.
+    pub fn has_partial_faults(&self) -> bool {
+        self.seed > FIXED_SEEDS && self.seed.is_multiple_of(3)
     }
 
     /// Whether a fault can take a node away permanently.

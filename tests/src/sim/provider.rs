@@ -1,8 +1,10 @@
-//! The simulated payment provider: one for all nodes, never down, with its own ledger and list of
-//! events. A call may get no response, with or without taking effect, and some payments are
+//! The simulated payment provider: one for all nodes, with its own ledger and list of events. A
+//! node may lose it, a call may get no response with or without taking effect, and payments may be
 //! declined or get a 429. It sends no webhooks, and it often forgets the idempotency key of a
 //! payment at once. Refunds succeed immediately.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_ledger::model::orders::RefundReport;
@@ -25,6 +27,16 @@ const PAGE: usize = 20;
 /// How often a repeated creation makes a second payment, and how often a search misses a payment,
 /// per thousand.
 const FORGETS: u64 = 300;
+
+/// How long the real client waits for a response.
+const CLIENT_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// How the calls of a node fail while it cannot reach the provider.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outage {
+    Refused,
+    Hanging,
+}
 
 /// The state of a payment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,22 +81,44 @@ impl Payment {
     }
 }
 
+/// Clones share its state.
+#[derive(Clone)]
 pub struct Provider {
+    /// The node that calls; `None` = the simulator itself.
+    node: Option<u64>,
+    outages: Arc<Mutex<BTreeMap<u64, Outage>>>,
     rng: Rng,
-    no_response: Mutex<u64>,
-    declined: Mutex<u64>,
-    books: Mutex<Vec<Payment>>,
+    no_response: Arc<Mutex<u64>>,
+    declined: Arc<Mutex<u64>>,
+    books: Arc<Mutex<Vec<Payment>>>,
 }
 
 impl Provider {
     /// A provider without faults.
     pub fn new(rng: Rng) -> Self {
         Self {
+            node: None,
+            outages: Arc::default(),
             rng,
-            no_response: Mutex::default(),
-            declined: Mutex::default(),
-            books: Mutex::default(),
+            no_response: Arc::default(),
+            declined: Arc::default(),
+            books: Arc::default(),
         }
+    }
+
+    /// The same provider, with the outages of one node.
+    pub fn client_of(&self, node: u64) -> Self {
+        Self { node: Some(node), ..self.clone() }
+    }
+
+    /// Fails all calls of a node, until [`Provider::end_outages`].
+    pub fn begin_outage(&self, node: u64, outage: Outage) {
+        self.outages.lock().insert(node, outage);
+    }
+
+    /// Calls that already hang still time out.
+    pub fn end_outages(&self) {
+        self.outages.lock().clear();
     }
 
     /// Sets these rates per thousand: calls without a response, and declined payments.
@@ -109,6 +143,14 @@ impl Provider {
 
     async fn way(&self) -> Result<(), NoResponse> {
         sleep(Duration::from_millis(self.rng.range(1, 40))).await;
+        let outage = self.node.and_then(|node| self.outages.lock().get(&node).copied());
+        if let Some(outage) = outage {
+            if outage == Outage::Hanging {
+                sleep(CLIENT_TIMEOUT).await;
+            }
+            return Err(NoResponse);
+        }
+
         let no_response = *self.no_response.lock();
         if !self.rng.per_mille(no_response) {
             return Ok(());
@@ -225,11 +267,11 @@ impl PaymentProvider for Provider {
     }
 
     async fn disputes(&self, _reference: &str) -> Result<Vec<DisputeReport>, NoResponse> {
-        Ok(Vec::new())
+        self.call(|_| Some(Vec::new())).await
     }
 
     async fn list(&self, _since_s: u64, _after: Option<&str>) -> Result<Payments, NoResponse> {
-        Ok(Payments::default())
+        self.call(|_| Some(Payments::default())).await
     }
 
     async fn events(&self, cursor: &str, _: u64, _: u64) -> Result<Events, NoResponse> {

@@ -126,7 +126,11 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
     world.provider.set_faults(world.options.no_response, world.options.declined);
     nemesis.growth =
         (world.options.layout == Layout::Growing).then(|| Growth::start(Arc::clone(world)));
-    nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
+    if let Some(fault) = world.options.lasting {
+        events.extend(nemesis.keep_fault(fault, history).await);
+    } else {
+        nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
+    }
     if world.trace.is_broken() {
         return;
     }

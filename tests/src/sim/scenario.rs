@@ -5,6 +5,7 @@ mod data_loss;
 pub mod growth;
 pub mod guest;
 pub mod late_copy;
+mod liveness;
 pub mod past;
 pub mod races;
 mod revert;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use anyhow::Context;
@@ -66,12 +67,13 @@ pub struct World {
     pub net: Net,
     pub disks: BTreeMap<u64, SimDisk>,
     pub clocks: BTreeMap<u64, Arc<Clock>>,
-    pub provider: Arc<Provider>,
+    pub provider: Provider,
     /// The archive files that a fault has taken from a node; `None` = any of them.
     pub lost_files: Mutex<BTreeSet<(u64, Option<ArchiveId>)>>,
     pub voters: Voters,
     /// The machines in use, running or not, with their shards.
     shards: Mutex<BTreeMap<u64, Shard>>,
+    hung_disks: BTreeMap<u64, Arc<AtomicBool>>,
     configs: BTreeMap<u64, Config>,
     idle: Arc<Idle>,
     live: Mutex<BTreeMap<u64, Live>>,
@@ -107,10 +109,11 @@ impl World {
         Ok(Self {
             net,
             disks: nodes.clone().map(|node| (node, SimDisk::new())).collect(),
+            hung_disks: nodes.clone().map(|node| (node, Arc::default())).collect(),
             clocks: nodes
                 .map(|node| (node, Arc::new(Clock::new(origin, options.all_ahead_h * HOUR_US))))
                 .collect(),
-            provider: Arc::new(Provider::new(rng("provider"))),
+            provider: Provider::new(rng("provider")),
             lost_files: Mutex::default(),
             voters: Voters::default(),
             shards: Mutex::new(
@@ -208,6 +211,11 @@ impl World {
         }
     }
 
+    /// Stops or resumes the log of a node. A crash also ends the hang.
+    pub fn set_disk_hung(&self, node: u64, is_hung: bool) {
+        self.hung_disks[&node].store(is_hung, Relaxed);
+    }
+
     /// The running nodes.
     pub fn up(&self) -> Vec<u64> {
         self.live.lock().keys().copied().collect()
@@ -247,7 +255,7 @@ impl World {
 
     /// Saves a running node with its memory. Tasks cannot be copied, so the node itself is set
     /// aside, and a stand-in lives through the time that will be lost. The stand-in has a copy of
-    /// the disk, and the same start and leaderships, so no peer sees a difference.
+    /// the disk, and the same start, so no peer sees a restart. It leads only after an election.
     pub async fn save(&self, node: u64) -> anyhow::Result<Saved> {
         let live = self.live.lock().remove(&node).context("the node is down")?;
         self.lost_files.lock().insert((node, None));
@@ -273,9 +281,7 @@ impl World {
     }
 
     /// Like [`World::ask`], for a linearizable read. `None` also if a reverted node runs meanwhile:
-    /// until it is refused, it can confirm reads of its old state (`docs/members.md`). So can its
-    /// stand-in, which goes on leading but has lost the commit index. A real node never leads after
-    /// a restart without an election.
+    /// until it is refused, it can confirm reads of its old state (`docs/members.md`).
     pub async fn read<T, F>(&self, node: u64, call: impl FnOnce(Arc<dyn Backend>) -> F) -> Option<T>
     where
         T: Send + 'static,
@@ -311,14 +317,18 @@ impl World {
                 let _ = failed.send((node, boot));
             })),
             inline_blocking: true,
-            log_loops: Some(Arc::new(SlowLoops { rng, most_us: self.options.disk_us })),
+            log_loops: Some(Arc::new(SlowLoops {
+                rng,
+                most_us: self.options.disk_us,
+                is_hung: Arc::clone(&self.hung_disks[&node]),
+            })),
         };
         let opening = Node::open(
             &self.configs[&node],
             self.raft_options(node),
             env,
             &self.idle,
-            self.provider.clone(),
+            Arc::new(self.provider.client_of(node)),
         );
         let opened =
             timeout(OPEN_MAX, opening).await.context("the node did not open in time")??;
@@ -404,6 +414,7 @@ impl World {
             }
         }
         self.net.begin_boot(node);
+        self.set_disk_hung(node, false);
         match how {
             Crash::Kill => self.disks[&node].kill(),
             Crash::Power(seed) => self.disks[&node].crash(seed),

@@ -25,12 +25,16 @@ pub struct ClusterStatus {
     /// `partial_quorum`: the events or accounts of some groups are unavailable. `disks_full`: too
     /// many nodes have no room for entries. `restoring`: payments are being checked after a
     /// restore. `standby`: a restored cluster waits for `boxoffice backup activate`.
-    /// `no_payment_provider`: only free tickets can be booked. `operational`.
+    /// `no_payment_provider`: only free tickets can be booked. `degraded`: a data node is down, or
+    /// lacks its disk, a peer or the payment provider; its `problem` says which. `operational`.
     pub verdict: Named<Verdict>,
     /// The members that have joined and are not removed.
     pub nodes: Vec<NodeHealth>,
     pub groups: Vec<GroupHealth>,
     pub backup: BackupStatus,
+    /// Identifies the CAs whose certificates the answering node accepts from its peers, in
+    /// hexadecimal. Empty without TLS between nodes.
+    pub ca_public_keys: Vec<String>,
 }
 
 /// Whether bookings work, or the most serious reason why not.
@@ -43,7 +47,30 @@ pub enum Verdict {
     Standby,
     Restoring,
     NoPaymentProvider,
+    Degraded,
     Operational,
+}
+
+/// Why a running node cannot do all of its work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NodeFault {
+    #[error("its disk is too full or too slow for new log entries")]
+    Disk,
+    #[error("it cannot reach n{0}, which is running")]
+    Link(u64),
+    #[error("it cannot reach the payment provider")]
+    Provider,
+}
+
+impl NodeView {
+    /// The most serious first. Only links to `running` nodes count, so that a dead node is not
+    /// blamed on all others.
+    pub fn faults(&self, running: &[u64]) -> Vec<NodeFault> {
+        let disk = (!self.writable).then_some(NodeFault::Disk);
+        let cut = self.unreachable_nodes.iter().copied().filter(|node| running.contains(node));
+        let provider = (self.reaches_provider == Some(false)).then_some(NodeFault::Provider);
+        disk.into_iter().chain(cut.map(NodeFault::Link)).chain(provider).collect()
+    }
 }
 
 /// A member, and what it reports.
@@ -56,7 +83,8 @@ pub struct NodeHealth {
     pub state: Named<MemberState>,
     /// Whether it responded to the answering node in time.
     pub reachable: bool,
-    /// Why it is not reachable, or else why it is not ready for traffic. Null if it is ready.
+    /// Why it is not reachable, not ready for traffic, or cannot do all of its work. Null if it is
+    /// healthy.
     pub problem: Option<String>,
     /// What needs an operator on that node. Empty if it is not reachable.
     pub problems: Vec<ProblemView>,
@@ -96,6 +124,11 @@ pub struct NodeReport {
     pub status: NodeView,
     /// Why it is not ready for traffic, if that is so.
     pub not_ready: Option<String>,
+}
+
+impl NodeHealth {
+    /// Part of the `problem` of an expelled node, in every version.
+    pub const EXPELLED: &str = "the cluster refuses this node";
 }
 
 impl GroupHealth {

@@ -44,8 +44,13 @@ pub struct NodeView {
     pub feature_level: u32,
     /// The newest feature level that this node's version supports.
     pub feature_level_supported: u32,
-    /// Whether its disk has free space.
+    /// Whether its disk has free space, and responds in time.
     pub writable: bool,
+    /// The active data nodes that have not responded to it for 3 s.
+    #[serde(default)]
+    pub unreachable_nodes: Vec<u64>,
+    /// Whether the payment provider responds to it. Null if that is not known.
+    pub reaches_provider: Option<bool>,
     /// Why the cluster no longer accepts this node: it was removed, or its data directory is an old
     /// copy or was lost.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -108,6 +113,7 @@ pub struct MemberView {
     pub http: String,
     /// The groups that it holds, as `i/n`, or `front`.
     pub shard: String,
+    /// A node is `joining` until it votes in every group in which it should, also after a drain.
     pub state: Named<MemberState>,
     /// Whether a removed node has left all of its groups, and can be turned off.
     pub gone: bool,
@@ -129,6 +135,15 @@ pub struct MemberView {
 }
 
 impl MemberView {
+    /// Whether it is known to have all the data of its shard. No node gets a vote before that.
+    pub fn is_serving(&self) -> bool {
+        match self.state.0 {
+            MemberState::Active | MemberState::Draining => true,
+            MemberState::Joining => self.voter_groups > 0,
+            MemberState::Invited | MemberState::Removed => false,
+        }
+    }
+
     /// See [`Shard::FRONT`].
     pub fn is_front(&self) -> bool {
         self.shard.parse() == Ok(Shard::FRONT)

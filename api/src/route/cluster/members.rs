@@ -3,7 +3,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
-use boxoffice_cluster_config::addresses::{HOST_ADVICE, has_valid_host};
+use boxoffice_cluster_config::addresses::{check_node_url, check_peer_address};
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::time::Millis;
@@ -209,23 +209,12 @@ async fn invite(
 ) -> JsonResult<Invited> {
     let mut check = Check::default();
     let peer = check.line("/peer", &body.peer, ADDRESS_BYTES_MAX);
-    let has_port = |address: &str| {
-        address
-            .rsplit_once(':')
-            .is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
-    };
-    if !has_port(&peer) || !is_plain(&peer) {
-        check.add_problem("/peer", "invalid", "must be an address such as host:7580");
+    if let Err(why) = check_peer_address(&peer) {
+        check.add_problem("/peer", "invalid", why);
     }
-
     let http = check.line("/http", &body.http, ADDRESS_BYTES_MAX);
-    if !(http.starts_with("http://") || http.starts_with("https://")) || !is_plain(&http) {
-        check.add_problem("/http", "invalid", "must be a URL such as http://host:7480");
-    }
-    for (pointer, address) in [("/peer", &peer), ("/http", &http)] {
-        if !check.has_problem(pointer) && !has_valid_host(address) {
-            check.add_problem(pointer, "invalid", HOST_ADVICE);
-        }
+    if let Err(why) = check_node_url(&http) {
+        check.add_problem("/http", "invalid", why);
     }
 
     let ttl_s = body.ttl_s.unwrap_or(TTL_DEFAULT_S);
@@ -240,11 +229,6 @@ async fn invite(
     let done =
         app.backend.invite_member(write, peer, http, shard, Millis::from_secs(ttl_s)).await?;
     Ok(JsonResponse::from(done).status(StatusCode::CREATED))
-}
-
-/// Whether an address is printable ASCII without spaces, which every part of the cluster can parse.
-fn is_plain(address: &str) -> bool {
-    address.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
 async fn join(

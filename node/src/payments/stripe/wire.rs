@@ -171,6 +171,13 @@ impl Wire {
         self.send(path, request).await
     }
 
+    /// Reads one intent, without pacing, retries or counting.
+    pub async fn probe(&self) -> Result<(), NoResponse> {
+        let request = self.build(self.http.get(format!("{}{INTENTS}?limit=1", self.base_url)))?;
+        let Received { status, body, .. } = self.exchange(INTENTS, request).await?;
+        (status == 429 || (status == 200 && body.is_object())).then_some(()).ok_or(NoResponse)
+    }
+
     pub fn requests(&self) -> Requests {
         *self.requests.lock()
     }
@@ -221,10 +228,7 @@ impl Wire {
         path: &str,
         request: reqwest::RequestBuilder,
     ) -> Result<ApiResponse, NoResponse> {
-        let request = request
-            .headers(self.headers.clone())
-            .build()
-            .map_err(|_may_quote_the_key| NoResponse)?;
+        let request = self.build(request)?;
         let endpoint = endpoint(request.method().as_str(), path);
         let is_read = request.method().is_safe();
         let is_new_payment = !is_read && path == INTENTS;
@@ -249,6 +253,10 @@ impl Wire {
             self.pacer.back_off(&endpoint);
         }
         Ok(ApiResponse::RateLimited)
+    }
+
+    fn build(&self, request: reqwest::RequestBuilder) -> Result<reqwest::Request, NoResponse> {
+        request.headers(self.headers.clone()).build().map_err(|_may_quote_the_key| NoResponse)
     }
 
     async fn exchange(

@@ -373,7 +373,7 @@ impl Local<'_> {
         attempt: AttemptId,
     ) -> BackendResult<Read<StepOutcome>> {
         match self.seats(|ledger| ledger.open_attempt(event, order, attempt)).await?.value {
-            Some(open) => self.done(self.service.reconcile(&open).await),
+            Some(open) => self.done(self.service.reconcile_here(&open).await),
             None => self.done(StepOutcome::Moved),
         }
     }
@@ -391,6 +391,17 @@ impl Local<'_> {
                 .check_bank_here(self.cx, Origin { event, order, attempt }, is_reported)
                 .await,
         )
+    }
+
+    pub async fn payment_webhook(
+        self,
+        body: ByteVec,
+        signature: String,
+    ) -> BackendResult<Read<bool>> {
+        let Ok(Some(event)) = self.service.verify_payment_webhook(&body, &signature) else {
+            return self.done(false);
+        };
+        self.done(Box::pin(self.service.handle_payment_webhook(self.cx, &event)).await)
     }
 
     pub async fn live_attempt_exists(self) -> BackendResult<Read<bool>> {

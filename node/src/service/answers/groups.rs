@@ -105,6 +105,7 @@ impl Local<'_> {
             learners,
             is_joint: status.is_joint,
             leader,
+            pending_voters: Some(numbers(status.pending_voters)),
         })
     }
 

@@ -8,6 +8,7 @@ use boxoffice_api::backend::{
     BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Metric, Read, RecoveryView,
     Sample, WriteContext, Written,
 };
+use boxoffice_api::bugs;
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -20,10 +21,11 @@ use boxoffice_macros::async_trait;
 
 use super::remote_history::RemoteHistory;
 use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
-use crate::backup::location::default_dir;
+use crate::backup::location::{default_dir, open_own};
 use crate::backup::status::Running;
-use crate::backup::target::fresh_id;
+use crate::backup::target::{Target, fresh_id};
 use crate::problems::{Kind, Problem};
+use crate::process::blocking::task_error;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::{context_of_system, linearizable};
@@ -144,17 +146,25 @@ impl Service {
         })
     }
 
+    /// Opens this cluster's folder in the configured directory or bucket.
+    pub(super) async fn open_backups(&self) -> anyhow::Result<Target> {
+        let config = self.backup.config.clone();
+        let data_dir = self.backup.data_dir.clone();
+        let cluster_id = self.about_backups()?.cluster_id;
+        let open = move || open_own(&config, &data_dir, cluster_id);
+        bugs::joined(tokio::task::spawn_blocking(open)).await.map_err(task_error)?
+    }
+
+    /// The last successful one that the catalog has recorded.
+    pub(super) fn last_backup(&self) -> Option<BackupId> {
+        self.replicas.catalog.read().backup_status().last.as_ref().map(|last| last.backup)
+    }
+
     /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that
     /// time.
     pub(super) fn next_backup_id(&self) -> BackupId {
-        let last_ms = self
-            .replicas
-            .catalog
-            .read()
-            .backup_status()
-            .last
-            .as_ref()
-            .map_or(0, |last| last.backup.made_at_ms());
+        let last_ms =
+            self.last_backup().max(self.damaged_backup()).map_or(0, |last| last.made_at_ms());
         fresh_id(self.clock().as_millis().max(last_ms + 1))
     }
 

@@ -24,17 +24,19 @@ use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::time::stamp::is_ahead;
 use futures::FutureExt;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, mpsc};
 
+use super::damage;
 use crate::backup;
 use crate::backup::archive::StoredFiles;
 use crate::backup::chain::{Chain, Cut, MaybeComplete, Reading};
 use crate::backup::format::name;
 use crate::backup::restore::format_time;
 use crate::backup::retention::{Abandoned, forget_old};
+use crate::backup::scrub::Contents;
 use crate::backup::target::Target;
-use crate::backup::{chain, disk, lists, location, media, reading};
-use crate::process::blocking::task_error;
+use crate::backup::{chain, disk, lists, location, media, reading, seal};
+use crate::cluster::damage::Schedule;
 use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::items::Failed;
@@ -88,7 +90,12 @@ pub async fn run(service: Arc<Service>) {
     while standby.is_on() {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    tokio::join!(watch_dir(&service), lead(Arc::clone(&service)));
+    let (checks, due) = mpsc::channel(1);
+    tokio::join!(
+        watch_dir(&service),
+        lead(Arc::clone(&service), checks),
+        damage::check_each(&service, due)
+    );
 }
 
 /// Checks the configured directory on every node, so that a missing disk is reported before this
@@ -132,7 +139,8 @@ fn makes_backups(service: &Service) -> bool {
 }
 
 /// Makes and extends backups whenever that is this node's duty.
-async fn lead(service: Arc<Service>) {
+async fn lead(service: Arc<Service>, checks: mpsc::Sender<Contents>) {
+    let mut schedule = Schedule::new(service.clock(), damage::EVERY_US);
     let mut duty = LeaderState::default();
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -143,6 +151,11 @@ async fn lead(service: Arc<Service>) {
                 duty = LeaderState::default();
             }
             continue;
+        }
+        if let (Some(chain), Ok(check)) = (&duty.chain, checks.try_reserve())
+            && schedule.take_due(service.clock())
+        {
+            check.send(duty.contents(&service, chain.backup));
         }
         let asked = service.replicas.catalog.read().backup_status().asked;
         // A halted catalog cannot record that the request is done.
@@ -228,36 +241,44 @@ fn reset_status(service: &Service) {
 }
 
 impl LeaderState {
+    fn contents(&self, service: &Service, backup: BackupId) -> Contents {
+        let used: HashSet<MediaHash> = images_of_events(service).into_iter().collect();
+        let ArchiveFiles { stored, listed } = &self.archive_files;
+        let listed = listed.values().flatten().map(|file| file.id);
+        Contents {
+            backup,
+            images: used.intersection(&self.images).copied().collect(),
+            archive_files: listed.filter(|id| stored.has(*id)).collect(),
+        }
+    }
+
     async fn round(
         &mut self,
         service: &Arc<Service>,
         asked: Option<BackupId>,
     ) -> anyhow::Result<()> {
         if self.target.is_none() {
-            let config = service.backup.config.clone();
-            let data_dir = service.backup.data_dir.clone();
-            let cluster_id = service.about_backups()?.cluster_id;
-            let open = move || location::open_own(&config, &data_dir, cluster_id);
-            let opened = bugs::joined(tokio::task::spawn_blocking(open)).await;
-            self.target = Some(opened.map_err(task_error)??);
+            self.target = Some(service.open_backups().await?);
         }
         if let (Some(target), Some(chain)) = (&self.target, &self.chain) {
             // Without its manifest, a backup cannot be restored, however many rounds are added.
-            let is_there = target.has(&name::manifest(chain.backup)).await?;
-            anyhow::ensure!(
-                is_there,
-                "{} has disappeared from {}",
-                chain.backup,
-                target.location()
-            );
+            if !target.has(&name::manifest(chain.backup)).await? {
+                // An error means that the whole target is gone.
+                let _ = service
+                    .check_backup(target, &Contents::without_shared_files(chain.backup))
+                    .await;
+                anyhow::bail!("{} has disappeared from {}", chain.backup, target.location());
+            }
         }
         if self.chain.is_none() && !self.has_checked {
             self.find_resumable(service).await?;
         }
 
         let every_us = u64::from(service.backup.config.interval_hours) * 3_600_000_000;
-        let is_outdated =
-            self.chain.as_ref().is_none_or(|chain| chain.is_outdated(service.clock().0, every_us));
+        let is_outdated = self.chain.as_ref().is_none_or(|chain| {
+            chain.is_outdated(service.clock().0, every_us)
+                || Some(chain.backup) <= service.damaged_backup()
+        });
         if asked.is_some() || self.is_broken || is_outdated {
             return self.make(service, asked).await;
         }
@@ -372,6 +393,8 @@ impl LeaderState {
                 StoredFiles::intact(target).await?,
                 is_sound(service).await,
             );
+            let get = |image| stored_image(service, image).boxed();
+            media::repair(target, images_of_events(service), &get).await?;
             copied.notify_one();
             anyhow::Ok(begun)
         };
@@ -482,6 +505,10 @@ async fn resume_newest(service: &Service, target: &Target) -> anyhow::Result<Opt
         Err(error) => {
             let backup = newest.backup;
             tracing::error!(%backup, %error, "newest backup unreadable, making another");
+            // Encryption that was switched on or off is no damage.
+            if !seal::is_key_mismatch(&error) {
+                service.check_backup(target, &Contents::without_shared_files(backup)).await?;
+            }
             Ok(None)
         }
     }
@@ -668,19 +695,21 @@ async fn add_images(
     if boxoffice_raft::testing::planted::has("backup-log-before-files") {
         add_archive_files(service, target, &mut ArchiveFiles::default()).await?;
     }
-    let images = service
-        .replicas
-        .catalog
-        .read()
-        .events()
-        .flat_map(|event| event.images.iter().copied())
-        .collect();
-    let get = |image| async move { service.images.stored_file(image).await.ok().flatten() }.boxed();
-    let missing = media::add(target, images, known, &get).await?;
+    let get = |image| stored_image(service, image).boxed();
+    let missing = media::add(target, images_of_events(service), known, &get).await?;
     if missing > 0 {
         tracing::warn!(missing, "images of events missing on this node and in the backup");
     }
     Ok(())
+}
+
+fn images_of_events(service: &Service) -> Vec<MediaHash> {
+    let catalog = service.replicas.catalog.read();
+    catalog.events().flat_map(|event| event.images.iter().copied()).collect()
+}
+
+async fn stored_image(service: &Service, image: MediaHash) -> Option<bytes::Bytes> {
+    service.images.stored_file(image).await.ok().flatten()
 }
 
 fn clip(failure: &str) -> String {

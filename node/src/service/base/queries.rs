@@ -239,4 +239,6 @@ queries! {
     84 [once] fn join_all(event: EventId, people: Vec<PersonId>) -> Read<Vec<WirePlace>>;
     /// What an exchange of a buyer's tickets would refund. Needs feature level 2.
     85 fn exchange_quote(buyer: UserId, tickets: Vec<TicketId>) -> Read<Exchange>;
+    /// Handles a webhook for a node that does not reach the provider. Returns whether that worked.
+    86 fn payment_webhook(body: ByteVec, signature: String) -> Read<bool>;
 }

@@ -50,6 +50,9 @@ pub struct GroupMembers {
     pub is_joint: bool,
     #[n(4)]
     pub leader: Option<u64>,
+    /// The voters that an unfinished change adds or removes. `None` from version 0.1.0.
+    #[n(5)]
+    pub pending_voters: Option<Vec<u64>>,
 }
 
 /// An [`EntryId`] in a query.

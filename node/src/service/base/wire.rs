@@ -169,12 +169,22 @@ impl Ask<'_> {
             (left_ms, revisions, cx.freshness.is_linearizable(), cx.request.halves());
         let request = [encode(&(number, context)), encode(&arguments)].concat();
         let lost = || if once { Failure::Unknown } else { Failure::NoQuorum(1000) };
-        let Answer { first, more } = match service
-            .raft
-            .calls()
-            .call(group, node, request.into(), !once, cx.deadline.into())
-            .await
-        {
+        let call =
+            service.raft.calls().call(group, node, request.into(), !once, cx.deadline.into());
+        let replaced = async {
+            match service.groups.get(&group).zip(node) {
+                Some((group, node)) if group.leader() == Some(node) => {
+                    group.leader_replaced(node).await;
+                }
+                _ => std::future::pending().await,
+            }
+        };
+        let response = tokio::select! {
+            biased;
+            response = call => response,
+            () = replaced => Err(CallFailure::Lost),
+        };
+        let Answer { first, more } = match response {
             Ok(answer) => answer,
             Err(CallFailure::NoReplica) => return Err(Failure::NoQuorum(1000)),
             Err(CallFailure::Lost) => return Err(lost()),

@@ -1,7 +1,6 @@
 //! Tells the operator of problems: by e-mail, and by no longer calling a monitor. Runs on every
 //! node, and needs no quorum.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +10,8 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::alerts;
-use crate::alerts::Mailed;
+use crate::alerts::mailed::{Alert, Mailed};
+use crate::problems::Kind;
 use crate::process::blocking::blocking;
 use crate::service::Service;
 use crate::service::base::items::Failed;
@@ -40,30 +40,31 @@ impl State {
 
 pub async fn run(service: Arc<Service>) {
     let file = service.cluster.alerts.file.clone();
-    let mut mailed = blocking(move || Ok(Mailed::read(file))).await.unwrap_or_default();
-    // A problem that keeps its own e-mail from being sent is reported once it is over.
-    let mut unsent = BTreeMap::<String, ProblemView>::new();
+    let now = service.clock();
+    let mut mailed = blocking(move || Ok(Mailed::read(file, now))).await.unwrap_or_default();
     let standby = service.replicas.standby();
     let mut pinged_at = Timestamp(0);
     loop {
         tokio::time::sleep(EVERY).await;
+        service.watch_outcomes().await;
         if service.cluster_id().is_none() || standby.is_on() {
             continue;
         }
         service.watch_conditions().await;
         let now = service.clock();
         let problems = service.problem_views();
-        let due = problems.iter().filter(|problem| mailed.is_due(&problem.kind, now));
-        unsent.extend(due.map(|problem| (problem.kind.clone(), problem.clone())));
-        if !unsent.is_empty() && tell(&service, unsent.values(), &problems).await {
-            mailed.add(std::mem::take(&mut unsent).into_keys(), now);
+        let is_ready = service.ready().is_ok();
+        if let Some(alert) = mailed.observe(&problems, is_ready, now)
+            && tell(&service, &alert, &problems).await
+        {
+            mailed.record(&alert, now);
             let copy = mailed.clone();
             if let Err(error) = blocking(move || copy.write()).await {
                 tracing::warn!(%error, "failed to record an alert, a restart repeats it");
             }
         }
-        // A node that restarts every minute never has a problem for long enough.
-        let is_well = problems.is_empty() && service.ready().is_ok();
+        let stops_ping = |one: &ProblemView| Kind::named(&one.kind).is_none_or(Kind::stops_ping);
+        let is_well = is_ready && !problems.iter().any(stops_ping);
         let is_due = now < pinged_at || now >= pinged_at.plus(PING_EVERY);
         if let Some(url) = service.cluster.alerts.ping_url.as_ref().filter(|_| is_due && is_well) {
             // The monitor reports missing calls, so their failure is no problem of its own.
@@ -77,21 +78,21 @@ pub async fn run(service: Arc<Service>) {
     }
 }
 
-/// Mails and logs these problems. Returns whether that is done.
-async fn tell(
-    service: &Service,
-    due: impl Iterator<Item = &ProblemView>,
-    current: &[ProblemView],
-) -> bool {
-    let due: Vec<&ProblemView> = due.collect();
+/// Mails and logs an alert. Returns whether that is done.
+async fn tell(service: &Service, alert: &Alert, current: &[ProblemView]) -> bool {
     let work = async {
         if let Some(to) = service.cluster.alerts.email.clone() {
             let place = format!("{} of {}", service.node, service.cluster_name.0);
-            let sent = service.mail.send(Some(alerts::email(to, &place, &due, current))).await;
+            let sent = service.mail.send(Some(alerts::email(to, &place, alert, current))).await;
             sent.map_err(|error| Failed::fault(error).reported_as(None))?;
         }
-        for ProblemView { kind, cause, remedy, .. } in &due {
-            tracing::error!(kind, cause, remedy, "a problem needs an operator");
+        match alert {
+            Alert::Problems(due) => {
+                for ProblemView { kind, cause, remedy, .. } in due {
+                    tracing::error!(kind, cause, remedy, "a problem needs an operator");
+                }
+            }
+            Alert::Over(kinds) => tracing::info!(?kinds, "problems are over"),
         }
         Ok(())
     };

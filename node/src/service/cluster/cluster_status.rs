@@ -8,17 +8,18 @@
 use std::time::Duration;
 
 use boxoffice_api::backend::{
-    BackendResult, Backups, ClusterStatus, Diagnostics, Failure, GroupHealth, NodeHealth,
-    NodeReport, Verdict,
+    BackendResult, Backups, ClusterStatus, Diagnostics, Failure, GroupHealth, NodeFault,
+    NodeHealth, NodeReport, Verdict,
 };
 use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::NodeId;
-use boxoffice_ledger::model::members::Member;
+use boxoffice_ledger::model::members::{Member, MemberState};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::blobs::{BlobHash, Blobs, Piece};
-use futures::future::join_all;
+use futures::future::{join, join_all};
 
+use super::registry::shown_state;
 use crate::service::Service;
 use crate::service::base::context::context_of_system;
 
@@ -34,9 +35,10 @@ impl Service {
     /// it is.
     pub(super) async fn survey_cluster(&self) -> BackendResult<ClusterStatus> {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
-        let members: Vec<_> = self.replicas.catalog.read().members().present().cloned().collect();
-        let reports =
-            join_all(members.iter().map(|member| self.report_of(NodeId(member.node)))).await;
+        let registry = self.replicas.catalog.read().members().clone();
+        let members: Vec<_> = registry.present().cloned().collect();
+        let asked = join_all(members.iter().map(|member| self.report_of(NodeId(member.node))));
+        let (reports, votes) = join(asked, self.members_of_groups(context_of_system())).await;
         let groups = GroupHealth::of_nodes(
             self.counts,
             reports
@@ -44,18 +46,25 @@ impl Service {
                 .flatten()
                 .map(|report| (report.status.node, report.status.groups.as_slice())),
         );
+        let statuses = || reports.iter().flatten().map(|report| &report.status);
+        let running: Vec<u64> = statuses().map(|status| status.node).collect();
+        let is_degraded = statuses().any(|status| !status.faults(&running).is_empty())
+            || self.other_members().iter().any(|node| !running.contains(&node.0));
         let backup = Backups::backups(self, context_of_system()).await?.value;
         Ok(ClusterStatus {
             cluster: self.cluster_name.0.clone(),
             node: self.node.0,
-            verdict: Named(self.verdict(&groups)),
+            verdict: Named(self.verdict(&groups, is_degraded)),
             nodes: members
                 .iter()
                 .zip(reports)
-                .map(|(member, report)| node_health(member, report))
+                .map(|(member, report)| {
+                    node_health(member, shown_state(&registry, &votes, member), report, &running)
+                })
                 .collect(),
             groups,
             backup,
+            ca_public_keys: self.cluster.certificates.ca_public_keys(),
         })
     }
 
@@ -63,7 +72,11 @@ impl Service {
         if node == self.node {
             return Ok(self.own_report());
         }
-        let bytes = self.raft.blob_peers().read_small(node, REPORT, TIMEOUT).await?;
+        let bytes = self.raft.blob_peers().read_small(node, REPORT, TIMEOUT).await;
+        let bytes = bytes.map_err(|why| match self.raft.fitness().get(&node) {
+            Some(fitness) if !fitness.is_writable => NodeFault::Disk.to_string(),
+            _ => why,
+        })?;
         NodeReport::decode(&bytes).ok_or_else(|| "this version cannot read its response".to_owned())
     }
 
@@ -71,7 +84,7 @@ impl Service {
         NodeReport { status: Diagnostics::status(self), not_ready: self.ready().err() }
     }
 
-    fn verdict(&self, groups: &[GroupHealth]) -> Verdict {
+    fn verdict(&self, groups: &[GroupHealth], is_degraded: bool) -> Verdict {
         match groups.iter().filter(|group| group.has_quorum).count() {
             0 => Verdict::NoQuorum,
             with_quorum if with_quorum < groups.len() => Verdict::PartialQuorum,
@@ -81,6 +94,7 @@ impl Service {
             _ if self.replicas.catalog.read().backup_status().is_standby() => Verdict::Standby,
             _ if self.check_open().is_err() => Verdict::Restoring,
             _ if !self.payments.takes_payments() => Verdict::NoPaymentProvider,
+            _ if is_degraded => Verdict::Degraded,
             _ => Verdict::Operational,
         }
     }
@@ -104,17 +118,28 @@ impl Blobs for Service {
     }
 }
 
-fn node_health(member: &Member, report: Result<NodeReport, String>) -> NodeHealth {
+fn node_health(
+    member: &Member,
+    state: MemberState,
+    report: Result<NodeReport, String>,
+    running: &[u64],
+) -> NodeHealth {
     let reachable = report.is_ok();
     let (problem, version, problems) = match report {
-        Ok(report) => (report.not_ready, Some(report.status.version), report.status.problems),
+        Ok(NodeReport { status, not_ready }) => {
+            let faults = status.faults(running);
+            let reasons: Vec<String> =
+                faults.iter().map(ToString::to_string).chain(not_ready).collect();
+            let problem = (!reasons.is_empty()).then(|| reasons.join("; "));
+            (problem, Some(status.version), status.problems)
+        }
         Err(why) => (Some(why), None, Vec::new()),
     };
     NodeHealth {
         node: member.node,
         shard: Shard::from_pair(member.shard).to_string(),
         http: member.http.clone(),
-        state: Named(member.state),
+        state: Named(state),
         reachable,
         problem,
         problems,

@@ -19,7 +19,7 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Role};
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::level::Level;
-use boxoffice_ledger::model::members::{Member, MemberCommand, MemberState};
+use boxoffice_ledger::model::members::{Member, MemberCommand, MemberState, Members};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
@@ -28,7 +28,7 @@ use boxoffice_raft::group::membership::MembershipError;
 use boxoffice_raft::peers::bootstrap::BootstrapError;
 use futures::future::join_all;
 
-use super::registry::{book, voters_without};
+use super::registry::{book, shown_state, voters_without};
 use crate::accounts::credentials::{Kind, Named};
 use crate::service::Service;
 use crate::service::base::access::check_role;
@@ -64,7 +64,12 @@ impl Membership for Service {
             members
                 .all()
                 .map(|member| {
-                    self.member_view(&groups, reachable.contains(&NodeId(member.node)), member)
+                    self.member_view(
+                        &members,
+                        &groups,
+                        reachable.contains(&NodeId(member.node)),
+                        member,
+                    )
                 })
                 .collect()
         }))
@@ -296,7 +301,7 @@ impl Service {
 
     /// The members of each group of which a replica responds soon. Operators look at this during an
     /// outage.
-    async fn members_of_groups(&self, cx: Context) -> BTreeMap<GroupId, GroupMembers> {
+    pub(super) async fn members_of_groups(&self, cx: Context) -> BTreeMap<GroupId, GroupMembers> {
         let cx = Context { deadline: cx.deadline.min(Instant::now() + REPLICA_TIME), ..cx };
         let asked = self.counts.all().map(|group| async move {
             Some((group, self.ask(cx, group).members().await.ok()?.value))
@@ -306,6 +311,7 @@ impl Service {
 
     fn member_view(
         &self,
+        members: &Members,
         groups: &BTreeMap<GroupId, GroupMembers>,
         has_responded: bool,
         member: &Member,
@@ -314,14 +320,15 @@ impl Service {
         let count = |is_in: &dyn Fn(&GroupMembers) -> bool| {
             groups.values().filter(|group| is_in(group)).count() as u32
         };
+        let state = shown_state(members, groups, member);
         let unsettled =
-            !matches!(member.state, MemberState::Invited | MemberState::Active) && !member.is_gone;
+            !matches!(state, MemberState::Invited | MemberState::Active) && !member.is_gone;
         MemberView {
             node,
             peer: member.peer.clone(),
             http: member.http.clone(),
             shard: Shard::from_pair(member.shard).to_string(),
-            state: wire::Named(member.state),
+            state: wire::Named(state),
             gone: member.is_gone,
             since: Rfc3339(member.since),
             expires_at: member.invitation.as_ref().map(|invitation| Rfc3339(invitation.expires_at)),
@@ -370,10 +377,11 @@ impl Service {
         command: MemberCommand,
     ) -> BackendResult<Written<MemberView>> {
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
-        let member =
-            self.replicas.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
+        let members = self.replicas.catalog.read().members().clone();
+        let member = members.get(node).cloned().ok_or(Failure::Unknown)?;
         let has_responded = self.raft.status().reachable.contains(&NodeId(node));
         Ok(applied.written(self.member_view(
+            &members,
             &self.members_of_groups(cx).await,
             has_responded,
             &member,

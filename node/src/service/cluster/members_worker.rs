@@ -74,7 +74,7 @@ pub async fn run(service: Arc<Service>) {
             if let Err(why) = new_replicas.copy_files(&service, node).await {
                 note = note.or(Some(why));
             } else if record(&service, MemberCommand::Activate { node: node.0 }).await {
-                tracing::info!(%node, "node has replicas of all its groups and is now active");
+                tracing::info!(%node, "node has replicas of all its groups and may now vote");
             }
         }
         *service.cluster.settling.lock() = note;

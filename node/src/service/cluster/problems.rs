@@ -28,7 +28,9 @@ impl Service {
         problems.extend(self.cluster.damage.lock().problems(now));
         problems.extend(self.broken_invariants());
         problems.extend(self.failing_backups());
+        problems.extend(self.backup_damage());
         problems.extend(self.payment_problems());
+        problems.extend(self.outcome_problems());
         problems.extend(self.machine_problems());
         problems.extend(self.shifted_starts());
         problems.extend(self.past_failures(now));
@@ -60,7 +62,7 @@ impl Service {
         })
     }
 
-    fn other_members(&self) -> Vec<NodeId> {
+    pub(super) fn other_members(&self) -> Vec<NodeId> {
         let catalog = self.replicas.catalog.read();
         let all = catalog.members().active().map(|member| NodeId(member.node));
         all.filter(|node| *node != self.node).collect()

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use boxoffice_api::backend::NodeHealth;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_raft::group::status::{GroupStatus, NodeStatus, Role};
 use boxoffice_raft::peers::settings::Comparison;
@@ -45,7 +46,7 @@ impl Service {
     /// Checks that this node belongs to the cluster, and is not about to leave.
     fn check_member(&self, status: &NodeStatus) -> Result<(), String> {
         if let Some(reason) = &status.expelled {
-            return Err(format!("the cluster refuses this node: {reason}"));
+            return Err(format!("{}: {reason}", NodeHealth::EXPELLED));
         }
         self.check_bootstrapped()?;
         let state = self.replicas.catalog.read().members().get(self.node.0).map(|own| own.state);

@@ -13,6 +13,7 @@ use boxoffice_ledger::model::members::{Member, MemberState, Members};
 use boxoffice_raft::peers::address_book::AddressBook;
 
 use crate::service::Service;
+use crate::service::base::replies::GroupMembers;
 
 /// Maximum number of voters in a group: any two of them may fail.
 const VOTERS_MAX: usize = 5;
@@ -34,6 +35,28 @@ pub fn target_members(members: &Members, group: GroupId) -> Option<Placement> {
     let replicas =
         members.present().filter(|member| member.holds(group.0)).map(|member| NodeId(member.node));
     (!voters.is_empty()).then(|| Placement { voters, members: replicas.collect() })
+}
+
+/// The state that operators see. In the registry, `Active` means that a node may vote, and the
+/// groups follow one by one. Operators stop the next node at that word, so they see `Joining` until
+/// each of `groups` has committed the vote that the node should have there.
+pub fn shown_state(
+    members: &Members,
+    groups: &BTreeMap<GroupId, GroupMembers>,
+    member: &Member,
+) -> MemberState {
+    let is_waiting = groups.iter().any(|(group, known)| {
+        is_without_vote(known, member.node)
+            && voters(&candidates(members, *group), *group).contains(&NodeId(member.node))
+    });
+    if is_waiting { MemberState::Joining } else { member.state }
+}
+
+/// False if the replica knows no voters, because it is empty or stopped.
+fn is_without_vote(known: &GroupMembers, node: u64) -> bool {
+    let is_pending =
+        known.pending_voters.as_ref().map_or(known.is_joint, |all| all.contains(&node));
+    !known.voters.is_empty() && (is_pending || !known.voters.contains(&node))
 }
 
 /// The active data nodes of a group. Their shards take turns, so that the voters of the catalog are
@@ -113,6 +136,29 @@ mod tests {
 
     fn nodes(count: u64) -> Vec<NodeId> {
         (1..=count).map(NodeId).collect()
+    }
+
+    #[test]
+    fn a_vote_counts_once_its_change_is_committed() {
+        let waiting = |voters: &[u64], is_joint: bool, pending_voters: Option<Vec<u64>>| {
+            let known = GroupMembers {
+                id: boxoffice_raft::log::EntryId::default().into(),
+                voters: voters.to_vec(),
+                learners: Vec::new(),
+                is_joint,
+                leader: None,
+                pending_voters,
+            };
+            [1, 4].map(|node| is_without_vote(&known, node))
+        };
+        assert_eq!(waiting(&[1, 2], false, Some(vec![])), [false, true]);
+        assert_eq!(waiting(&[1, 2, 4], true, Some(vec![4])), [false, true]);
+        assert_eq!(waiting(&[1, 2, 4], false, Some(vec![4])), [false, true]);
+        assert_eq!(waiting(&[1, 2, 4], false, Some(vec![])), [false, false]);
+        assert_eq!(waiting(&[], false, Some(vec![])), [false, false]);
+        // Version 0.1.0 does not tell which voters are changing.
+        assert_eq!(waiting(&[1, 2, 4], true, None), [true, true]);
+        assert_eq!(waiting(&[1, 2, 4], false, None), [false, false]);
     }
 
     #[test]

@@ -1,24 +1,25 @@
 //! Watches this node's replicas: rereads their files once a day, collects the damage that any read
 //! has found, and drops the cached pages of a group that halts. Runs on every node.
-//!
-//! The first pass follows soon after the start, so a node that restarts daily misses none.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::backup::target::{Throttle, run_in_background};
+use crate::cluster::certificates::Certificates;
+use crate::cluster::damage::Schedule;
+use crate::problems::Kind;
+use crate::process::{secret, settings};
 use crate::service::Service;
 use crate::service::base::items::Failed;
 use crate::service::base::workers::{PAUSE, Worker};
 
-/// Wall time from the start to the first pass, and between two passes, in microseconds.
-const FIRST_AFTER_US: u64 = 60_000_000;
+/// Wall time between two passes, in microseconds.
 const EVERY_US: u64 = 24 * 3_600_000_000;
 /// The rate of a pass, which is enough for 690 GiB a day.
 const MIB_PER_SECOND: u32 = 8;
 
 pub async fn run(service: Arc<Service>) {
-    tokio::join!(watch(&service), scrub_daily(&service));
+    tokio::join!(watch(&service), scrub_daily(&service), check_keys_daily(&service));
 }
 
 async fn watch(service: &Service) {
@@ -39,22 +40,52 @@ async fn watch(service: &Service) {
     }
 }
 
-async fn scrub_daily(service: &Arc<Service>) {
-    let mut due_us = service.clock().0 + FIRST_AFTER_US;
+async fn scrub_daily(service: &Service) {
+    let work = || async move {
+        scrub(service).await.map_err(Failed::fault)?;
+        tracing::info!("files verified");
+        Ok(())
+    };
+    daily(service, "the check of the files", work).await;
+}
+
+/// Only the operator can replace keys and certificates, so the check fails until then.
+async fn check_keys_daily(service: &Arc<Service>) {
+    let work = || async move {
+        let service = Arc::clone(service);
+        let checked = run_in_background(move || check_keys(&service)).map_err(Failed::fault)?;
+        let checked = checked.await.map_err(Failed::fault)?;
+        checked.map_err(|error| Failed::fault(error).reported_as(Some(Kind::DamagedFile)))
+    };
+    daily(service, "the check of the keys for the next start", work).await;
+}
+
+async fn daily<F>(service: &Service, id: &str, work: impl Fn() -> F)
+where
+    F: Future<Output = Result<(), Failed>>,
+{
+    let mut schedule = Schedule::new(service.clock(), EVERY_US);
+    let mut has_failed = false;
     loop {
         tokio::time::sleep(PAUSE).await;
-        let now_us = service.clock().0;
-        // Clocks that were ahead must not delay the next pass.
-        due_us = due_us.min(now_us + EVERY_US);
-        if now_us < due_us {
-            continue;
-        }
-        let work = async { scrub(service).await.map_err(Failed::fault) };
-        if service.run_item(Worker::Replicas, "the check of the files", work).await.is_ok() {
-            tracing::info!("files verified");
-            due_us = now_us + EVERY_US;
+        if schedule.take_due(service.clock()) || has_failed {
+            has_failed = service.run_item(Worker::Replicas, id, work()).await.is_err();
         }
     }
+}
+
+/// Reads the files that the settings name. Blocks.
+fn check_keys(service: &Service) -> anyhow::Result<()> {
+    let config = &service.cluster.config;
+    anyhow::ensure!(
+        secret::read(&config.secret_file).is_ok_and(|secret| service.backup.has_secret(&secret)),
+        "{} is missing, unreadable or changed: copy it from another node or from your own copy",
+        config.secret_file.display()
+    );
+    let errors = settings::file_errors(config);
+    anyhow::ensure!(errors.is_empty(), "{}", errors.join("; "));
+    config.backup.key_file.as_deref().map(secret::read).transpose()?;
+    Certificates::open(config).map(drop)
 }
 
 async fn scrub(service: &Service) -> anyhow::Result<()> {

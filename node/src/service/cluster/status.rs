@@ -31,6 +31,13 @@ impl Diagnostics for Service {
             ahead_ms: group.ahead_us / 1000,
         });
         let used = process();
+        let fitness = self.raft.fitness().remove(&self.node);
+        let mut unreachable_nodes = Vec::new();
+        if fitness.is_some_and(|own| own.unreachable > 0) {
+            let others = self.other_members().into_iter();
+            unreachable_nodes
+                .extend(others.filter(|node| !status.reachable.contains(node)).map(|node| node.0));
+        }
         NodeView {
             node: self.node.0,
             cluster: self.cluster_name.0.clone(),
@@ -48,7 +55,9 @@ impl Diagnostics for Service {
             version: env!("CARGO_PKG_VERSION").into(),
             feature_level: self.level(CATALOG).0,
             feature_level_supported: Level::newest().0,
-            writable: status.writable,
+            writable: status.writable && fitness.is_none_or(|own| own.is_writable),
+            unreachable_nodes,
+            reaches_provider: fitness.and_then(|own| own.reaches_provider),
             expelled: status.expelled,
             problems: self.problem_views(),
         }

@@ -21,6 +21,9 @@ const OPEN_MAX: usize = 10_000;
 /// For how long an error of the account counts as current.
 const ACCOUNT_ERROR_TIME: Duration = Duration::from_secs(600);
 
+/// A node that alone does not reach the provider is a problem after this time.
+const ISOLATED_MAX: Duration = Duration::from_secs(300);
+
 /// The kinds of open work, as label values.
 #[derive(Clone, Copy, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case", const_into_str)]
@@ -107,7 +110,10 @@ impl Service {
         let owing = Kind::RefundFailed.because(format!("orders with a failed refund: {count}"));
         let refused = Kind::PaymentAccount.because("the payment provider refuses our requests");
         let owing = (count > 0).then_some(Problem { count, ..owing });
-        owing.into_iter().chain(self.has_account_error().then_some(refused))
+        let isolated = (self.payments.reachability.isolated_for() >= ISOLATED_MAX).then(|| {
+            Kind::ProviderUnreachable.because("only other nodes reach the payment provider")
+        });
+        owing.into_iter().chain(self.has_account_error().then_some(refused)).chain(isolated)
     }
 
     fn of_open_payments(&self) -> Vec<Metric> {

@@ -288,6 +288,7 @@ impl Service {
         command: SeatCommand,
         event: EventId,
     ) -> BackendResult<Applied<SeatOutcome>> {
+        self.count_payment(AttemptState::Created, &command);
         let cx = Context { deadline: Instant::now() + WRITE_TIME, ..cx };
         self.write::<SeatLedger>(cx, self.event_group(event), &command).await
     }

@@ -10,6 +10,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use boxoffice_api::backend::{
     BackendResult, Context, Failure, Freshness, PaymentMessages, Problem,
 };
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::model::orders::{Attempt, Order, RefundReport};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::{AttemptState, RefundState};
@@ -21,7 +22,7 @@ use crate::payments::signature::Refused;
 use crate::payments::{NoResponse, Origin, ProviderStatus};
 use crate::problems::Kind;
 use crate::service::Service;
-use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::base::context::context_of_system;
 use crate::service::base::replies::{FoundOrder, StepOutcome};
 
 /// For how long the request that created an attempt is the only one to handle it, in milliseconds.
@@ -58,30 +59,32 @@ pub struct Known {
 impl PaymentMessages for Service {
     async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> BackendResult<()> {
         let stats = &self.payments.event_stats;
-        let received = self
-            .payments
-            .provider
-            .receive(body, signature, self.clock().as_millis() / 1000)
-            .map_err(|why| {
-                stats.webhooks_bad_signature.fetch_add(1, Relaxed);
-                match why {
-                    Refused::Malformed => Failure::Invalid(vec![Problem {
-                        pointer: String::new(),
-                        code: "malformed",
-                        detail: why.to_string(),
-                    }]),
-                    Refused::Forged => Failure::BadSignature(
-                        "The signature does not match a configured webhook secret.",
-                    ),
-                    Refused::Stale => {
-                        Failure::BadSignature("Its signature is older than five minutes.")
-                    }
+        let received = self.verify_payment_webhook(body, signature).map_err(|why| {
+            stats.webhooks_bad_signature.fetch_add(1, Relaxed);
+            match why {
+                Refused::Malformed => Failure::Invalid(vec![Problem {
+                    pointer: String::new(),
+                    code: "malformed",
+                    detail: why.to_string(),
+                }]),
+                Refused::Forged => Failure::BadSignature(
+                    "The signature does not match a configured webhook secret.",
+                ),
+                Refused::Stale => {
+                    Failure::BadSignature("Its signature is older than five minutes.")
                 }
-            })?;
-        if let Some(event) = received
-            && let Err(_) | Ok(Err(RetryReason::NoResponse | RetryReason::FileLost)) =
-                tokio::time::timeout_at(cx.deadline.into(), self.handle_payment_event(&event)).await
-        {
+            }
+        })?;
+        let is_handled = match (received, self.provider_delegate(CATALOG)) {
+            (None, _) => true,
+            (Some(event), None) => self.handle_payment_webhook(cx, &event).await,
+            (Some(_), Some(node)) => self
+                .ask_node(cx, CATALOG, node)
+                .payment_webhook(body.to_vec().into(), signature.to_owned())
+                .await
+                .is_ok_and(|handled| handled.value),
+        };
+        if !is_handled {
             stats.webhooks_failed.fetch_add(1, Relaxed);
             return Err(Failure::Overloaded(5_000));
         }
@@ -91,6 +94,22 @@ impl PaymentMessages for Service {
 }
 
 impl Service {
+    /// `None` if the message does not concern this cluster.
+    pub fn verify_payment_webhook(
+        &self,
+        body: &[u8],
+        signature: &str,
+    ) -> Result<Option<ProviderEvent>, Refused> {
+        self.payments.provider.receive(body, signature, self.clock().as_millis() / 1000)
+    }
+
+    /// Returns false if the provider must send it again.
+    pub async fn handle_payment_webhook(&self, cx: Context, event: &ProviderEvent) -> bool {
+        let handling = self.handle_payment_event(event);
+        let result = tokio::time::timeout_at(cx.deadline.into(), handling).await;
+        matches!(result, Ok(Ok(()) | Err(RetryReason::InProgress)))
+    }
+
     /// Records what an event says, and cancels its payment if the ledger does not want it.
     pub(super) async fn handle_payment_event(
         &self,
@@ -246,14 +265,6 @@ impl Service {
             return Err(RetryReason::NoResponse);
         }
         self.attempt_at(Freshness::Linearizable, origin).await?.ok_or(RetryReason::NoResponse)
-    }
-
-    async fn reconcile_attempt(&self, Origin { event, order, attempt }: Origin) -> StepOutcome {
-        let step = self
-            .ask_event(linearizable(context_of_system()), event)
-            .reconcile(event, order, attempt)
-            .await;
-        step.map_or(StepOutcome::NoResponse, |step| step.value)
     }
 }
 

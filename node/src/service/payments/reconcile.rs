@@ -28,7 +28,27 @@ use crate::service::base::replies::StepOutcome;
 const ACCOUNT_TIME: Duration = Duration::from_millis(500);
 
 impl Service {
-    /// Runs the next step of an open attempt.
+    /// Runs the next step of an open attempt, on another node if only others reach the provider.
+    pub async fn reconcile(&self, open: &OpenAttempt) -> StepOutcome {
+        if self.payments.reachability.is_isolated() {
+            return Box::pin(self.reconcile_attempt(origin_of(open))).await;
+        }
+        self.reconcile_here(open).await
+    }
+
+    /// The same for an attempt that may have ended, or belong to another shard.
+    pub(super) async fn reconcile_attempt(&self, origin: Origin) -> StepOutcome {
+        let cx = linearizable(context_of_system());
+        let group = self.event_group(origin.event);
+        let replica = match self.provider_delegate(group) {
+            Some(node) => self.ask_node(cx, group, node),
+            None => self.ask(cx, group),
+        };
+        let step = replica.reconcile(origin.event, origin.order, origin.attempt).await;
+        step.map_or(StepOutcome::NoResponse, |step| step.value)
+    }
+
+    /// Never passes the step on, so it cannot circle between nodes.
     #[tracing::instrument(
         target = LOG_TARGET,
         level = "debug",
@@ -36,7 +56,7 @@ impl Service {
         skip_all,
         fields(order = %open.order)
     )]
-    pub async fn reconcile(&self, open: &OpenAttempt) -> StepOutcome {
+    pub async fn reconcile_here(&self, open: &OpenAttempt) -> StepOutcome {
         let command = match (open.attempt.state, open.must_cancel) {
             (AttemptState::Authorized, false) => self.capture(open).await,
             (AttemptState::Authorized, true) => self.void(open).await,
@@ -50,7 +70,10 @@ impl Service {
             (_, false) => self.poll_provider(open).await,
         };
         match command {
-            Ok(Some(command)) => self.write_step(open.event, &command).await,
+            Ok(Some(command)) => {
+                self.count_payment(open.attempt.state, &command);
+                self.write_step(open.event, &command).await
+            }
             Ok(None) => StepOutcome::Waits,
             Err(NoResponse) => StepOutcome::NoResponse,
         }

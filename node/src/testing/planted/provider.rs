@@ -4,6 +4,7 @@
 //! - `events-ignored`: the provider's list of events is skipped, so money that is reserved after
 //!   its attempt failed stays reserved
 //! - `capture-forgotten`: money counts as captured although the provider was never asked to
+//! - `payment-panics`: each payment panics before the provider is asked
 
 use std::sync::Arc;
 
@@ -40,6 +41,7 @@ impl PaymentProvider for PlantedProvider {
     }
 
     fn stores_email(&self) -> bool {
+        assert!(!has("payment-panics"), "a planted bug");
         self.0.stores_email()
     }
 
@@ -91,6 +93,10 @@ impl PaymentProvider for PlantedProvider {
         let mut page = self.0.events(cursor, since_s, now_s).await?;
         page.events.retain(|_| !has("events-ignored"));
         Ok(page)
+    }
+
+    async fn probe(&self) -> Result<(), NoResponse> {
+        self.0.probe().await
     }
 
     fn receive(

@@ -126,7 +126,7 @@ fn the_refusal_says_where_and_what_to_do() {
         "{error}"
     );
 
-    for part in ["segment 2", "[1, 2, 3]", "cluster remove"] {
+    for part in ["segment 2", "[1, 2, 3]", "cluster replace"] {
         assert!(error.to_string().contains(part), "{error}");
     }
     let after: Vec<_> =

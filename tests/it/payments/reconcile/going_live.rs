@@ -95,8 +95,9 @@ async fn after_a_change_of_keys_test_orders_block_nothing_and_a_foreign_key_is_f
             settings.replace("\"sandbox\"", "\"stripe\"").replace("pk_test_sandbox", key),
         )
         .expect("a file");
-        let report =
-            Caller::default().run(&["doctor", "--config", path.to_str().expect("text")]).out;
+        let report = Caller::default()
+            .run(&["doctor", "--all", "--config", path.to_str().expect("text")])
+            .out;
         assert!(
             report.lines().any(|line| line.starts_with(verdict) && line.contains("payment keys")),
             "{report}"

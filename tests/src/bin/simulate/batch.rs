@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use serde_json::{Value, json};
 
+use boxoffice_tests::sim::fault::Fault;
 use boxoffice_tests::sim::run::Outcome;
 use boxoffice_tests::sim::series::Successes;
 use boxoffice_tests::sim::trace::Violation;
@@ -22,6 +23,8 @@ pub struct Job {
     pub seed: u64,
     /// Simulated seconds with faults.
     pub secs: u64,
+    /// A lasting fault that replaces those of the seed.
+    pub fault: Option<Fault>,
     /// The name of a planted bug.
     pub plant: Option<String>,
 }
@@ -92,6 +95,7 @@ pub fn write_history(job: &Job, path: &Path) -> anyhow::Result<()> {
 fn command(job: &Job) -> anyhow::Result<Command> {
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["--seed", &job.seed.to_string(), "--secs", &job.secs.to_string()]);
+    command.args(job.fault.map(|fault| format!("--fault={}", fault.name())));
     command.env("BOXOFFICE_PLANTED", job.plant.as_deref().unwrap_or_default()).stdin(Stdio::null());
     Ok(command)
 }

@@ -13,15 +13,17 @@ use std::time::Instant;
 
 use batch::{Job, Report};
 use boxoffice_tests::hooks;
+use boxoffice_tests::sim::fault::Fault;
 use boxoffice_tests::sim::options::Options;
-use clap::Parser;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::{Parser, ValueEnum};
 
 /// Simulate whole clusters in one thread, with crashes, network faults, disk faults and wrong
 /// clocks, and check all invariants.
 #[derive(Parser)]
 #[command(
     after_help = "Examples:\n  simulate --seeds 1000\n  simulate --seed 7\n  simulate --seed 7 \
-                  --plant skip-fsync\n  simulate --planted"
+                  --plant skip-fsync\n  simulate --seed 7 --fault disk-hangs\n  simulate --planted"
 )]
 struct Cli {
     /// Number of seeds.
@@ -42,6 +44,9 @@ struct Cli {
     /// Simulated seconds with faults. Some seeds take four times as long.
     #[arg(long, default_value_t = 12)]
     secs: u64,
+    /// Keep only this fault, for 40 simulated seconds, and check that sales go on meanwhile.
+    #[arg(long, conflicts_with = "planted", value_parser = lasting_faults())]
+    fault: Option<Fault>,
     /// Number of concurrent seeds.
     #[arg(long, default_value_t = 2)]
     jobs: usize,
@@ -79,10 +84,23 @@ fn run(cli: &Cli) -> anyhow::Result<bool> {
         hooks::check_available("a planted bug")?;
     }
     match (cli.child, cli.seed) {
-        (true, Some(seed)) => child(Options::draw(seed, cli.secs)),
+        (true, Some(seed)) => child(options(cli, seed)),
         (_, Some(seed)) => one(cli, seed),
         _ if cli.planted => planted(cli),
         _ => many(cli),
+    }
+}
+
+fn lasting_faults() -> impl TypedValueParser<Value = Fault> {
+    let names = Fault::lasting().into_iter().filter_map(|fault| fault.to_possible_value());
+    PossibleValuesParser::new(names).try_map(|name: String| Fault::from_str(&name, false))
+}
+
+fn options(cli: &Cli, seed: u64) -> Options {
+    let drawn = Options::draw(seed, cli.secs);
+    match cli.fault {
+        Some(fault) => drawn.with_lasting(fault),
+        None => drawn,
     }
 }
 
@@ -110,7 +128,7 @@ fn one(cli: &Cli, seed: u64) -> anyhow::Result<bool> {
             .init();
     }
 
-    let outcome = child::simulate(Options { verbose: true, ..Options::draw(seed, cli.secs) })?;
+    let outcome = child::simulate(Options { verbose: true, ..options(cli, seed) })?;
     for violation in &outcome.violations {
         println!(
             "seed {seed} WRONG {} after {} ms: {}",
@@ -142,7 +160,8 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
     let mut total = Report::default();
     let mut broken = 0_u64;
     let mut runs = 0_u64;
-    let job = |seed| Job { seed, secs: cli.secs, plant: cli.plant.clone() };
+    let job = |seed| Job { seed, secs: cli.secs, fault: cli.fault, plant: cli.plant.clone() };
+    let fault = cli.fault.map(|fault| format!(" --fault {}", fault.name())).unwrap_or_default();
     let twice_every = if cli.twice { 1 } else { 20 };
     let program = std::env::current_exe()?;
     cli.dir.iter().try_for_each(std::fs::create_dir_all)?;
@@ -175,7 +194,7 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
                     }
                 }
                 println!(
-                    "  replay: {} --seed {seed} --secs {}{plant}",
+                    "  replay: {} --seed {seed} --secs {}{fault}{plant}",
                     program.display(),
                     cli.secs
                 );

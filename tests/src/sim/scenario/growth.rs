@@ -99,6 +99,11 @@ impl Operator {
         }
         join_all(tokens.iter().map(|(node, token)| self.add(*node, token))).await;
 
+        // Otherwise the removals begin while the new nodes get their votes.
+        if rng.per_mille(500) {
+            self.wait_until_active(founders + NEW_NODES).await;
+        }
+
         // Otherwise the removals overlap.
         if rng.per_mille(400) {
             for node in 1..=founders {
@@ -120,7 +125,7 @@ impl Operator {
         members::start(world, rng, joined).await;
         self.maybe_crash(30);
         self.wait_for(node, |member| member.state == MemberState::Active).await;
-        world.trace.log(|| format!("node {node} is active"));
+        world.trace.log(|| format!("node {node} may vote"));
         self.maybe_crash(50);
     }
 
@@ -177,6 +182,22 @@ impl Operator {
             victim.filter(|_| self.may_crash.load(Ordering::Relaxed) && rng.per_mille(chance))
         {
             world.fail(node);
+        }
+    }
+
+    /// Waits until the API shows this many nodes as active, which it does once they vote.
+    async fn wait_until_active(&self, count: u64) {
+        loop {
+            members::check_refusals(&self.world);
+            sleep(PAUSE).await;
+            let Some(asked) = self.rng.pick(&self.world.up()) else { continue };
+            let cx = context(&self.rng, Freshness::Local);
+            let list = self.world.ask(asked, |backend| async move { backend.members(cx).await });
+            let Some(Ok(list)) = list.await else { continue };
+            let active = list.value.iter().filter(|member| member.state.0 == MemberState::Active);
+            if active.count() as u64 >= count {
+                return;
+            }
         }
     }
 

@@ -170,6 +170,7 @@ c-no-account = Kein Konto hat diese Adresse.
 ## Cluster
 
 c-verdict-operational = Buchungen funktionieren
+c-verdict-degraded = Nicht alle Knoten arbeiten fehlerfrei
 c-verdict-no_quorum = Kein Quorum: Fans können stöbern, aber nicht buchen
 c-verdict-partial_quorum = Einige Veranstaltungen oder Konten sind nicht erreichbar
 c-verdict-disks_full = Die Platten sind voll: Schaffe Platz, um wieder zu verkaufen

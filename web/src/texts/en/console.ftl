@@ -170,6 +170,7 @@ c-no-account = No account has this address.
 ## Cluster
 
 c-verdict-operational = Bookings work
+c-verdict-degraded = Not all nodes are healthy
 c-verdict-no_quorum = No quorum: fans can browse, but not book
 c-verdict-partial_quorum = Some events or accounts are unavailable
 c-verdict-disks_full = Disks are full: free some space to sell again

@@ -1,0 +1,58 @@
+//! Compares the fitness of nodes over time, so that a short fault moves no leader.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use boxoffice_cluster_config::ids::NodeId;
+use tokio::time::Instant;
+
+use crate::peers::fitness::Fitness;
+
+/// A leader yields to a voter that has been fitter for this long.
+const YIELD_AFTER: Duration = Duration::from_secs(10);
+/// A node that was less fit for a shorter time needs no probation. After a start or a partition,
+/// it takes a few pings to hear from all peers.
+const PROBATION_AFTER: Duration = Duration::from_secs(4);
+/// How long a node must then be as fit as all others before it gets groups back.
+const PROBATION: Duration = Duration::from_secs(60);
+
+#[derive(Default)]
+pub struct Standings {
+    /// The peers that are fitter than this node.
+    fitter_since: BTreeMap<NodeId, Instant>,
+    /// The nodes that are less fit than any other.
+    unfit_since: BTreeMap<NodeId, Instant>,
+    probation_until: BTreeMap<NodeId, Instant>,
+}
+
+impl Standings {
+    /// `ranks` has the data nodes whose fitness is known. All others count as equal.
+    pub fn update(&mut self, own: NodeId, ranks: &BTreeMap<NodeId, Fitness>) {
+        let now = Instant::now();
+        let track = |since: &mut BTreeMap<NodeId, Instant>, holds: &dyn Fn(Fitness) -> bool| {
+            let nodes = ranks.iter().filter(|(_, rank)| holds(**rank));
+            *since = nodes.map(|(node, _)| (*node, *since.get(node).unwrap_or(&now))).collect();
+        };
+        track(&mut self.fitter_since, &|rank| {
+            ranks.get(&own).is_some_and(|own| rank.exceeds(*own))
+        });
+        track(&mut self.unfit_since, &|rank| ranks.values().any(|other| other.exceeds(rank)));
+
+        self.probation_until.retain(|_, until| *until > now);
+        for (node, since) in &self.unfit_since {
+            if since.elapsed() >= PROBATION_AFTER || self.probation_until.contains_key(node) {
+                self.probation_until.insert(*node, now + PROBATION);
+            }
+        }
+    }
+
+    /// Whether this node should yield its groups to that one.
+    pub fn yields_to(&self, node: NodeId) -> bool {
+        self.fitter_since.get(&node).is_some_and(|since| since.elapsed() >= YIELD_AFTER)
+    }
+
+    /// Whether balancing may give groups to that node.
+    pub fn is_trusted(&self, node: NodeId) -> bool {
+        !self.unfit_since.contains_key(&node) && !self.probation_until.contains_key(&node)
+    }
+}

@@ -1,0 +1,127 @@
+//! How well a node can lead. Nodes tell each other in their responses to pings.
+//!
+//! Fitness is only ever compared, so a fault that all nodes share moves no leader.
+
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use boxoffice_cluster_config::ids::NodeId;
+use parking_lot::Mutex;
+use tokio::time::Instant;
+
+use super::PeerClient;
+use crate::log::Log;
+use crate::proto;
+
+/// How long a ping counts as a sign of life.
+const ALIVE: Duration = Duration::from_secs(3);
+/// A node reports its log as not writable when a write has taken this long.
+pub(crate) const REPORT_STALL_AFTER: Duration = Duration::from_secs(1);
+
+/// The rank of a node. Each field outweighs the ones after it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Fitness {
+    /// False if its disk is full or hangs.
+    pub is_writable: bool,
+    /// The number of data nodes that it cannot call, or that cannot call it.
+    pub unreachable: u32,
+    /// `None` = unknown, which is equal to both values.
+    pub reaches_provider: Option<bool>,
+}
+
+impl Fitness {
+    /// Whether this node would be the better leader.
+    pub fn exceeds(self, other: Self) -> bool {
+        let provider = self.reaches_provider.zip(other.reaches_provider);
+        self.is_writable
+            .cmp(&other.is_writable)
+            .then(other.unreachable.cmp(&self.unreachable))
+            .then(provider.map_or(Ordering::Equal, |(own, other)| own.cmp(&other)))
+            .is_gt()
+    }
+}
+
+impl From<proto::Fitness> for Fitness {
+    fn from(proto::Fitness { is_writable, unreachable, reaches_provider }: proto::Fitness) -> Self {
+        Self { is_writable, unreachable, reaches_provider }
+    }
+}
+
+impl From<Fitness> for proto::Fitness {
+    fn from(Fitness { is_writable, unreachable, reaches_provider }: Fitness) -> Self {
+        Self { is_writable, unreachable, reaches_provider }
+    }
+}
+
+/// What this node's fitness depends on, apart from its log and the responses to its pings.
+#[derive(Default)]
+pub(super) struct Inputs {
+    /// When each peer's last ping arrived.
+    pinged_at: Mutex<BTreeMap<u64, Instant>>,
+    reaches_provider: Mutex<Option<bool>>,
+}
+
+impl PeerClient {
+    pub(crate) fn record_ping_from(&self, node: u64) {
+        self.fitness_inputs.pinged_at.lock().insert(node, Instant::now());
+    }
+
+    pub(crate) fn set_reaches_provider(&self, reaches: Option<bool>) {
+        *self.fitness_inputs.reaches_provider.lock() = reaches;
+    }
+
+    fn unreachable(&self) -> u32 {
+        let is_unreachable = |node: &NodeId| {
+            let pinged_at = self.fitness_inputs.pinged_at.lock().get(&node.0).copied();
+            !self.is_alive(node.0, ALIVE) || pinged_at.is_none_or(|at| at.elapsed() > ALIVE)
+        };
+        self.other_data_nodes().into_iter().filter(is_unreachable).count() as u32
+    }
+
+    pub(crate) fn own_fitness(&self, log: &Log) -> Fitness {
+        Fitness {
+            is_writable: log.writable() && log.stalled_for() < REPORT_STALL_AFTER,
+            unreachable: self.unreachable(),
+            reaches_provider: *self.fitness_inputs.reaches_provider.lock(),
+        }
+    }
+
+    /// See [`RaftNode::fitness`](crate::node::RaftNode::fitness).
+    pub(crate) fn fitness(&self, log: &Log) -> BTreeMap<NodeId, Fitness> {
+        let reported = |peer| Some((NodeId(peer), self.health(peer, ALIVE)?.fitness?));
+        let own = (NodeId(self.node), self.own_fitness(log));
+        self.others().filter_map(reported).chain([own]).collect()
+    }
+
+    /// Whether a peer does not respond, or reaches fewer nodes than this one does.
+    pub(crate) fn is_cut_off(&self, peer: u64) -> bool {
+        self.health(peer, ALIVE).is_none_or(|health| {
+            health.fitness.is_some_and(|fitness| fitness.unreachable > self.unreachable())
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_disk_outweighs_the_peers_and_they_outweigh_the_provider() {
+        let best = Fitness { is_writable: true, unreachable: 0, reaches_provider: Some(true) };
+        let ranks = [
+            best,
+            Fitness { reaches_provider: Some(false), ..best },
+            Fitness { unreachable: 1, ..best },
+            Fitness { is_writable: false, ..best },
+        ];
+        for (place, one) in ranks.iter().enumerate() {
+            for (other_place, other) in ranks.iter().enumerate() {
+                assert_eq!(one.exceeds(*other), place < other_place, "{one:?} {other:?}");
+            }
+        }
+
+        let unknown = Fitness { reaches_provider: None, ..best };
+        assert!(!best.exceeds(unknown) && !unknown.exceeds(ranks[1]));
+    }
+}
