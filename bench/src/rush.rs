@@ -59,7 +59,7 @@ use crowd::Crowd;
 use examination::{SaleObservations, examine};
 use faults::{Fault, FaultPhase, Machines, Plan, Program};
 use front_door::FrontDoor;
-use observer::{Nodes, Observer};
+use observer::{Nodes, Observer, total_terms};
 use people::Draw;
 use preparation::Sale;
 use report::Outcome;
@@ -288,7 +288,16 @@ async fn perform(
     checks.extend(faults::skipped(skipped));
     timeline.mark("everything is checked");
     let own_cpu_us = own_cpu_us()?.saturating_sub(cpu_before);
-    Ok(Outcome::new(&crowd, &sale, &course.joining, timeline.course(), own_cpu_us, checks))
+    let elections = total_terms(&nodes.states()).saturating_sub(total_terms(&before));
+    Ok(Outcome::new(
+        &crowd,
+        &sale,
+        &course.joining,
+        timeline.course(),
+        own_cpu_us,
+        elections,
+        checks,
+    ))
 }
 
 /// Waits for the draw, and lets the others join as soon as the list of those who came early is

@@ -6,6 +6,7 @@ pub mod catalog;
 pub mod exchanges;
 pub mod ledger;
 pub mod live;
+pub mod liveness;
 pub mod members;
 pub mod order;
 pub mod payments;

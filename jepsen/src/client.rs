@@ -1,15 +1,18 @@
 //! An HTTP client that classifies each response for the history.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use base64::Engine as _;
 use reqwest::Method;
 use serde_json::Value;
 
+use crate::draw::Draw;
 use crate::history::Position;
 
 /// The default timeout. A later response counts as lost.
 const RESPONSE_MAX: Duration = Duration::from_secs(10);
+/// No retry begins later than this after the first attempt.
+const RETRIES_MAX: Duration = Duration::from_secs(20);
 
 /// A client of all nodes.
 #[derive(Clone, Debug)]
@@ -89,6 +92,28 @@ impl Http {
 
     /// Sends a request once.
     pub async fn send(&self, request: &Request<'_>) -> CallResult {
+        self.attempt(request).await.0
+    }
+
+    /// Repeats a request at the same node until a response is definite, or time runs out. It pauses
+    /// as the shop's pages do, with random parts from `seed`. Returns the last result.
+    pub async fn send_with_retries(&self, request: &Request<'_>, seed: u64) -> CallResult {
+        let since = Instant::now();
+        let mut draw = Draw::of(seed, "retries", 0);
+        let mut attempt = 0;
+        loop {
+            let (result, retry_after) = self.attempt(request).await;
+            let pause = backoff(attempt, retry_after, draw.below(1000) as u32);
+            if matches!(result, CallResult::Definite(_)) || since.elapsed() + pause > RETRIES_MAX {
+                return result;
+            }
+            tokio::time::sleep(pause).await;
+            attempt += 1;
+        }
+    }
+
+    /// The result, and the response's `Retry-After`.
+    async fn attempt(&self, request: &Request<'_>) -> (CallResult, Option<Duration>) {
         let is_read = request.method == Method::GET;
         let mut sent =
             self.0.request(request.method.clone(), format!("{}{}", request.base, request.path));
@@ -120,10 +145,21 @@ impl Http {
             }
         };
         match sent.send().await {
-            Ok(response) => read(response).await.unwrap_or_else(lost),
-            Err(error) => lost(error),
+            Ok(response) => {
+                let header = response.headers().get("retry-after");
+                let seconds = header.and_then(|value| value.to_str().ok()?.parse().ok());
+                (read(response).await.unwrap_or_else(lost), seconds.map(Duration::from_secs))
+            }
+            Err(error) => (lost(error), None),
         }
     }
+}
+
+/// The pause after an attempt, counted from 0, as in `web/src/shared/backoff.js`.
+fn backoff(attempt: u32, retry_after: Option<Duration>, random_permille: u32) -> Duration {
+    let own = Duration::from_millis((200 << attempt.min(4)).min(3000));
+    let asked = retry_after.unwrap_or_default();
+    (own * (1000 + random_permille) / 2000).max(asked * (4000 + random_permille) / 4000)
 }
 
 async fn read(response: reqwest::Response) -> reqwest::Result<CallResult> {
@@ -148,4 +184,17 @@ async fn read(response: reqwest::Response) -> reqwest::Result<CallResult> {
         (429 | 503, _) => CallResult::Again(why),
         _ => CallResult::Definite(reply),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pauses_are_those_of_the_pages() {
+        let range = |attempt, asked| [0, 1000].map(|at| backoff(attempt, asked, at).as_millis());
+        assert_eq!(range(0, None), [100, 200]);
+        assert_eq!(range(9, None), [1500, 3000]);
+        assert_eq!(range(0, Some(Duration::from_secs(1))), [1000, 1250]);
+    }
 }

@@ -17,7 +17,7 @@ use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
 use crate::client::{CallResult, Http, Request};
-use crate::links::Links;
+use crate::links::{Links, PROVIDER};
 use crate::namespaces::{self, Namespaces};
 use crate::net::{Net, Network};
 use crate::shard::{Groups, Shard};
@@ -56,6 +56,8 @@ pub struct Options {
     pub crashes: bool,
     /// The kind of network between the nodes.
     pub net: Net,
+    /// Whether each node reaches the payment provider through a link. Needs [`Net::Links`].
+    pub has_provider_links: bool,
     /// A group creates a snapshot after this many entries, and keeps a quarter of them in the log.
     pub snapshot_entries: u64,
     /// Additional lines of the `[raft]` section, such as `heartbeat_ms = 100`.
@@ -102,8 +104,9 @@ impl Cluster {
         let founders = options.nodes * options.shards;
         let slots = founders + options.spares;
         let (addresses, provider_at, namespaces) = allocate_addresses(&options, slots)?;
-        let peers: BTreeMap<u64, SocketAddr> =
+        let mut peers: BTreeMap<u64, SocketAddr> =
             (1..).zip(addresses.iter().map(|[_, peer]| *peer)).collect();
+        peers.extend(options.has_provider_links.then_some((PROVIDER, provider_at)));
         let network = match namespaces {
             Some(namespaces) => Network::Namespaces(namespaces),
             None => Network::Links(Links::open(&peers, founders, options.seed).await?),
@@ -227,7 +230,7 @@ impl Cluster {
              webhook_secret_files = [{:?}]\n\
              publishable_key = \"pk_test_sandbox\"\nreturn_url = \"http://127.0.0.1/\"\n\
              authentication_timeout_s = {AUTHENTICATION_TIMEOUT_S}\n",
-            self.provider_at,
+            self.link_address(node, PROVIDER).unwrap_or(self.provider_at),
             file("provider-key"),
             file("provider-secret")
         );
@@ -241,11 +244,14 @@ impl Cluster {
 
     /// The address at which one node reaches another: that of their link, if they have one.
     fn peer_address(&self, from: u64, to: u64) -> SocketAddr {
-        let link = match &self.network {
+        self.link_address(from, to).unwrap_or(self.node(to).peer)
+    }
+
+    fn link_address(&self, from: u64, to: u64) -> Option<SocketAddr> {
+        match &self.network {
             Network::Links(links) => links.address(from, to),
             Network::Namespaces(_) => None,
-        };
-        link.unwrap_or(self.node(to).peer)
+        }
     }
 
     /// A node's base URL.
@@ -443,6 +449,18 @@ impl Cluster {
             newest = newest.max(term.map(|term| (term, node)));
         }
         newest.map(|(_, node)| node)
+    }
+
+    /// Like [`leader`](Self::leader), but fails only if the group has none for two minutes.
+    pub async fn wait_for_leader(&self, group: u64) -> anyhow::Result<u64> {
+        let since = Instant::now();
+        loop {
+            if let Some(leader) = self.leader(group).await {
+                return Ok(leader);
+            }
+            ensure!(since.elapsed() < READY_TIMEOUT, "group {group} has no leader");
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
     }
 
     /// Starts the payment provider and waits until it listens.

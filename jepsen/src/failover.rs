@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, Options};
 use crate::links::Link;
-use crate::load::{Activity, Load, Times, longest_gap, recovery_time};
+use crate::load::{Activity, Load, PatientBuyer, Times, longest_gap, longest_wait, recovery_time};
 use crate::net::Net;
 use crate::shard::Groups;
 
@@ -20,6 +20,10 @@ use crate::shard::Groups;
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// Gaps are measured until this long after the first successful booking.
 const AFTER: Duration = Duration::from_secs(2);
+/// The number of patient buyers at each node, when the leader is paused.
+const BUYERS_PER_NODE: u64 = 4;
+/// A node may get its groups only after a healthy minute, so a quiet run starts no earlier.
+const BALANCED: Duration = Duration::from_secs(75);
 /// How long leaders must stay unchanged before a quiet run starts.
 const SETTLED: Duration = Duration::from_secs(10);
 /// The interval at which a quiet run checks for new leaders.
@@ -32,6 +36,8 @@ pub enum LeaderLoss {
     Kill,
     /// Cut all its links, and heal them later.
     Partition,
+    /// Freeze the process (SIGSTOP), and resume it later. Also reports the slowest buyer.
+    Pause,
 }
 
 /// The parameters of a cluster under full load.
@@ -69,6 +75,7 @@ impl Setting {
             faketime: None,
             crashes: false,
             net: Net::Links,
+            has_provider_links: false,
             snapshot_entries: Options::SNAPSHOT_ENTRIES,
             raft: self.raft.clone(),
         });
@@ -103,10 +110,12 @@ impl Setting {
         for doing in [Activity::Book, Activity::Event, Activity::Search, Activity::Map] {
             watches.push(load.watch(doing).await?);
         }
+        let each = if by == LeaderLoss::Pause { BUYERS_PER_NODE } else { 0 };
+        let buyers = load.patient_buyers(each).await?;
 
         while lines.len() < rounds {
             tokio::time::sleep(pause).await;
-            let line = round(&cluster, load.group(), &watches, by)
+            let line = round(&cluster, load.group(), &watches, &buyers, by)
                 .await
                 .with_context(|| format!("round {}", lines.len() + 1))?;
             println!("{:>4}/{rounds} {line}", lines.len() + 1);
@@ -126,6 +135,7 @@ impl Setting {
         std::fs::create_dir_all(&self.folder)?;
         let cluster = self.start().await?;
         let load = Load::begin(&cluster, self.clients).await?;
+        tokio::time::sleep(BALANCED).await;
         let mut before = changes(&cluster).await?;
         let mut since = Instant::now();
 
@@ -163,25 +173,34 @@ async fn round(
     cluster: &Cluster,
     group: u64,
     watches: &[Times],
+    buyers: &[PatientBuyer],
     by: LeaderLoss,
 ) -> anyhow::Result<Value> {
-    let leader = leader(cluster, group).await?;
     watches
         .iter()
+        .chain(buyers.iter().map(|buyer| &buyer.times))
         .for_each(|times| times.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clear());
 
     let [bookings, events, searches, maps] = watches else {
         anyhow::bail!("expected four watches")
     };
     wait_until_back(bookings, Instant::now()).await?;
+    let leader = cluster.wait_for_leader(group).await?;
     let from = Instant::now();
     match by {
         LeaderLoss::Kill => cluster.kill(leader),
         LeaderLoss::Partition => cut(cluster, leader, true),
+        LeaderLoss::Pause => cluster.signal(leader, libc::SIGSTOP),
     }
 
     let took = wait_until_back(bookings, from).await?;
     tokio::time::sleep(AFTER).await;
+    // The leader stays away until every buyer at another node has had a response.
+    let mut slowest = None;
+    for buyer in buyers.iter().filter(|buyer| buyer.node != leader) {
+        wait_until_back(&buyer.times, from + took).await?;
+        slowest = slowest.max(longest_wait(&buyer.times, from));
+    }
     let to = Instant::now();
     let [bookings_gap, events_gap, searches_gap, maps_gap] =
         [bookings, events, searches, maps].map(|times| longest_gap(times, from, to).as_secs_f64());
@@ -189,6 +208,7 @@ async fn round(
     match by {
         LeaderLoss::Kill => cluster.spawn(leader)?,
         LeaderLoss::Partition => cut(cluster, leader, false),
+        LeaderLoss::Pause => cluster.signal(leader, libc::SIGCONT),
     }
     cluster.wait_ready(&cluster.nodes()).await?;
     tokio::time::sleep(AFTER).await;
@@ -196,23 +216,13 @@ async fn round(
     Ok(json!({
         "leader": leader,
         "again_s": took.as_secs_f64(),
+        "slowest_buyer_s": slowest.map(|wait| wait.as_secs_f64()),
         "booking_gap_s": bookings_gap,
         "event_gap_s": events_gap,
         "search_gap_s": searches_gap,
         "map_gap_s": maps_gap,
         "gap_after_return_s": after,
     }))
-}
-
-async fn leader(cluster: &Cluster, group: u64) -> anyhow::Result<u64> {
-    let since = Instant::now();
-    loop {
-        if let Some(leader) = cluster.leader(group).await {
-            return Ok(leader);
-        }
-        ensure!(since.elapsed() < TIMEOUT, "group {group} has no leader");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
 }
 
 async fn wait_until_back(times: &Times, from: Instant) -> anyhow::Result<Duration> {
@@ -261,6 +271,7 @@ fn summary(lines: &[Value]) -> String {
     let mut text = format!("| {} times | p50 | p99 | max |\n|---|---|---|---|\n", lines.len());
     let rows = [
         ("until a client can book again", "again_s"),
+        ("slowest buyer who retries at a healthy node", "slowest_buyer_s"),
         ("longest while without a booking", "booking_gap_s"),
         ("without an event page", "event_gap_s"),
         ("without a search", "search_gap_s"),

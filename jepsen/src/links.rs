@@ -23,6 +23,10 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::draw::Draw;
 
+/// The number that stands for the payment provider at the end of a link. It is above those of all
+/// nodes, so they share one address of the provider, as their settings must.
+pub const PROVIDER: u64 = 99;
+
 /// The faults on the link from one node to another.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Link {

@@ -28,6 +28,9 @@ const PAUSE: Duration = Duration::from_millis(10);
 pub enum Activity {
     /// Holds a seat and releases it.
     Book,
+    /// Does the same, but waits and retries as the shop's pages do. Its times begin with the first
+    /// attempt.
+    BookPatiently,
     /// Reads the event.
     Event,
     /// Searches for the event.
@@ -38,6 +41,12 @@ pub enum Activity {
 
 /// Successful operations: when the successful request was sent, and when its response arrived.
 pub type Times = Arc<Mutex<Vec<(Instant, Instant)>>>;
+
+/// A client that does [`Activity::BookPatiently`] at one node.
+pub struct PatientBuyer {
+    pub node: u64,
+    pub times: Times,
+}
 
 /// An event on sale, and the clients that use it.
 pub struct Load {
@@ -119,6 +128,17 @@ impl Load {
         Ok(times)
     }
 
+    /// Starts this many buyers at each node.
+    pub async fn patient_buyers(&mut self, each: u64) -> anyhow::Result<Vec<PatientBuyer>> {
+        let mut buyers = Vec::new();
+        for number in 0..each * self.cluster.size() {
+            let times = Times::default();
+            self.client(Activity::BookPatiently, number, Some(times.clone())).await?;
+            buyers.push(PatientBuyer { node: self.cluster.nodes_of_client(number)[0], times });
+        }
+        Ok(buyers)
+    }
+
     /// Stops all clients.
     pub async fn end(self) {
         self.stop.store(true, Relaxed);
@@ -149,7 +169,7 @@ impl Client {
         while !stop.load(Relaxed) {
             turn += 1;
             let worked = match doing {
-                Activity::Book => self.book(turn, &stop).await,
+                Activity::Book | Activity::BookPatiently => self.book(doing, turn, &stop).await,
                 Activity::Event => self.timed_get(&format!("/event/{}", self.event)).await,
                 Activity::Search => self.timed_get("/event/search/full%20house").await,
                 Activity::Map => self.timed_get(&format!("/event/{}/seat", self.event)).await,
@@ -187,12 +207,34 @@ impl Client {
 
     /// Books a seat. The booking succeeds when the hold is acknowledged. The seat is released
     /// afterwards.
-    async fn book(&self, turn: u64, stop: &AtomicBool) -> Option<(Instant, Instant)> {
+    async fn book(
+        &self,
+        doing: Activity,
+        turn: u64,
+        stop: &AtomicBool,
+    ) -> Option<(Instant, Instant)> {
         let path = format!("/event/{}/hold", self.event);
         let body = json!({"best": {"quantity": 1, "split": true}});
-        let (held, sent) = self
-            .retry_until_definite(Method::POST, &path, &format!("hold-{turn}"), Some(&body), stop)
-            .await?;
+        let key = format!("hold-{turn}");
+        let (held, sent) = if doing == Activity::BookPatiently {
+            let sent = Instant::now();
+            let request = Request {
+                method: Method::POST,
+                base: &self.base,
+                path: &path,
+                token: Some(&self.person.token),
+                key: Some(&key),
+                body: Some(&body),
+                ..Request::default()
+            };
+            match self.http.send_with_retries(&request, turn).await {
+                CallResult::Definite(held) if held.status == 201 => (held, sent),
+                // A buyer who gets no seat has waited too.
+                _ => return Some((sent, Instant::now())),
+            }
+        } else {
+            self.retry_until_definite(Method::POST, &path, &key, Some(&body), stop).await?
+        };
         let times = (held.status == 201).then(|| (sent, Instant::now()));
         let path = format!("{path}/{}", held.body["id"].as_str()?);
         if self.times.is_some() {
@@ -257,6 +299,12 @@ pub fn recovery_time(times: &Times, from: Instant) -> Option<Duration> {
     times.iter().find(|(begun, _)| *begun >= from).map(|(_, ended)| *ended - from)
 }
 
+/// The duration of the slowest operation that ended after `from`.
+pub fn longest_wait(times: &Times, from: Instant) -> Option<Duration> {
+    let times = times.lock().unwrap_or_else(PoisonError::into_inner);
+    times.iter().filter(|(_, ended)| *ended >= from).map(|(begun, ended)| *ended - *begun).max()
+}
+
 /// The longest time without a successful response between `from` and `to`.
 pub fn longest_gap(times: &Times, from: Instant, to: Instant) -> Duration {
     let times = times.lock().unwrap_or_else(PoisonError::into_inner);
@@ -286,5 +334,7 @@ mod tests {
         assert_eq!(recovery_time(&times, begun + ms(911)), None);
         assert_eq!(longest_gap(&times, killed, begun + ms(1000)), ms(882));
         assert_eq!(longest_gap(&times, begun + ms(916), begun + ms(1000)), ms(84));
+        assert_eq!(longest_wait(&times, begun + ms(800)), Some(ms(500)));
+        assert_eq!(longest_wait(&times, begun + ms(901)), Some(ms(5)));
     }
 }

@@ -45,6 +45,7 @@ enum Command {
                       --nodes 5\n  \
                       jepsen run --workload sale --faults \
                       kill-leader,halves,provider-errors,failed-refunds,disputes\n  \
+                      jepsen run --workload liveness --faults provider-cut\n  \
                       jepsen run --workload ticket --faults kill,isolate-leader\n  \
                       jepsen run --workload search --faults kill,pause,lose-index\n  \
                       jepsen run --workload live --faults kill,rolling-restart\n  \
@@ -125,9 +126,9 @@ struct RunArgs {
     /// Default: depends on the workload.
     #[arg(long)]
     rate: Option<f64>,
-    /// Duration of each fault, in seconds.
-    #[arg(long, default_value_t = 4.0)]
-    fault_lasts: f64,
+    /// Duration of each fault, in seconds. Default: 4, or 40 with the workload liveness.
+    #[arg(long)]
+    fault_lasts: Option<f64>,
     /// Pause between two faults, in seconds.
     #[arg(long, default_value_t = 4.0)]
     fault_pause: f64,
@@ -278,7 +279,7 @@ fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
         groups: if args.production_groups { Groups::PRODUCTION } else { Groups::FEW },
         clients: args.clients,
         rate: args.rate.unwrap_or(args.workload.rate()),
-        fault_lasts: Duration::from_secs_f64(args.fault_lasts),
+        fault_lasts: args.fault_lasts.map_or(args.workload.fault_lasts(), Duration::from_secs_f64),
         fault_pause: Duration::from_secs_f64(args.fault_pause),
         environment: args.environment.clone(),
         net: args.net,

@@ -6,6 +6,7 @@ mod crash;
 mod damage;
 mod disk;
 pub mod grow;
+pub mod lasting;
 mod members;
 pub mod money;
 mod network;
@@ -26,6 +27,7 @@ use crate::provider::Provider;
 use crate::recorder::Recorder;
 use crate::run::{Plan, faketime};
 use crate::shard::CATALOG;
+use crate::workload::Workload;
 use crate::workload::buyer::Shared;
 
 /// A kind of fault.
@@ -47,6 +49,8 @@ pub enum Fault {
     Ring,
     /// Two halves that only one node can reach.
     Bridge,
+    /// Cut the link between two nodes. All others reach both.
+    CutLink,
     /// A node receives connections, but cannot open any.
     OneWay,
     /// Refuse the connections of one follower to the leader, as if the leader had died.
@@ -77,6 +81,8 @@ pub enum Fault {
     SyncError,
     /// Delay every sync of a node.
     SlowSync,
+    /// Block every sync of a node.
+    SyncHang,
     /// Flip a bit in a node's log. The node must refuse to start, or not be affected.
     FlipLog,
     /// Flip a bit in a node's snapshot.
@@ -101,6 +107,10 @@ pub enum Fault {
     RollingRestart,
     /// Kill the payment provider and restart it.
     Provider,
+    /// Close the connections of one node to the payment provider.
+    ProviderCut,
+    /// Let one node connect to the payment provider, but pass no data.
+    ProviderSilent,
     /// The payment provider loses responses and webhooks, is slow and declines payments.
     ProviderFaults,
     /// The payment provider responds with 500 and replays it, whether it executes the request at
@@ -158,6 +168,8 @@ pub struct Nemesis<'a> {
     pub grows: bool,
     /// The duration of a fault.
     pub lasts: Duration,
+    /// Whether faults take their [`lasting`] form.
+    pub is_lasting: bool,
     /// Nodes that are lost permanently.
     pub lost: Vec<u64>,
     /// The nodes' own disks, if there are any.
@@ -200,12 +212,17 @@ impl Fault {
     /// Why it cannot be injected in this run on this machine; `None` when it can.
     pub fn why_unavailable(self, plan: &Plan) -> Option<&'static str> {
         match self {
+            _ if plan.workload == Workload::Liveness && self.lasting_form().is_err() => {
+                self.lasting_form().err()
+            }
             Self::ClockJump | Self::ClockDrift | Self::WrongClocks if faketime().is_none() => {
                 Some("libfaketime is not installed")
             }
             _ if self.needs_disks() && Disk::why_unavailable().is_some() => Disk::why_unavailable(),
-            Self::SyncError | Self::SlowSync if !disk::has_strace() => {
-                Some("strace is not installed")
+            Self::SyncError | Self::SlowSync | Self::SyncHang
+                if disk::why_no_strace().is_some() =>
+            {
+                disk::why_no_strace()
             }
             Self::KillShard | Self::IsolateShard if plan.shards < 2 => {
                 Some("it needs shards (--shards 2)")
@@ -218,7 +235,9 @@ impl Fault {
             Self::ClientCut if plan.net == Net::Links => {
                 Some("it needs network namespaces (--net namespaces)")
             }
-            Self::SlowLinks | Self::RefuseFollower if plan.net == Net::Namespaces => {
+            Self::SlowLinks | Self::RefuseFollower | Self::ProviderCut | Self::ProviderSilent
+                if plan.net == Net::Namespaces =>
+            {
                 Some("it needs the links of the harness (--net links)")
             }
             Self::CrashPoint if !is_test_build(&plan.binary) => {
@@ -231,6 +250,11 @@ impl Fault {
     /// Whether each node needs a disk of its own.
     pub fn needs_disks(self) -> bool {
         matches!(self, Self::DiskFull | Self::DiskHang | Self::PowerCut | Self::PowerCutAll)
+    }
+
+    /// Whether each node needs a link of its own to the payment provider.
+    pub fn needs_provider_links(self) -> bool {
+        matches!(self, Self::ProviderCut | Self::ProviderSilent)
     }
 
     /// Whether a node is lost permanently.
@@ -302,6 +326,7 @@ impl Fault {
             self,
             Self::CrashPoint
                 | Self::SyncError
+                | Self::SyncHang
                 | Self::FlipSnapshot
                 | Self::TearLog
                 | Self::StaleLog
@@ -315,7 +340,8 @@ impl Nemesis<'_> {
     /// # Errors
     /// When it cannot be injected or undone. The run is void then.
     pub async fn inject(&mut self, fault: Fault) -> anyhow::Result<InjectedFault> {
-        let victim = self.victim(fault).await;
+        let victim =
+            if self.is_lasting { self.lasting_victim().await? } else { self.victim(fault).await };
         let from = self.recorder.now();
         self.recorder.fault(&format!("start {}", fault.name()), json!({"node": victim}));
         let outcome = self.inject_at(fault, victim).await;
@@ -330,6 +356,9 @@ impl Nemesis<'_> {
             outcome.with_context(|| format!("cannot inject the fault {}", fault.name()))?;
         if is_real {
             self.recorder.effect(fault);
+            if self.is_lasting {
+                self.record_lasting(fault, victim, from);
+            }
         }
         Ok(InjectedFault {
             fault,
@@ -376,16 +405,18 @@ impl Nemesis<'_> {
             Fault::Halves
             | Fault::Ring
             | Fault::Bridge
+            | Fault::CutLink
             | Fault::OneWay
             | Fault::IsolateLeader
             | Fault::ClientCut => self.partition(fault, victim).await,
             Fault::RefuseFollower => self.refuse_follower(victim).await,
             Fault::Flapping => self.flap(victim).await,
             Fault::SlowLinks => {
-                self.degrade_links(Link { delay_ms: 20, jitter_ms: 80, ..Link::default() }).await
+                self.degrade_links(victim, Link { delay_ms: 20, jitter_ms: 80, ..Link::default() })
+                    .await
             }
             Fault::LossyLinks => {
-                self.degrade_links(Link { reset_permille: 20, ..Link::default() }).await
+                self.degrade_links(victim, Link { reset_permille: 20, ..Link::default() }).await
             }
             Fault::ClockJump | Fault::ClockDrift => self.skew(fault, victim).await,
             Fault::WrongClocks => self.start_all_wrong().await,
@@ -393,7 +424,7 @@ impl Nemesis<'_> {
             Fault::DiskHang => self.hang_disk(victim).await,
             Fault::PowerCut => self.cut_power(&[victim]).await,
             Fault::PowerCutAll => self.cut_power(&self.surviving_members()).await,
-            Fault::SyncError | Fault::SlowSync => self.trace(fault, victim).await,
+            Fault::SyncError | Fault::SlowSync | Fault::SyncHang => self.trace(fault, victim).await,
             Fault::FlipLog | Fault::FlipSnapshot | Fault::TearLog | Fault::StaleLog => {
                 self.damage(fault, victim).await
             }
@@ -402,6 +433,8 @@ impl Nemesis<'_> {
             Fault::LoseIndex => self.lose_index(victim).await,
             Fault::RollingRestart => self.rolling_restart().await,
             Fault::Provider => self.stop_provider().await,
+            Fault::ProviderCut => self.cut_provider(victim, network::REFUSED).await,
+            Fault::ProviderSilent => self.cut_provider(victim, network::CUT).await,
             Fault::ProviderFaults => self.inject_provider_faults().await,
             Fault::LoseArchive | Fault::FlipArchive => self.damage_archive(fault, victim).await,
             Fault::ProviderErrors

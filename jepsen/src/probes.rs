@@ -1,6 +1,6 @@
 //! Small writes to every group, which measure the longest time that any group takes none. A
-//! workload cannot show that, because it uses only some groups. The writes are not part of the
-//! history.
+//! workload cannot show that, because it uses only some groups. Only the workload `liveness`
+//! records such writes in the history.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -124,11 +124,13 @@ impl Probes {
         (result, self.by_group.iter().map(gap).max().unwrap_or_default())
     }
 
-    /// Sends a write to the node whose turn it is. Returns the group that took it, if one did.
-    async fn write(&self, probe: &Probe, turn: u64) -> anyhow::Result<Option<u64>> {
-        let nodes = self.shared.cluster.nodes();
-        let sent = Instant::now();
-        let base = self.shared.cluster.url(nodes[turn as usize % nodes.len()]);
+    /// Sends one write to a group through this node. Each write to a group needs a new `turn`.
+    pub async fn write_at(&self, node: u64, group: u64, turn: u64) -> CallResult {
+        self.send(&self.by_group[&group], node, ATTEMPTS + turn).await
+    }
+
+    async fn send(&self, probe: &Probe, node: u64, turn: u64) -> CallResult {
+        let base = self.shared.cluster.url(node);
         let path = probe.path.as_str();
         let key = format!("probe {turn} {path}");
         let body = (probe.body)(turn);
@@ -143,7 +145,14 @@ impl Probes {
             body: Some(&body),
             ..Request::default()
         };
-        match self.shared.http.send(&request).await {
+        self.shared.http.send(&request).await
+    }
+
+    /// Sends a write to the node whose turn it is. Returns the group that took it, if one did.
+    async fn write(&self, probe: &Probe, turn: u64) -> anyhow::Result<Option<u64>> {
+        let nodes = self.shared.cluster.nodes();
+        let sent = Instant::now();
+        match self.send(probe, nodes[turn as usize % nodes.len()], turn).await {
             CallResult::Definite(reply) if reply.status < 300 => {
                 probe
                     .successes
@@ -153,7 +162,7 @@ impl Probes {
                 Ok(Some(reply.position.context("a write has no position")?.group.into()))
             }
             CallResult::Definite(reply) => {
-                bail!("{} {path}: {} {}", probe.method, reply.status, reply.body)
+                bail!("{} {}: {} {}", probe.method, probe.path, reply.status, reply.body)
             }
             CallResult::Again(_) | CallResult::Unknown(_) => Ok(None),
         }

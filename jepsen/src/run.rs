@@ -161,6 +161,7 @@ async fn record(plan: &Plan, recorder: Arc<Recorder>) -> anyhow::Result<Outcome>
             .await
             .map_or(1, |position| u64::from(position.group)),
         lasts: plan.fault_lasts,
+        is_lasting: plan.workload == Workload::Liveness,
         lost: Vec::new(),
         disks,
         provider_settings: json!({}),
@@ -225,6 +226,7 @@ fn options(plan: &Plan, disks: &[Disk]) -> Options {
         faketime: if lies { faketime() } else { None },
         crashes: wants(|fault| *fault == Fault::CrashPoint) && is_test_build(&plan.binary),
         net: plan.net,
+        has_provider_links: wants(|fault| fault.needs_provider_links()),
         // With the default, a minute of this load does not create a snapshot. Nodes that get one
         // while people join must fetch join lists.
         snapshot_entries: if wants(|fault| *fault == Fault::FlipSnapshot) {

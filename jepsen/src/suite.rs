@@ -71,27 +71,26 @@ impl Suite {
         };
         let still = || all().filter(|fault| !is_special(*fault));
         let has_namespaces = namespaces::why_unavailable().is_none();
-        let single = |workload: Workload| {
-            still().map(move |fault| Cell {
-                name: format!("{}-{}", workload.name(), fault.name()),
-                workload,
-                faults: vec![fault],
-                time: self.cell,
-                net: if fault == Fault::ClientCut && has_namespaces {
-                    Net::Namespaces
-                } else {
-                    Net::Links
-                },
-                shards: 1,
-            })
+        let one = |workload: Workload, fault: Fault| Cell {
+            name: format!("{}-{}", workload.name(), fault.name()),
+            workload,
+            faults: vec![fault],
+            time: self.cell,
+            net: if fault == Fault::ClientCut && has_namespaces {
+                Net::Namespaces
+            } else {
+                Net::Links
+            },
+            shards: 1,
         };
-        let lasting: Vec<Fault> = all().filter(|fault| combines_freely(*fault)).collect();
+        let single = |workload: Workload| still().map(move |fault| one(workload, fault));
+        let combined: Vec<Fault> = all().filter(|fault| combines_freely(*fault)).collect();
         let net = Net::Links;
         let shards = 1;
         let mixed = |name: &str, workload: Workload, time: Duration| Cell {
             name: name.into(),
             workload,
-            faults: lasting.clone(),
+            faults: combined.clone(),
             time,
             net,
             shards,
@@ -99,6 +98,7 @@ impl Suite {
         let mut cells: Vec<Cell> = [Workload::Seat, Workload::Sale, Workload::Queue]
             .into_iter()
             .flat_map(single)
+            .chain(Fault::all_lasting().map(|fault| one(Workload::Liveness, fault)))
             .collect();
         for workload in [Workload::Idempotency, Workload::Ticket, Workload::Search, Workload::Live]
         {
@@ -177,6 +177,8 @@ impl Suite {
         let with_faults = |workload: &Workload| {
             let faults = if *workload == Workload::Membership {
                 replacements.as_slice()
+            } else if *workload == Workload::Liveness {
+                &[Fault::KillLeader]
             } else {
                 outages.as_slice()
             };
@@ -291,7 +293,7 @@ impl Suite {
             groups: Groups::FEW,
             clients: 12,
             rate: cell.workload.rate(),
-            fault_lasts: Duration::from_secs(4),
+            fault_lasts: cell.workload.fault_lasts(),
             fault_pause: Duration::from_secs(4),
             environment: Vec::new(),
             net: cell.net,
@@ -318,7 +320,11 @@ impl WorstResult {
 
 /// Whether a fault needs a certain workload or layout.
 fn is_special(fault: Fault) -> bool {
-    fault.changes_members() || fault.is_of_money() || fault.is_of_archive() || fault.is_of_shards()
+    fault.changes_members()
+        || fault.is_of_money()
+        || fault.is_of_archive()
+        || fault.is_of_shards()
+        || fault.needs_provider_links()
 }
 
 /// Whether a fault fits every run, and leaves the cluster whole.

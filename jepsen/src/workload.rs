@@ -4,6 +4,7 @@ pub mod buyer;
 pub mod exchange;
 pub mod frames;
 pub mod live;
+pub mod liveness;
 pub mod membership;
 pub mod queue;
 pub mod sale;
@@ -13,6 +14,7 @@ pub mod setup;
 pub mod ticket;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use clap::ValueEnum;
 use futures::future::BoxFuture;
@@ -56,6 +58,9 @@ pub enum Workload {
     /// Like `seat`, for faults that add and remove nodes. In the end, the registry and the voters
     /// are correct.
     Membership,
+    /// Write to every group and buy as new guests, at every node, while the leader of the sale
+    /// keeps a fault for 40 seconds. Both must work during its second half.
+    Liveness,
 }
 
 /// Converts a definite response into the result for the history, or into the reason of the failure
@@ -108,7 +113,13 @@ impl Workload {
             Self::Idempotency | Self::Ticket | Self::Search | Self::Live | Self::Queue => 40.0,
             // A purchase waits for the provider.
             Self::Sale | Self::Exchange => 20.0,
+            Self::Liveness => 9.0,
         }
+    }
+
+    /// The default duration of a fault.
+    pub fn fault_lasts(self) -> Duration {
+        if self == Self::Liveness { check::liveness::FAULT_LASTS } else { Duration::from_secs(4) }
     }
 
     /// How often every write is sent.
@@ -128,6 +139,7 @@ impl Workload {
             Self::Ticket => Arc::new(ticket::Tickets::open(shared, plan).await?),
             Self::Search => Arc::new(search::Catalog::open(shared).await?),
             Self::Live => Arc::new(live::Maps::open(shared, plan).await?),
+            Self::Liveness => Arc::new(liveness::Traffic::open(shared).await?),
             Self::Queue => Arc::new(queue::Queues::open(shared, plan).await?),
             Self::Membership => Arc::new(membership::Members {
                 hall: Arc::new(Hall::open(shared, HOT_SEATS, people, plan.time).await?),
@@ -142,9 +154,12 @@ impl Workload {
             Self::Seat | Self::Idempotency | Self::Queue | Self::Membership => {
                 check::seats(records, HOLD_TTL_NS)
             }
-            Self::Exchange | Self::Sale | Self::Ticket | Self::Search | Self::Live => {
-                check::responses::check(&ops)
-            }
+            Self::Exchange
+            | Self::Sale
+            | Self::Ticket
+            | Self::Search
+            | Self::Live
+            | Self::Liveness => check::responses::check(&ops),
         };
         verdict.add(match self {
             Self::Seat | Self::Idempotency | Self::Membership => Verdict::default(),
@@ -153,6 +168,7 @@ impl Workload {
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),
             Self::Live => check::live::check(records),
+            Self::Liveness => check::liveness::check(records, &ops),
             Self::Queue => check::queue::check(
                 &ops,
                 records.iter().any(|record| record.f == "start wrong-clocks"),

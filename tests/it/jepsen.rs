@@ -1,5 +1,6 @@
 //! Tests of the fault tests: a correct cluster passes, and a planted bug is found.
 
+mod liveness;
 mod planted;
 
 use std::collections::BTreeSet;

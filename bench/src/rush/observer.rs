@@ -1,6 +1,7 @@
 //! Reads the state of the queue, the sale and the nodes once per second.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
@@ -143,6 +144,17 @@ pub struct NodeState {
     pub status: Option<NodeView>,
     pub is_up: bool,
     pub used: Usage,
+}
+
+/// The sum of the newest term of each group. Every election raises it, also a planned transfer.
+pub fn total_terms(states: &[NodeState]) -> u64 {
+    let mut terms = BTreeMap::<u32, u64>::new();
+    let nodes = states.iter().filter_map(|state| state.status.as_ref());
+    for known in nodes.flat_map(|node| &node.groups) {
+        let newest = terms.entry(known.group).or_default();
+        *newest = known.term.max(*newest);
+    }
+    terms.values().sum()
 }
 
 /// Reads the nodes.

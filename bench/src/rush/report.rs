@@ -40,6 +40,8 @@ pub struct Outcome {
     abandoned: u32,
     found_no_seats: u32,
     retries: u64,
+    /// New terms of all groups since the queue opened.
+    elections: u64,
     touts: ToutTally,
     /// For each person who joined early: CPU time of all nodes in microseconds, and bytes of log on
     /// the node that wrote most.
@@ -60,6 +62,7 @@ impl Outcome {
         joining: &[Usage],
         (seconds, marks): (Vec<Second>, Vec<Mark>),
         own_cpu_us: u64,
+        elections: u64,
         checks: Vec<Check>,
     ) -> Self {
         // The last second was not complete.
@@ -76,6 +79,7 @@ impl Outcome {
             abandoned: crowd.tally.abandoned.get(),
             found_no_seats: crowd.tally.found_no_seats.get(),
             retries: crowd.tally.retries.get(),
+            elections,
             touts: crowd.tally.touts.clone(),
             join_cpu_us: per_join(joining.iter().map(|used| used.cpu_us).sum()),
             join_holders_cpu_us: per_join(
@@ -165,6 +169,7 @@ impl Outcome {
         facts.extend([
             ("each early join".to_owned(), join),
             ("requests sent again".to_owned(), grouped(self.retries)),
+            ("elections".to_owned(), grouped(self.elections)),
             (
                 "CPU time of the generator".to_owned(),
                 format!("{:.1} s", self.own_cpu_us as f64 / 1e6),
@@ -219,6 +224,7 @@ impl Outcome {
             "abandoned": self.abandoned,
             "found_no_seats": self.found_no_seats,
             "retries": self.retries,
+            "elections": self.elections,
             "touts": {
                 "entered": self.touts.entered.get(),
                 "further_turns": self.touts.further_turns.get(),
@@ -342,6 +348,7 @@ mod tests {
             abandoned: 5,
             found_no_seats: 1,
             retries: 0,
+            elections: 0,
             touts: ToutTally::default(),
             join_cpu_us: 17.5,
             join_holders_cpu_us: 17.5,

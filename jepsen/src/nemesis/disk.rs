@@ -1,9 +1,10 @@
-//! Disk faults: full, hanging and without power (each node has its own file system), failing and
-//! slow syncs (strace), and lost or old files.
+//! Disk faults: full, hanging and without power (each node has its own file system), failing,
+//! slow and hanging syncs (strace), and lost or old files.
 #![allow(unsafe_code)] // Signals can be sent only through libc.
 
 use std::fs::{self, File};
 use std::io::Write;
+use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -16,8 +17,18 @@ use crate::cluster::run;
 /// How often a node that lost data is started while a node runs that knows what it acknowledged.
 const STARTS: u32 = 5;
 
-/// Whether strace is available, which makes syncs fail.
-pub fn has_strace() -> bool {
+/// Why strace cannot attach to a node here; `None` when it can.
+pub fn why_no_strace() -> Option<&'static str> {
+    // SAFETY: geteuid touches no memory and cannot fail.
+    let is_root = unsafe { libc::geteuid() } == 0;
+    let scope = fs::read_to_string("/proc/sys/kernel/yama/ptrace_scope");
+    if !is_root && scope.is_ok_and(|scope| scope.trim() != "0") {
+        return Some("strace needs root where kernel.yama.ptrace_scope is set");
+    }
+    (!has_strace()).then_some("strace is not installed")
+}
+
+fn has_strace() -> bool {
     Command::new("strace")
         .arg("-V")
         .stdout(Stdio::null())
@@ -53,24 +64,35 @@ impl Nemesis<'_> {
     pub(super) async fn hang_disk(&self, victim: u64) -> anyhow::Result<Effect> {
         let mount = self.disks[victim as usize - 1].path();
         // The script thaws the disk itself: a process that waits for a frozen disk could not.
+        // It has its own process group, so that Ctrl-C does not end it before that.
         let seconds = self.lasts.as_secs_f64();
         let script = format!("fsfreeze -f \"$0\" && sleep {seconds:.3}; fsfreeze -u \"$0\"");
-        let mut frozen =
-            Command::new("sh").arg("-c").arg(script).arg(mount).stdin(Stdio::null()).spawn()?;
+        let mut frozen = Command::new("sh")
+            .arg("-c")
+            .arg(script)
+            .arg(mount)
+            .process_group(0)
+            .stdin(Stdio::null())
+            .spawn()?;
         let status = tokio::task::spawn_blocking(move || frozen.wait()).await??;
         Ok(Effect { is_real: status.success(), note: format!("node {victim}, {seconds:.1} s") })
     }
 
     pub(super) async fn trace(&self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         let pid = self.cluster.pid(victim).context("the node is not running")?;
-        let inject =
-            if fault == Fault::SlowSync { "delay_enter=200000" } else { "error=EIO:when=1+" };
+        let inject = match fault {
+            Fault::SlowSync => "delay_enter=200000".into(),
+            // The syncs continue when strace detaches.
+            Fault::SyncHang => format!("delay_enter={}", (self.lasts * 2).as_micros()),
+            _ => "error=EIO:when=1+".into(),
+        };
+        let calls = self.cluster.config(victim).with_file_name("syncs");
         let mut command = Command::new("strace");
         command.args([
             "-f",
             "-q",
             "-o",
-            "/dev/null",
+            &calls.to_string_lossy(),
             "-e",
             "trace=fdatasync,fsync",
             "-e",
@@ -87,8 +109,10 @@ impl Nemesis<'_> {
         // Detaches strace. SAFETY: kill touches no memory, and the child has not been waited for.
         unsafe { libc::kill(strace.id() as i32, libc::SIGINT) };
         tokio::task::spawn_blocking(move || strace.wait()).await??;
-        if fault == Fault::SlowSync {
-            return Ok(Effect { is_real: runs, note: format!("node {victim}") });
+        if fault != Fault::SyncError {
+            let is_real =
+                runs && (fault == Fault::SlowSync || fs::read_to_string(calls)?.contains("sync("));
+            return Ok(Effect { is_real, note: format!("node {victim}") });
         }
 
         // A failed sync ends the process, because it cannot know what is durable.

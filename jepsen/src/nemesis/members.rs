@@ -61,10 +61,8 @@ impl Nemesis<'_> {
     async fn replace(&self, old: u64) -> anyhow::Result<u64> {
         let joined =
             self.cluster.join(self.cluster.shard(old)).await.context("no new node can join")?;
-        wait_for_member(self.cluster, joined, "active", |member| {
-            member["state"] == "active" && member["voter_groups"].as_u64() > Some(0)
-        })
-        .await?;
+        wait_for_member(self.cluster, joined, "active", |member| member["state"] == "active")
+            .await?;
         Ok(joined)
     }
 }

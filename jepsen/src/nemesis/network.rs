@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use super::{Effect, Fault, Nemesis};
-use crate::links::Link;
+use crate::links::{Link, PROVIDER};
 use crate::namespaces::CLIENTS;
 
 pub(super) const CUT: Link = Link { is_cut: true, delay_ms: 0, jitter_ms: 0, reset_permille: 0 };
+pub(super) const REFUSED: Link = Link { is_cut: false, reset_permille: 1000, ..CUT };
 
 impl Nemesis<'_> {
     pub(super) async fn partition(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
@@ -55,6 +56,11 @@ impl Nemesis<'_> {
                 let half = nodes.len() / 2;
                 between(&nodes[..half], &nodes[half + 1..])
             }
+            Fault::CutLink => {
+                let shard = self.cluster.shard(victim);
+                nodes.retain(|node| *node != victim && self.cluster.shard(*node) == shard);
+                between(&[victim], &nodes[..1])
+            }
             Fault::OneWay => all
                 .into_iter()
                 .filter(|other| *other != victim)
@@ -76,11 +82,7 @@ impl Nemesis<'_> {
         let Some(&follower) = others.first() else {
             return Ok(Effect { is_real: false, note: "there is no follower".into() });
         };
-        self.cluster.network.set(
-            follower,
-            leader,
-            Link { reset_permille: 1000, ..Link::default() },
-        );
+        self.cluster.network.set(follower, leader, REFUSED);
         self.rest().await;
         self.cluster.network.heal();
         Ok(Effect {
@@ -109,11 +111,28 @@ impl Nemesis<'_> {
         })
     }
 
-    pub(super) async fn degrade_links(&mut self, link: Link) -> anyhow::Result<Effect> {
+    pub(super) async fn cut_provider(&self, victim: u64, link: Link) -> anyhow::Result<Effect> {
+        let before = self.cluster.network.affected_count();
+        self.cluster.network.set(victim, PROVIDER, link);
+        self.rest().await;
+        self.cluster.network.heal();
+        Ok(Effect {
+            is_real: self.cluster.network.affected_count() > before,
+            note: format!("node {victim}"),
+        })
+    }
+
+    /// Affects all links, or in the lasting form only those of the victim.
+    pub(super) async fn degrade_links(
+        &mut self,
+        victim: u64,
+        link: Link,
+    ) -> anyhow::Result<Effect> {
         let before = self.cluster.network.affected_count();
         let nodes = self.cluster.nodes();
-        for from in &nodes {
-            nodes.iter().for_each(|to| self.cluster.network.set(*from, *to, link));
+        let faulty = if self.is_lasting { vec![victim] } else { nodes.clone() };
+        for (from, to) in between(&faulty, &nodes) {
+            self.cluster.network.set(from, to, link);
         }
         self.rest().await;
         self.cluster.network.heal();

@@ -9,6 +9,7 @@ use crate::draw::Draw;
 use crate::nemesis::Fault;
 use crate::run::run;
 use crate::store;
+use crate::workload::Workload;
 
 impl Suite {
     /// Runs one seed after the other, from the suite's own, and starts none after `time`. Keeps
@@ -58,6 +59,10 @@ impl Suite {
         let mut cells = self.cells();
         cells.retain(|cell| (cell.faults.len() == 1) == is_single);
         let mut cell = cells.swap_remove(draw.below(cells.len() as u64) as usize);
+        // One lasting fault fills the run.
+        if cell.workload == Workload::Liveness {
+            return cell;
+        }
         draw.shuffle(&mut cell.faults);
         cell.faults.truncate(4);
 
