@@ -113,7 +113,10 @@ pub enum StartError {
     #[error("{0}")]
     OldBuild(String),
     /// The identity file cannot be read. The identity must not be guessed.
-    #[error("the identity of the data directory is damaged: {0}")]
+    #[error(
+        "the identity of the data directory is damaged: {0}; see \"Damaged files\" in \
+         docs/operations.md"
+    )]
     DamagedIdentity(String),
     #[error("cannot open the log")]
     Log(#[source] crate::log::LogError),

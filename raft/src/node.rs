@@ -510,6 +510,8 @@ impl Inner {
         if let Err(error) = self.peers.records().save().await {
             tracing::warn!(%error, "failed to store the acknowledgements of peers");
         }
+        // The next start could not repair them.
+        scrub::small_files(&self.peers);
         if let Err(error) = self.log.shutdown().await {
             tracing::error!(%error, "failed to close the log");
         }

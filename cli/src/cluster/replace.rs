@@ -42,10 +42,11 @@ pub struct ReplaceArgs {
     /// certificate and join token, and the progress of this command.
     #[arg(long, value_name = "DIR")]
     dir: PathBuf,
-    /// The address where other nodes will reach the successor. Default: that of the lost node.
+    /// The address where other nodes will reach the successor. Give it with --http, or neither
+    /// to reuse the addresses of the lost node.
     #[arg(long, value_name = "HOST:PORT", requires = "http")]
     peer: Option<String>,
-    /// The URL where clients will reach the successor. Default: that of the lost node.
+    /// The URL where clients will reach the successor. Give it with --peer.
     #[arg(long, value_name = "URL", requires = "peer")]
     http: Option<String>,
     /// Go on even if the lost node has the last copy of images, join lists, archive files, or
@@ -179,7 +180,9 @@ impl<'a> Replacement<'a> {
         let folder = Folder::at(&self.args.dir, cluster);
         cert::check_key_exists(&folder)?;
         let names = cert::names(cluster, self.lost.node, &addresses.hosts());
-        let key = folder.check_ca(&names).context("cannot issue the successor's certificate")?;
+        let key = folder.check_ca(&names).with_context(|| {
+            format!("cannot issue the successor's certificate with {}", folder.ca().key.display())
+        })?;
         let key = Hex(&key).to_string();
         ensure!(
             trusted.iter().all(|keys| keys.contains(&key)),

@@ -3,6 +3,7 @@
 
 use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
+use boxoffice_ledger::model::members::MemberState;
 use boxoffice_node::problems::Kind;
 
 use super::{Check, Finding, Verdict};
@@ -34,7 +35,7 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
     let replicas = check_replicas(
         &coverage::missing(nodes.iter().copied()),
         &coverage::short_of_replicas(counts.all(), members),
-        members.iter().any(|member| !member.gone && is_on_this_machine(&member.peer)),
+        members,
     );
     let mut problems = nodes.iter().flat_map(|node| &node.problems);
     let has_halt = problems.any(|problem| problem.kind == Kind::GroupHalted.into_str());
@@ -54,7 +55,7 @@ pub fn check(members: &[MemberView], nodes: &[&NodeView]) -> Vec<Finding> {
     findings
 }
 
-fn check_replicas(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Finding {
+fn check_replicas(missing: &[u32], short: &[u32], members: &[MemberView]) -> Finding {
     if let Some(detail) = coverage::describe_missing(missing) {
         return Finding::new(
             Verdict::Fail,
@@ -70,15 +71,20 @@ fn check_replicas(missing: &[u32], short: &[u32], is_on_loopback: bool) -> Findi
             (Verdict::Warn, format!("fewer than {REPLICAS_MIN} active nodes hold {}", names(short)))
         }
     };
-    let advice =
-        if is_on_loopback { MOVE_ADVICE } else { "one failure stops these groups; add nodes" };
+    let is_expected =
+        |member: &MemberView| matches!(member.state.0, MemberState::Invited | MemberState::Joining);
+    let advice = if members.iter().any(is_expected) {
+        "one failure stops these groups; start the invited node, and wait until it is active"
+    } else if members.iter().any(|member| !member.gone && is_on_this_machine(&member.peer)) {
+        MOVE_ADVICE
+    } else {
+        "one failure stops these groups; add nodes"
+    };
     Finding::new(verdict, Check::Replicas, ALL, detail, advice)
 }
 
 #[cfg(test)]
 mod tests {
-    use boxoffice_ledger::model::members::MemberState;
-
     use super::*;
     use crate::cluster::coverage::tests::{member, status};
 
@@ -124,5 +130,7 @@ mod tests {
             found(&members, &[&first, &second])[1],
             "warn fewer than 3 active nodes hold g1 g3"
         );
+        members[0].state.0 = MemberState::Invited;
+        assert!(check(&members, &[&first, &second])[1].advice.contains("invited"));
     }
 }

@@ -3,16 +3,23 @@
 use std::path::PathBuf;
 
 use super::RaftNode;
+use crate::disk::files::Damaged;
+use crate::peers::PeerClient;
+
+/// Verifies the files that this process can write again from its memory. This blocks.
+pub(super) fn small_files(peers: &PeerClient) -> Vec<Damaged> {
+    let mut found = peers.identity().scrub();
+    found.extend(peers.book().scrub());
+    found.extend(peers.records().scrub());
+    found
+}
 
 impl RaftNode {
     /// Verifies the small files, the snapshots and the log. This blocks. `pace` gets the number of
     /// bytes after each read, and may sleep. Repairs go on in the background.
     pub fn scrub(&self, pace: &mut dyn FnMut(usize)) {
         let inner = &self.inner;
-        let peers = &inner.peers;
-        let mut found = peers.identity().scrub();
-        found.extend(peers.book().scrub());
-        found.extend(peers.records().scrub());
+        let found = small_files(&inner.peers);
         let mut damaged = inner.running.damaged.lock();
         damaged.retain(|earlier| earlier.is_replaced);
         damaged.extend(found);

@@ -1,10 +1,11 @@
 //! Foreign nodes, wrong addresses, old copies and lost data.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
-use boxoffice_raft::disk::SimDisk;
+use boxoffice_raft::disk::{Disk, SimDisk};
 use boxoffice_raft::env::{Env, PeerRequest};
 use boxoffice_raft::error::StartError;
 use boxoffice_raft::node::RaftNode;
@@ -13,7 +14,7 @@ use boxoffice_raft::state_machine::Machines;
 use boxoffice_raft::testing::internals::proto::{self, refused::Reason, reply, request};
 use tokio::time::Instant;
 
-use super::cluster::{Cluster, cluster_name, eventually, quick};
+use super::cluster::{Cluster, DATA_DIR, cluster_name, eventually, quick};
 use super::counter::Counter;
 
 fn ping(cluster: &str, cluster_id: u64, from: u64, to: u64) -> proto::Request {
@@ -258,4 +259,14 @@ async fn what_a_node_acknowledged_is_remembered_over_restarts_of_its_peers() {
     cluster.disks.insert(3, old);
     cluster.start(3);
     eventually("node 3 to be refused", || cluster.nodes[&3].status().expelled.is_some()).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_stops_replaces_its_deleted_identity() {
+    let mut cluster = Cluster::new(1, quick()).await;
+    cluster.disks[&1].remove(&Path::new(DATA_DIR).join("identity")).unwrap();
+    cluster.nodes[&1].shutdown().await;
+    cluster.kill(1);
+    cluster.start(1);
+    cluster.add(1, 0, 1).await.expect("it takes part again");
 }
