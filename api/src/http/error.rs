@@ -62,7 +62,13 @@ impl HttpProblem {
 
     /// Sets how long to wait before a retry.
     pub fn after_ms(mut self, ms: u64) -> Self {
-        self.more.retry_after_ms = Some(ms);
+        self.more.retry_after_ms = Some(ms.max(1));
+        self
+    }
+
+    /// Sends `Retry-After: 0`. Any other value makes clients wait for at least a second.
+    pub fn retry_at_once(mut self) -> Self {
+        self.more.retry_after_ms = Some(0);
         self
     }
 
@@ -135,7 +141,7 @@ impl HttpProblem {
         headers.reserve(headers::HEADERS_USUAL);
         headers.insert(header::CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
         if let Some(ms) = self.more.retry_after_ms {
-            headers.insert(header::RETRY_AFTER, HeaderValue::from(ms.div_ceil(1000).max(1)));
+            headers.insert(header::RETRY_AFTER, HeaderValue::from(ms.div_ceil(1000)));
         }
         if let Some(revision) = self.more.revision {
             headers::set_revision(headers, revision);

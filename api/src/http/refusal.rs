@@ -136,7 +136,8 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             Code::OutcomeUnknown,
             "The result did not arrive in time. Retry with the same Idempotency-Key.",
         )
-        .after_ms(500),
+        // The client has waited already, and usually there is a new leader by now.
+        .retry_at_once(),
     }
 }
 

@@ -168,6 +168,7 @@ async fn every_failure_has_its_status_and_code() {
         assert_eq!(!reply.header("retry-after").is_empty(), status >= 503, "{failure:?}");
     }
     assert_eq!(hold_with(Failure::NoQuorum(1_500)).await.header("retry-after"), "2");
+    assert_eq!(hold_with(Failure::Unknown).await.header("retry-after"), "0");
 }
 
 #[tokio::test]
