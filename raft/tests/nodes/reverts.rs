@@ -4,9 +4,10 @@
 use std::time::Duration;
 
 use boxoffice_raft::disk::SimDisk;
+use boxoffice_raft::env::Lane;
 use boxoffice_raft::log::{Entry, EntryId};
 use boxoffice_raft::testing::internals::proto::request::Body;
-use boxoffice_raft::testing::internals::{core_of, encode_batch};
+use boxoffice_raft::testing::internals::{core_of, encode_batch, proto};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
@@ -106,10 +107,20 @@ async fn a_reverted_leader_or_follower_is_refused_while_it_runs() {
     }
 }
 
+/// A machine that resumes with its memory goes on leading in its term. openraft cannot be started
+/// in that state, so the running leader sends what the reverted one would.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_reverted_leader_that_has_filled_its_log_again_is_refused() {
-    let mut scene = Scenario::new(true).await;
-    scene.revert_and_write().await;
+async fn a_leader_that_uses_an_entry_id_twice_in_its_term_is_refused() {
+    let scene = Scenario::new(true).await;
+    let core = core_of(&scene.cluster.group(scene.saved, GROUP));
+    let EntryId { term, node, index } = core.group_log.state().last.expect("it has entries");
+    let append = Body::Append(proto::Append {
+        vote: Some(proto::Vote { term, node, committed: true }),
+        entries: vec![proto::Entry { term, node, index, payload: "another command".into() }],
+        ..Default::default()
+    });
+    let timeout = Duration::from_secs(10);
+    assert!(core.peers.call(scene.knowing, GROUP, Lane::Data, append, timeout).await.is_err());
     scene.check_refusal().await;
 }
 
