@@ -140,6 +140,7 @@ fn every_planted_bug_is_found() {
     let text = simulate(&["--planted"]);
     println!("{text}");
     assert!(!text.contains("NOT FOUND"), "{text}");
+    assert!(!text.contains("`hang`"), "a timeout proves none of the checks: {text}");
 }
 
 /// Takes the first seed in which the seat is sold twice if nobody notices the revert, so that the

@@ -1,5 +1,6 @@
 //! Runs many seeds, some of them concurrently, each in a child process.
 
+use std::io::read_to_string;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
@@ -8,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use serde_json::{Value, json};
+use tempfile::NamedTempFile;
 
 use boxoffice_tests::sim::fault::Fault;
 use boxoffice_tests::sim::run::Outcome;
@@ -71,18 +73,16 @@ pub struct Report {
 /// # Errors
 /// When the child's output is not valid.
 pub fn run(job: &Job) -> anyhow::Result<Report> {
+    // A pipe would block a child that reports many violations.
+    let (stdout, stderr) = (NamedTempFile::new()?, NamedTempFile::new()?);
     let mut child =
-        command(job)?.arg("--child").stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+        command(job)?.arg("--child").stdout(stdout.reopen()?).stderr(stderr.reopen()?).spawn()?;
     if !ends_in_time(&mut child)? {
         return Ok(broken("hang", format!("no result after {HANG:?}")));
     }
-    let output = child.wait_with_output()?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    match text.lines().last().map(serde_json::from_str::<Value>) {
+    match read_to_string(stdout)?.lines().last().map(serde_json::from_str::<Value>) {
         Some(Ok(line)) => read(&line).context("the output of the child process is not valid"),
-        _ => {
-            Ok(broken("crash", String::from_utf8_lossy(&output.stderr).chars().take(400).collect()))
-        }
+        _ => Ok(broken("crash", read_to_string(stderr)?.chars().take(400).collect())),
     }
 }
 
