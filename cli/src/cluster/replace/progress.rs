@@ -41,7 +41,7 @@ impl Progress {
         write_private(&path(dir, self.lost), &serde_json::to_string(self)?)
     }
 
-    /// Continues from `saved` if that has removed the node, and otherwise starts anew.
+    /// Uses the `saved` progress if the lost node is already removed. Otherwise starts again.
     ///
     /// # Errors
     /// When a successor exists, and has other addresses than the `named` ones.
