@@ -19,6 +19,7 @@ long_tier() {
   phase scripts/previous-release
   release=$(scripts/previous-release)
   UPGRADE_FROM=$release phase scripts/campaigns --tier long
+  phase tests/deploy/bucket target/debug/boxoffice
   phase tests/deploy/compose target/debug/boxoffice
 }
 

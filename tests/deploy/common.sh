@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the tests in this folder share. Each takes the binary or archive to test, and needs root and the tools from .ci/install, but no registry.
+# What the tests in this folder share. Each takes the binary or archive to test, and needs the tools from .ci/install, but no registry. `main` needs root.
 set -euo pipefail
 umask 022
 self=$(realpath "$0")
@@ -69,7 +69,7 @@ main() {
 probe() { "$@" >"$work/probe" 2>&1 || { mv "$work/probe" "$work/unsupported"; exit 1; }; }
 
 # block DOCUMENT NUMBER: prints one of the `sh` blocks of a document.
-block() { awk -v wanted="$2" '/^```/ { inside = /sh$/ && ++block == wanted; next } inside' "$repo/docs/$1" | grep .; }
+block() { awk -v wanted="$2" '/^ *```/ { inside = /sh$/ && ++block == wanted; next } inside' "$repo/docs/$1" | grep .; }
 
 # admit URL TOKEN CODE: fails unless the ticket admits. It is safe to repeat.
 admit() {
