@@ -5,3 +5,4 @@ pub mod fuzz;
 #[doc(hidden)]
 pub mod internals;
 pub mod planted;
+pub mod steady;

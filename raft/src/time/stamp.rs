@@ -125,7 +125,8 @@ impl GroupClock {
     }
 
     fn mono_us(&self) -> i64 {
-        i64::try_from(self.start.elapsed().as_micros()).unwrap_or(i64::MAX)
+        let elapsed = self.start.elapsed() + crate::testing::steady::skipped();
+        i64::try_from(elapsed.as_micros()).unwrap_or(i64::MAX)
     }
 }
 
