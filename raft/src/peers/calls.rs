@@ -104,7 +104,7 @@ impl Calls {
     /// Sends a request to another replica of a group, and to the next one if it is refused. If it
     /// is lost, that is only done if it `can_repeat`. A node keeps to one replica as long as that
     /// responds quickly, and nodes spread over the replicas. With `only`, no other replica is
-    /// tried.
+    /// tried, and it may be a front node.
     pub async fn call(
         self: &Arc<Self>,
         group: GroupId,
@@ -128,6 +128,8 @@ impl Calls {
             .count();
         let first = place % replicas.len().max(1);
         replicas.rotate_left(first);
+        replicas
+            .extend(only.filter(|node| *node != own && book.is_front(*node)).map(|node| node.0));
         replicas.retain(|node| only.is_none_or(|only| only.0 == *node));
         replicas.sort_by_cached_key(|node| self.peers.is_slow(*node));
         let (alive, silent): (Vec<u64>, Vec<u64>) =
