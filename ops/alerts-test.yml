@@ -62,14 +62,7 @@ tests:
   - {series: 'boxoffice_payment_events_total{instance="n1"}', values: '0+5x150'}
   - {series: 'boxoffice_problems{instance="n1",kind="refund_failed"}', values: '0x30 1x120'}
   - {series: 'boxoffice_disputes_open{instance="n1"}', values: '0x30 1x120'}
-  - {series: 'boxoffice_payments_blocked_total{instance="n1"}', values: '0x30 0+9x120'}
   alert_rule_test:
-  - {alertname: BoxofficeCardTesting, eval_time: 29m}
-  - alertname: BoxofficeCardTesting
-    eval_time: 120m
-    exp_alerts:
-    - exp_labels: {severity: warn}
-      exp_annotations: {summary: "payments are blocked after many declines: somebody may be testing stolen cards"}
   - {alertname: BoxofficePaymentAccount, eval_time: 29m}
   - alertname: BoxofficePaymentAccount
     eval_time: 120m

@@ -197,12 +197,6 @@ groups:
       severity: warn
     annotations:
       summary: "the payment provider's webhooks fail or do not arrive"
-  - alert: BoxofficeCardTesting
-    expr: sum(increase(boxoffice_payments_blocked_total[10m])) > 10
-    labels:
-      severity: warn
-    annotations:
-      summary: "payments are blocked after many declines: somebody may be testing stolen cards"
   - alert: BoxofficeDispute
     expr: max(boxoffice_disputes_open) > 0
     labels:

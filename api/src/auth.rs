@@ -13,6 +13,7 @@
 pub(crate) mod api_key;
 pub(crate) mod audit_denials;
 mod crypto;
+pub(crate) mod member;
 pub mod pass;
 pub mod password;
 mod ring;
@@ -27,6 +28,7 @@ use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{SessionId, UserId};
+use boxoffice_ledger::time::Timestamp;
 use jsonwebtoken::{Algorithm, Header, Validation};
 use parking_lot::{Mutex, RwLock};
 use serde::{Deserialize, Serialize};
@@ -92,6 +94,9 @@ struct Claims {
     /// The bits of its scopes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     scp: Option<u32>,
+    /// [`Grant::factor_at`], in microseconds since the Unix epoch.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    factor_us: Option<u64>,
 }
 
 impl Tokens {
@@ -143,7 +148,14 @@ impl Tokens {
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
         self.sign(
             &self.standing,
-            &Grant { caller, version: None, session: None, scopes: None, email_confirmed: None },
+            &Grant {
+                caller,
+                version: None,
+                session: None,
+                scopes: None,
+                factor_at: None,
+                email_confirmed: None,
+            },
             ttl,
             now_us,
         )
@@ -160,7 +172,14 @@ impl Tokens {
         let scopes = Some(Scopes::from_iter([Scope::Scan]));
         self.sign(
             &self.standing,
-            &Grant { caller, version: None, session: None, scopes, email_confirmed: None },
+            &Grant {
+                caller,
+                version: None,
+                session: None,
+                scopes,
+                factor_at: None,
+                email_confirmed: None,
+            },
             ttl,
             now_us,
         )
@@ -197,6 +216,7 @@ impl Tokens {
             ver: grant.version,
             sid: grant.session.map(|session| session.to_string()),
             scp: grant.scopes.map(Scopes::bits),
+            factor_us: grant.factor_at.map(|at| at.0),
         };
         Ok(jsonwebtoken::encode(&header, &claims, &key.signing)?)
     }
@@ -291,6 +311,7 @@ impl Tokens {
                 email_confirmed: None,
                 caller,
                 version: claims.ver,
+                factor_at: claims.factor_us.map(Timestamp),
                 session,
                 scopes: claims.scp.map(|bits| Scopes::from_bits(bits).unwrap_or_default()),
             },

@@ -70,6 +70,8 @@ pub struct ApiConfig {
     pub drain_timeout: Duration,
     /// How long an access token is valid.
     pub token_ttl: Duration,
+    /// Whether sensitive routes need a recent code from sessions of accounts with a second factor.
+    pub requires_step_up: bool,
     /// Whether the page is served over TLS. If so, cookies are marked Secure, and browsers are told
     /// to use only TLS.
     pub secure_cookies: bool,
@@ -110,6 +112,7 @@ impl ApiConfig {
             stalled_timeout: Duration::from_secs(30),
             drain_timeout: Duration::from_secs(10),
             token_ttl: Duration::from_secs(15 * 60),
+            requires_step_up: false,
             secure_cookies: false,
             seats_per_hold_max: 50,
             hold_ttl_min_s: HOLD_TTL_S_MIN,
@@ -146,7 +149,7 @@ pub struct RateLimits {
     pub address: Rate,
     /// All requests of one account.
     pub user: Rate,
-    /// Logins and registrations from one address.
+    /// Wrong passwords from one address.
     pub login_address: Rate,
     /// Logins to one account from one address or device.
     pub login_account: Rate,
@@ -159,7 +162,7 @@ impl Default for RateLimits {
         Self {
             address: Rate { per_minute: 6_000, burst: 400 },
             user: Rate { per_minute: 3_000, burst: 200 },
-            login_address: Rate { per_minute: 20, burst: 20 },
+            login_address: Rate { per_minute: 3, burst: 20 },
             login_account: Rate { per_minute: 10, burst: 20 },
             mail: Rate { per_minute: 1, burst: 3 },
         }

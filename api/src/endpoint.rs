@@ -5,9 +5,11 @@ pub mod authenticate;
 pub mod export;
 pub mod extract;
 mod operation;
+pub mod payer;
 pub mod response;
 pub mod schemas;
 mod signature;
+pub mod step_up;
 
 use std::sync::LazyLock;
 
@@ -21,6 +23,7 @@ pub use crate::limits::allowances::Charge;
 use crate::state::App;
 pub use operation::{JsonBody, Operation, Parameter, RequestHeader, ResponseHeader, Success};
 pub use signature::{Describe, Signature};
+use step_up::StepUp;
 
 pub const PUBLIC: Access = Access::Public;
 pub const OPTIONAL: Access = Access::Optional;
@@ -63,9 +66,10 @@ pub struct Route {
     /// The scope with which an API key acts for its owner here. Without it, a key counts as a
     /// visitor where no account is required, and is refused on all other routes.
     pub scope: Option<Scope>,
+    pub step_up: StepUp,
     pub key: Key,
     pub class: Class,
-    /// What a request of a stranger is charged if it has an effect. [`Class::Login`] adds its own.
+    /// What a request is charged before its work. Its end decides what it gets back.
     pub charges: &'static [Charge],
     /// Whether the handler charges instead of the middleware, because it depends on the input.
     pub is_charged_by_handler: bool,
@@ -132,8 +136,6 @@ pub enum Key {
 pub enum Class {
     /// The usual limits.
     Normal,
-    /// The usual limits, and the stricter ones of logins and registrations.
-    Login,
     /// A separate, wide limit per address. Probes are served even if the node is overloaded.
     Probe,
 }
@@ -248,6 +250,7 @@ impl Routes {
             path,
             access,
             scope,
+            step_up: StepUp::Never,
             key,
             class,
             charges,
@@ -271,11 +274,10 @@ impl Route {
         self
     }
 
-    /// Applies the rate limits of logins, for routes that hash or check secrets. They replace the
-    /// usual charge.
+    /// For routes that check a password or a code which can be guessed. A signed link cannot, so
+    /// its route needs no such limit.
     pub fn login_limits(&mut self) -> &mut Self {
-        self.class = Class::Login;
-        self.charges(&[])
+        self.charges(&[Charge::Hashing, Charge::Login])
     }
 
     /// Replaces the usual charge of a POST or PATCH, which is [`Charge::Record`].
@@ -288,6 +290,12 @@ impl Route {
     pub fn charges_in_handler(&mut self, charges: &'static [Charge]) -> &mut Self {
         self.is_charged_by_handler = true;
         self.charges(charges)
+    }
+
+    /// For routes that grant lasting access, change credentials or cancel an event.
+    pub fn step_up(&mut self, when: StepUp) -> &mut Self {
+        self.step_up = when;
+        self
     }
 
     /// Serves the route during an overload too, and on the port for probes.

@@ -134,6 +134,15 @@ impl PriceLists {
         if let Some(price_list) = self.events.get(&event) {
             return Ok(price_list);
         }
+        Box::pin(self.load(backend, cx, event)).await
+    }
+
+    async fn load(
+        &self,
+        backend: &dyn Backend,
+        cx: Context,
+        event: EventId,
+    ) -> BackendResult<Arc<PriceList>> {
         let cx = Context { freshness: Freshness::Linearizable, ..cx };
         let map = match backend.seat_map(cx, event).await {
             // Staff can still read and change such an event. Nothing is sold, so it needs no

@@ -31,7 +31,8 @@ pub mod wire;
 pub use boxoffice_import::zones;
 
 // For `tests/api`, which checks every route.
-pub use endpoint::{Charge, Class, Key, Route, Verb};
+pub use endpoint::step_up::StepUp;
+pub use endpoint::{Charge, Key, Route, Verb};
 pub use route::routes;
 
 mod endpoint;

@@ -1,12 +1,15 @@
-//! Rate limits for clients, and limits for requests and sockets in progress. Requests over a limit
-//! are refused at once.
+//! Rate limits for clients, and limits for requests and sockets in progress. What a request causes
+//! beyond its response is limited by [`allowances`].
 
 pub mod allowances;
 pub mod client_address;
 pub mod connections;
 pub mod declines;
+pub mod look_ups;
 pub mod mailboxes;
+pub mod proofs;
 pub mod refill;
+mod terms;
 pub mod visitor;
 
 use std::net::IpAddr;
@@ -20,11 +23,12 @@ use governor::clock::Clock;
 use governor::state::keyed::DashMapStateStore;
 use governor::{Quota, RateLimiter};
 
-use crate::backend::MailClaim;
+use crate::backend::{Caller, MailClaim};
 use crate::config::{ApiConfig, Network, Rate};
 use crate::http::error::{Code, HttpProblem};
-use allowances::{Allowances, Charge};
+use allowances::{Allowances, Holder};
 use connections::{Share, Shares, household};
+use look_ups::LookUps;
 use mailboxes::Mailboxes;
 use refill::RefillClock;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
@@ -36,16 +40,21 @@ pub struct Limits {
     address: Bucket<IpAddr>,
     light: Bucket<IpAddr>,
     user: Bucket<UserId>,
-    login_device: Bucket<UserId>,
+    staff: Bucket<UserId>,
+    buyer: Bucket<Holder>,
     login_account: Bucket<(u64, Source)>,
     mailboxes: Mailboxes,
-    allowances: Arc<Allowances>,
+    pub allowances: Arc<Allowances>,
+    /// Whether an account is an earlier customer.
+    pub customers: LookUps<UserId, bool>,
+    /// By the hash of an API key.
+    pub key_owners: LookUps<blake3::Hash, Option<Caller>>,
     pub declines: declines::Declines,
+    pub proofs: Arc<proofs::Proofs>,
     requests: Semaphore,
     sockets: Arc<Semaphore>,
     sockets_max: usize,
     socket_shares: Arc<Shares>,
-    log_in_shares: Arc<Shares>,
 }
 
 struct Bucket<K: Clone + Eq + std::hash::Hash> {
@@ -130,11 +139,15 @@ impl Limits {
             address: Bucket::new("address", config.limits.address),
             light: Bucket::new("light", light),
             user: Bucket::new("user", config.limits.user),
-            login_device: Bucket::new("login_address", config.limits.login_address),
+            staff: Bucket::new("staff", config.limits.user),
+            buyer: Bucket::new("buyer", BUYER_REQUESTS),
             login_account: Bucket::new("login_account", config.limits.login_account),
             mailboxes: Mailboxes::new(config.limits.mail),
-            declines: declines::Declines::new(Arc::clone(&allowances)),
+            declines: declines::Declines::default(),
+            proofs: Arc::new(proofs::Proofs::new(Arc::clone(&allowances))),
             allowances,
+            customers: LookUps::default(),
+            key_owners: LookUps::default(),
             requests: Semaphore::new(config.requests_max),
             sockets: Arc::new(Semaphore::new(config.sockets_max)),
             sockets_max: config.sockets_max,
@@ -143,7 +156,6 @@ impl Limits {
                 config.allowance_scale,
                 config.sockets_max,
             ),
-            log_in_shares: Shares::new(LOG_INS_PER_ADDRESS),
         }
     }
 
@@ -173,15 +185,12 @@ impl Limits {
         self.user.take(&user)
     }
 
-    /// Counts a login or registration for its address, or for its account if the browser is known
-    /// for that account. Other clients at the same address do not affect a known device.
-    ///
-    /// # Errors
-    /// 429 if there are too many.
-    pub fn login(&self, device: Option<UserId>, address: IpAddr) -> Result<(), HttpProblem> {
-        match device {
-            Some(user) => self.login_device.take(&user),
-            None => self.charge(&[Charge::Login], address),
+    /// Counts a request whose address is above its limit. Returns whether the holder's own limit
+    /// has room for it.
+    pub fn admits_own(&self, holder: Holder) -> bool {
+        match holder {
+            Holder::Staff(user) => self.staff.take(&user).is_ok(),
+            _ => self.buyer.take(&holder).is_ok(),
         }
     }
 
@@ -197,25 +206,6 @@ impl Limits {
         address: IpAddr,
     ) -> Result<(), HttpProblem> {
         self.login_account.take(&(hash(account), Source::of(device, address)))
-    }
-
-    /// Charges an address and its network, unless it is trusted.
-    ///
-    /// # Errors
-    /// 429 if an allowance is used up. Nothing is charged then.
-    pub fn charge(&self, charges: &[Charge], from: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(from) {
-            return Ok(());
-        }
-        charges.iter().try_for_each(|charge| self.allowances.check(*charge, from))?;
-        charges.iter().try_for_each(|charge| self.allowances.take(*charge, from))
-    }
-
-    /// Undoes [`Self::charge`], for a request that had no effect.
-    pub fn give_back(&self, charges: &[Charge], from: IpAddr) {
-        for &charge in charges.iter().filter(|_| !self.trusts(from)) {
-            self.allowances.add(charge, from, 1.0);
-        }
     }
 
     /// The address, unless it is trusted.
@@ -239,22 +229,6 @@ impl Limits {
         self.mailboxes.take(MailClaim::new(purpose, to, Some(from)).keys)
     }
 
-    /// Checks that an address may try a promo code. After too many wrong ones it must wait, even
-    /// with a valid code, so that guessing is slow. Accounts do not matter: anyone can have many.
-    ///
-    /// # Errors
-    /// 429 if the address tried too many wrong codes.
-    pub fn promo(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) { Ok(()) } else { self.allowances.check(Charge::Promo, address) }
-    }
-
-    /// Counts a wrong promo code.
-    pub fn wrong_promo(&self, address: IpAddr) {
-        if !self.trusts(address) {
-            self.allowances.add(Charge::Promo, address, -1.0);
-        }
-    }
-
     /// Admits one more request for as long as the permit is held.
     ///
     /// # Errors
@@ -265,27 +239,6 @@ impl Limits {
                 .after_ms(1_000)
         };
         self.requests.try_acquire().map_err(full)
-    }
-
-    /// Admits one more request that may hash a password, for as long as the share is held. The
-    /// threads that hash passwords work in the order of the requests, so an address can delay
-    /// others only by its share, regardless of its number of accounts and known devices.
-    ///
-    /// # Errors
-    /// 503 if too many of this address are in progress.
-    pub fn log_in_share(&self, address: IpAddr) -> Result<Option<Share>, HttpProblem> {
-        if self.trusts(address) {
-            return Ok(None);
-        }
-        let share = self.log_in_shares.take(household(address));
-        let full = || {
-            HttpProblem::new(
-                Code::Overloaded,
-                "Too many log-ins from your address are in progress.",
-            )
-            .after_ms(1_000)
-        };
-        share.map(Some).ok_or_else(full)
     }
 
     /// Admits one more live socket of an address for as long as the permit is held.
@@ -314,9 +267,11 @@ impl Limits {
         self.address.remove_idle();
         self.light.remove_idle();
         self.user.remove_idle();
-        self.login_device.remove_idle();
+        self.staff.remove_idle();
+        self.buyer.remove_idle();
         self.login_account.remove_idle();
         self.mailboxes.remove_idle();
+        self.proofs.remove_idle();
         self.allowances.remove_idle();
     }
 
@@ -334,8 +289,8 @@ impl Limits {
 /// Most live sockets of one address.
 const SOCKETS_PER_ADDRESS: u32 = 64;
 
-/// Most log-ins, registrations and similar requests of one address in progress.
-const LOG_INS_PER_ADDRESS: u32 = 16;
+/// The requests of a member or an earlier customer, beyond those of their address.
+const BUYER_REQUESTS: Rate = Rate { per_minute: 120, burst: 60 };
 
 /// How many times more light requests than others an address may send.
 const LIGHT: u32 = 10;
@@ -428,32 +383,13 @@ mod tests {
         assert!(limits.mail_for("reset", "ada+25@b", stranger).is_err(), "it is the same mailbox");
     }
 
-    /// One machine registers accounts to collect device cookies, each with its own limit of
-    /// log-ins.
-    #[tokio::test(start_paused = true)]
-    async fn many_devices_of_one_address_have_one_share_of_the_log_ins_in_progress() {
-        let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
-        let attacker = "192.0.2.1".parse().unwrap();
-        let other = "192.0.2.2".parse().unwrap();
-        assert!((0..1_000).all(|device| limits.login(Some(UserId(device)), attacker).is_ok()));
-        let mut shares: Vec<_> =
-            (0..1_000).filter_map(|_| limits.log_in_share(attacker).ok()).collect();
-        assert_eq!(shares.len(), 16);
-        assert!(limits.log_in_share(other).is_ok());
-        shares.pop();
-        assert!(limits.log_in_share(attacker).is_ok(), "as soon as one is done");
-    }
-
     #[tokio::test(start_paused = true)]
     async fn a_known_device_does_not_wait_for_its_neighbours() {
         let mut config = ApiConfig::new("c", [0; 32]);
-        config.limits.login_address = Rate { per_minute: 1, burst: 3 };
         config.limits.login_account = Rate { per_minute: 1, burst: 2 };
         let limits = Limits::new(&config);
         let home: IpAddr = "192.0.2.1".parse().unwrap();
-        assert_eq!((0..9).filter(|_| limits.login(None, home).is_ok()).count(), 3);
         assert_eq!((0..9).filter(|_| limits.login_account("ada@b", None, home).is_ok()).count(), 2);
-        limits.login(Some(UserId(7)), home).unwrap();
         limits.login_account("ada@b", Some(UserId(7)), home).unwrap();
     }
 }

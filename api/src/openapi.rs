@@ -11,6 +11,7 @@ use std::sync::OnceLock;
 use serde_json::{Map, Value, json};
 
 use crate::endpoint::schemas::Schemas;
+use crate::endpoint::step_up::StepUp;
 use crate::endpoint::{Access, BodyKind, Key, Route, Verb};
 use crate::http::error::Code;
 use crate::route::routes;
@@ -134,6 +135,9 @@ fn common_problems(route: &Route) -> Vec<Code> {
     ];
     if matches!(route.access, Access::Role(_)) {
         codes.push(Forbidden);
+    }
+    if !matches!(route.step_up, StepUp::Never) {
+        codes.push(StepUpRequired);
     }
     if route.method != Verb::Get {
         codes.extend([CrossSite, RequestTimeout, PayloadTooLarge, UnsupportedMediaType, Upgrading]);

@@ -84,7 +84,12 @@ fn collect() -> Routes {
     routes.tag(
         "Promotions",
         "Promo codes, and allocations: seats that require a promo code.",
-        &[booking::promos::routes, booking::allocation::routes],
+        &[
+            booking::promos::routes,
+            booking::code::routes,
+            booking::member_links::routes,
+            booking::allocation::routes,
+        ],
     );
     routes.tag(
         "Prices",

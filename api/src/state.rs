@@ -9,6 +9,7 @@ use boxoffice_ledger::time::Timestamp;
 
 use crate::auth::Tokens;
 use crate::auth::audit_denials::Denials;
+use crate::auth::member::MemberTokens;
 use crate::auth::pass::Passes;
 use crate::backend::{Backend, Grant};
 use crate::cache::Cache;
@@ -62,6 +63,7 @@ pub struct AppState {
     pub queues: QueuePages,
     /// Passes of queues.
     pub passes: Passes,
+    pub members: MemberTokens,
     pub visitors: VisitorMarks,
     pub request_log: RequestLog,
     /// The OpenAPI document.

@@ -175,7 +175,8 @@ pub struct Limits {
     pub address_per_minute: u32,
     /// The most requests per minute from one account.
     pub user_per_minute: u32,
-    /// The most registrations and log-ins per minute from one IP address.
+    /// The most wrong passwords per minute from one IP address, after a burst of at least 20. Above
+    /// 20, the allowance for registrations grows in proportion.
     pub logins_per_minute: u32,
     /// The most requests in progress at once. Further ones are refused.
     pub requests_max: usize,
@@ -202,7 +203,7 @@ impl Default for Limits {
             metrics_readers: Vec::new(),
             address_per_minute: 6_000,
             user_per_minute: 3_000,
-            logins_per_minute: 20,
+            logins_per_minute: 3,
             requests_max: 4096,
             sockets_max: 10_000,
             connections_max: 20_000,

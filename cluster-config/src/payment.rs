@@ -89,6 +89,10 @@ pub struct Payment {
     /// attempt is cancelled.
     #[cfg_attr(test, schemars(extend("default" = AUTHENTICATION_TIMEOUT_S_MAX)))]
     pub authentication_timeout_s: Option<u64>,
+    /// Whether to request 3-D Secure for every card, and not only where the bank or the provider
+    /// asks for it. Turn it on when somebody tests stolen cards. It must be the same on every node.
+    #[cfg_attr(test, schemars(extend("default" = false)))]
+    pub request_three_d_secure: Option<bool>,
     /// The provider's rate limit for the whole cluster, in requests per second, at least 1. It must
     /// be the same on every node. The default applies only to Stripe: the sandbox has no limit.
     #[cfg_attr(test, schemars(extend("default" = RateLimits::STRIPE.account)))]
@@ -211,6 +215,10 @@ impl Payment {
 
     pub fn has_paypal(&self) -> bool {
         self.methods.iter().flatten().any(|method| *method == PaymentMethod::Paypal)
+    }
+
+    pub fn requests_three_d_secure(&self) -> bool {
+        self.request_three_d_secure == Some(true)
     }
 
     pub fn rate_limits(&self) -> RateLimits {

@@ -8,6 +8,7 @@ mod check;
 mod cluster;
 mod emails;
 mod erasure;
+mod forgetting;
 mod guests;
 mod holdings;
 mod keys;
@@ -29,7 +30,7 @@ use alloc::vec::Vec;
 use crate::audit::{AuditAction, Trail, Trails};
 use crate::codec::{self, CodecError};
 use crate::command::{AccountCommand, Role};
-use crate::cow::CowMap;
+use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{Request, UserId};
 use crate::level::Level;
@@ -47,7 +48,8 @@ pub use check::{
 pub use cluster::ClusterIdentity;
 pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
 pub use erasure::Erasure;
-pub use guests::{GUEST_LINK_TTL, GUEST_TTL};
+pub use forgetting::{Idle, REVIEWS_MAX};
+pub use guests::GUEST_LINK_TTL;
 use holdings::Holdings;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
@@ -101,6 +103,8 @@ pub struct AccountLedger {
     guests: BTreeSet<(Steady, UserId)>,
     /// Guests who bought something, by e-mail address; ascending.
     buyers: CowMap<Arc<str>, Arc<[UserId]>>,
+    /// Guests and accounts that may be forgotten, by the time of their next review.
+    reviews: CowSet<(Steady, UserId)>,
     /// Accounts with an erasure in progress.
     erasing: BTreeSet<UserId>,
     erased: CowMap<UserId, ()>,
@@ -266,6 +270,19 @@ impl AccountLedger {
         command: &AccountCommand,
         changes: &mut Vec<Change>,
     ) -> Reply<AccountOutcome> {
+        let reply = self.dispatch(command, changes);
+        let is_accepted = !reply.replayed && !matches!(reply.outcome, AccountOutcome::Rejected(_));
+        if let Some(user) = command.used_account().filter(|_| is_accepted) {
+            self.note_use(user);
+        }
+        reply
+    }
+
+    fn dispatch(
+        &mut self,
+        command: &AccountCommand,
+        changes: &mut Vec<Change>,
+    ) -> Reply<AccountOutcome> {
         match command {
             _ if self.is_closed_to(command) => rejected(not_found("user")),
             AccountCommand::Rename { request, user, name } => {
@@ -276,16 +293,26 @@ impl AccountLedger {
             AccountCommand::Erasure { user, command } => {
                 reply_of(self.erasure(*user, command, changes))
             }
-            AccountCommand::Register { request, user, email, name, password_hash, role } => {
+            AccountCommand::Forget { due_at, unneeded, needed } => {
+                reply_of(self.forget_idle(*due_at, unneeded, needed))
+            }
+            AccountCommand::Register {
+                request,
+                user,
+                email,
+                name,
+                password_hash,
+                role,
+                may_be_forgotten,
+            } => {
                 let well_formed = check::register(email, name, password_hash)
                     .and_then(|()| check::not_guest(*role));
                 self.run_once(request.changes(user.slot()), well_formed, |ledger| {
                     let email = Arc::from(email.as_str());
-                    let name = name.clone();
-                    ledger.register(
-                        Account::new(*user, email, name, password_hash.clone(), *role, ledger.now),
-                        changes,
-                    )
+                    let hash = password_hash.clone();
+                    let new = Account::new(*user, email, name.clone(), hash, *role, ledger.now);
+                    let idle = (*may_be_forgotten == Some(true)).then(|| Idle::new(new.opened));
+                    ledger.register(Account { idle, ..new }, changes)
                 })
             }
             AccountCommand::SetRole { request, user, role, actor, email } => {
@@ -422,6 +449,14 @@ impl Machine for AccountLedger {
 
     fn needed_level(command: &AccountCommand) -> Level {
         command.level()
+    }
+
+    fn is_revocation(command: &AccountCommand, outcome: &AccountOutcome) -> bool {
+        command.is_revocation()
+            || matches!(
+                outcome,
+                AccountOutcome::VersionRaised { .. } | AccountOutcome::SessionEnded
+            )
     }
 
     fn raise(level: Level) -> AccountCommand {

@@ -394,6 +394,10 @@ impl Machine for CatalogLedger {
         self.level
     }
 
+    fn is_revocation(command: &CatalogCommand, _: &CatalogOutcome) -> bool {
+        command.is_revocation()
+    }
+
     fn needed_level(command: &CatalogCommand) -> Level {
         command.level()
     }

@@ -11,6 +11,7 @@ mod events;
 mod levels;
 mod payments;
 mod queue;
+mod revocations;
 mod roles;
 mod seats;
 mod terms;
@@ -28,6 +29,7 @@ pub use venues::{Performer, Venue};
 use crate::ids::{HoldId, PlanHash, UserId};
 use crate::model::origin::Origin;
 use crate::model::plan::{AreaIndex, SeatIndex, SectionIndex};
+use crate::model::promos::Proof;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
@@ -95,6 +97,9 @@ pub struct HoldBounds {
     /// they are sold.
     #[n(8)]
     pub reservation: Option<HoldId>,
+    /// Ignored unless the code of the hold needs it.
+    #[n(9)]
+    pub proof: Option<Proof>,
 }
 
 impl HoldBounds {

@@ -44,6 +44,12 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
         None
     }
 
+    /// Whether a session, token or key may have lost rights through this command, or through an
+    /// earlier attempt of it.
+    fn is_revocation(_command: &Self::Command, _outcome: &Self::Outcome) -> bool {
+        false
+    }
+
     /// Creates the command that raises the feature level.
     fn raise(level: Level) -> Self::Command;
 

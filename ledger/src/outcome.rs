@@ -160,6 +160,12 @@ pub enum Rejection {
         #[n(0)]
         reason: PromoReason,
     },
+    /// A member has used their link before its code is valid.
+    #[n(33)]
+    PromoNotStarted {
+        #[n(0)]
+        from: Timestamp,
+    },
     /// Nothing is left in this sale round.
     #[n(23)]
     SoldOut,

@@ -38,6 +38,8 @@ mod validate;
 mod view;
 
 pub use archive::stubs::{ListedFile, Stub, Stubs};
+pub use booking::allocation::FreePlaces;
+pub use booking::code_access::{CodeUser, CodeView};
 pub use booking::prices::{DueStep, PriceView};
 pub use booking::promos::{AllocationView, Promo, Tally};
 pub use booking::reservations::Reservation;
@@ -51,7 +53,6 @@ pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
-pub use tickets::seat_change::FreePlaces;
 pub use tickets::{Conflict, DeadCode, Gate, GateLink};
 
 use alloc::collections::BTreeMap;

@@ -18,6 +18,8 @@ use tokio::sync::Notify;
 use crate::booking::counters::Counts;
 use crate::catalog::event_lists::Unranked;
 use crate::changes::journal::Journal;
+use crate::payments::Origin;
+use crate::payments::card_testing::CardTesting;
 use crate::queue::join_list::JoinLists;
 
 pub struct Feed {
@@ -29,6 +31,7 @@ pub struct Feed {
     unindexed: Mutex<Unindexed>,
     /// Totals since the start of the process, for the metrics.
     pub counts: Counts,
+    pub card_testing: Mutex<CardTesting>,
     unranked: Mutex<Unranked>,
 }
 
@@ -92,6 +95,7 @@ impl Feed {
             wakers,
             touched: Mutex::default(),
             counts: Counts::default(),
+            card_testing: Mutex::default(),
             unranked: Mutex::default(),
             unindexed: Mutex::default(),
         }
@@ -179,6 +183,7 @@ impl Feed {
     pub fn reset(&self, group: GroupId) {
         self.hub.reset(group.0);
         self.lists.reset(group);
+        self.card_testing.lock().forget_live();
         self.unranked.lock().everything = true;
         self.unindexed.lock().everything = true;
         if let Some(wakers) = self.wakers.get(&group) {
@@ -211,7 +216,12 @@ impl Feed {
                 Change::Joined { event, first, people } => {
                     self.lists.add(group, *event, *first, people)
                 }
-                Change::Attempt { .. } | Change::Refund { .. } => attempts = true,
+                Change::Attempt { event, order, attempt, state } => {
+                    attempts = true;
+                    let origin = Origin { event: *event, order: *order, attempt: *attempt };
+                    self.card_testing.lock().note(origin, *state);
+                }
+                Change::Refund { .. } => attempts = true,
                 Change::CatalogEvent { .. }
                 | Change::CatalogVenue { .. }
                 | Change::CatalogPerformer { .. } => catalog = true,

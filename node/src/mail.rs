@@ -11,6 +11,7 @@ mod pool;
 mod refusals;
 mod smtp;
 mod stats;
+pub mod strangers;
 
 use std::sync::Arc;
 

@@ -2,6 +2,7 @@
 //! state is unknown until the caller asks again. A provider remembers idempotency keys only for a
 //! while, so the caller looks for an object before it repeats its creation.
 
+pub mod card_testing;
 pub mod events;
 pub mod health;
 pub mod http;
@@ -299,6 +300,7 @@ fn open_with(
             .map(|path| secret::read_text(path))
             .collect::<anyhow::Result<_>>()?,
         return_url: config.return_url(),
+        request_three_d_secure: payment.requests_three_d_secure(),
         cluster: config.cluster.0.clone(),
         pacer,
         standby,

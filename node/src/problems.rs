@@ -20,6 +20,7 @@ pub enum Kind {
     CertificateExpiring,
     PaymentAccount,
     ProviderUnreachable,
+    CardTesting,
     RefundFailed,
     EmailFailing,
     EmailGivenUp,
@@ -75,6 +76,10 @@ impl Kind {
                 "Other nodes handle this node's payments. Check its network, DNS, proxy and \
                  payment.key_file."
             }
+            Self::CardTesting => {
+                "Somebody may be testing stolen cards. Set payment.request_three_d_secure = true, \
+                 and restart the nodes one by one. Sales go on."
+            }
             Self::RefundFailed => {
                 "Refund again, or pay these buyers in another way. The console lists their orders. \
                  `boxoffice check payments` lists payments that have no order."
@@ -125,6 +130,7 @@ impl Kind {
             Self::CertificateExpiring => "a-certificate-expires",
             Self::PaymentAccount => "nobody-can-pay",
             Self::ProviderUnreachable => "a-node-cannot-reach-the-provider",
+            Self::CardTesting => "somebody-tests-stolen-cards",
             Self::RefundFailed => "a-refund-has-failed",
             Self::EmailFailing | Self::EmailGivenUp => "e-mails-do-not-arrive",
             Self::StartShifted => "an-event-shows-the-wrong-time",
@@ -145,11 +151,13 @@ impl Kind {
         Self::VARIANTS.iter().copied().find(|kind| kind.into_str() == name)
     }
 
-    /// False for work of the staff. That can wait for days, during which a monitor that is already
-    /// alarmed would hide a dead server.
+    /// False for work of the staff, and for what strangers cause. That can last for days, during
+    /// which a monitor that is already alarmed would hide a dead server.
     pub fn stops_ping(self) -> bool {
         match self {
-            Self::RefundFailed | Self::EmailGivenUp | Self::StartShifted => false,
+            Self::CardTesting | Self::RefundFailed | Self::EmailGivenUp | Self::StartShifted => {
+                false
+            }
             Self::GroupHalted
             | Self::BrokenInvariant
             | Self::DamagedFile

@@ -146,6 +146,7 @@ async fn start(
     let api = Api::new(Arc::clone(&service) as Arc<dyn Backend>, api, hub)
         .context("cannot set up the HTTP API")?;
     service.answers.api.get_or_init(|| api.clone());
+    service.share_proofs(&api.state().limits.proofs);
     service.record_start(&config.data_dir, Arc::clone(&api.state().outcomes));
     workers::start(&service);
     if let Some(address) = &config.probes {
@@ -249,9 +250,9 @@ pub(crate) fn assemble(
         views: service::views::State::new(Arc::clone(&outside.provider)),
         booking: service::booking::State::new(&event_groups),
         payments: service::payments::State::new(outside.provider, outside.pacer, &config.payment),
-        queue: service::queue::State::new(config.groups, beacon),
+        queue: service::queue::State::new(config.groups, beacon, secret),
         catalog: service::catalog::State::new(outside.index),
-        accounts: service::accounts::State::new(config, outside.passwords),
+        accounts: service::accounts::State::new(config, outside.passwords, standby.clone()),
         mail,
         changes: service::changes::State::new(secret, outside.webhook_sender, standby),
         archive: service::archive::State::new(config.archive.after_days),

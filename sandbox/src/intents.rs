@@ -22,7 +22,10 @@ const PROCESSING_MS: u64 = 2_000;
 const DESCRIPTION_CHARS_MAX: usize = 1_000;
 const STATEMENT_CHARS_MAX: usize = 22;
 
-const CREATE_PARAMETERS: [&str; 11] = [
+const THREE_D_SECURE: &str = "payment_method_options[card][request_three_d_secure]";
+
+const CREATE_PARAMETERS: [&str; 12] = [
+    THREE_D_SECURE,
     "amount",
     "currency",
     "payment_method",
@@ -54,6 +57,14 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         Some(_) => {
             return Err(ApiError::invalid("parameter_unknown", "Invalid capture_method.")
                 .with_param("capture_method"));
+        }
+    };
+    let needs_authentication = match form.get(THREE_D_SECURE) {
+        None | Some("automatic") => false,
+        Some("any" | "challenge") => true,
+        Some(_) => {
+            return Err(ApiError::invalid("parameter_unknown", "Invalid request_three_d_secure.")
+                .with_param(THREE_D_SECURE));
         }
     };
     let token = form.get("confirmation_token");
@@ -108,6 +119,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         _ => ResponseMode::Respond,
     };
     let fate = match method.fate {
+        _ if needs_authentication => ConfirmResult::Action,
         ConfirmResult::Pays if draft.books.faults().affects("decline", key, 0) => {
             ConfirmResult::Declined("generic_decline")
         }
@@ -150,7 +162,11 @@ pub fn decide(draft: &mut Draft<'_>, id: &str, accepts: bool) -> Result<Intent, 
     if intent.status != Status::RequiresAction {
         return Err(unexpected(draft, &intent, "complete"));
     }
-    if accepts {
+    let fate = intent.method.as_deref().and_then(methods::find).map(|method| method.fate);
+    if accepts && let Some(ConfirmResult::Declined(decline_code)) = fate {
+        refuse(&mut intent, "card_declined", decline_code);
+        draft.put_intent(&intent, intent.status.event());
+    } else if accepts {
         authorize(draft, &mut intent);
     } else if intent.is_paypal() {
         refuse(&mut intent, "payment_method_customer_decline", "generic_decline");

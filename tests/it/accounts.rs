@@ -3,6 +3,7 @@
 mod attacks;
 pub mod audit;
 mod erasure;
+mod forgetting;
 mod guests;
 mod keys;
 mod second_factor;

@@ -5,6 +5,7 @@ mod box_office;
 mod hold_expiry;
 mod idempotent_retry;
 mod no_double_booking;
+mod presale;
 pub mod prices;
 mod promos;
 mod sale_times;

@@ -7,7 +7,7 @@ mod forwarding;
 mod front;
 mod halts;
 mod logging;
-mod members;
+pub mod members;
 mod metrics;
 mod replace;
 mod restart;

@@ -5,6 +5,9 @@ mod abuse;
 #[cfg(target_os = "linux")]
 mod addresses;
 mod bad_input;
+mod crowds;
+mod house;
+mod mail_quota;
 mod rate_limits;
 mod strangers;
 mod texts;

@@ -576,7 +576,7 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
         &Terms { name: "Salome".into(), ..Terms::free(2) },
     )
     .await;
-    let (ada, email) = account(&cluster, 1).await;
+    let (ada, email) = people::confirmed(&cluster, &cluster.anonymous_client(1), "ada").await;
     let friend = new_email("cat");
     let order = shop::buy(&ada, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket");

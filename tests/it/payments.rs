@@ -1,6 +1,7 @@
 //! Payments and refunds, with the sandbox provider.
 
 mod costs;
+mod declines;
 pub mod exchange;
 mod provider;
 mod reconcile;

@@ -33,7 +33,7 @@ fn item_of(worker: Worker) -> &'static str {
         Worker::FirstAdmin | Worker::Registry => "the loop",
         Worker::Images => "img_",
         Worker::Invariants => "the check of g",
-        Worker::Levels | Worker::Members | Worker::Outbox => "g",
+        Worker::Forgetting | Worker::Levels | Worker::Members | Worker::Outbox => "g",
         Worker::Mail => "notice",
         Worker::Payments => "pay_",
         Worker::Replicas => "the check of the files",
@@ -96,7 +96,11 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
         nodes: 1,
         planted: "first-try-panics",
         can_be_armed: true,
-        accounts: Accounts { erase_guests_after_days: 0, require_second_factor: false },
+        accounts: Accounts {
+            erase_guests_after_days: 0,
+            require_second_factor: false,
+            ..Accounts::default()
+        },
         archive: Archive { after_days: 0, ..Archive::default() },
         backup: Backup {
             dir: Some(backups.path().into()),

@@ -27,7 +27,7 @@ use crate::ports::free_ports;
 use crate::process::{self, Signal};
 use crate::provider::Provider;
 pub use crate::requirements::{has_program, skip};
-use crate::{binary, faketime, shop};
+use crate::{binary, faketime, hooks, shop};
 pub use options::Options;
 
 /// The timeout of anything that a node does, on a busy machine with an unoptimised build.
@@ -151,6 +151,21 @@ impl Cluster {
         fs::write(self.clock_file(node), offset).expect("the file can be written");
     }
 
+    /// Lets whole seconds pass for the rate limits and allowances of all nodes, and for nothing
+    /// else. Needs [`Options::is_refill_stopped`].
+    pub fn refill_for(&self, time: Duration) {
+        // A node must never read half a number.
+        let next = self.refill_file().with_extension("new");
+        let seconds = (self.refill_time() + time).as_secs();
+        fs::write(&next, seconds.to_string()).expect("the file can be written");
+        fs::rename(next, self.refill_file()).expect("the file can be replaced");
+    }
+
+    /// The sum of all calls of [`Cluster::refill_for`].
+    pub fn refill_time(&self) -> Duration {
+        hooks::time_in(&self.refill_file())
+    }
+
     /// Corrects the clocks that were wrong at the start.
     pub fn correct_clocks(&self) {
         (1..=self.size())
@@ -262,6 +277,9 @@ impl Cluster {
         let mut command = self.command_with_clock(node, program);
         command.env("BOXOFFICE_PLANTED", self.options.planted);
         command.envs(self.options.environment.iter().cloned());
+        if self.options.is_refill_stopped {
+            command.env("STOP_REFILL", self.refill_file());
+        }
         if let Some(point) = point {
             command.env("BOXOFFICE_CRASH", point);
         } else if self.options.can_be_armed {
@@ -298,6 +316,10 @@ impl Cluster {
             faketime::with_offset(&mut command, &self.clock_file(node));
         }
         command
+    }
+
+    fn refill_file(&self) -> PathBuf {
+        self.dir.join("refill")
     }
 
     fn clock_file(&self, node: u64) -> PathBuf {

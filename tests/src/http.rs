@@ -87,8 +87,8 @@ pub struct Client {
     http: reqwest::Client,
     base: String,
     token: Option<String>,
-    /// The address that a proxy would report.
-    forwarded_for: Option<String>,
+    /// Sent with every request.
+    headers: HeaderMap,
 }
 
 impl Client {
@@ -116,7 +116,12 @@ impl Client {
             .tls_certs_only(root)
             .build()
             .expect("the client can be built");
-        Self { http, base: base.trim_end_matches('/').to_owned(), token: None, forwarded_for: None }
+        Self {
+            http,
+            base: base.trim_end_matches('/').to_owned(),
+            token: None,
+            headers: HeaderMap::new(),
+        }
     }
 
     /// The same client for another node.
@@ -131,17 +136,21 @@ impl Client {
 
     /// The same client at another network address. The node must trust the test as a proxy.
     pub fn at_address(&self, address: &str) -> Self {
-        Self { forwarded_for: Some(address.to_owned()), ..self.clone() }
+        self.with_header("x-forwarded-for", address)
+    }
+
+    /// The same client with this header in every request. `name` is in lower case.
+    pub fn with_header(&self, name: &'static str, value: &str) -> Self {
+        let mut client = self.clone();
+        client.headers.insert(name, value.parse().expect("a header's value"));
+        client
     }
 
     /// A request that can be changed before it is sent.
     pub fn request(&self, method: &str, path: &str) -> reqwest::RequestBuilder {
         let method = reqwest::Method::from_bytes(method.as_bytes()).expect("a method");
         let request = self.http.request(method, format!("{}{path}", self.base));
-        let request = self
-            .forwarded_for
-            .iter()
-            .fold(request, |request, address| request.header("X-Forwarded-For", address));
+        let request = request.headers(self.headers.clone());
         match &self.token {
             Some(token) => request.bearer_auth(token),
             None => request,

@@ -269,20 +269,32 @@ scenario(
       subChart: { generalAdmissionAreas: [floor] },
     };
     const event = await createEvent({ plan, prices: { Floor: 2800 } });
-    await asStaff("POST", `/event/${event.id}/promo`, { code: "GUESTLIST", percent_bps: 10_000 });
+    const areas = [{ area: 0, quantity: floor.capacity }];
+    await asStaff("POST", `/event/${event.id}/allocation`, { name: "List", action: "add", areas });
+    const terms = { percent_bps: 10_000, allocation: "List", uses_max: 1 };
+    await asStaff("POST", `/event/${event.id}/promo`, { code: "GUESTLIST", ...terms });
     const page = await device(PHONE);
     await page.goto(`/e/${event.id}`);
-    await button(page, "More").click();
+    await page.locator(".areas").getByText("Sold out").waitFor();
     await button(page, "Add a code").click();
-    await typeGuest(page);
     await page.fill("[name=promo]", "WRONG");
-    await button(page, "Continue to payment").click();
+    await button(page, "Use this code").click();
     await sees(page, "This code is unknown");
     await assertAccessible(page);
+    const limit = { status: 429, headers: { "Retry-After": "1" }, json: { code: "rate_limited" } };
+    await page.route("**/code/*", (route) => route.fulfill(limit));
     await page.fill("[name=promo]", "guestlist");
-    await button(page, "Continue to payment").click();
+    await button(page, "Use this code").click();
+    await button(page, "Stop waiting").waitFor();
+    await assertAccessible(page);
+    await page.unroute("**/code/*");
+    await button(page, "More").click();
+    await assertAccessible(page);
+    await continueAsGuest(page);
     await button(page, "Get free tickets").click();
     await sees(page, /You.re going!/);
+    await page.goto(`/e/${event.id}?code=GUESTLIST`);
+    await sees(page, "This code is used up");
   },
 );
 

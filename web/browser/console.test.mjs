@@ -503,7 +503,7 @@ async function tryLogIn(page, { email }, code) {
   await press(page, "Log in");
 }
 
-async function useSecondFactor(device) {
+async function enrolColleague(device) {
   const colleague = await createPerson();
   await confirmEmail(colleague);
   await asStaff("POST", "/staff", { email: colleague.email, role: "coordinator" });
@@ -521,6 +521,32 @@ async function useSecondFactor(device) {
   await fill(page, "code", codeAt("now"));
   await press(page, "Turn on");
   await see(page, "Your second factor is on.");
+  return { colleague, page, codeAt };
+}
+
+async function stepUp(device) {
+  const { page, codeAt } = await enrolColleague(device);
+  // The token of a refresh has no recent code.
+  await page.reload();
+  await page.fill("#setting-password [name=current]", PASSWORD);
+  await page.fill("#setting-password [name=password]", "quince oboe lighthouse");
+  await press(page, "Change password");
+  await see(page, "Confirm that it is you");
+  await assertAccessible(page);
+  await press(page, "Close");
+  await see(page, "This needs a code from your authenticator app.");
+
+  await press(page, "Change password");
+  await fill(page, "code", codeAt("30 seconds"));
+  await press(page, "Confirm and continue");
+  await page.locator("#setting-password .notice.good").waitFor();
+}
+
+const WITH_OATHTOOL = { skip: spawnSync("oathtool", ["--version"]).error && "install oathtool" };
+scenario("a sensitive form asks for a code, and keeps its input", stepUp, WITH_OATHTOOL);
+
+async function useSecondFactor(device) {
+  const { colleague, page, codeAt } = await enrolColleague(device);
   await press(page, "Log out");
   await page.waitForURL("/");
 
@@ -550,7 +576,7 @@ async function useSecondFactor(device) {
 scenario(
   "a code from oathtool logs in once; an admin removes the factor and suspends the account",
   useSecondFactor,
-  { skip: spawnSync("oathtool", ["--version"]).error && "install oathtool" },
+  WITH_OATHTOOL,
 );
 
 scenario("a banner tells admins of a failed refund", async (device) => {

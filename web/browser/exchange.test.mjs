@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
 
 import {
   CARDS,
@@ -20,6 +21,7 @@ import {
   createPerson,
   eventually,
   mailed,
+  newEmail,
   STAFF_EMAIL,
   STAFF_PASSWORD,
 } from "./cluster.mjs";
@@ -107,12 +109,13 @@ scenario(
     await page.goto(`/e/${first.id}`);
     await page.fill("[name=promo]", "wrong");
     await sees(page, "The presale is open.");
+    await press(page, "Use this code");
+    await sees(page, "This code is unknown");
+    await page.fill("[name=promo]", "fans");
+    await press(page, "Use this code");
     await press(page, "Buy in the presale");
     await page.locator(".offers .offer").first().tap();
     await continueAsGuest(page);
-    await sees(page, "This code is unknown");
-    await page.fill("dialog [name=promo]", "fans");
-    await page.tap("dialog .button");
     await choosePaypal(page);
     await page.tap(PAY);
     await page.getByText("with PayPal?").waitFor();
@@ -361,4 +364,89 @@ scenario("the counter moves a ticket within its allocation, and prints it", asyn
   await page.getByText("Row 3, seat 2").waitFor();
   await press(page, "Refund all tickets");
   await sees(page, "too old for the provider");
+});
+
+/** An event with a queue, whose third row is free of charge in a presale with the code FANS. */
+async function presale(terms) {
+  const event = await createEvent({ on_sale_at: inHours(60) });
+  const post = (path, body) => asStaff("POST", `/event/${event.id}/${path}`, body);
+  const seats = Array.from({ length: 12 }, (_, at) => 24 + at);
+  await post("allocation", { name: "Fans", action: "add", seats });
+  await post("queue", { closes_at: inHours(59), active_max: 9, rate_max: 9 });
+  const gives = { allocation: "Fans", percent_bps: 10_000, presale: true, from: inHours(-1) };
+  await post("promo", { code: "FANS", ...gives, ...terms });
+  return event;
+}
+
+async function buyInRow3(page, question) {
+  await page.locator(".offers li:first-child .offer", { hasText: "Row 3" }).click();
+  await assertAccessible(page);
+  await page.click(CONTINUE);
+  await sees(page, question);
+  if (!(await page.inputValue("dialog [name=email]")))
+    await page.fill("dialog [name=email]", newEmail());
+  await page.fill("dialog [name=name]", "Ada");
+  await page.click("dialog .button");
+  await press(page, "Get free tickets");
+  await page
+    .getByText(/You.re going!/)
+    .first()
+    .waitFor();
+}
+
+scenario("a parent buys with two personal links, and the counter without one", async (device) => {
+  const event = await presale({ personal: true, per_user_max: 1 });
+  const staff = await device(DESKTOP);
+  await logIn(staff, STAFF, `/console/e/${event.id}/codes`);
+  await press(staff, "Create links");
+  await staff.fill("[name=members]", "Name;Number\nAnn;17\nBo;18");
+  await sees(staff, "Column that identifies");
+  const saved = staff.waitForEvent("download");
+  await press(staff, "Download links as CSV");
+  const links = readFileSync(await (await saved).path(), "utf8").match(/\/e(vent)?\/[^"]+/g);
+
+  const page = await device(PHONE);
+  for (const [at, question] of [/Who.s going/, /another member.s link/].entries()) {
+    await page.goto(links[at]);
+    await sees(page, "Code FANS is applied");
+    assert.equal(new URL(page.url()).hash, "");
+    await page.reload();
+    await press(page, "Buy in the presale");
+    await buyInRow3(page, question);
+  }
+
+  await staff.goto(`/console/e/${event.id}/sell`);
+  await press(staff, "Add a code");
+  await staff.fill("[name=promo]", "fans");
+  await press(staff, "Use this code");
+  await sees(staff, "Code FANS is applied");
+  await staff.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
+  await press(staff, "Continue with 1 ticket");
+  await sees(staff, /Row 3, seat/);
+});
+
+scenario("with a queue, a shared presale code asks who the buyer is", async (device) => {
+  const event = await presale();
+  const staff = await device(DESKTOP);
+  await logIn(staff, STAFF, `/console/e/${event.id}/codes`);
+  await sees(staff, "create a personal code instead");
+  await press(staff, "Link");
+  await sees(staff, "Copy link");
+
+  const [page, email] = [await device(PHONE), newEmail()];
+  // Asks for a snapshot of the live map, which calls a scheduled sale `on_sale`.
+  await page.addInitScript(() => {
+    const { send } = WebSocket.prototype;
+    WebSocket.prototype.send = function () {
+      send.call(this, JSON.stringify({ type: "subscribe" }));
+    };
+  });
+  await page.goto(await staff.inputValue("[name=link]"));
+  await press(page, "Buy in the presale");
+  await sees(page, "Join the presale");
+  await page.fill("#email", email);
+  await page.click("#go");
+  await page.fill("#code", (await mailed(email, /[#&;]code=([\w-]+)/))[1]);
+  await page.click("#go");
+  await buyInRow3(page, /Who.s going/);
 });

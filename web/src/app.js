@@ -3,10 +3,10 @@
 import "./shared/polyfills.js";
 import { followLink, loadAsset, mailedLink, match, withAssets } from "./shared/router.js";
 import { Shell, Unavailable } from "./shared/shell.js";
-import { session } from "./shared/shop.js";
+import { api, session } from "./shared/shop.js";
 import { language } from "./shared/texts.js";
 import { prefersStillness } from "./shared/ui.js";
-import { html, render } from "./vendor/preact.js";
+import { html, render, useState } from "./vendor/preact.js";
 
 const root = /** @type {HTMLElement} */ (document.getElementById("app"));
 
@@ -44,6 +44,7 @@ async function show() {
         <${Shell} name=${name} query=${props.query} isBare=${view.isBare?.(props) ?? false}>
           ${page}
         <//>
+        <${StepUp} />
       `,
       root,
     );
@@ -54,6 +55,17 @@ async function show() {
   if (isFromPoster && !prefersStillness() && "startViewTransition" in document)
     document.startViewTransition(draw).ready.catch(() => {});
   else draw();
+}
+
+/** Draws the dialog for a code of the second factor, while a request of any view waits for one. */
+function StepUp() {
+  const [dialog, draw] = useState(/** @type {unknown} */ (null));
+  api.stepUp = () =>
+    withAssets(import("./shop/account/step-up.js")).then(
+      ({ askForCode }) => askForCode(draw),
+      () => false,
+    );
+  return dialog;
 }
 
 /**

@@ -214,3 +214,31 @@ test("no read that needs an account counts as public", () => {
     [],
   );
 });
+
+const limited = (seconds, code = "rate_limited") => [429, { code }, { "retry-after": seconds }];
+
+test("a code waits for its limit for ten minutes, unless the user cancels", async () => {
+  const { api, calls } = scripted(...Array(31).fill(limited(20)), [201, {}]);
+  await assert.rejects(api.post("/x", {}, { onWait: (cancel) => cancel() }), /in 20 seconds/);
+  await api.post("/x", {}, { onWait() {} });
+  assert.ok(api.clock() >= 600_000);
+  assert.deepEqual(calls[31].headers, calls[1].headers);
+});
+
+test("a slow limit is reported at once, with its time", async () => {
+  const { api } = scripted(limited(1800), limited(28_800, "too_many_declines"));
+  await assert.rejects(api.post("/x", {}, { onWait() {} }), /in 30 minutes/);
+  await assert.rejects(api.post("/x", {}), /declined.*in 8 hours/);
+  assert.equal(api.clock(), 0);
+});
+
+test("after a code, however late, the request is repeated with the same key and body", async () => {
+  const refusal = [403, { code: "step_up_required" }];
+  const { api, calls } = scripted(refusal, [503, {}], [201, {}], [504, {}], refusal);
+  api.stepUp = () => api.sleep(60_000).then(() => true);
+  await api.post("/key", { name: "Shop" });
+  assert.equal(new Set(calls.map((call) => call.headers["Idempotency-Key"] + call.body)).size, 1);
+
+  api.stepUp = async () => false;
+  await assert.rejects(api.post("/key", {}), { code: "step_up_required", unknown: true });
+});

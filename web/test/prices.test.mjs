@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { Code } from "../src/shared/sale/code.js";
 import { Prices } from "../src/shared/sale/prices.js";
 import { Sale } from "../src/shared/sale/sale.js";
 import { atPrice, changesUpTo } from "../src/shop/event/levels.js";
@@ -128,4 +129,57 @@ test("a hold with an unknown outcome is repeated unchanged after a rise", async 
   sale.after([], { prices: { 0: 5000 } });
   await sale.hold(10_000);
   assert.deepEqual(calls[1], calls[0]);
+});
+
+test("a code shows its seats, places and prices, through live updates", async () => {
+  const allocation = { seats: [0], areas: [{ index: 0, available: 4 }] };
+  const opens = { code: "FANS", percent_bps: 3333, allocation };
+  const { api, calls } = scripted(opens, { ...opens, allocation: { seats: [0, 1], areas: [] } });
+  const seats = [0, 1, 2].map((at) => [`${at}`, 0, at * 50, 0]);
+  const layout = {
+    levels: [{ name: "I" }],
+    sections: [{ name: "A", rows: [{ name: "1", seats }] }],
+    areas: [{ name: "Floor", capacity: 10, level: 0, x: 0, y: 0 }],
+  };
+  // Blocked, held and free.
+  const sale = new Sale(api, { id: "evt_c" }, { ...mapAt(5, 1002), states: btoa("\x07") }, layout);
+  sale.code.listeners.add(() => sale.applyCode());
+  const live = (...set) => (sale.update(sale.seats.apply(set), {}), sale.seats.states.join(""));
+  sale.selection.take([2]);
+  await sale.code.enter("fans");
+  sale.selection.setArea(0, 2);
+  assert.deepEqual(
+    [live(), sale.freeIn(0), sale.amounts(), sale.total().amount],
+    ["013", 4, [669], 1337],
+  );
+  assert.deepEqual([live([0, 1]), live([0, 3]), sale.code.isRefreshDue], ["113", "013", false]);
+  for (const state of [3, 1, 3]) live([1, state]);
+  await new Promise(setImmediate);
+  assert.deepEqual([live(), calls.length], ["003", 2], "one read for seats that have returned");
+  await sale.code.enter("");
+  assert.deepEqual([live(), sale.amounts()], ["330", [1002]]);
+});
+
+test("a link survives a reload, and a typo does not", async () => {
+  const { api, store } = scripted({}, problem(422, "promo_refused", { reason: "unknown" }));
+  const reload = () => new Code(api, "evt_1", { store });
+  await reload().enter(" https://x.test/e/evt_1?utm=1#code=F%C3%9CR&member=a-_1> ");
+  assert.deepEqual([reload().text, api.member], ["FÜR", "a-_1"]);
+  await reload().enter("typo");
+  assert.deepEqual([reload().text, api.member], ["", ""]);
+});
+
+test("the live map does not open a scheduled sale early", () => {
+  const { sale } = choosing();
+  sale.event.on_sale_at = new Date(60_000).toISOString();
+  sale.state = "scheduled";
+  const stateAt = (now, live) => {
+    sale.api.now = () => now;
+    sale.update([], { sale: live });
+    return sale.state;
+  };
+  assert.equal(stateAt(0, "on_sale"), "scheduled");
+  assert.equal(stateAt(1, "paused"), "paused");
+  assert.equal(stateAt(2, "on_sale"), "scheduled");
+  assert.equal(stateAt(60_000, "on_sale"), "on_sale");
 });

@@ -32,16 +32,16 @@ test("the selection survives a reload, and ends with its hold", async () => {
   assert.deepEqual([again.quantity(), again.advice.kind], [0, "held"]);
 });
 
-test("a promo code is sent until a hold succeeds", async () => {
+test("a promo code is sent with every hold", async () => {
   const { selection, calls } = begin(problem(422, "promo_refused"), held());
   selection.toggle(2);
-  selection.promo = " SUMMER ";
+  selection.promo = "SUMMER";
   await selection.holdChosen(euros(100));
-  assert.deepEqual([selection.promo, [...selection.chosen]], [" SUMMER ", [2]]);
+  assert.deepEqual([selection.promo, [...selection.chosen]], ["SUMMER", [2]]);
   await selection.holdChosen(euros(100));
   assert.deepEqual(
     [calls[0].body.promo, calls[1].body.promo, selection.promo],
-    ["SUMMER", "SUMMER", ""],
+    ["SUMMER", "SUMMER", "SUMMER"],
   );
   assert.notEqual(calls[0].key, calls[1].key);
 });

@@ -19,7 +19,14 @@ fn caller() -> Caller {
 
 /// The grant of a token that was issued with the cluster's secret.
 fn ada() -> Grant {
-    Grant { caller: caller(), version: None, session: None, scopes: None, email_confirmed: None }
+    Grant {
+        caller: caller(),
+        version: None,
+        session: None,
+        scopes: None,
+        factor_at: None,
+        email_confirmed: None,
+    }
 }
 
 /// A token with any header and claims, signed by `sign`.

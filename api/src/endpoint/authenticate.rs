@@ -289,7 +289,7 @@ pub fn cross_site() -> HttpProblem {
     HttpProblem::new(Code::CrossSite, "The request does not come from a page of this site.")
 }
 
-fn bearer(headers: &HeaderMap) -> Result<Option<&str>, HttpProblem> {
+pub(super) fn bearer(headers: &HeaderMap) -> Result<Option<&str>, HttpProblem> {
     let Some(value) = headers.get(header::AUTHORIZATION) else { return Ok(None) };
     let text = value.to_str().map_err(|_invalid| HttpProblem::unauthenticated())?;
     match text.split_once(' ') {

@@ -8,7 +8,7 @@
 //!   linearizable by default
 //! - [`WriteContext`], [`AnonymousWrite`]: the context of a write with an Idempotency-Key, with or
 //!   without a caller
-//! - [`Caller`], `Option<Caller>`, [`ClientAddress`]: who sent the request
+//! - [`Caller`], `Option<Caller>`, [`ClientAddress`], [`Payer`]: who sent the request
 
 mod path;
 mod query;
@@ -25,6 +25,7 @@ use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 
+use super::payer::Payer;
 use super::{Describe, JsonBody, Route, schemas};
 use crate::backend::{Caller, Context, Freshness, WriteContext};
 use crate::http::compression::Coding;
@@ -45,6 +46,7 @@ pub struct Checked {
     pub freshness: Option<Freshness>,
     /// `None` for visitors.
     pub caller: Option<Caller>,
+    pub payer: Payer,
     /// Id and fingerprint of the write, on routes that take an Idempotency-Key.
     pub request: Option<Request>,
     pub body: Bytes,
@@ -121,6 +123,16 @@ impl OptionalFromRequestParts<App> for Caller {
 
     async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Option<Self>, HttpProblem> {
         Ok(Checked::of(parts)?.caller)
+    }
+}
+
+impl Describe for Payer {}
+
+impl FromRequestParts<App> for Payer {
+    type Rejection = HttpProblem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
+        Ok(Checked::of(parts)?.payer)
     }
 }
 

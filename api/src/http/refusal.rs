@@ -220,6 +220,9 @@ fn from_rejection(rejection: Rejection, price_list: Option<&PriceList>) -> HttpP
         .with("expected", expected.into()),
         Rejection::TicketRefused { reason, used } => ticket_refused(reason, used),
         Rejection::PromoRefused { reason } => promo_refused(reason),
+        Rejection::PromoNotStarted { from } => {
+            promo_refused(PromoReason::NotStarted).with("from", Rfc3339(from).to_string().into())
+        }
         Rejection::ErasureRefused { reason } => erasure_refused(reason),
         Rejection::StateRefused { reason, detail } => state_refused(reason, detail),
         Rejection::WrongState { detail } => HttpProblem::new(Code::WrongState, detail),
@@ -328,6 +331,15 @@ pub fn promo_refused(reason: PromoReason) -> HttpProblem {
         }
         PromoReason::TooManyTickets => "This promo code covers fewer tickets. Choose fewer.",
         PromoReason::NoDiscount => "This promo code saves nothing in this exchange. Remove it.",
+        PromoReason::LinkRequired => "This promo code is personal. Open the link that you got.",
+        PromoReason::LinkInvalid => "This link is damaged. Open it again, or copy all of it.",
+        PromoReason::NotStarted => "This promo code is not valid yet.",
+        PromoReason::OtherMember => {
+            "This account has seats of another member. Use this link as a new guest."
+        }
+        PromoReason::PassRequired => {
+            "This presale needs a pass from POST /event/{id}/queue/pass, in Boxoffice-Pass."
+        }
         PromoReason::OverBudget => {
             "The budget of this promo code is too small for any of these tickets."
         }

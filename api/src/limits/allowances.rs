@@ -1,179 +1,416 @@
-//! What a stranger can make the cluster store, mail, compute or ask of the payment provider. Guests
-//! and accounts are free, so it is charged to the address and its network, in token buckets.
+//! What a caller can make the cluster store, mail, compute or ask of the payment provider, in token
+//! buckets. Guests and accounts are free, so a stranger's address and network pay.
 //!
-//! A paid order earns back more than its purchase was charged. So a carrier's honest crowd does not
-//! run out.
+//! Every charge is taken before the work, so concurrent requests cannot exceed an allowance. It is
+//! undecided until its request ends, and is then kept or given back. A request that is blocked only
+//! by undecided charges waits for them.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use strum::{IntoStaticStr, VariantArray};
-use tokio::time::Instant;
+use strum::VariantArray;
+use tokio::sync::{Semaphore, watch};
+use tokio::time::{Instant, timeout_at};
 
 use super::connections::Block;
+pub use super::terms::{Charge, Credit, Holder, Verdict};
+use super::terms::{Tariff, Terms};
 use super::{Policy, refill};
-use crate::config::{ApiConfig, Rate};
-use crate::http::error::HttpProblem;
+use crate::backend::Context;
+use crate::config::ApiConfig;
+use crate::http::error::{Code, HttpProblem};
 
-/// A network has the allowances of this many addresses.
-const NETWORK_FACTOR: f64 = 3.0;
-/// Paid orders raise an allowance to at most this multiple.
+/// Credits raise an allowance to at most this multiple of its burst.
 const CREDIT_MAX: f64 = 10.0;
+/// How long an unused allowance stays above its burst.
+const CREDIT_KEPT: Duration = Duration::from_secs(600);
+/// Most requests that wait for one allowance.
+const WAITING_MAX: usize = 256;
 
-/// What is charged. Its name is that of the limit in a 429.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr, VariantArray)]
-#[strum(serialize_all = "snake_case", const_into_str)]
-pub enum Charge {
-    /// Something that every replica stores, such as a guest, an account or an API key.
-    Record,
-    /// A hold, and its order if that is free or fails.
-    Hold,
-    Email,
-    /// An attempt at the payment provider.
-    Payment,
-    /// An attempt that failed by the buyer's fault.
-    Decline,
-    /// A promo code that does not exist.
-    Promo,
-    /// A search for many or long words, each of which may have typing errors.
-    Search,
-    /// The hash of a password, or the check of another secret.
-    #[strum(serialize = "login_address")]
-    Login,
+type Key = (Charge, Holder);
+
+/// Which allowances pay.
+#[derive(Clone, Copy, Debug)]
+pub enum Source {
+    /// Those of an address and of its network.
+    Address(IpAddr),
+    Own(Holder),
 }
 
-/// The allowance of an address for one [`Charge`].
 #[derive(Clone, Copy)]
-struct Terms {
-    burst: f64,
-    per_minute: f64,
-    per_paid_order: f64,
+struct Bill {
+    charges: &'static [Charge],
+    source: Source,
+}
+
+impl Bill {
+    /// Each charge, with each balance that pays it.
+    fn items(self) -> impl Iterator<Item = (Charge, Key)> {
+        let holders = match self.source {
+            Source::Address(from) => Block::around(from).map(|block| Some(Holder::Shared(block))),
+            Source::Own(holder) => [Some(holder), None],
+        };
+        holders.into_iter().flatten().flat_map(move |holder| {
+            self.charges.iter().map(move |&charge| (charge, (holder.allowance_for(charge), holder)))
+        })
+    }
 }
 
 struct Balance {
+    /// What was left at `at`, if all undecided charges are given back.
     left: f64,
     at: Instant,
+    undecided: u32,
+    /// Has one receiver for each waiting request.
+    changes: Option<watch::Sender<()>>,
 }
 
-/// The balances of all addresses and networks on this node.
+impl Balance {
+    fn refilled(&self, terms: Terms, now: Instant) -> f64 {
+        let refill = terms.per_second() * (now - self.at).as_secs_f64();
+        self.left.max(terms.burst.min(self.left + refill))
+    }
+
+    fn add(&mut self, amount: f64, terms: Terms) {
+        let now = refill::now();
+        let left = self.refilled(terms, now) + amount;
+        self.left = left.clamp(-terms.burst, terms.burst * CREDIT_MAX);
+        self.at = now;
+        if let Some(changes) = &self.changes {
+            changes.send_replace(());
+        }
+    }
+}
+
+/// An allowance whose rest is taken by undecided charges.
+struct Blocked {
+    charge: Charge,
+    /// The requests that wait for it already.
+    waiting: usize,
+    changes: watch::Receiver<()>,
+}
+
+/// The balances on this node. One that is not listed is full.
 pub struct Allowances {
-    scale: f64,
-    logins: Rate,
-    balances: Mutex<HashMap<(Charge, Block), Balance>>,
+    tariff: Tariff,
+    balances: Mutex<HashMap<Key, Balance>>,
+    /// Waiting requests are in progress, so they get only a part of the places for those.
+    waiting: Semaphore,
 }
 
 impl Allowances {
     pub fn new(config: &ApiConfig) -> Self {
         Self {
-            scale: config.allowance_scale,
-            logins: config.limits.login_address,
+            tariff: Tariff::new(config),
             balances: Mutex::default(),
+            waiting: Semaphore::new(config.requests_max / 4),
         }
     }
 
-    /// The table in `docs/security.md`.
-    fn terms(&self, charge: Charge, block: Block) -> Terms {
-        let (burst, per_minute, per_paid_order) = match charge {
-            Charge::Record => (600, 30, 4.0),
-            Charge::Hold => (300, 15, 2.0),
-            Charge::Email => (200, 10, 1.0),
-            Charge::Payment => (200, 10, 1.5),
-            Charge::Decline => (15, 2, 0.5),
-            Charge::Promo => (10, 6, 0.0),
-            Charge::Search => (60, 120, 0.0),
-            Charge::Login => (self.logins.burst, self.logins.per_minute, 0.0),
+    /// Takes all of these charges, or none.
+    ///
+    /// # Errors
+    /// 429 if an allowance is used up, or if undecided charges block it and the request cannot wait
+    /// for them.
+    pub async fn take(
+        self: &Arc<Self>,
+        charges: &'static [Charge],
+        source: Source,
+    ) -> Result<Charged, HttpProblem> {
+        let bill = Bill { charges, source };
+        let waited = match self.try_take(bill)? {
+            None => Duration::ZERO,
+            Some(blocked) => Box::pin(self.take_when_decided(bill, blocked)).await?,
         };
-        // Log-ins have a setting of their own.
-        let scale = if charge == Charge::Login { 1.0 } else { self.scale };
-        let scale = if let Block::Network(_) = block { scale * NETWORK_FACTOR } else { scale };
-        let [burst, per_minute] = [burst, per_minute].map(|count| f64::from(count.max(1)) * scale);
-        Terms { burst, per_minute, per_paid_order }
+        Ok(Charged { taken: Some((Arc::clone(self), bill)), verdict: Verdict::Abandoned, waited })
     }
 
-    /// What is left for the address, and for its network.
-    pub fn left(&self, charge: Charge, from: IpAddr) -> [f64; 2] {
-        self.add(charge, from, 0.0)
+    /// Returns how long it waited.
+    async fn take_when_decided(
+        &self,
+        bill: Bill,
+        mut blocked: Blocked,
+    ) -> Result<Duration, HttpProblem> {
+        let started = Instant::now();
+        let wait_max = bill.charges.iter().map(|charge| charge.wait_max()).max();
+        let until = started + wait_max.unwrap_or_default();
+        let place = self.waiting.try_acquire().ok().filter(|_| blocked.waiting < WAITING_MAX);
+        while place.is_some() && timeout_at(until, blocked.changes.changed()).await.is_ok() {
+            match self.try_take(bill)? {
+                None => return Ok(started.elapsed()),
+                Some(still) => blocked = still,
+            }
+        }
+        let name = blocked.charge.into_str();
+        let detail =
+            format!("Too many requests are in progress (rate limit {name}). Retry in 1 s.");
+        Err(HttpProblem::new(Code::RateLimited, detail).after_ms(1_000))
     }
 
-    /// Fails with 429 unless one more could be charged.
-    pub fn check(&self, charge: Charge, from: IpAddr) -> Result<(), HttpProblem> {
-        let mut balances = Block::around(from).into_iter().zip(self.left(charge, from));
-        let Some((block, left)) = balances.find(|(_, left)| *left < 1.0) else { return Ok(()) };
-        let per_minute = self.terms(charge, block).per_minute;
-        let policy = Policy { name: charge.into_str(), count: per_minute as u32, seconds: 60 };
-        Err(policy.exceeded(Duration::from_secs_f64((1.0 - left) * 60.0 / per_minute)))
-    }
-
-    /// Charges one, or fails with 429.
-    pub fn take(&self, charge: Charge, from: IpAddr) -> Result<(), HttpProblem> {
-        self.check(charge, from)?;
-        // Another thread may have been quicker. The address then waits that much longer.
-        self.add(charge, from, -1.0);
-        Ok(())
-    }
-
-    /// Changes the balances of an address and of its network, and returns them.
-    pub fn add(&self, charge: Charge, from: IpAddr, amount: f64) -> [f64; 2] {
+    /// `None` if the charges are taken.
+    fn try_take(&self, bill: Bill) -> Result<Option<Blocked>, HttpProblem> {
         let mut balances = self.balances.lock();
         let now = refill::now();
-        Block::around(from).map(|block| {
-            let terms = self.terms(charge, block);
-            let known = balances.get(&(charge, block));
-            let left = known.map_or(terms.burst, |balance| balance.refilled(terms, now));
-            let left = (left + amount).clamp(-terms.burst, terms.burst * CREDIT_MAX);
-            if amount != 0.0 {
-                balances.insert((charge, block), Balance { left, at: now });
+        let mut blocked = None;
+        for (charge, key) in bill.items() {
+            let Some(balance) = balances.get_mut(&key) else { continue };
+            let terms = self.terms(key);
+            let left = balance.refilled(terms, now);
+            if left < 1.0 {
+                return Err(used_up(charge, terms, left));
             }
-            left
-        })
+            if blocked.is_none() && left - f64::from(balance.undecided) < 1.0 {
+                let changes = balance.changes.get_or_insert_default();
+                let waiting = changes.receiver_count();
+                blocked = Some(Blocked { charge, waiting, changes: changes.subscribe() });
+            }
+        }
+
+        if blocked.is_none() {
+            bill.items().for_each(|(_, key)| self.balance(&mut balances, key).undecided += 1);
+        }
+        Ok(blocked)
     }
 
-    pub fn credit_paid_order(&self, from: IpAddr) {
-        for &charge in Charge::VARIANTS {
-            self.add(charge, from, self.terms(charge, Block::Household(from)).per_paid_order);
+    fn decide(&self, bill: Bill, verdict: Verdict) {
+        let mut balances = self.balances.lock();
+        for (charge, key) in bill.items() {
+            let balance = self.balance(&mut balances, key);
+            balance.undecided = balance.undecided.saturating_sub(1);
+            balance.add(if charge.is_kept(verdict) { -1.0 } else { 0.0 }, self.terms(key));
         }
     }
 
-    /// Forgets full balances. Credit lasts as long as an empty allowance takes to fill.
+    /// Charges `times` for work that is done, even if the allowances are used up.
+    pub fn debit(&self, charges: &'static [Charge], source: Source, times: usize) {
+        let mut balances = self.balances.lock();
+        for (_, key) in (Bill { charges, source }).items() {
+            self.balance(&mut balances, key).add(-(times as f64), self.terms(key));
+        }
+    }
+
+    /// Raises those allowances of an address and of its network that are in use.
+    pub fn credit(&self, from: IpAddr, credit: Credit) {
+        let mut balances = self.balances.lock();
+        let all = Bill { charges: Charge::VARIANTS, source: Source::Address(from) };
+        for (charge, key) in all.items() {
+            if let Some(balance) = balances.get_mut(&key) {
+                balance.add(charge.earned_by(credit), self.terms(key));
+            }
+        }
+    }
+
+    /// Forgets full balances.
     pub(super) fn remove_idle(&self) {
         let now = refill::now();
         let mut balances = self.balances.lock();
-        balances.retain(|&(charge, block), balance| {
-            let terms = self.terms(charge, block);
-            let left = if balance.left > terms.burst { 0.0 } else { balance.left };
-            Balance { left, at: balance.at }.refilled(terms, now) < terms.burst
+        balances.retain(|&key, balance| {
+            let terms = self.terms(key);
+            let has_credit = balance.left > terms.burst && now - balance.at < CREDIT_KEPT;
+            balance.undecided > 0 || has_credit || balance.refilled(terms, now) < terms.burst
         });
         balances.shrink_to_fit();
     }
+
+    fn terms(&self, (charge, holder): Key) -> Terms {
+        self.tariff.terms(charge, holder)
+    }
+
+    fn balance<'a>(&self, balances: &'a mut HashMap<Key, Balance>, key: Key) -> &'a mut Balance {
+        balances.entry(key).or_insert_with(|| Balance {
+            left: self.terms(key).burst,
+            at: refill::now(),
+            undecided: 0,
+            changes: None,
+        })
+    }
 }
 
-impl Balance {
-    fn refilled(&self, terms: Terms, now: Instant) -> f64 {
-        let refill = terms.per_minute * (now - self.at).as_secs_f64() / 60.0;
-        self.left.max(terms.burst.min(self.left + refill))
+fn used_up(charge: Charge, terms: Terms, left: f64) -> HttpProblem {
+    let wait_ms = ((1.0 - left) * 1_000.0 * f64::from(terms.period_s) / terms.refill).ceil() as u64;
+    if charge == Charge::Decline {
+        let detail = "Too many payments from your network were declined.";
+        return HttpProblem::new(Code::TooManyDeclines, detail).after_ms(wait_ms);
+    }
+    Policy { name: charge.into_str(), count: terms.refill as u32, seconds: terms.period_s }
+        .exceeded(Duration::from_millis(wait_ms))
+}
+
+/// Undecided charges. Dropping this value keeps them, so a client gains nothing by hanging up.
+#[must_use]
+pub struct Charged {
+    taken: Option<(Arc<Allowances>, Bill)>,
+    verdict: Verdict,
+    waited: Duration,
+}
+
+impl Charged {
+    /// For a request that is free.
+    pub const NOTHING: Self = Self { taken: None, verdict: Verdict::Done, waited: Duration::ZERO };
+
+    /// Keeps the charges that a request with this end costs, and gives back the others.
+    pub fn decide(mut self, verdict: Verdict) {
+        self.verdict = verdict;
+    }
+
+    pub fn keep(self) {
+        self.decide(Verdict::Abandoned);
+    }
+
+    pub fn give_back(self) {
+        self.decide(Verdict::Replayed);
+    }
+
+    /// For charges that are given back now, but may turn out to be due.
+    pub fn deferred(&self) -> Deferred {
+        Deferred(self.taken.clone())
+    }
+
+    /// The context for the work. The wait for the charges does not count towards its deadline.
+    pub fn after_wait(&self, cx: Context) -> Context {
+        Context { deadline: cx.deadline + self.waited, ..cx }
+    }
+}
+
+impl Drop for Charged {
+    fn drop(&mut self) {
+        if let Some((allowances, bill)) = &self.taken {
+            allowances.decide(*bill, self.verdict);
+        }
+    }
+}
+
+/// Charges that may become due after their request. Dropping this value costs nothing.
+pub struct Deferred(Option<(Arc<Allowances>, Bill)>);
+
+impl Deferred {
+    /// Takes the charges from the same allowances as before, even if those are used up.
+    pub fn charge(self) {
+        if let Some((allowances, bill)) = self.0 {
+            allowances.debit(bill.charges, bill.source, 1);
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use boxoffice_ledger::ids::UserId;
+    use futures::future::join_all;
+    use tokio::time::sleep;
+
     use super::*;
+
+    const HOUR: Duration = Duration::from_secs(3_600);
+
+    fn allowances() -> Arc<Allowances> {
+        Arc::new(Allowances::new(&ApiConfig::new("c", [0; 32])))
+    }
+
+    fn host(number: u8) -> Source {
+        Source::Address([192, 0, 2, number].into())
+    }
+
+    /// Sends requests at once that each take 50 ms and end in this way. Returns how many ran.
+    async fn served(all: &Arc<Allowances>, bill: Bill, count: usize, verdict: Verdict) -> usize {
+        let request = async |_| {
+            let charged = all.take(bill.charges, bill.source).await.ok()?;
+            sleep(Duration::from_millis(50)).await;
+            charged.decide(verdict);
+            Some(())
+        };
+        join_all((0..count).map(request)).await.into_iter().flatten().count()
+    }
+
+    async fn use_up(all: &Arc<Allowances>, charges: &'static [Charge], source: Source) -> usize {
+        served(all, Bill { charges, source }, 1_000, Verdict::Abandoned).await
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn of_240_requests_at_once_only_those_that_prove_nothing_are_limited() {
+        use Charge::{Decline, Hashing, Login, Promo, Registration};
+        let cases: [(&[Charge], _, _); 11] = [
+            (&[Promo], Verdict::Abandoned, 10),
+            (&[Promo], Verdict::Replayed, 240),
+            (&[Decline], Verdict::Abandoned, 15),
+            (&[Hashing, Login], Verdict::Done, 240),
+            (&[Hashing, Login], Verdict::Failed(Code::SecondFactorRequired), 240),
+            (&[Hashing, Login], Verdict::Failed(Code::BadCredentials), 20),
+            (&[Hashing, Login], Verdict::Abandoned, 20),
+            (&[Hashing, Registration], Verdict::Done, 60),
+            (&[Hashing, Registration], Verdict::Failed(Code::EmailTaken), 60),
+            (&[Hashing, Registration], Verdict::Failed(Code::IdempotencyKeyReused), 60),
+            (&[Hashing, Registration], Verdict::Failed(Code::ValidationFailed), 240),
+        ];
+        for (charges, verdict, expected) in cases {
+            let count =
+                served(&allowances(), Bill { charges, source: host(1) }, 240, verdict).await;
+            assert_eq!(count, expected, "{charges:?} {verdict:?}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_right_password_gives_back_no_charge_but_its_own() {
+        let all = allowances();
+        let bill = Bill { charges: &[Charge::Login], source: host(1) };
+        assert_eq!(served(&all, bill, 19, Verdict::Failed(Code::BadCredentials)).await, 19);
+        assert_eq!(served(&all, bill, 30, Verdict::Done).await, 30);
+        assert_eq!(use_up(&all, bill.charges, bill.source).await, 1);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_wait_is_bounded_in_length_and_in_time() {
+        let all = allowances();
+        let bill = Bill { charges: &[Charge::Promo], source: host(1) };
+        assert_eq!(served(&all, bill, 1_000, Verdict::Replayed).await, 10 + WAITING_MAX);
+
+        let _undecided = join_all((0..10).map(|_| all.take(bill.charges, bill.source))).await;
+        all.remove_idle();
+        let started = Instant::now();
+        assert_eq!(served(&all, bill, 1, Verdict::Replayed).await, 0);
+        assert_eq!(started.elapsed().as_secs(), 5);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_refused_request_is_charged_nothing() {
+        let all = allowances();
+        assert_eq!(use_up(&all, &[Charge::Record, Charge::Email], host(1)).await, 100);
+        assert_eq!(use_up(&all, &[Charge::Record], host(1)).await, 600);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_customer_has_three_declines_or_wrong_codes_a_day() {
+        let all = allowances();
+        let customer = Source::Own(Holder::Customer(UserId(7)));
+        let at_the_bank = all.take(&[Charge::Decline], customer).await.unwrap();
+        let decline = at_the_bank.deferred();
+        at_the_bank.give_back();
+        decline.charge();
+        assert_eq!(use_up(&all, &[Charge::Promo], customer).await, 2);
+        assert_eq!(use_up(&all, &[Charge::Decline], customer).await, 0);
+        sleep(HOUR * 48).await;
+        assert_eq!(use_up(&all, &[Charge::Decline], customer).await, 3);
+    }
 
     #[tokio::test(start_paused = true)]
     async fn allowances_scale_refill_and_are_earned_back() {
-        let all =
-            Allowances::new(&ApiConfig { allowance_scale: 2.0, ..ApiConfig::new("c", [0; 32]) });
-        let from = |host| IpAddr::from([192, 0, 2, host]);
-        let use_up = |host| (0..999).filter(|_| all.take(Charge::Hold, from(host)).is_ok()).count();
-        assert_eq!([1, 2, 3, 4].map(use_up), [600, 600, 600, 0]);
-        assert_eq!(all.check(Charge::Hold, from(1)).unwrap_err().more.retry_after_ms, Some(2_000));
-        all.credit_paid_order(from(1));
-        assert_eq!(use_up(1), 2);
-        tokio::time::advance(Duration::from_secs(60)).await;
+        let config = ApiConfig { allowance_scale: 2.0, ..ApiConfig::new("c", [0; 32]) };
+        let all = Arc::new(Allowances::new(&config));
+        let holds = async |number| use_up(&all, &[Charge::Hold], host(number)).await;
+        for (number, expected) in [(1, 600), (2, 600), (3, 600), (4, 0)] {
+            assert_eq!(holds(number).await, expected);
+        }
+        let refusal = all.take(&[Charge::Hold], host(1)).await.err().unwrap();
+        assert_eq!(refusal.more.retry_after_ms.unwrap().div_ceil(1_000), 180);
+
+        all.credit([192, 0, 2, 1].into(), Credit::PaidOrder);
+        assert_eq!(holds(1).await, 2);
+        sleep(HOUR).await;
         all.remove_idle();
-        assert_eq!(use_up(1), 30);
-        tokio::time::advance(Duration::from_secs(1_200)).await;
+        assert_eq!(holds(1).await, 20);
+        sleep(HOUR * 31).await;
         all.remove_idle();
         assert!(all.balances.lock().is_empty());
     }

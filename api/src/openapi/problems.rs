@@ -189,7 +189,11 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<Member> {
         ],
         Code::PromoRefused => {
             let reason = schemas::response::<Named<PromoReason>>(schemas);
-            vec![required("reason", reason), required("errors", list::<ErrorSchema>(schemas))]
+            vec![
+                required("reason", reason),
+                optional("from", schemas::response::<Rfc3339>(schemas)),
+                required("errors", list::<ErrorSchema>(schemas)),
+            ]
         }
         Code::TicketRefused => {
             let reason = schemas::response::<Named<ScanReason>>(schemas);

@@ -1,7 +1,9 @@
 //! Routes of holds, seat maps, prices, promo codes and waiting lists.
 
 pub mod allocation;
+pub mod code;
 pub mod hold;
+pub mod member_links;
 pub mod price_policy;
 pub mod prices;
 pub mod promos;

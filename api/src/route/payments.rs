@@ -1,5 +1,6 @@
 //! Routes of payments, orders, refunds and takings.
 
+mod charges;
 pub mod orders;
 pub mod pay;
 pub mod records;

@@ -13,6 +13,7 @@ use tower_service::Service;
 
 use super::{fast_path, router, shedding};
 use crate::auth::audit_denials::Denials;
+use crate::auth::member::MemberTokens;
 use crate::auth::pass::Passes;
 use crate::auth::{KeyError, Tokens};
 use crate::backend::{Backend, ForwardedRequest, ForwardedResponse};
@@ -86,6 +87,7 @@ impl Api {
             texts: Texts::of(&config.site.language).map_err(SetupError::Texts)?,
             queues: QueuePages::default(),
             passes: Passes::new(&config.secret),
+            members: MemberTokens::new(&config.secret),
             visitors: VisitorMarks::new(&config.secret),
             request_log: RequestLog::default(),
             openapi: openapi::text,

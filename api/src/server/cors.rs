@@ -11,7 +11,7 @@ use crate::config::ApiConfig;
 const METHODS: HeaderValue = HeaderValue::from_static("GET, POST, PATCH, DELETE");
 const HEADERS: HeaderValue = HeaderValue::from_static(
     "authorization, content-type, idempotency-key, if-match, if-none-match, \
-     boxoffice-min-revision, boxoffice-pass, x-request-id",
+     boxoffice-member, boxoffice-min-revision, boxoffice-pass, x-request-id",
 );
 const EXPOSED: HeaderValue = HeaderValue::from_static(
     "boxoffice-revision, boxoffice-age-ms, etag, idempotent-replayed, link, location, ratelimit, \

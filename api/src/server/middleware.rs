@@ -1,6 +1,7 @@
 //! The one middleware, which runs around every handler. It is one function because the order of its
 //! checks is a security property: limit the rate, forward to another shard or else authenticate,
-//! check the role and the query, read the body, authenticate again, limit concurrency, charge.
+//! check the role and the query, read the body, authenticate again, limit concurrency, check the
+//! second factor, charge.
 //!
 //! Afterwards it turns a problem or a panic into a response, handles `If-None-Match`, sets the
 //! common headers and compresses.
@@ -13,7 +14,6 @@ use axum::extract::Request;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
-use boxoffice_ledger::command::Role;
 use bytes::Bytes;
 use futures::FutureExt;
 use http_body_util::{BodyExt, Limited};
@@ -25,11 +25,13 @@ use super::forward;
 use crate::backend::Context;
 use crate::endpoint::authenticate::{self, Proof};
 use crate::endpoint::extract::{self, Checked, ClientAddress};
+use crate::endpoint::payer::{self, Payer};
 use crate::endpoint::response::HttpResult;
-use crate::endpoint::{Access, BodyKind, Class, Key, Route, Verb};
+use crate::endpoint::{Access, BodyKind, Class, Key, Route, Verb, step_up};
 use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::{headers, idempotency, json};
+use crate::limits::allowances::Verdict;
 use crate::state::{App, AppState};
 
 /// Longest path and query, in bytes.
@@ -55,7 +57,7 @@ pub async fn guard(
     // Pinned in place: a future that is moved takes its room twice in this one.
     let result = {
         let responding = pin!(async {
-            check_rate(&app, route, from.0, &parts)?;
+            check_rate(&app, route, from.0, &parts).await?;
             let Some(owner) = forward::owner_elsewhere(&app, route, &parts, &cx).await? else {
                 return check_and_run(&app, route, &exchange, &cx, from.0, parts, &mut body).await;
             };
@@ -88,7 +90,7 @@ pub async fn guard(
     response
 }
 
-fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResult<()> {
+async fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResult<()> {
     if parts.uri.path_and_query().is_some_and(|target| target.as_str().len() > URI_BYTES_MAX) {
         return Err(HttpProblem::new(
             Code::UriTooLong,
@@ -96,16 +98,9 @@ fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResu
         ));
     }
     match route.class {
-        Class::Probe => app.limits.light(from)?,
-        Class::Normal | Class::Login => app.limits.address(from)?,
+        Class::Probe => app.limits.light(from),
+        Class::Normal => payer::count_request(app, from, &parts.headers).await,
     }
-
-    // The handler of a log-in counts it, because a device is known only for the account that the
-    // body names.
-    if route.class == Class::Login && route.path != "/session" {
-        app.limits.login(None, from)?;
-    }
-    Ok(())
 }
 
 async fn check_and_run(
@@ -123,6 +118,7 @@ async fn check_and_run(
     if let Some(caller) = who.caller() {
         app.limits.user(caller.user)?;
     }
+    let payer = Payer::new(app, from, who.caller(), &parts.headers);
 
     let mut who = authenticate::with_access(
         app,
@@ -163,7 +159,6 @@ async fn check_and_run(
     }
     // The permit is taken after the body has arrived, so slow senders do not block other clients.
     let _permit = if route.class == Class::Probe { None } else { Some(app.limits.request()?) };
-    let _share = if route.class == Class::Login { app.limits.log_in_share(from)? } else { None };
     if !is_read && matches!(route.access, Access::Role(_)) {
         authenticate::end_unproved_session(app, &who, cx).await?;
     }
@@ -171,6 +166,7 @@ async fn check_and_run(
     if let Some(schema) = &route.body_schema {
         json::check_blanks(&body, schema)?;
     }
+    step_up::check(app, route, &who, cx, parts.uri.path(), &body).await?;
 
     let caller = who.caller();
     let request = (route.key != Key::None).then(|| {
@@ -184,29 +180,26 @@ async fn check_and_run(
         )
     });
     let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
+
+    let charges = if route.is_charged_by_handler { &[] } else { route.charges };
+    let charged = payer.charge(app, charges).await?;
     parts.extensions.insert(Checked {
-        cx: Context { grant: who.grant(), ..*cx },
+        cx: Context { grant: who.grant(), ..charged.after_wait(*cx) },
         freshness,
         caller,
+        payer,
         request,
         body,
     });
-    let is_free =
-        route.is_charged_by_handler || caller.is_some_and(|one| one.role > Role::Customer);
-    let charges = if is_free { &[] } else { route.charges };
-    app.limits.charge(charges, from)?;
     let mut response =
         (route.handler)(Request::from_parts(parts, Body::empty()), app.clone()).await;
     if let Some(problem) = response.extensions_mut().remove::<HttpProblem>() {
-        // The ledger keeps only a bounded number of refusals.
-        if !matches!(problem.code, Code::OutcomeUnknown | Code::Internal) {
-            app.limits.give_back(charges, from);
-        }
+        charged.decide(Verdict::Failed(problem.code));
         return Err(problem);
     }
-    if !charges.is_empty() && response.headers().contains_key("idempotent-replayed") {
-        app.limits.give_back(charges, from);
-    }
+    let is_replayed = response.headers().contains_key("idempotent-replayed");
+    charged.decide(if is_replayed { Verdict::Replayed } else { Verdict::Done });
+
     // A request for a certain freshness must reach this node, not a cache on the way.
     if freshness.is_some()
         && response.headers().get(header::CACHE_CONTROL) == Some(&headers::CACHE_BRIEFLY)

@@ -11,7 +11,7 @@ use axum::routing::MethodRouter;
 use super::exchange::{Exchange, set_headers};
 use super::{cors, middleware};
 use crate::endpoint::extract::ClientAddress;
-use crate::endpoint::{Class, Route, Verb};
+use crate::endpoint::{Class, Route, Verb, payer};
 use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::pages::assets::Assets;
@@ -73,7 +73,7 @@ async fn shop_page(
 ) -> Response {
     let exchange = Exchange::begin(app, Verb::Get, "/{page}", Class::Normal, headers);
     let responding = async {
-        app.limits.address(from)?;
+        payer::count_request(app, from, headers).await?;
         let _permit = app.limits.request()?;
         let response = page.respond(app, exchange.context(app, from), headers).await;
         Ok(middleware::not_modified(response, headers.get(header::IF_NONE_MATCH)))

@@ -4,3 +4,4 @@ mod denied;
 mod guests;
 mod identity;
 mod personal_data;
+mod step_up;

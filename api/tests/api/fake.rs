@@ -64,6 +64,7 @@ pub struct Inner {
     pub failure: Option<Failure>,
     /// Whether too many e-mails are waiting to be sent.
     pub has_mail_backlog: bool,
+    pub earlier_customers: Vec<UserId>,
     /// Whether holds are shed.
     pub is_overloaded: bool,
     /// The log index.
@@ -102,6 +103,8 @@ pub struct Fake {
     pub denied: Mutex<Vec<String>>,
     /// Log-ins wait while a test has this lock.
     pub log_ins: tokio::sync::RwLock<()>,
+    /// Once set, the role and the factor of every account.
+    pub staff: OnceLock<(Role, SecondFactor)>,
     applying: Mutex<()>,
     plan: Arc<Plan>,
 }
@@ -188,6 +191,7 @@ impl Fake {
             hub: OnceLock::new(),
             denied,
             log_ins,
+            staff: OnceLock::new(),
             applying,
             plan: Arc::new(plan()),
         })
@@ -384,7 +388,13 @@ impl Fake {
     }
 
     fn account_of(&self, user: UserId, email: &str) -> Account {
-        Account { version: 3, ..Account::new(user, email.into(), "Ada".into(), Role::Customer) }
+        let (role, second_factor) =
+            *self.staff.get().unwrap_or(&(Role::Customer, SecondFactor::None));
+        Account {
+            version: 3,
+            second_factor,
+            ..Account::new(user, email.into(), "Ada".into(), role)
+        }
     }
 }
 

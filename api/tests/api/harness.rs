@@ -68,7 +68,7 @@ impl TestApp {
 
     /// Its rate limits and allowances never refill.
     pub fn with(config: ApiConfig) -> Self {
-        boxoffice_api::limits::refill::stop_refill();
+        boxoffice_api::limits::refill::control_refill(|| std::time::Duration::ZERO);
         let fake = Fake::new();
         let hub = Hub::new();
         fake.hub.get_or_init(|| Arc::clone(&hub));

@@ -49,7 +49,9 @@ fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
         Rejection::AmountMismatch { .. } => (409, "amount_mismatch"),
         Rejection::TicketRefused { .. } => (409, "ticket_refused"),
         Rejection::TypeRefused { .. } => (409, "ticket_type_refused"),
-        Rejection::PromoRefused { .. } => (422, "promo_refused"),
+        Rejection::PromoRefused { .. } | Rejection::PromoNotStarted { .. } => {
+            (422, "promo_refused")
+        }
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired } => {
             (403, "admission_required")
         }
@@ -103,6 +105,7 @@ fn rejections() -> Vec<Rejection> {
         Rejection::TicketRefused { reason: ScanReason::Void, used: None },
         Rejection::TypeRefused { reason: TypeReason::TooMany, name: "Child".into() },
         Rejection::PromoRefused { reason: PromoReason::Expired },
+        Rejection::PromoNotStarted { from: Timestamp(1) },
         Rejection::PromoRefused { reason: PromoReason::NotForTheseSeats },
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired },
         Rejection::QueueRefused { reason: QueueReason::NotYourTurn },

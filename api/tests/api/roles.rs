@@ -2,7 +2,7 @@
 //! sites, and other people's objects.
 
 use boxoffice_api::backend::{Caller, Grant};
-use boxoffice_api::{Charge, Class, Key, Route, Verb, routes};
+use boxoffice_api::{Key, Route, StepUp, Verb, routes};
 use boxoffice_ledger::command::{Role, Scope};
 use boxoffice_ledger::ids::{OrderId, Slot, TicketId, UserId};
 use strum::VariantNames;
@@ -11,7 +11,7 @@ use super::fake::{event_id, image_id, performer_id, plan_hash, venue_id};
 use super::harness::TestApp;
 
 /// The path of a route with ids that exist.
-fn path(route: &Route) -> String {
+pub fn path(route: &Route) -> String {
     let id = match route.path.split('/').nth(1) {
         Some("venue") => venue_id().to_string(),
         Some("performer") => performer_id().to_string(),
@@ -33,6 +33,7 @@ fn path(route: &Route) -> String {
         .replace("{hash}", &plan_hash().to_string());
     path.replace("{hold}", &boxoffice_ledger::ids::HoldId(5).to_string())
         .replace("{group}", "3")
+        .replace("/code/{code}", "/code/SUMMER")
         .replace("{code}", "internal")
         .replace("{promo}", "SUMMER")
         .replace("{tile}", "0")
@@ -49,8 +50,14 @@ async fn every_route_admits_only_the_roles_and_scopes_of_its_row() {
         for scope in Scope::ALL.map(Some).into_iter().chain([None]) {
             let caller = Caller { user: UserId(1), role };
             let scopes = scope.map(|scope| [scope].into_iter().collect());
-            let grant =
-                Grant { caller, version: None, session: None, scopes, email_confirmed: None };
+            let grant = Grant {
+                caller,
+                version: None,
+                session: None,
+                scopes,
+                factor_at: None,
+                email_confirmed: None,
+            };
             let state = app.api.state();
             callers.push((
                 role,
@@ -70,9 +77,14 @@ async fn every_route_admits_only_the_roles_and_scopes_of_its_row() {
         let least = row[2].parse::<Role>().ok();
         let needed = row[3].parse::<Scope>().ok();
         assert_eq!(route.scope, needed, "{row:?}");
-        let login = (route.class == Class::Login).then_some(&Charge::Login);
-        let charges = route.charges.iter().chain(login).map(|charge| charge.into_str());
-        assert_eq!(Vec::from_iter(charges), row[4..], "{row:?}");
+        let step_up = match route.step_up {
+            StepUp::Never => "-",
+            StepUp::Always => "always",
+            StepUp::Unless(_) => "grant",
+        };
+        assert_eq!(step_up, row[4], "{row:?}");
+        let charges = route.charges.iter().map(|charge| charge.into_str());
+        assert_eq!(Vec::from_iter(charges), row[5..], "{row:?}");
         // The handler of the metrics decides by network: `operators_look_at_the_node` tests it.
         if route.path == "/metrics" {
             continue;
@@ -115,6 +127,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/event/availability",
         "/session",
         "/session/refresh",
+        "/session/step-up",
         "/payment/webhook",
         "/user/password/reset",
         "/user/email",
@@ -128,6 +141,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/scan",
         "/event/{id}/scan/offline",
         "/event/{id}/price/preview",
+        "/event/{id}/promo/{promo}/links",
         "/event/{id}/queue/join",
         "/event/{id}/queue/pass",
         "/event/{id}/queue/enter",

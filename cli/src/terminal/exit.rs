@@ -64,6 +64,11 @@ pub fn report(result: anyhow::Result<ExitCode>, is_server: bool) -> ExitCode {
         Some(text) => eprintln!("error: {text}"),
         None => {}
     }
+    if let Some(ClientError::Refused { code, .. }) = result.as_ref().err().and_then(client_error)
+        && code == "step_up_required"
+    {
+        eprintln!("hint: get a new token with `boxoffice user login --code CODE`, and try again");
+    }
     if is_server {
         stderr::flush();
     }
@@ -72,7 +77,7 @@ pub fn report(result: anyhow::Result<ExitCode>, is_server: bool) -> ExitCode {
 
 /// The exit code of a failed command.
 fn of(error: &anyhow::Error) -> ExitCode {
-    let Some(error) = error.chain().find_map(|cause| cause.downcast_ref::<ClientError>()) else {
+    let Some(error) = client_error(error) else {
         return ExitCode::FAILURE;
     };
     ExitCode::from(match error {
@@ -81,6 +86,10 @@ fn of(error: &anyhow::Error) -> ExitCode {
         ClientError::Unknown => OUTCOME_UNKNOWN,
         ClientError::Response(_) => FAILED,
     })
+}
+
+fn client_error(error: &anyhow::Error) -> Option<&ClientError> {
+    error.chain().find_map(|cause| cause.downcast_ref::<ClientError>())
 }
 
 fn of_status(status: u16) -> u8 {

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::Erasure;
+use super::{Erasure, Idle};
 use crate::command::{Role, Scopes, Totp};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, SessionId, UserId};
@@ -69,7 +69,7 @@ pub struct Account {
     /// Set while the account is being erased.
     #[n(19)]
     pub erasure: Option<Erasure>,
-    /// `opened_at` in steady time. It decides when a guest who bought nothing is deleted.
+    /// `opened_at` in steady time.
     #[n(20)]
     pub opened: Steady,
     /// The second factor. While there is one, every session has entered a code.
@@ -82,6 +82,9 @@ pub struct Account {
     /// before have ended.
     #[n(23)]
     pub demoted_at: Timestamp,
+    /// `None` = it is never forgotten, or is a guest who was last used below feature level 2.
+    #[n(24)]
+    pub idle: Option<Idle>,
 }
 
 /// An address that an account has left. It got a link that undoes the change.

@@ -81,32 +81,9 @@ impl AccountLedger {
 
     /// Whether a command would use an account that is being erased, or create one that was erased.
     pub(super) fn is_closed_to(&self, command: &AccountCommand) -> bool {
-        let user = match command {
-            AccountCommand::Email { user, command } if !command.is_about_an_address() => user,
-            AccountCommand::Register { user, .. }
-            | AccountCommand::Rename { user, .. }
-            | AccountCommand::SetRole { user, .. }
-            | AccountCommand::Access { user, .. }
-            | AccountCommand::Session { user, .. }
-            | AccountCommand::Password { user, .. }
-            | AccountCommand::MailTickets { user, .. }
-            | AccountCommand::Guest { user, .. }
-            | AccountCommand::Key { user, .. } => user,
-            AccountCommand::Email { .. }
-            | AccountCommand::Deliver { .. }
-            | AccountCommand::Pulse
-            | AccountCommand::Raise(_)
-            | AccountCommand::Cluster(_)
-            | AccountCommand::WrongPassword { .. }
-            | AccountCommand::EventChanged { .. }
-            | AccountCommand::OrderLost { .. }
-            | AccountCommand::Mailed { .. }
-            | AccountCommand::Audited(_)
-            | AccountCommand::Denied { .. }
-            | AccountCommand::WebhookDisabled { .. }
-            | AccountCommand::Erasure { .. } => return false,
-        };
-        self.erasing.contains(user) || self.is_erased(*user)
+        command
+            .used_account()
+            .is_some_and(|user| self.erasing.contains(&user) || self.is_erased(user))
     }
 }
 

@@ -9,11 +9,12 @@ use alloc::vec::Vec;
 
 use super::check;
 use super::purchase::Packed;
-use super::{Account, AccountLedger, RESETS_MAX, Reset, not_found};
+use super::{Account, AccountLedger, Idle, RESETS_MAX, Reset, not_found};
 use crate::audit::AuditAction;
 use crate::command::{GuestCommand, Role};
 use crate::ids::SecretHash;
 use crate::ids::{EventId, UserId, text};
+use crate::level::Level;
 use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
@@ -21,8 +22,8 @@ use crate::time::{Millis, Timestamp};
 /// How long a link to a guest's tickets is valid.
 pub const GUEST_LINK_TTL: Millis = Millis::from_mins(400 * 24 * 60);
 
-/// How long a guest who bought nothing is kept. No unused session and no payment lasts longer.
-pub const GUEST_TTL: Millis = Millis::from_mins(30 * 24 * 60);
+/// How long a guest who bought nothing is kept at feature level 1.
+const GUEST_TTL: Millis = Millis::from_mins(30 * 24 * 60);
 
 /// The number of guests without orders in a group above which they are kept for
 /// [`CROWDED_GUEST_TTL`] only: anyone can create guests, and every node has them in memory.
@@ -87,7 +88,9 @@ impl AccountLedger {
         link: SecretHash,
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
-        self.forget_guests();
+        if self.level < Level::SECOND {
+            self.forget_guests();
+        }
         match self.user(user) {
             Some(known) if known.role == Role::Guest && *known.email == *email => {
                 return Ok(AccountOutcome::Registered { user });
@@ -99,6 +102,7 @@ impl AccountLedger {
             }
             None => self.store(Account {
                 resets: alloc::vec![Reset { token: link, asked_at: self.now.at }],
+                idle: (self.level >= Level::SECOND).then(|| Idle::new(self.now.steady)),
                 ..Account::new(
                     user,
                     email.into(),
@@ -177,7 +181,7 @@ impl AccountLedger {
         if self.is_guest(user) { self.change(user, changes, act) } else { Err(not_found("user")) }
     }
 
-    /// Deletes the oldest guests who bought nothing.
+    /// Deletes the oldest guests who bought nothing. From level 2 on, `forgetting.rs` has the rule.
     fn forget_guests(&mut self) {
         let ttl = if self.guests.len() > IDLE_GUESTS_MAX { CROWDED_GUEST_TTL } else { GUEST_TTL };
         let Some(before) = self.now.steady.0.checked_sub(ttl.0.saturating_mul(1000)) else {

@@ -19,6 +19,14 @@ use crate::model::change::Change;
 use crate::model::orders::order_of;
 use crate::model::tickets::TicketRecord;
 use crate::snapshot::FrameWriter;
+use crate::states::OrderState;
+use crate::time::{Millis, Timestamp};
+
+/// The age from which a paid order makes its buyer an earlier customer.
+const EARLIER_ORDER_AGE: Millis = Millis::from_mins(24 * 60);
+
+/// How many of a user's newest purchases are searched for such an order.
+const EARLIER_PURCHASES_MAX: usize = 256;
 
 /// The purchases of one user, ascending by the id of their order, and so by creation time.
 pub(super) type Holdings = Vec<Packed>;
@@ -65,6 +73,17 @@ impl AccountLedger {
 
     pub fn order(&self, user: UserId, id: OrderId) -> Option<OrderRecord> {
         self.purchase(user, id).order
+    }
+
+    /// Whether a user paid for an order at least a day before `now`, and the house still has some
+    /// of that money for tickets. Tickets that others bought do not count.
+    pub fn is_earlier_customer(&self, user: UserId, now: Timestamp) -> bool {
+        let newest = self.purchases(user).iter().rev().take(EARLIER_PURCHASES_MAX);
+        newest.filter_map(|packed| packed.unpack(user).order).any(|order| {
+            matches!(order.state, OrderState::Confirmed | OrderState::PartiallyRefunded)
+                && order.total > order.refunded
+                && order.confirmed_at.plus(EARLIER_ORDER_AGE) <= now
+        })
     }
 
     /// The tickets of all users, by owner and id.
@@ -168,6 +187,7 @@ impl AccountLedger {
 
     /// Inserts or replaces a purchase. Returns whether it is new.
     pub(super) fn store_purchase(&mut self, user: UserId, packed: Packed) -> bool {
+        self.cancel_review(user);
         self.digest.add(hash_purchase(user, &packed));
         let holdings = Arc::make_mut(self.holdings.get_or_insert_with(user, Arc::default));
         let place = holdings.binary_search_by_key(&packed.id(), Packed::id);

@@ -5,11 +5,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{Account, AccountLedger, Key, not_found};
+use super::{Account, AccountLedger, Key, NoticeKind, not_found};
 use crate::audit::AuditAction;
 use crate::command::KeyCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
+use crate::level::Level;
 use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply, StateReason};
 use crate::time::Timestamp;
@@ -59,6 +60,9 @@ impl AccountLedger {
                         text(id),
                         name,
                     );
+                    if ledger.level >= Level::SECOND {
+                        ledger.queue_access_notice(user, NoticeKind::KeyCreated(id));
+                    }
                     Ok(made)
                 })
             }

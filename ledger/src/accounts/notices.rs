@@ -14,7 +14,7 @@ use super::{Account, AccountLedger, Mail, NOTICE, Notices, hash_record};
 use crate::command::{Delivery, Incident, OrderRecord, Role, Topics};
 use crate::cow::CowKey;
 use crate::ids::{
-    EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId,
+    EventId, HoldId, KeyId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId,
 };
 use crate::model::backup::LostOrder;
 use crate::model::tickets::{TicketRecord, TicketState};
@@ -171,6 +171,10 @@ pub enum NoticeKind {
     SecondFactorSet,
     #[n(33)]
     SecondFactorRemoved,
+    /// The user's account has a new API key. Its name is left out, because a thief may have chosen
+    /// it. From feature level 2 on.
+    #[n(34)]
+    KeyCreated(#[n(0)] KeyId),
     /// This order is paid, but the tickets that it replaces were not refunded.
     #[n(42)]
     ExchangeRefused(#[n(0)] OrderId),

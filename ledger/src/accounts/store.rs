@@ -60,6 +60,7 @@ impl Account {
             totp: None,
             is_suspended: false,
             demoted_at: Timestamp(0),
+            idle: None,
         }
     }
 
@@ -128,6 +129,11 @@ impl AccountLedger {
         // link at most.
         account.sessions.shrink_to_fit();
         account.resets.shrink_to_fit();
+        // This is final: former staff may still own events.
+        if account.email_confirmed || account.role > Role::Customer {
+            account.idle = None;
+        }
+        self.cancel_review(account.id);
         if let Some(old) = self.accounts.get(&account.id).cloned() {
             self.digest.remove(hash_account(&old));
         }
@@ -149,10 +155,12 @@ impl AccountLedger {
         let user = account.id;
         self.accounts.insert(user, Arc::new(account));
         self.index_guest(user);
+        self.schedule_review(user);
     }
 
     /// Removes an account from the map, all indexes and the digest.
     pub(super) fn remove_account(&mut self, user: UserId) {
+        self.cancel_review(user);
         let Some(old) = self.accounts.remove(&user) else { return };
         self.digest.remove(hash_account(&old));
         if old.has_first_address() {
@@ -253,6 +261,7 @@ impl AccountLedger {
         }
         self.check_guests()?;
         self.check_erasures()?;
+        self.check_reviews()?;
         self.erased.sorted().into_iter().for_each(|(user, ())| digest.add(hash_erased(*user)));
         self.till_names.sorted().iter().for_each(|name| digest.add(hash_record(TILL_NAME, name)));
         if self.tickets().filter_map(|ticket| offer_key(&ticket)).collect::<BTreeSet<_>>()

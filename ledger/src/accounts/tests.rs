@@ -2,6 +2,7 @@
 
 mod audited;
 mod erasure;
+mod forgetting;
 mod guests;
 mod identity;
 mod notices;
@@ -92,6 +93,7 @@ fn command(line: &Line<'_>, step: u64) -> AccountCommand {
             name: line.repeated("name", "Name"),
             password_hash: line.repeated("password", "$argon2id$hash"),
             role,
+            may_be_forgotten: line.text("forgettable").map(|_| true),
         },
         "role" => AccountCommand::SetRole {
             request,
@@ -294,6 +296,31 @@ fn pages_of_tickets_continue_across_orders() {
 }
 
 #[test]
+fn an_earlier_customer_paid_a_day_ago_and_did_not_get_it_back() {
+    let day_later = Timestamp(3 + 86_400_000_000);
+    let Delivery::Order(paid) = order(1, 5, 1) else { unreachable!("an order") };
+    for (state, total, refunded, expected) in [
+        (OrderState::Confirmed, 900, 0, true),
+        (OrderState::PartiallyRefunded, 900, 300, true),
+        (OrderState::Confirmed, 0, 0, false),
+        (OrderState::PartiallyRefunded, 900, 900, false),
+        (OrderState::Refunded, 900, 800, false),
+        (OrderState::RefundOwed, 900, 0, false),
+        (OrderState::ChargedBack, 900, 0, false),
+        (OrderState::CaptureFailed, 900, 0, false),
+    ] {
+        let order = OrderRecord { state, total, refunded, ..paid.clone() };
+        let newer = OrderRecord { id: order_id(6), confirmed_at: day_later, ..paid.clone() };
+        let records = vec![Delivery::Order(order), Delivery::Order(newer), ticket(2, 0, 3, false)];
+        let mut ledger = AccountLedger::default();
+        ledger.apply(day_later, &AccountCommand::Deliver { records }, &mut vec![]);
+        assert_eq!(ledger.is_earlier_customer(UserId(1), day_later), expected, "{state:?}");
+        assert!(!ledger.is_earlier_customer(UserId(1), Timestamp(day_later.0 - 1)));
+        assert!(!ledger.is_earlier_customer(UserId(2), day_later), "only received a ticket");
+    }
+}
+
+#[test]
 fn a_clone_is_frozen() {
     let mut ledger = full();
     let frozen = ledger.clone();
@@ -339,6 +366,7 @@ fn full_request_tables_do_not_refuse_accounts() {
             name,
             password_hash,
             role: Role::Customer,
+            may_be_forgotten: None,
         };
         words(&ledger.apply(Timestamp(1), &command, &mut vec![]))
     };

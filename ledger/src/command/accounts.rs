@@ -11,7 +11,7 @@ use super::{AccessCommand, Audited, Delivery, ErasureCommand, Role, Scopes};
 use crate::ids::{EventId, KeyId, OrderId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
 use crate::model::backup::LostOrder;
-use crate::time::Timestamp;
+use crate::time::{Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
 /// Commands of a user group.
@@ -37,6 +37,9 @@ pub enum AccountCommand {
         password_hash: String,
         #[n(5)]
         role: Role,
+        /// Whether it is forgotten if it stays unconfirmed and unused; `None` = no.
+        #[n(6)]
+        may_be_forgotten: Option<bool>,
     },
     /// Change an account's role. Access tokens that were issued before can no longer write.
     #[n(1)]
@@ -216,6 +219,52 @@ pub enum AccountCommand {
         #[n(1)]
         command: AccessCommand,
     },
+    /// The result of a review of idle guests and unconfirmed accounts. Both lists together have at
+    /// most [`REVIEWS_MAX`](crate::accounts::REVIEWS_MAX) ids.
+    #[n(32)]
+    Forget {
+        /// A time before the event groups were read. Accounts that were not due then, or have been
+        /// used since, stay as they are.
+        #[n(0)]
+        due_at: Steady,
+        #[n(1)]
+        unneeded: Vec<UserId>,
+        /// These are reviewed again later.
+        #[n(2)]
+        needed: Vec<UserId>,
+    },
+}
+
+impl AccountCommand {
+    /// The account that it creates or acts for; `None` for deliveries and other background work.
+    pub(crate) fn used_account(&self) -> Option<UserId> {
+        match self {
+            Self::Email { user, command } if !command.is_about_an_address() => Some(*user),
+            Self::Register { user, .. }
+            | Self::Rename { user, .. }
+            | Self::SetRole { user, .. }
+            | Self::Access { user, .. }
+            | Self::Session { user, .. }
+            | Self::Password { user, .. }
+            | Self::MailTickets { user, .. }
+            | Self::Guest { user, .. }
+            | Self::Key { user, .. } => Some(*user),
+            Self::Email { .. }
+            | Self::Deliver { .. }
+            | Self::Pulse
+            | Self::Raise(_)
+            | Self::Cluster(_)
+            | Self::WrongPassword { .. }
+            | Self::EventChanged { .. }
+            | Self::OrderLost { .. }
+            | Self::Mailed { .. }
+            | Self::Audited(_)
+            | Self::Denied { .. }
+            | Self::WebhookDisabled { .. }
+            | Self::Erasure { .. }
+            | Self::Forget { .. } => None,
+        }
+    }
 }
 
 /// Commands for a guest's account: a buyer with an e-mail address and no password. Guest accounts

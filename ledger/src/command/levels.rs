@@ -11,7 +11,7 @@ use crate::level::Level;
 use crate::model::backup::BackupCommand;
 use crate::model::members::MemberCommand;
 use crate::model::pricing::Policy;
-use crate::model::promos::PromoAction;
+use crate::model::promos::{PromoAction, PromoTerms};
 use crate::model::queue::QueueAction;
 use crate::model::tickets::TicketAction;
 use crate::model::webhooks::WebhookCommand;
@@ -37,7 +37,7 @@ levels!(SeatCommand {
 } else {
     Self::SetPolicy { policy, .. } => policy.level(),
     Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. } => terms.level(),
-    Self::Hold { replaces, .. } => second_if(replaces.is_some()),
+    Self::Hold { replaces, bounds, .. } => second_if(replaces.is_some() || bounds.proof.is_some()),
     Self::Confirm { tender, .. } => second_if(tender.is_some()),
     Self::SetSale { action, .. } => action.level(),
     Self::Payment(command) => command.level(),
@@ -50,9 +50,11 @@ levels!(SeatCommand {
     Self::Audited(audited) => audited.command.level(),
 });
 levels!(AccountCommand {
-    1: Register SetRole Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
+    1: SetRole Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
        WebhookDisabled Rename OrderLost;
+    2: Forget;
 } else {
+    Self::Register { may_be_forgotten, .. } => second_if(may_be_forgotten.is_some()),
     Self::Deliver { records, .. } => records.iter().map(Delivery::level).max().unwrap_or_default(),
     Self::Session { command, .. } => command.level(),
     Self::Password { command, .. } => command.level(),
@@ -89,8 +91,8 @@ levels!(TicketAction {
     2: ChangeSeats;
 });
 levels!(PromoAction { 1: Allocate; } else {
-    Self::Create { terms, .. } => second_if(terms.presale.is_some()),
-    Self::Change { terms, .. } => second_if(terms.as_ref().is_some_and(|to| to.presale.is_some())),
+    Self::Create { terms, .. } => terms.level(),
+    Self::Change { terms, .. } => terms.as_ref().map_or(Level::FIRST, PromoTerms::level),
 });
 levels!(QueueCommand {
     1: Create Join Close Draw Enter Admit Restored JoinWaitlist LeaveWaitlist SalesEnd Watch Void;
@@ -124,6 +126,12 @@ impl SaleTerms {
     pub fn level(&self) -> Level {
         let own = second_if(self.exchange.is_some() || self.moves.is_some());
         self.pricing.iter().map(Policy::level).fold(own, Level::max)
+    }
+}
+
+impl PromoTerms {
+    fn level(&self) -> Level {
+        second_if(self.presale.is_some() || self.personal.is_some())
     }
 }
 

@@ -13,6 +13,8 @@ use alloc::sync::Arc;
 use core::ops::RangeInclusive;
 
 use super::plan::{AreaIndex, SeatIndex};
+use super::queue::Identity;
+use crate::ids::PersonId;
 use crate::money::Currency;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
@@ -51,6 +53,15 @@ pub enum Discount {
 }
 
 impl Discount {
+    pub const fn percent_bps(self) -> Option<u32> {
+        if let Self::Percent(bps) = self { Some(bps) } else { None }
+    }
+
+    /// In minor units; `None` unless it is fixed.
+    pub const fn amount(self) -> Option<u64> {
+        if let Self::Fixed(amount) = self { Some(amount) } else { None }
+    }
+
     /// The discount for a hold with this price, in minor units.
     pub fn of(self, price: u64) -> u64 {
         match self {
@@ -75,7 +86,7 @@ pub struct PromoTerms {
     /// The most uses in total; `None` = no limit. A use is a hold or an order.
     #[n(2)]
     pub uses_max: Option<u32>,
-    /// The most uses of one account; `None` = no limit.
+    /// The most uses of one account, and of one person with a [`Proof`]; `None` = no limit.
     #[n(3)]
     pub per_user_max: Option<u32>,
     /// The highest total discount over all uses, in minor units; `None` = no limit.
@@ -93,11 +104,37 @@ pub struct PromoTerms {
     /// `Some(true)` if the code opens a scheduled sale from `from` on. Never changes.
     #[n(8)]
     pub presale: Option<bool>,
+    /// `Some(true)` if buyers need a member's link to use the code. Never changes.
+    #[n(9)]
+    pub personal: Option<bool>,
 }
 
 impl PromoTerms {
     pub fn is_presale(&self) -> bool {
         self.presale == Some(true)
+    }
+
+    pub fn is_personal(&self) -> bool {
+        self.personal == Some(true)
+    }
+}
+
+/// Who uses a code. The node that receives the request has checked the signature.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum Proof {
+    /// A member's link to this code.
+    #[n(0)]
+    Link(#[n(0)] PersonId),
+    /// An identity pass of the event's queue.
+    #[n(1)]
+    Pass(#[n(0)] PersonId, #[n(1)] Identity),
+}
+
+impl Proof {
+    pub const fn person(self) -> PersonId {
+        let (Self::Link(person) | Self::Pass(person, _)) = self;
+        person
     }
 }
 
@@ -157,7 +194,7 @@ pub enum PromoAction {
 }
 
 /// Why a code cannot be used. A disabled code, or one that is not valid yet, is reported as
-/// unknown.
+/// unknown. Only members learn when theirs starts.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
 )]
@@ -176,7 +213,7 @@ pub enum PromoReason {
     /// The code opens an allocation, and some of the chosen seats are not part of it.
     #[n(3)]
     NotForTheseSeats,
-    /// This account has reached its own limit of uses.
+    /// This account or person has reached its own limit of uses.
     #[n(4)]
     AlreadyUsed,
     /// The code would cover fewer tickets.
@@ -188,6 +225,21 @@ pub enum PromoReason {
     /// It would be used up for nothing: an exchange costs at least the worth of the old tickets.
     #[n(7)]
     NoDiscount,
+    /// The code is personal, and the request has no link to it.
+    #[n(8)]
+    LinkRequired,
+    /// The signature of the link is wrong. The API refuses that.
+    #[n(9)]
+    LinkInvalid,
+    /// The API's reason for `Rejection::PromoNotStarted`.
+    #[n(10)]
+    NotStarted,
+    /// The seats of this account count for another member.
+    #[n(11)]
+    OtherMember,
+    /// The code would skip the queue, and the request has no identity pass.
+    #[n(12)]
+    PassRequired,
 }
 
 /// Index of an allocation within its event.
@@ -209,6 +261,9 @@ pub struct Applied {
     /// The number of tickets.
     #[n(3)]
     pub tickets: u32,
+    /// Whose use it is, if the code needed a [`Proof`].
+    #[n(4)]
+    pub person: Option<PersonId>,
 }
 
 /// Normalises a code: trims white space and converts to upper case. `None` if the result is not

@@ -63,6 +63,10 @@ impl Machine for SeatLedger {
         self.level
     }
 
+    fn is_revocation(command: &SeatCommand, _: &SeatOutcome) -> bool {
+        command.is_revocation()
+    }
+
     fn needed_level(command: &SeatCommand) -> Level {
         command.level()
     }

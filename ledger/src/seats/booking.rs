@@ -2,9 +2,10 @@
 //! the waiting list.
 
 pub mod address_limits;
-mod allocation;
+pub mod allocation;
 mod best_available;
 mod blocks;
+pub mod code_access;
 mod copy;
 mod corrections;
 pub mod free_seats;

@@ -1,15 +1,19 @@
 //! Removes what an event knows of a person whose account is erased: their address in offers of
-//! tickets, and the reasons that they gave for refunds. Orders and amounts stay.
+//! tickets, and the reasons that they gave for refunds. Orders and amounts stay. It also finds the
+//! idle accounts that events still need.
 
+use alloc::collections::BTreeSet;
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::SeatLedger;
 use super::booking::lifecycle::not_found;
 use super::transaction::Transaction;
-use crate::ids::{EventId, OrderId, TicketId};
+use crate::ids::{EventId, OrderId, TicketId, UserId};
 use crate::model::orders::{Actor, Refund};
 use crate::outcome::{Rejection, SeatOutcome};
+use crate::time::Timestamp;
 
 impl Refund {
     /// Whether it has a text that the buyer wrote.
@@ -28,6 +32,29 @@ impl SeatLedger {
             holders.into_iter().map(|(ticket, _)| (sale.id, *ticket))
         });
         of_events.collect()
+    }
+
+    /// Those of these accounts that have a hold, a place on a waiting list, a record in the outbox,
+    /// or an offer of a ticket to their address that lasts beyond `at`. Reads each event once.
+    pub fn needed_among(&self, accounts: &[(UserId, String)], at: Timestamp) -> Vec<UserId> {
+        let records = self.outbox.targets().flat_map(|target| self.outbox.records(target));
+        let mut users: BTreeSet<UserId> = records.map(|(_, record)| record.user()).collect();
+        let mut addresses = BTreeSet::new();
+        for sale in self.events.values() {
+            if sale.users_holding > 0 {
+                let holding = sale.users.sorted_where(|count| count.held > 0);
+                users.extend(holding.into_iter().map(|(user, _)| *user));
+            }
+            users.extend(sale.waiting_users());
+            let offered = sale.book.holders.sorted_where(|holder| holder.offer.is_some());
+            let offers = offered.into_iter().filter_map(|(ticket, _)| sale.live_offer(*ticket, at));
+            addresses.extend(offers.map(|offer| offer.to.as_str()));
+        }
+
+        let needed = accounts
+            .iter()
+            .filter(|(user, email)| users.contains(user) || addresses.contains(email.as_str()));
+        needed.map(|(user, _)| *user).collect()
     }
 }
 

@@ -7,7 +7,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::booking::free_seats::FreeSeats;
-use super::booking::persons::Persons;
+use super::booking::persons::{MEMBER, PERSON, Persons};
 use super::booking::prices::PriceBook;
 use super::booking::promos::PromoBook;
 use super::booking::reservations::Reservation;
@@ -51,7 +51,9 @@ pub struct EventSale {
     pub(crate) prices: PriceBook,
     pub(crate) queue: Option<Arc<Queue>>,
     pub(crate) waitlist: Waitlist,
-    pub(crate) persons: Persons,
+    pub(crate) persons: Persons<PERSON>,
+    /// Those who used a personal code.
+    pub(crate) members: Persons<MEMBER>,
     pub(crate) reservations: CowMap<HoldId, Reservation>,
     // Everything below is derived from the fields above, and not part of snapshots.
     pub(crate) board: FreeSeats,
@@ -121,6 +123,7 @@ impl EventSale {
             queue: None,
             waitlist: Waitlist::default(),
             persons: Persons::default(),
+            members: Persons::default(),
             reservations: CowMap::new(),
             board: FreeSeats::taken(&seating),
             sections: Vec::new(),

@@ -189,6 +189,7 @@ impl EventSale {
             .for_each(|hash| digest.add(hash));
         self.waitlist.add_hashes(event, &mut digest);
         self.persons.add_hashes(event, &mut digest);
+        self.members.add_hashes(event, &mut digest);
         digest
     }
 }
@@ -283,7 +284,8 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
         "the seats paid by card do not match the orders: {cards:?}"
     );
     must!(
-        sale.persons.totals.sorted() == sale.person_totals().sorted(),
+        sale.persons.totals.sorted() == sale.persons.derived_totals(sale).sorted()
+            && sale.members.totals.sorted() == sale.members.derived_totals(sale).sorted(),
         "the seats of people do not match those of their accounts"
     );
     must!(

@@ -21,6 +21,7 @@ use super::event::EventSale;
 use super::records::{AreaCell, Cell, Hold};
 use crate::codec::{CodecError, read_record};
 use crate::command::SaleTerms;
+use crate::cow::CowMap;
 use crate::digest::Digest;
 use crate::ids::{EventId, PersonId, PlanHash, UserId};
 use crate::machine::{Machine, Violation};
@@ -44,6 +45,7 @@ const WAITLIST: u8 = 73;
 const LISTED_PLACE: u8 = 74;
 const PERSON: u8 = 75;
 const RESERVATION: u8 = 76;
+const MEMBER: u8 = 77;
 const AUDIT_ROOT: u8 = 60;
 const AUDIT_ENTRY: u8 = 61;
 
@@ -150,7 +152,8 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
         WAITLIST => read_waiting(sale?, read_record(bytes)?),
         LISTED_PLACE => read_listed_place(sale?, read_record(bytes)?),
         RESERVATION => read_reservation(sale?, read_record(bytes)?),
-        PERSON => read_person(sale?, read_record(bytes)?),
+        PERSON => read_person(&mut sale?.persons.of, read_record(bytes)?),
+        MEMBER => read_person(&mut sale?.members.of, read_record(bytes)?),
         scans::GATES..=scans::SCANS => scans::read(&mut sale?.book, kind, bytes),
         _ => Err(CodecError::unknown("a kind of snapshot record")),
     }
@@ -164,7 +167,8 @@ fn finish_event(mut sale: EventSale) -> Result<EventSale, CodecError> {
     sale.derive_promos();
     sale.derive_prices();
     sale.derive_cards();
-    sale.persons.totals = sale.person_totals();
+    sale.persons.totals = sale.persons.derived_totals(&sale);
+    sale.members.totals = sale.members.derived_totals(&sale);
     sale.holding = sale.holding_in_queue();
     Ok(sale)
 }
@@ -246,6 +250,7 @@ fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWrite
         .into_iter()
         .for_each(|(_, place)| writer.record(LISTED_PLACE, place));
     sale.persons.of.sorted().into_iter().for_each(|person| writer.record(PERSON, &person));
+    sale.members.of.sorted().into_iter().for_each(|member| writer.record(MEMBER, &member));
 }
 
 fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, CodecError> {
@@ -354,8 +359,11 @@ fn read_listed_place(sale: &mut EventSale, place: ListedPlace) -> Result<(), Cod
     }
 }
 
-fn read_person(sale: &mut EventSale, (user, person): (UserId, PersonId)) -> Result<(), CodecError> {
-    match sale.persons.of.insert(user, person) {
+fn read_person(
+    persons: &mut CowMap<UserId, PersonId>,
+    (user, person): (UserId, PersonId),
+) -> Result<(), CodecError> {
+    match persons.insert(user, person) {
         None => Ok(()),
         Some(_) => Err(CodecError::broken("an account of two people")),
     }

@@ -159,6 +159,9 @@ impl Transaction<'_> {
         // A buyer below their limit may use seats that they could not use before.
         self.sale.waitlist.is_outdated |= change < 0;
         self.sale.waitlist.lines.wake(user, person);
+        if let Some(member) = self.sale.members.count(user, change) {
+            self.sale.waitlist.lines.wake(user, Some(member));
+        }
     }
 
     /// Stores a new hold. Returns `false` and does nothing if its id is taken. The caller moves its

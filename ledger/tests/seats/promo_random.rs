@@ -346,7 +346,7 @@ proptest! {
             budget: Some(a),
             from: None,
             until: None,
-            tickets_max: Some(c),presale: None,};
+            tickets_max: Some(c),presale: None,personal: None,};
         let seats = seats.into_iter().map(SeatIndex).collect();
         let areas = vec![(AreaIndex(b as u16), c)];
         let action = match kind {

@@ -266,6 +266,7 @@ fn rejection(sale: &EventSale, why: &Rejection) -> String {
         }
         Rejection::TypeRefused { reason, name } => format!("{name} {reason:?}"),
         Rejection::PromoRefused { reason } => format!("code {reason:?}"),
+        Rejection::PromoNotStarted { from } => format!("code starts at {}", time(*from)),
         Rejection::QueueRefused { reason } => format!("{reason:?}"),
         Rejection::WrongState { detail } | Rejection::StateRefused { detail, .. } => detail.clone(),
         Rejection::HoldEnded { state } => format!("hold ended: {state:?}"),

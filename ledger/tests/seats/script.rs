@@ -658,6 +658,7 @@ pub fn bounds(words: &Words<'_>) -> HoldBounds {
         sale_round: words.number("round"),
         is_in_person: words.get("office").is_some(),
         reservation: words.get("reservation").map(hold_id),
+        proof: promo::proof(words),
     }
 }
 

@@ -27,9 +27,18 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("payment.methods", payment.has_paypal().to_string()),
         ("site", format!("{:?}", config.site)),
         ("payment.authentication_timeout_s", payment.bank_time_ms().to_string()),
+        ("payment.request_three_d_secure", payment.requests_three_d_secure().to_string()),
         ("payment.requests_per_second", format!("{:?}", payment.rate_limits())),
         ("tickets", format!("{:?}", config.tickets)),
-        ("accounts", format!("{:?}", config.accounts)),
+        // The text of 0.1.0, so that a rolling upgrade shows no difference.
+        (
+            "accounts",
+            format!(
+                "Accounts {{ erase_guests_after_days: {}, require_second_factor: {} }}",
+                config.accounts.erase_guests_after_days, config.accounts.require_second_factor
+            ),
+        ),
+        ("accounts.require_step_up", config.accounts.requires_step_up().to_string()),
         ("media.base_url", media.base().to_owned()),
         ("media.s3", format!("{:?}", bucket(&media.s3))),
         ("public_url", format!("{:?}", config.public_url)),

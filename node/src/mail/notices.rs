@@ -378,17 +378,28 @@ fn percent(texts: &Texts, rate: TaxRate) -> String {
     texts.decimal(rate.to_string().trim_end_matches('%'))
 }
 
-/// Who offers a ticket. Anybody can register with any address, so only a proved one is named.
-/// Guests have proved theirs with their link.
-pub fn sender(account: &Account) -> String {
+/// Whether e-mails about an offer may quote what its account typed. Anybody can register with any
+/// name and address. Guests make offers only with their mailed link.
+fn may_quote(account: &Account) -> bool {
+    account.email_confirmed || account.role == Role::Guest
+}
+
+/// Who offers a ticket, for the start of a sentence.
+pub fn sender(texts: &Texts, account: &Account) -> String {
     // Mail programs would turn such a word into a link.
     let is_link = |word: &str| word.trim_end_matches('.').contains(['.', ':', '/', '@']);
-    let name = if account.name.split(' ').any(is_link) { "" } else { &account.name };
-    match (name, account.email_confirmed || account.role == Role::Guest) {
-        ("", _) => account.email.to_string(),
-        (name, true) => format!("{name} ({})", account.email),
-        (name, false) => name.to_owned(),
+    if !may_quote(account) {
+        texts.get("unnamed-sender")
+    } else if account.name.is_empty() || account.name.split(' ').any(is_link) {
+        account.email.to_string()
+    } else {
+        format!("{} ({})", account.name, account.email)
     }
+}
+
+/// The same for the address to which the account offered it.
+pub fn receiver(texts: &Texts, account: &Account, to: &str) -> String {
+    if may_quote(account) { to.to_owned() } else { texts.get("unnamed-receiver") }
 }
 
 /// A ticket for an e-mail; `None` if it has no code. Drawing takes a while, so call this in the

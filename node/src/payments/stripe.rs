@@ -83,6 +83,8 @@ pub struct Access {
     pub webhook_secrets: Vec<String>,
     /// Where the provider's page sends buyers afterwards.
     pub return_url: String,
+    /// For every card. Otherwise the bank and the provider decide.
+    pub request_three_d_secure: bool,
     /// This cluster's name. Several clusters may share an account at the provider.
     pub cluster: String,
     /// Decides when each request may be sent.
@@ -93,6 +95,7 @@ pub struct Access {
 pub struct StripeProvider {
     wire: Wire,
     return_url: String,
+    request_three_d_secure: bool,
     cluster: String,
     webhook_secrets: Vec<Vec<u8>>,
     searches: Semaphore,
@@ -109,6 +112,7 @@ impl StripeProvider {
         Ok(Self {
             wire,
             return_url: access.return_url,
+            request_three_d_secure: access.request_three_d_secure,
             cluster: access.cluster,
             webhook_secrets,
             searches: Semaphore::new(SEARCHES_MAX),
@@ -287,6 +291,10 @@ impl PaymentProvider for StripeProvider {
         ];
         // The checkout page must give Stripe.js the same types and the same capture method.
         form.extend(charge.methods.iter().map(|kind| ("payment_method_types[]", kind.into_str())));
+        // If the first try had another setting, Stripe refuses the key, and the search finds it.
+        if self.request_three_d_secure {
+            form.push(("payment_method_options[card][request_three_d_secure]", "any"));
+        }
         let replaces = charge.replaces.map(|order| order.to_string());
         form.extend(replaces.as_deref().map(|order| ("metadata[replaces]", order)));
         form.extend(charge.email.as_deref().map(|email| ("metadata[email]", email)));

@@ -8,6 +8,7 @@ mod audit;
 mod devices;
 mod erasure;
 pub mod erasure_worker;
+pub mod forgetting_worker;
 mod guests;
 mod identity;
 mod keys;
@@ -24,6 +25,7 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::time::Millis;
 
 use crate::accounts::passwords::Passwords;
+use crate::standby::Standby;
 use devices::AddressLocks;
 
 pub struct State {
@@ -32,13 +34,16 @@ pub struct State {
     address_locks: AddressLocks,
     /// How long guests are kept after their last event.
     guests_kept_for: Millis,
+    /// Without one, nobody can confirm an address, so no account is forgotten.
+    has_mail_server: bool,
+    standby: Standby,
     requires_second_factor: bool,
     /// The name of the house in authenticator apps.
     issuer: String,
 }
 
 impl State {
-    pub fn new(config: &Config, passwords: Arc<Passwords>) -> Self {
+    pub fn new(config: &Config, passwords: Arc<Passwords>, standby: Standby) -> Self {
         let guests_kept_for =
             Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60);
         let requires_second_factor = config.accounts.require_second_factor;
@@ -47,6 +52,8 @@ impl State {
             passwords,
             address_locks: AddressLocks::default(),
             guests_kept_for,
+            has_mail_server: config.mail.smtp.is_some(),
+            standby,
             requires_second_factor,
             issuer,
         }

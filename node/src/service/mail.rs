@@ -4,6 +4,7 @@ pub mod catalog_news_worker;
 pub mod mailboxes_worker;
 mod metrics;
 mod notices;
+pub mod proofs_worker;
 pub mod sender_worker;
 
 use std::collections::BTreeSet;

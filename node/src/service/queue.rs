@@ -13,6 +13,7 @@ pub mod steps_worker;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use boxoffice_api::auth::pass::Passes;
 use boxoffice_api::cache::Cache;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::GroupId;
@@ -28,14 +29,16 @@ pub struct State {
     /// The terms of queues in other shards, and when they were asked for; `None` = deleted.
     remote_terms: Cache<EventId, Option<(QueueTerms, Instant)>>,
     beacon: Beacon,
+    passes: Passes,
 }
 
 impl State {
-    pub fn new(counts: GroupCounts, beacon: Beacon) -> Self {
+    pub fn new(counts: GroupCounts, beacon: Beacon, secret: &[u8; 32]) -> Self {
         Self {
             joins: counts.event_groups().map(|group| (group, Joins::default())).collect(),
             remote_terms: Cache::new(remote::TERMS_MAX),
             beacon,
+            passes: Passes::new(secret),
         }
     }
 }

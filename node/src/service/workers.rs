@@ -25,6 +25,8 @@ pub fn start(service: &Arc<Service>) {
     all.start(Worker::Invariants, backup::checks_worker::run);
     all.start(Worker::Draws, queue::draw_worker::run);
     all.start(Worker::FirstAdmin, accounts::admin_worker::run);
+    let proofs: Loop = Box::new(|service| mail::proofs_worker::run(service).boxed());
+    all.spawn(Worker::Mail, "the loop of proofs".into(), proofs);
     for group in service.followable_groups().filter(|group| service.has_group(*group)) {
         all.start_in(group, Worker::Webhooks, changes::webhooks_worker::run);
     }
@@ -32,6 +34,7 @@ pub fn start(service: &Arc<Service>) {
         all.start_in(group, Worker::AddressChanges, accounts::address_changes_worker::run);
         all.start_in(group, Worker::Erasures, accounts::erasure_worker::resume);
         all.start_in(group, Worker::GuestErasures, accounts::erasure_worker::erase_guests);
+        all.start_in(group, Worker::Forgetting, accounts::forgetting_worker::run);
     }
     all.tasks.detach_all();
 }

@@ -30,7 +30,11 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
     let options = Options {
         nodes: 1,
         can_be_armed: true,
-        accounts: Accounts { erase_guests_after_days: 0, require_second_factor: false },
+        accounts: Accounts {
+            erase_guests_after_days: 0,
+            require_second_factor: false,
+            ..Accounts::default()
+        },
         ..Options::default()
     };
     let cluster = Cluster::start(options).expect("the node starts");

@@ -82,3 +82,33 @@ async fn the_factor_is_required_survives_a_reset_and_is_removed_by_an_admin() {
         assert_eq!(reply.status, if guess < 10 { 401 } else { 429 });
     }
 }
+
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_stolen_session_makes_no_key_and_the_owner_hears_of_each_new_one() {
+    let accounts = Accounts { require_step_up: Some(true), ..Accounts::default() };
+    let cluster = Cluster::start(Options { accounts, ..Options::default() }).expect("they start");
+    let visitor = cluster.anonymous_client(1);
+    let (_, olga) = people::organiser(&cluster, 1).await;
+    let session = people::log_in(&visitor, &olga.email, PASSWORD).await.expect(201);
+    let (owner, key) = people::enrol(&people::as_person(&visitor, &session)).await;
+    let code = json!({"code": totp_code(&key, 1)});
+    let recent = owner.post("/session/step-up", &code).await.expect(200);
+
+    let stolen = people::refresh(&visitor, &session).await.expect(200);
+    let thief = people::as_person(&cluster.anonymous_client(2), &stolen);
+    let body = json!({"name": "Shop", "scopes": ["events"]});
+    let _ = thief.post("/key", &body).await.problem(403, "step_up_required");
+    let _ = thief.post("/session/step-up", &code).await.problem(401, "wrong_code");
+
+    let owner = people::as_person(&cluster.anonymous_client(3), &recent);
+    let made = owner.post("/key", &body).await.expect(201);
+    cluster.email_with(&olga.email, "new API key").await.expect("an e-mail");
+    let _ = thief.delete(&format!("/key/{}", boxoffice_tests::shop::id(&made))).await.expect(204);
+
+    let guess = json!({"code": "wrong"});
+    for count in 0..=10 {
+        let reply = thief.try_post("/session/step-up", "guess", &guess).await.expect("a response");
+        assert_eq!(reply.status, if count < 10 { 401 } else { 429 });
+    }
+}

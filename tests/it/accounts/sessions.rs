@@ -126,8 +126,7 @@ async fn a_new_password_ends_other_sessions() {
     let _ = refresh(&at(3), &other).await.problem(401, "unauthenticated");
     let _ = log_in(&at(2), &ada.email, PASSWORD).await.problem(401, "bad_credentials");
     let _ = log_in(&at(3), &ada.email, "a better one than that").await.expect(201);
-    let message = cluster().email_to(&ada.email).await.expect("a notice");
-    assert!(message.contains("was changed"), "{message}");
+    cluster().email_with(&ada.email, "was changed").await.expect("a notice");
 }
 
 #[tokio::test]
@@ -233,4 +232,29 @@ async fn a_token_with_a_revoked_role_cannot_write() {
     let next = refresh(&at(3), &session).await.expect(200);
     assert_eq!(next["user"]["role"], "customer");
     let _ = as_person(&at(3), &next).post("/performer", &performer).await.problem(403, "forbidden");
+}
+
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_node_applies_a_revocation_before_it_acknowledges_it() {
+    for node in (1..=3).cycle().take(18) {
+        let visitor = at(node);
+        let email = register(&visitor, "ada").await.email;
+        let ada = as_person(&visitor, &log_in(&visitor, &email, PASSWORD).await.expect(201));
+
+        let key =
+            ada.post("/key", &json!({"name": "Shop", "scopes": ["tickets"]})).await.expect(201);
+        let program = visitor.with_token(key["key"].as_str().expect("a key"));
+        let _ = ada.delete(&format!("/key/{}", shop::id(&key))).await.expect(204);
+        assert_eq!(program.get("/user/ticket").await.status, 401);
+
+        let _ = visitor.post("/user/password/reset", &json!({"email": email})).await.expect(202);
+        let reset = json!({"token": link(cluster(), &email, "reset").await, "password": PASSWORD});
+        let _ = visitor.post("/user/password/reset/confirm", &reset).await.expect(204);
+        assert_eq!(ada.get("/user/ticket").await.status, 401);
+
+        let ada = as_person(&visitor, &log_in(&visitor, &email, PASSWORD).await.expect(201));
+        let _ = ada.delete("/session").await.expect(204);
+        assert_eq!(ada.get("/user/ticket").await.status, 401);
+    }
 }

@@ -184,7 +184,11 @@ async fn a_clock_that_is_a_year_ahead_erases_nobody_and_its_close_can_be_put_rig
         return skip("faketime", "install libfaketime");
     }
     let clocks = vec!["+0".to_owned()];
-    let accounts = Accounts { erase_guests_after_days: 0, require_second_factor: false };
+    let accounts = Accounts {
+        erase_guests_after_days: 0,
+        require_second_factor: false,
+        ..Accounts::default()
+    };
     let cluster = Cluster::start(Options { nodes: 1, clocks, accounts, ..Options::default() })
         .expect("the node starts");
     let restart_at = |offset: &str| {

@@ -26,10 +26,14 @@ impl Script<'_, '_> {
         for code in [
             json!({"code": "TENTH", "percent_bps": 1000, "uses_max": 500}),
             json!({"code": "FANS", "allocation": "Fans"}),
+            json!({"code": "CLUB", "personal": true}),
         ] {
             self.call(&staff, "createPromo", &path, code).await;
         }
         self.call(&staff, "listPromos", &path, Value::Null).await;
+        let personal = [path[0], ("promo", "CLUB")];
+        self.call(&staff, "createMemberLinks", &personal, json!({"members": ["ada"]})).await;
+        self.call(&buyer, "getCode", &[path[0], ("code", "FANS")], Value::Null).await;
         let code = [path[0], ("promo", "TENTH")];
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "promo": "TENTH"})).await;
         self.call(&buyer, "createHold", &path, json!({"best": {"quantity": 1}, "promo": "FANS"}))

@@ -119,7 +119,10 @@ impl Script<'_, '_> {
         self.call(&admin, "setRole", &[("id", &id(&account))], json!({"role": "gate"})).await;
         let (seller, person) = with_role(cluster, 1, "seller").await;
         let key = self.call(&seller, "beginTotp", &[], json!({"password": PASSWORD})).await;
-        self.call(&seller, "confirmTotp", &[], json!({"code": totp_code(&key, 0)})).await;
+        let session =
+            self.call(&seller, "confirmTotp", &[], json!({"code": totp_code(&key, 0)})).await;
+        let seller = as_person(&seller, &session);
+        self.call(&seller, "stepUp", &[], json!({"code": totp_code(&key, 1)})).await;
         for operation in ["removeTotp", "suspendUser", "unsuspendUser"] {
             self.call(&admin, operation, &[("id", &person.id)], Value::Null).await;
         }

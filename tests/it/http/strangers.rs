@@ -1,235 +1,184 @@
 //! One address can make the cluster store, mail and ask of the provider only what
-//! `docs/security.md` says, and keeps nobody else out. A crowd behind one address is still served.
+//! `docs/security.md` says, and keeps nobody else out.
 
-use std::cell::Cell;
-use std::time::{Duration, Instant};
+mod attacks;
 
-use boxoffice_api::routes;
-use boxoffice_bench::mail_server::{Behaviour, MailServer};
+use std::time::Duration;
+
+use boxoffice_bench::mail_server::Behaviour;
 use boxoffice_cluster_config::file::Limits;
-use boxoffice_ledger::command::Role;
 use boxoffice_tests::budget::{Load, permit};
-use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::cluster::Options;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD, new_email};
-use boxoffice_tests::queue::{Queue, code_in};
-use boxoffice_tests::shop::{self, Terms};
+use boxoffice_tests::queue::code_in;
+use boxoffice_tests::shop;
 use futures::{StreamExt, stream};
-use serde_json::{Value, json};
+use serde_json::json;
 
-use crate::backup::clusters::files_in;
+use super::crowds::{self, Audience, CodeRoute, Customer};
+use super::house::{HOUR, House};
+use attacks::{Attack, Stranger, VICTIM};
 
-const STRANGER: &str = "192.0.2.1";
+/// What one address without any proof may cause in a day.
+const EMAILS_MAX: usize = 150;
+const STATE_BYTES_MAX: u64 = 2_000_000;
 
-/// One node behind a proxy, with an event on sale and another one with a queue.
-struct Shop {
-    cluster: Cluster,
-    mail: MailServer,
-    event: String,
-    queue: Queue,
-}
+/// The sessions that an account may have beside its first.
+const FURTHER_SESSIONS: u32 = 15;
+const WRONG_PASSWORDS_PER_DAY: u64 = 20 + 3 * 24 * 60;
 
-impl Shop {
-    async fn start(limits: Limits) -> Self {
-        let mail = MailServer::start(0).await.expect("a port");
-        let limits = Limits { proxies: vec!["127.0.0.1".into()], ..limits };
-        let options = Options { nodes: 1, limits, smtp: Some(mail.url()), ..Options::default() };
-        let cluster = Cluster::start(options).expect("the node starts");
-        let staff = cluster.client(1, Role::Coordinator);
-        let event = shop::put_on_sale(&staff, &Terms::free(2_000).priced(2_000)).await;
-        let queue = Queue::open(&staff, 10, shop::in_an_hour).await;
-        Self { cluster, mail, event, queue }
-    }
-
-    fn client(&self, address: &str) -> Client {
-        self.cluster.anonymous_client(1).at_address(address)
-    }
-
-    async fn ask_for_code(&self, client: &Client, email: &str) -> Reply {
-        send(client, "POST", &format!("{}/pass", self.queue.path()), &json!({"email": email})).await
-    }
-
-    /// Joins the queue, and buys a seat as a guest. Every fourth person releases a hold first.
-    async fn serve_fan(&self, address: &str, seat: u32) {
-        let client = self.client(address);
-        let email = new_email("fan");
-        let inbox = self.mail.next_to(&email);
-        self.ask_for_code(&client, &email).await.expect(202);
-        let message = tokio::time::timeout(TIMEOUT, inbox).await.expect("a code").expect("a code");
-        let proof = json!({"email": email, "code": code_in(&String::from_utf8_lossy(&message))});
-        self.queue.fan(client.clone(), &proof).await.join().await;
-        let guest = people::guest(&client, &email).await;
-        if seat.is_multiple_of(4) {
-            let hold = shop::id(&shop::hold(&guest, &self.event, &[seat]).await.expect(201));
-            guest.delete(&format!("/event/{}/hold/{hold}", self.event)).await.expect(204);
-        }
-        shop::buy(&guest, &self.event, seat).await;
-    }
-
-    /// A guest holds a seat, pays with nothing, and releases it. Returns whether it was held.
-    async fn fail_order(&self, guest: &Client) -> bool {
-        let holds = format!("/event/{}/hold", self.event);
-        let held = send(guest, "POST", &holds, &json!({"seats": [1_999]})).await;
-        if held.status == 201 {
-            let hold = format!("{holds}/{}", shop::id(&held.body));
-            send(guest, "POST", &format!("{hold}/pay"), &json!({"payment_method": "pm_nothing"}))
-                .await;
-            send(guest, "DELETE", &hold, &Value::Null).await;
-        }
-        held.status == 201
-    }
-
-    /// Calls each route that needs no staff with its example, and a new e-mail address. Those that
-    /// end the session come last.
-    async fn call_every_route(&self, client: &Client, seat: u32) {
-        let mut open = Vec::from_iter(
-            routes()
-                .all
-                .iter()
-                .filter(|route| !route.access.is_for_staff() && !route.path.ends_with("/stream")),
-        );
-        open.sort_by_key(|route| route.method);
-        let holds = format!("/event/{}/hold", self.event);
-        let held = send(client, "POST", &holds, &json!({"seats": [seat]})).await;
-        for route in open {
-            let is_queue = route.path.contains("/queue") || route.path.contains("/wait/");
-            let event = if is_queue { &self.queue.event } else { &self.event };
-            let path = route.path.replace("/event/{id}", &format!("/event/{event}"));
-            let path = path.replace("{hold}", held.body["id"].as_str().unwrap_or("none"));
-            let mut body = route.operation.example.clone();
-            for (name, value) in [("email", new_email("victim")), ("payment_method", "pm_x".into())]
-            {
-                if let Some(field) = body.get_mut(name) {
-                    *field = value.into();
-                }
-            }
-            let reply = send(client, route.method.name(), &path, &body).await;
-            assert_ne!(reply.status, 500, "{path}");
-        }
-    }
-}
-
-/// Sends a request as soon as the limits of all requests allow it.
-async fn send(client: &Client, method: &str, path: &str, body: &Value) -> Reply {
-    shop::eventually("the rate limit", TIMEOUT, async || {
-        let request = client.request(method, path).header("Idempotency-Key", new_key());
-        let request = if body.is_null() { request } else { request.json(body) };
-        let reply = client.send_once(request).await.expect("a response");
-        let limit = reply.header("ratelimit").and_then(|text| text.split('"').nth(1));
-        (!matches!(limit, Some("address" | "user"))).then_some(reply)
-    })
-    .await
-}
-
-/// A new guest, or a new account. Without a session, if that is refused.
-async fn new_identity(client: &Client, is_guest: bool) -> Client {
-    let email = new_email("victim");
-    let session = if is_guest {
-        send(client, "POST", "/user/guest", &json!({"email": email})).await
-    } else {
-        send(
-            client,
-            "POST",
-            "/user",
-            &json!({"email": email, "name": "Eve", "password": PASSWORD}),
-        )
-        .await;
-        send(client, "POST", "/session", &json!({"email": email, "password": PASSWORD})).await
-    };
-    session.body["access_token"].as_str().map_or(client.clone(), |token| client.with_token(token))
-}
-
+/// Every hour, the stranger uses up all that has refilled. The day passes only for the limits, so
+/// the ledger forgets nothing, and his state at the end is its peak.
 #[tokio::test]
 #[ignore = "long campaign"]
-async fn a_stranger_stays_within_the_bounds_on_every_route() {
+async fn crowds_are_served_for_a_day_beside_a_patient_stranger() {
     let _permit = permit(Load::Heavy);
-    let shop = Shop::start(Limits::default()).await;
-    let stranger = shop.client(STRANGER);
-    let since = Instant::now();
-    let bound =
-        |burst: u64, per_minute: u64| burst + per_minute * (since.elapsed().as_secs() / 60 + 1);
-    let fans = Cell::new(0);
-    let honest = async || {
-        let number = fans.replace(fans.get() + 1);
-        shop.serve_fan(&format!("198.51.100.{number}"), 1_900 + number).await;
-    };
+    let Some(house) = House::start_with_clock().await else { return };
+    let address = house.neighbour(0);
+    let mut stranger = Stranger::new(&house, &address).await;
+    let mut others_bytes = house.state_bytes().await;
+    stranger.call_every_route().await;
+    stranger.run(Attack::Account).await.expect("an account");
+    let sessions_bytes = growth(&house, &mut stranger, Attack::Session, FURTHER_SESSIONS).await;
+    let guess_bytes = growth(&house, &mut stranger, Attack::WrongPassword, 10).await / 10;
 
-    let mut holds = 0;
-    for round in 0..10 {
-        let [guest, other] =
-            [new_identity(&stranger, true).await, new_identity(&stranger, round % 2 == 1).await];
-        let orders = async {
-            for _ in 0..50 {
-                holds += u64::from(shop.fail_order(&guest).await);
-            }
-        };
-        let guests = async {
-            for _ in 0..8 * round {
-                new_identity(&stranger, true).await;
-            }
-        };
-        let codes = async {
-            for _ in 0..40 {
-                shop.ask_for_code(&stranger, &new_email("victim")).await;
-            }
-        };
-        tokio::join!(shop.call_every_route(&other, 1_000 + round), orders, guests, codes, honest());
+    let mut bytes = 0;
+    for hour in 0..=24_u32 {
+        house.cluster.refill_for((hour * HOUR).saturating_sub(house.cluster.refill_time()));
+        stranger.use_up(&Attack::CHARGED).await;
+        if hour == 0 {
+            let calls = house.cluster.provider().calls().await;
+            assert!((15..=48).contains(&calls), "{calls} calls for the first declines");
+        }
+        if hour.is_multiple_of(8) {
+            bytes = house.state_bytes().await.saturating_sub(others_bytes);
+            println!("after {hour} hours: {bytes} bytes");
+            // His guesses leave no state, so all that is added now belongs to the crowd.
+            let guesses = crowds::guess_codes(&address, &house.event, CodeRoute::Read);
+            tokio::join!(Box::pin(serve_crowd(&house, hour)), guesses);
+            others_bytes = house.state_bytes().await.saturating_sub(bytes);
+        }
     }
-    let mut guests = 0;
-    while send(&stranger, "POST", "/user/guest", &json!({"email": new_email("x")})).await.status
-        != 429
-    {
-        guests += 1;
-        assert!(guests <= bound(600, 30));
-    }
-    honest().await;
 
-    let calls = shop.cluster.provider().calls().await.saturating_sub(2 * u64::from(fans.get()));
-    let emails =
-        shop.mail.take_arrivals().iter().filter(|(to, _)| to.starts_with("victim")).count();
-    shop.cluster.json(&["backup", "create", "-o", "json"]).expect("it takes snapshots");
-    let state: usize =
-        files_in(&shop.cluster.data_dir(1).join("snapshots")).values().map(Vec::len).sum();
-    let seen = [holds, calls, emails as u64, state as u64 / 1_000];
-    let bounds = [bound(300, 15), bound(30, 4), bound(200, 10), bound(900, 45)];
-    println!("holds, calls, e-mails and kB: {seen:?}, at most {bounds:?}");
-    assert!(seen.iter().zip(bounds).all(|(seen, bound)| (10..=bound).contains(seen)));
+    let customers = Customer::five(&house).await;
+    house.skip_to_tomorrow().await;
+    crowds::test_cards(&house).await;
+    crowds::customers_pay(&house, &customers, &house.neighbour(6)).await;
+
+    // Hashing a password for every guess, and every session of every account, would take minutes.
+    bytes += sessions_bytes * (stranger.accounts - 1) + guess_bytes * WRONG_PASSWORDS_PER_DAY;
+    // His e-mails were sent before those of the last crowd.
+    let emails = house.mail.take_arrivals().iter().filter(|(to, _)| to.starts_with(VICTIM)).count();
+    println!(
+        "in a day: {emails} e-mails, and {bytes} bytes with {} full accounts",
+        stranger.accounts
+    );
+    assert!((EMAILS_MAX / 5..=EMAILS_MAX).contains(&emails), "{emails} e-mails");
+    assert!((STATE_BYTES_MAX / 5..=STATE_BYTES_MAX).contains(&bytes), "{bytes} bytes");
+}
+
+async fn serve_crowd(house: &House, hour: u32) {
+    match hour {
+        0 => crowds::pupils_register_and_log_in(&house.neighbour(1)).await,
+        8 => crowds::members_buy_with_links(house, &house.neighbour(2), 60).await,
+        16 => crowds::members_buy_with_shared_code(house, &house.neighbour(3), 60).await,
+        _ => {
+            let audience = Audience::gather(house, 60).await;
+            audience.enter_during_flood(house, &house.neighbour(4)).await;
+            audience.open_links(&house.neighbour(5)).await;
+        }
+    }
+    serve_fan(house, &house.neighbour(7), 1_900 + hour).await;
+}
+
+/// An attack that is always refused would make the day's figures meaningless. Also prints the
+/// state that each one leaves, from which the allowances follow.
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn every_attack_works_within_the_allowances() {
+    let house = House::start().await;
+    let mut stranger = Stranger::new(&house, &house.neighbour(0)).await;
+    let others =
+        [Attack::Session, Attack::WrongPassword, Attack::RefusedRequest, Attack::LogOutEverywhere];
+    let mut before = house.state_bytes().await;
+    for attack in Attack::CHARGED.into_iter().chain(others) {
+        for _ in 0..5 {
+            house.cluster.refill_for(48 * HOUR);
+            assert!(stranger.run(attack).await.is_some(), "{attack:?} was refused");
+        }
+        let after = house.state_bytes().await;
+        println!("{attack:?}: {} bytes each", after.saturating_sub(before) / 5);
+        before = after;
+    }
+}
+
+/// An address may send millions of requests a day, which the day's campaign cannot. So a request
+/// must stop leaving lasting state, long before the limit of all requests. Refusals do not: they
+/// are kept for 15 minutes.
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_stranger_without_allowances_cannot_keep_adding_state() {
+    /// Measuring leaves some state too.
+    const NOISE_BYTES: u64 = 1_000;
+    let _permit = permit(Load::Heavy);
+    let house = House::start().await;
+    let mut stranger = Stranger::new(&house, &house.neighbour(0)).await;
+    stranger.run(Attack::Account).await.expect("an account");
+    stranger.use_up(&[Attack::Guest]).await;
+
+    growth(&house, &mut stranger, Attack::LogOutEverywhere, 10).await;
+    let bytes = growth(&house, &mut stranger, Attack::LogOutEverywhere, 15).await;
+    assert!(bytes <= NOISE_BYTES, "{bytes} bytes");
+}
+
+/// The bytes of state that `count` attempts add.
+async fn growth(house: &House, stranger: &mut Stranger<'_>, attack: Attack, count: u32) -> u64 {
+    let before = house.state_bytes().await;
+    for _ in 0..count {
+        stranger.run(attack).await;
+    }
+    house.state_bytes().await.saturating_sub(before)
 }
 
 #[tokio::test]
 #[ignore = "campaign"]
 async fn a_stranger_who_registers_an_address_can_mail_it_nothing() {
-    let shop = Shop::start(Limits::default()).await;
-    let stranger = shop.client(STRANGER);
-    let account = new_identity(&stranger, false).await;
+    let house = House::start().await;
+    let stranger = house.neighbour(0);
+    let victim = people::register(&stranger, VICTIM).await;
+    let session = people::log_in(&stranger, &victim.email, PASSWORD).await.expect(201);
+    let account = people::as_person(&stranger, &session);
     account.post("/key", &json!({"name": "Your refund", "scopes": ["book"]})).await.expect(201);
-    account.delete("/session?all=true").await.expect(204);
-    new_identity(&stranger, true).await.delete("/session?all=true").await.expect(204);
+    for client in [account, people::guest(&stranger, &new_email(VICTIM)).await] {
+        client.delete("/session?all=true").await.expect(204);
+    }
 
     // Notices are sent in order.
-    shop.serve_fan("198.51.100.1", 0).await;
+    serve_fan(&house, &house.elsewhere(1), 0).await;
     let sent = shop::eventually("the tickets", TIMEOUT, async || {
-        Some(shop.mail.messages().concat()).filter(|sent| sent.contains("Your tickets for"))
+        Some(house.mail.messages().concat()).filter(|sent| sent.contains("Your tickets for"))
     })
     .await;
-    assert!(!sent.contains("victim"));
+    assert!(!sent.contains(VICTIM));
 }
 
 /// As in `docs/on-sale.md`.
-fn raised() -> Limits {
-    Limits { address_per_minute: 120_000, ..Limits::default() }
+fn raised() -> Options {
+    let limits = Limits { address_per_minute: 120_000, ..Limits::default() };
+    Options { limits, ..Options::default() }
 }
 
 #[tokio::test]
 #[ignore = "campaign"]
 async fn one_address_cannot_take_all_places_for_codes() {
-    let shop = Shop::start(raised()).await;
-    shop.mail.set(Behaviour { latency: Duration::from_secs(20), ..Behaviour::default() });
-    let stranger = shop.client(STRANGER);
-    while shop.ask_for_code(&stranger, &new_email("victim")).await.status == 202 {}
+    let house = House::start_with(raised()).await;
+    house.mail.set(Behaviour { latency: Duration::from_secs(20), ..Behaviour::default() });
+    let stranger = house.neighbour(0);
+    while ask_for_code(&house, &stranger, &new_email(VICTIM)).await.status == 202 {}
     for host in 1..=20 {
-        let fan = shop.client(&format!("198.51.100.{host}"));
-        shop.ask_for_code(&fan, &new_email("fan")).await.expect(202);
+        let fan = house.client(&format!("198.51.100.{host}"));
+        ask_for_code(&house, &fan, &new_email("fan")).await.expect(202);
     }
 }
 
@@ -237,6 +186,28 @@ async fn one_address_cannot_take_all_places_for_codes() {
 #[ignore = "long campaign"]
 async fn all_phones_behind_one_carrier_join_and_buy() {
     let _permit = permit(Load::Heavy);
-    let shop = Shop::start(raised()).await;
-    stream::iter(0..1_500).for_each_concurrent(50, |seat| shop.serve_fan("100.64.0.1", seat)).await;
+    let house = House::start_with(raised()).await;
+    let carrier = house.client("100.64.0.1");
+    stream::iter(0..1_500).for_each_concurrent(50, |seat| serve_fan(&house, &carrier, seat)).await;
+}
+
+async fn ask_for_code(house: &House, client: &Client, email: &str) -> Reply {
+    let path = format!("{}/pass", house.queue.path());
+    client.try_post(&path, &new_key(), &json!({"email": email})).await.expect("a response")
+}
+
+/// Joins the queue, and buys a seat as a guest. Every fourth person releases a hold first.
+async fn serve_fan(house: &House, client: &Client, seat: u32) {
+    let email = new_email("fan");
+    let ask = async { ask_for_code(house, client, &email).await.expect(202) };
+    let (_, message) = house.with_email(&email, ask).await;
+    let proof = json!({"email": email, "code": code_in(&message)});
+    house.queue.fan(client.clone(), &proof).await.join().await;
+
+    let guest = people::guest(client, &email).await;
+    if seat.is_multiple_of(4) {
+        let hold = shop::id(&shop::hold(&guest, &house.event, &[seat]).await.expect(201));
+        guest.delete(&format!("/event/{}/hold/{hold}", house.event)).await.expect(204);
+    }
+    shop::buy(&guest, &house.event, seat).await;
 }

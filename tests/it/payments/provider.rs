@@ -51,7 +51,11 @@ fn bench(webhooks: Vec<String>) -> Bench {
 }
 
 fn adapter(provider: &Provider, key: &str, pacer: &Arc<Pacer>) -> StripeProvider {
-    StripeProvider::new(Access {
+    StripeProvider::new(access(provider, key, pacer)).expect("an adapter")
+}
+
+fn access(provider: &Provider, key: &str, pacer: &Arc<Pacer>) -> Access {
+    Access {
         base_url: provider.url(),
         key: key.to_owned(),
         webhook_secrets: vec![provider.webhook_secret().to_owned()],
@@ -59,8 +63,8 @@ fn adapter(provider: &Provider, key: &str, pacer: &Arc<Pacer>) -> StripeProvider
         cluster: "test".into(),
         pacer: Arc::clone(pacer),
         standby: Default::default(),
-    })
-    .expect("an adapter")
+        request_three_d_secure: false,
+    }
 }
 
 fn charge(number: u128, method: &str) -> Charge {
@@ -439,6 +443,10 @@ async fn an_attempt_with_changed_parameters_is_found_by_its_metadata() {
     let seen = bench.stripe.authorize(&first).await.expect("a response");
     let renamed = Charge { event_name: "Nabucco".into(), ..first.clone() };
     assert_eq!(bench.stripe.authorize(&renamed).await, Ok(seen.clone()));
+    let usual = access(&bench.provider, bench.provider.key(), &bench.pacer);
+    let strict =
+        StripeProvider::new(Access { request_three_d_secure: true, ..usual }).expect("an adapter");
+    assert_eq!(strict.authorize(&first).await, Ok(seen.clone()));
     let changed = Charge { method: "pm_card_visa".into(), ..first };
     assert_eq!(bench.stripe.authorize(&changed).await, Ok(seen));
     assert_eq!(bench.provider.ledger().await.len(), 1);

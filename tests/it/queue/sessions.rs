@@ -154,6 +154,7 @@ fn hold_of(seats: Range<u32>) -> HoldInput {
         choice,
         expect_total: None,
         promo: None,
+        proof: None,
         sale_round: None,
         has_entered: true,
         is_in_person: false,

@@ -25,6 +25,8 @@ pub struct Options {
     pub accounts: Accounts,
     /// Rate limits.
     pub limits: Limits,
+    /// Whether limits refill only by [`Cluster::refill_for`](super::Cluster::refill_for).
+    pub is_refill_stopped: bool,
     /// The timers and sizes of Raft.
     pub raft: RaftTuning,
     /// When past events leave memory.
@@ -72,6 +74,7 @@ impl Default for Options {
             shards: 1,
             first_shard: 1,
             limits: Limits { user_per_minute: 1_000_000, ..settings::limits() },
+            is_refill_stopped: false,
             raft: settings::relaxed_raft(),
             archive: Archive::default(),
             accounts: Accounts { require_second_factor: false, ..Accounts::default() },
@@ -105,11 +108,10 @@ impl Options {
         }
     }
 
-    /// One node whose rate limits and allowances never refill, for a test that uses one up. The
+    /// One node whose limits do not refill by themselves, for a test that uses one up. The
     /// start polls from 127.0.0.1, so make that address a proxy if the limit of addresses is low.
     pub fn without_refill(limits: Limits) -> Self {
-        let environment = vec![("STOP_REFILL", "1".into())];
-        Self { nodes: 1, limits, environment, ..Self::default() }
+        Self { nodes: 1, limits, is_refill_stopped: true, ..Self::default() }
     }
 
     /// Changes the launcher's configuration of a node.

@@ -414,6 +414,7 @@ pub fn hold_input(seats: Vec<SeatIndex>, sale_round: Option<SaleRound>) -> HoldI
         choice: Choice::Chosen { seats, areas: Vec::new() },
         expect_total: None,
         promo: None,
+        proof: None,
         sale_round,
         // If the event has a queue, the ledger knows who has entered.
         has_entered: true,

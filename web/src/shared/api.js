@@ -15,8 +15,11 @@ import { hasText, t } from "./texts.js";
  * @property {string} [accept] the media type of a file, which is returned as a Blob
  * @property {number} [version] of the object that is changed
  * @property {string} [key] the idempotency key
- * @property {string} [pass] proves that the user entered from a queue
+ * @property {string} [pass] from a queue: proves an admission, or a person
  * @property {() => void} [onRetry]
+ * @property {(cancel: () => void) => void} [onWait] makes the request wait for a rate limit, for up
+ *   to `LIMIT_PATIENCE`, and is called before each pause
+ * @property {boolean} [isAnonymous] sends neither the access token nor cookies
  * @property {number} [attempts] fewer than usual, for a caller that has something else to show
  */
 
@@ -83,10 +86,22 @@ function explainField({ pointer = "", detail, code }) {
   return field ? `${field[0]?.toUpperCase()}${field.slice(1)}: ${text}` : text;
 }
 
-const explainWait = (/** @type {number} */ seconds) =>
-  seconds < 120
-    ? t("error-wait-seconds", { seconds })
-    : t("error-wait-minutes", { minutes: Math.ceil(seconds / 60) });
+/**
+ * The message about a refusal that passes with time; empty for others, and for a short wait.
+ * @param {string} code
+ * @param {string | null} [retryAfter] the header, in seconds
+ */
+function explainWait(code, retryAfter) {
+  const seconds = Math.max(Number(retryAfter) || 0, 2);
+  const isBusy = ["overloaded", "rate_limited"].includes(code) && seconds >= 5;
+  if (!isBusy && code !== "too_many_declines") return "";
+  const minutes = Math.ceil(seconds / 60);
+  let when = t("error-wait-seconds", { seconds });
+  if (seconds >= 120) when = t("error-wait-minutes", { minutes });
+  if (minutes >= 120) when = t("error-wait-hours", { hours: Math.ceil(minutes / 60) });
+  const advice = code !== "overloaded" && seconds >= 120 ? ` ${t("error-wait-network")}` : "";
+  return `${t(isBusy ? "error-wait" : "error-too_many_declines")} ${when}${advice}`;
+}
 
 /** A new idempotency key. Also works outside secure contexts. */
 export function newKey() {
@@ -125,6 +140,9 @@ function parse(text, mustParse) {
  */
 const PATIENCE = 12_000;
 
+/** The same for a request that tells the user that it waits for a rate limit. */
+const LIMIT_PATIENCE = 20 * 60_000;
+
 /** With these codes, a 401 is about what the user typed, not about the access token. */
 const WRONG_INPUT = ["bad_credentials", "second_factor_required", "wrong_code"];
 
@@ -150,6 +168,8 @@ export class Api {
     this.attempts = seams.attempts ?? 8;
     /** @type {string | null} */
     this.token = null;
+    /** The token of a personal link; empty without one. */
+    this.member = "";
     /** Whether the token is that of a customer or guest. Staff see more, such as drafts. */
     this.isCustomer = false;
     /** How far the server's clock is ahead of ours, in milliseconds. */
@@ -159,6 +179,11 @@ export class Api {
      * @type {(() => Promise<boolean>) | null}
      */
     this.renew = null;
+    /**
+     * Called when a request needs a recent second factor. Returns whether to retry.
+     * @type {(() => Promise<boolean>) | null}
+     */
+    this.stepUp = null;
   }
 
   /** The approximate current time by the server's clock. */
@@ -187,7 +212,8 @@ export class Api {
       if (response.ok) return response.blob();
       if (response.status === 401 && !renewed && this.renew && (await this.renew())) continue;
       const problem = await response.json().catch(() => ({}));
-      throw new ApiError(explain(response.status, problem), {
+      const wait = explainWait(problem.code, response.headers.get("retry-after"));
+      throw new ApiError(wait || explain(response.status, problem), {
         status: response.status,
         code: problem.code,
         problem,
@@ -222,7 +248,8 @@ export class Api {
    *   revision in `$revision`
    */
   async request(method, path, options = {}) {
-    const deadline = this.clock() + PATIENCE;
+    let deadline = this.clock() + PATIENCE;
+    const waitForLimit = options.onWait && this.waiter(options.onWait);
     const wasOffline = isOffline();
     let renewed = false;
     let wasUnknown = false;
@@ -234,14 +261,28 @@ export class Api {
         status === 401 && !WRONG_INPUT.includes(problem?.code) && path !== "/session/refresh";
       if (stale && !renewed && this.renew && (renewed = await this.renew())) continue;
       const code = problem?.code ?? (status === 0 ? "network" : String(status));
+      const needsCode = code === "step_up_required";
+      if (needsCode && (await this.stepUp?.())) {
+        deadline = this.clock() + PATIENCE;
+        continue;
+      }
       const again = status === 0 || [429, 502, 503, 504].includes(status);
       const hasNoNetwork = status === 0 && isOffline();
       const isUnknown = method !== "GET" && (status === 0 || (status >= 500 && status !== 503));
       const isTemporary = again && code !== "payments_unavailable";
       const retryAfter = response?.headers.get("retry-after");
       const pause = backoff(attempt, [200, 3000], retryAfter);
+      const isLimited = waitForLimit && code === "rate_limited";
+      if (isLimited && (await waitForLimit(retryAfter))) {
+        deadline = this.clock() + PATIENCE;
+        attempt--;
+        continue;
+      }
       const mayRetry =
-        isTemporary && !hasNoNetwork && !["too_many_declines", "upgrading"].includes(code);
+        isTemporary &&
+        !isLimited &&
+        !hasNoNetwork &&
+        !["too_many_declines", "upgrading"].includes(code);
       if (
         mayRetry &&
         attempt + 1 < (options.attempts ?? this.attempts) &&
@@ -255,12 +296,12 @@ export class Api {
       // These refusals are only about this attempt. An earlier one may still take effect.
       const isHidden = wasUnknown && isTemporary && !isUnknown;
       const isRead = method === "GET" || path === "/session/refresh";
+      const wait = explainWait(code, retryAfter);
       let message;
       if (status === 0)
         message = t(isUnknown && !wasOffline ? "error-interrupted" : "error-network");
       else if (isHidden) message = t("error-outcome_unknown");
-      else if (["overloaded", "rate_limited"].includes(code) && Number(retryAfter) >= 5)
-        message = explainWait(Number(retryAfter));
+      else if (wait) message = wait;
       // The text for a refused write speaks of bookings, which a read does not make.
       else if (isRead && ["no_quorum", "overloaded"].includes(code))
         message = t("error-unavailable");
@@ -269,10 +310,26 @@ export class Api {
         status,
         code,
         problem,
-        unknown: isUnknown || isHidden || (wasUnknown && stale),
+        unknown: isUnknown || isHidden || (wasUnknown && (stale || needsCode)),
         isTemporary,
       });
     }
+  }
+
+  /**
+   * A function that pauses for a `Retry-After`, and returns whether to send the request again.
+   * @param {NonNullable<Options["onWait"]>} onWait
+   */
+  waiter(onWait) {
+    const deadline = this.clock() + LIMIT_PATIENCE;
+    let cancel = () => {};
+    const cancelled = new Promise((done) => (cancel = () => done(false)));
+    return async (/** @type {string | null | undefined} */ retryAfter) => {
+      const pause = backoff(0, [5000, 5000], retryAfter);
+      if (this.clock() + pause > deadline) return false;
+      onWait(cancel);
+      return Promise.race([cancelled, this.sleep(pause).then(() => true)]);
+    };
   }
 
   /**
@@ -290,15 +347,17 @@ export class Api {
     if (options.version) headers["If-Match"] = `"${options.version}"`;
     if (options.key) headers["Idempotency-Key"] = options.key;
     if (options.pass) headers["Boxoffice-Pass"] = options.pass;
+    if (this.member) headers["Boxoffice-Member"] = this.member;
     const isPublic = this.isCustomer && method === "GET" && isPublicRead(path);
-    if (this.token && !isPublic) headers.Authorization = `Bearer ${this.token}`;
+    if (this.token && !isPublic && !options.isAnonymous)
+      headers.Authorization = `Bearer ${this.token}`;
     const sent = Date.now();
     try {
       const response = await this.fetch(path, {
         method,
         headers,
         body: options.body === undefined ? undefined : (file ?? JSON.stringify(options.body)),
-        credentials: "same-origin",
+        credentials: options.isAnonymous ? "omit" : "same-origin",
         signal: AbortSignal.timeout(file ? 120_000 : 15_000),
       });
       // A response from a cache has the date of its first delivery.

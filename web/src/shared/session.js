@@ -142,6 +142,14 @@ export class Session {
   }
 
   /**
+   * Gets an access token that may do sensitive things for five minutes.
+   * @param {string} code of the second factor
+   */
+  async stepUp(code) {
+    this.enter(await this.api.post("/session/step-up", { code: code.replace(/\s/g, "") }));
+  }
+
+  /**
    * Starts a guest session. Each attempt counts towards the few e-mails that an address may get.
    * @param {string} email
    * @param {string} [name]

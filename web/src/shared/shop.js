@@ -3,7 +3,7 @@
 
 import { Api } from "./api.js";
 import { Session } from "./session.js";
-import { deviceStore } from "./storage.js";
+import { deviceStore, MEMBER, tabStore } from "./storage.js";
 import { t } from "./texts.js";
 import { useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
 
@@ -18,6 +18,7 @@ const first = JSON.parse(document.getElementById("data")?.textContent ?? "");
 
 export const { site } = first;
 export const api = new Api();
+api.member = tabStore.getItem(MEMBER) ?? "";
 export const session = new Session(api, deviceStore);
 
 /**

@@ -4,11 +4,17 @@
 /** The user of the last visit, so that pages are drawn without waiting for the server. */
 export const USER = "boxoffice.user";
 
+/** The token of the personal link with which this tab buys. */
+export const MEMBER = "boxoffice.member";
+
+/** The place in a store of an event's hold, as `{hold, intent, name}`. */
+export const holdPlace = (/** @type {string} */ event) => `boxoffice.hold.${event}`;
+
 /** Where the waiting page keeps a person's `pass`, `place` and `session`. */
 export const queuePlace = (/** @type {string} */ event) => `boxoffice.queue.${event}`;
 
 /**
- * The place in a store of an event's selection, as `{seats, areas, promo, intent}`.
+ * The place in a store of an event's selection, as `{seats, areas, intent}`.
  * @param {{id: string, layout: string}} event
  * @param {string[]} [replaces] the tickets of an exchange, which has its own selection
  */

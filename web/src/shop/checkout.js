@@ -469,7 +469,7 @@ function Ended({ event, checkout, hold }) {
     const keep = () =>
       tabStore.setItem(
         selectionPlace(event, hold.replaces?.tickets),
-        JSON.stringify({ seats, areas, promo: hold.promo }),
+        JSON.stringify({ seats, areas }),
       );
     return html`
       <p class="notice error" role="alert">${t("hold-lost")}</p>

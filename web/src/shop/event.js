@@ -18,6 +18,8 @@ import {
 } from "../shared/format.js";
 import { Band } from "../shared/poster.js";
 import { Announcement, Paragraphs } from "../shared/prose.js";
+import { discounted } from "../shared/sale/code.js";
+import { useCode } from "../shared/sale/code-entry.js";
 import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
@@ -26,6 +28,7 @@ import { Dates } from "./event/dates.js";
 import { atPrice, isMoving } from "./event/levels.js";
 import { NextStep } from "./event/step.js";
 
+/** @import { Code } from "../shared/sale/code.js" */
 /** @import { OldTickets } from "../shared/sale/exchange.js" */
 /** @import { FullEvent, Schema, ViewProps } from "../types.js" */
 
@@ -37,6 +40,7 @@ const REFRESH = 5000;
 /** @param {ViewProps} props */
 export default function Event({ params }) {
   const { data: event, error, reload } = useEvent(params.id);
+  const code = useCode(params.id);
   // An ended sale shows no prices, and an archived event has none.
   const hasPrices = event?.sale && !["closed", "cancelled"].includes(event.sale.state);
   /** @type {ReturnType<typeof useGet<Schema<"Prices">>>} */
@@ -61,7 +65,7 @@ export default function Event({ params }) {
   // A plan may have levels that no seat uses.
   const listed = prices.data?.levels.map((one) => atPrice(one, live[one.level])) ?? [];
   const used = listed.filter(({ free, taken }) => free + taken > 0);
-  const levels = used.length > 0 ? used : listed;
+  const levels = used.length > 0 && !code.opens?.allocation ? used : listed;
   const moving = levels.filter(isMoving);
   const corrected = levels.filter((level) => !isMoving(level) && level.version > 0);
   return html`
@@ -86,7 +90,7 @@ export default function Event({ params }) {
               </p>
             `}
           <${Announcement} text=${event.announcement} />
-          <${Step} event=${event} levels=${levels} onPrices=${setLive} />
+          <${Step} event=${event} code=${code} levels=${levels} onPrices=${setLive} />
           ${hasPrices && html`<${Types} event=${event} />`}
           ${corrected.length > 0 && html`
             <${Lazy}
@@ -129,11 +133,12 @@ export default function Event({ params }) {
 /**
  * @param {{
  *   event: FullEvent,
+ *   code: Code,
  *   levels: Schema<"LevelPrice">[],
  *   onPrices: (amounts: number[]) => void,
  * }} props
  */
-function Step({ event, levels, onPrices }) {
+function Step({ event, code, levels, onPrices }) {
   const draw = (/** @type {OldTickets | undefined} */ old) => html`
     ${old && html`
       <p class="notice">
@@ -141,7 +146,9 @@ function Step({ event, levels, onPrices }) {
         <a class="link" href="/tickets">${t("exchange-stop")}</a>
       </p>
     `}
-    <${NextStep} event=${event} old=${old} onPrices=${onPrices}><${Levels} levels=${levels} /><//>
+    <${NextStep} event=${event} code=${code} old=${old} onPrices=${onPrices}>
+      <${Levels} levels=${levels} code=${code} />
+    <//>
   `;
   if (exchangedTickets().length === 0) return draw(undefined);
   const load = () => import("./buy/exchange.js");
@@ -164,15 +171,18 @@ function Missing({ error, retry }) {
   `;
 }
 
-/** @param {{levels: Schema<"LevelPrice">[]}} props */
-function Levels({ levels }) {
+/** @param {{levels: Schema<"LevelPrice">[], code: Code}} props */
+function Levels({ code: { opens }, levels }) {
   const lines = [...levels]
     .sort((a, b) => b.price.amount - a.price.amount)
     .map((one) => {
-      const { level, name, price, floor, ceiling, free, taken } = one;
+      const { level, name, free, taken } = one;
+      const [price, floor, ceiling] = [one.price, one.floor, one.ceiling].map((full) =>
+        discounted(full, opens),
+      );
       const text = one.policy.type === "tiers" ? "price-range-tiers" : "price-range";
       const range = isMoving(one) && t(text, { floor: money(floor), ceiling: money(ceiling) });
-      const note = free === 0 && taken > 0 ? t("sale-sold-out") : range;
+      const note = free === 0 && taken > 0 && !opens?.allocation ? t("sale-sold-out") : range;
       return html`
         <li key=${level}>
           <span>${name}${note && html`<small class="soft">${note}</small>`}</span>${" "}

@@ -51,6 +51,7 @@ export default function Login({ query, fragment }) {
               />
             `}
         ${needsCode && !isNew && html`<${CodeField} />`}
+        ${isNew && html`<small class="soft">${t("account-idle")}</small>`}
       <//>
       ${needsCode && !isNew && html`<p>${t("factor-lost")}</p>`}
       <p>

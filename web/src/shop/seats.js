@@ -9,6 +9,7 @@ import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 import { Bar, loadExchange, useSale } from "./buy/bar.js";
+import { CodeEntry, useCode } from "../shared/sale/code-entry.js";
 import { MapCanvas, MapFoot } from "../shared/sale/map.js";
 import { Advice, adviceOf, areasFor, Filters, Offers, Picked, useOffers } from "./buy/panel.js";
 import { useRedraw } from "../shared/sale/parts.js";
@@ -24,9 +25,10 @@ const DARK = matchMedia("(prefers-color-scheme: dark)");
 
 /** @param {import("../types.js").ViewProps} props */
 export default function Seats({ params }) {
+  const code = useCode(params.id);
   const found = useEvent(params.id);
   const page = (/** @type {object} */ props) => html`
-    <${Page} id=${params.id} found=${found} ...${props} />
+    <${Page} id=${params.id} found=${found} code=${code} ...${props} />
   `;
   if (!found.data || exchangedTickets().length === 0) return page({});
   return html`
@@ -44,12 +46,13 @@ export default function Seats({ params }) {
  * @param {{
  *   id: string,
  *   found: ReturnType<typeof useEvent>,
+ *   code: Sale["code"],
  *   old?: OldTickets,
  *   instead?: unknown,
  * }} props `instead` takes the place of the sale
  */
-function Page({ id, found: { data: event, error, reload }, old, instead }) {
-  const { sale, error: saleError, load } = useSale(instead ? undefined : event, old);
+function Page({ id, found: { data: event, error, reload }, code, old, instead }) {
+  const { sale, error: saleError, load } = useSale(instead ? undefined : event, code, old);
   const [isList, setIsList] = useState(false);
   useTitle(event && `${t("seats-title")}: ${event.name}`);
   const hasMap = sale !== undefined && sale.model.count > 0;
@@ -74,7 +77,14 @@ function Page({ id, found: { data: event, error, reload }, old, instead }) {
         ${instead}
         ${hasMap && html`<${Picker} sale=${sale} isList=${isList} />`}
         ${sale && !hasMap && html`
-          <${Lazy} load=${() => import("./buy/areas.js")} name="Areas" event=${event} old=${old} />
+          <${Lazy}
+            load=${() => import("./buy/areas.js")}
+            name="Areas"
+            event=${event}
+            code=${code}
+            old=${old}
+          />
+          <${CodeEntry} code=${code} event=${event} />
         `}
         ${!sale && html`
           <${Failure} error=${event ? saleError : error} retry=${event ? load : reload} />
@@ -126,15 +136,19 @@ function Picker({ sale, isList }) {
     if (!isList) control.current?.showSeats([...selection.chosen]);
   };
   const advice = adviceOf(sale, take);
-  const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold && !selection.promo;
+  const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold && !sale.allocated;
   const { quantity, accessible, maxPrice } = wish;
   const split =
     !isSoldOut && !accessible && quantity > 1 && offers.length + areasFor(sale, wish).length === 0;
+  // The server compares full prices.
+  const affordable = sale
+    .amounts()
+    .map((amount, level) => (amount <= maxPrice ? sale.prices.fullOf(level).amount : 0));
   const best = {
     quantity,
     accessible,
     split,
-    max_price: maxPrice < Infinity ? maxPrice : undefined,
+    max_price: maxPrice < Infinity ? Math.max(maxPrice, ...affordable) : undefined,
   };
   const onKeyDown = (/** @type {KeyboardEvent} */ { key }) => key === "Escape" && setIsOpen(false);
   return html`

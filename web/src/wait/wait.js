@@ -59,6 +59,22 @@ function ownUrl(event, isFromLink) {
   return withExchange(location.pathname, tickets);
 }
 
+/**
+ * The presale code for which the person proves who they are, without joining; else empty. The
+ * device remembers it for a mailed link.
+ * @param {string} event
+ * @param {boolean} isFromLink
+ */
+function presaleCode(event, isFromLink) {
+  const place = `${queuePlace(event)}.presale`;
+  const code = isFromLink
+    ? deviceStore.getItem(place)
+    : new URLSearchParams(location.hash.slice(1)).get("presale");
+  if (code) deviceStore.setItem(place, code);
+  else deviceStore.removeItem(place);
+  return code ?? "";
+}
+
 /** The document is the same for everyone, so it has the language of the house until now. */
 async function translate() {
   for (let attempt = 0; !hasText("wait-queue"); attempt++)
@@ -85,6 +101,7 @@ async function start() {
   let /** @type {Schema<"QueueDraw">} */ terms;
   let /** @type {Status} */ told;
   let /** @type {{name: string, proof: Proof} | undefined} */ invitation;
+  let presale = "";
   let isBusy = false;
   let isMailed = false;
   let asksEmail = false;
@@ -98,6 +115,7 @@ async function start() {
   // The incarnation of the cluster for which this tab has read the terms. The place is shared with
   // other tabs, so it cannot tell.
   let /** @type {number} */ termsLife;
+  const isProving = () => presale !== "" && queue.sale === "scheduled";
   const now = () => Date.now() + ahead;
   const typed = (/** @type {Field} */ field) => ($(field).disabled ? undefined : $(field).value);
 
@@ -254,6 +272,11 @@ async function start() {
       own = {};
       keep({ pass, email });
     }
+    if (isProving()) {
+      deviceStore.removeItem(`${KEY}.presale`);
+      const seats = withExchange(`/e/${id}/seats`);
+      return location.replace(`${seats}#code=${encodeURIComponent(presale)}`);
+    }
     try {
       placed(await send("POST", `${path}/join`, undefined, own.pass));
     } catch (error) {
@@ -313,7 +336,11 @@ async function start() {
   }
 
   function render() {
-    told = tell({ queue, terms, event, own, now: now() });
+    told = isProving()
+      ? { title: t("wait-prove"), text: t("wait-prove-text"), can: "join" }
+      : tell({ queue, terms, event, own, now: now() });
+    // The simple page, to which this paragraph links, can only join the queue.
+    $("help").parentElement?.toggleAttribute("hidden", isProving());
     const { title, text, can, share } = told;
     /** @type {Partial<Way>[]} */
     const all = can === "join" && !own.pass ? ways() : [{}];
@@ -331,7 +358,9 @@ async function start() {
     $("form").hidden = !can || !all.length;
     $("go").disabled = isBusy;
     const usual = { join: "wait-join", enter: "wait-enter", choose: "wait-choose" }[can ?? "join"];
-    $("go").textContent = isBusy ? t("wait-busy") : (label ?? t(usual));
+    $("go").textContent = isBusy
+      ? t("wait-busy")
+      : (label ?? t(isProving() ? "wait-choose" : usual));
     $("waitlist").hidden = queue.free > 0 || queue.sale !== "on_sale";
     $("free").textContent = count(queue.free);
     $("price").textContent = prices(queue.price, event.prices[0]?.decimals ?? 2);
@@ -346,7 +375,7 @@ async function start() {
       own.place &&
       own.place.number < terms.closing.early
     );
-    $("facts").hidden = false;
+    $("facts").hidden = $("rules").hidden = isProving();
     document.title = `${title} – ${event.name}`;
     // Only what changes for the person is announced, not every new number.
     if (title !== said) $("live").textContent = `${title}. ${text}`;
@@ -435,7 +464,9 @@ async function start() {
   if (signature)
     invitation = { name: fan, proof: [JSON.stringify({ partner: { name: fan, signature } })] };
   if (invitation) own = {};
-  history.replaceState(null, "", ownUrl(id, Boolean(invitation)));
+  presale = presaleCode(id, Boolean(invitation));
+  const fragment = presale && `#presale=${encodeURIComponent(presale)}`;
+  history.replaceState(null, "", ownUrl(id, Boolean(invitation)) + fragment);
   if (!role && !own.pass && terms.identities.includes("account") && hasLoginCookie())
     await refresh();
   for (;;) {

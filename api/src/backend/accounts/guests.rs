@@ -37,6 +37,9 @@ pub trait Guests: Send + Sync + 'static {
         admin: Caller,
         guest: UserId,
     ) -> BackendResult<Written<()>>;
+    /// Whether a guest or account paid for an order at least a day ago, and has not got all of the
+    /// money back. Any replica of the account answers, without a quorum.
+    async fn is_earlier_customer(&self, cx: Context, user: UserId) -> BackendResult<bool>;
 }
 
 /// The session in which a guest's address was typed. Anybody can type any address; all other

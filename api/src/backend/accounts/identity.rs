@@ -26,6 +26,8 @@ pub struct Grant {
     pub session: Option<SessionId>,
     /// Limits the token like an API key with these scopes; `None` = no limit.
     pub scopes: Option<Scopes>,
+    /// When the client entered a code of the second factor; `None` = not for this token.
+    pub factor_at: Option<Timestamp>,
     /// Not in the token: whether the account's address is confirmed, once the token's status was
     /// checked.
     pub email_confirmed: Option<bool>,

@@ -52,6 +52,9 @@ pub trait SecondFactors {
     /// Enrols that key, given its present code, and ends all other access to the account.
     async fn confirm_totp(&self, cx: Context, caller: Caller, code: &str)
     -> BackendResult<Account>;
+    /// Uses up a code of the caller's factor. Fails with `WrongCode` if it is wrong or used, and
+    /// with `NotFound` without a session or a factor.
+    async fn step_up(&self, cx: Context, caller: Caller, code: &str) -> BackendResult<Account>;
     /// Removes the factor of an account, and ends all access to it.
     async fn remove_totp(
         &self,

@@ -2,6 +2,7 @@
 
 use boxoffice_ledger::command::{Choice, ReservationAction};
 use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
+use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::Reservation;
 use boxoffice_macros::async_trait;
@@ -19,6 +20,8 @@ pub struct HoldInput {
     pub expect_total: Option<u64>,
     /// A promo code in its normal form.
     pub promo: Option<String>,
+    /// Who uses that code.
+    pub proof: Option<Proof>,
     /// The sale round that the buyer saw. The hold is refused in any other one.
     pub sale_round: Option<SaleRound>,
     /// Whether the request proves that the buyer has entered from the event's queue. If there is a

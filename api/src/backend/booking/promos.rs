@@ -4,7 +4,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::model::promos::{PromoAction, PromoTerms};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::seats::{AllocationView, Tally};
+use boxoffice_ledger::seats::{AllocationView, CodeUser, CodeView, Tally};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
@@ -63,6 +63,15 @@ pub trait Promotions: Send + Sync + 'static {
         event: EventId,
         code: &str,
     ) -> BackendResult<Read<PromoView>>;
+    /// What a code in its normal form opens, for anyone who knows it. Fails with the refusal that a
+    /// hold would get.
+    async fn view_code(
+        &self,
+        cx: Context,
+        event: EventId,
+        code: &str,
+        by: CodeUser,
+    ) -> BackendResult<Read<CodeView>>;
     /// Sets seats and places aside, or puts them back on sale. Returns the new state of the
     /// allocation.
     async fn allocate(

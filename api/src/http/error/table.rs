@@ -13,6 +13,7 @@ pub enum Code {
     PaymentDeclined,
     AccountSuspended,
     Forbidden,
+    StepUpRequired,
     EmailUnconfirmed,
     AdmissionRequired,
     CrossSite,
@@ -126,6 +127,9 @@ static TABLE: &[Entry] = &[
     entry(Code::Forbidden, "forbidden", 403, "Not allowed for your role", false,
         "The request needs another role, which an admin can give with POST /user/{id}/role, or a \
          key with another scope."),
+    entry(Code::StepUpRequired, "step_up_required", 403, "Recent code required", false,
+        "Send a code of the account's authenticator app to POST /session/step-up. Then repeat the \
+         request with the new access token and the same Idempotency-Key."),
     entry(Code::EmailUnconfirmed, "email_unconfirmed", 403, "E-mail address not confirmed", false,
         "Log in and open the link that was mailed to the address. POST /user/email with the same \
          address mails another one."),

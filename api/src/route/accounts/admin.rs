@@ -16,7 +16,7 @@ use crate::auth::password;
 use crate::backend::{AuditPage, Context, WriteContext};
 use crate::endpoint::extract::{AnonymousWrite, Json, Linearizable, Number, Paging, Query, number};
 use crate::endpoint::response::{JsonResponse, JsonResult};
-use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
+use crate::endpoint::{ADMIN, Charge, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
 use crate::http::error::Code::{
     EmailTaken, LinkExpired, NotFound, QuotaExceeded, TooSoon, WrongState,
 };
@@ -36,7 +36,7 @@ pub fn routes(routes: &mut Routes) {
         .response(200, "Whether the first admin has been created.");
     routes
         .post("/admin/claim", PUBLIC, NO_SCOPE, claim)
-        .login_limits()
+        .charges(&[Charge::Hashing])
         .summary("claimCluster", "Create the first admin")
         .description("Requires the token from the link that `boxoffice user admin-link` prints.")
         .request(json!({

@@ -15,7 +15,7 @@ use super::users::{check_new_password, email_field};
 use crate::backend::{Caller, Context};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResult, NoContent};
-use crate::endpoint::{ADMIN, NO_SCOPE, PUBLIC, Routes};
+use crate::endpoint::{ADMIN, Charge, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{
     EmailTaken, ErasureRefused, LinkExpired, NotFound, VersionMismatch, WrongState,
@@ -42,7 +42,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/user/guest/open", PUBLIC, NO_SCOPE, open_link)
         .no_idempotency_key()
-        .login_limits()
+        .charges(&[])
         .summary("openGuestLink", "Open a guest session with a mailed link")
         .request(json!({"token": "from-the-link"}))
         .response(201, "The guest session.")
@@ -50,7 +50,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[LinkExpired]);
     routes
         .post("/user/guest/claim", PUBLIC, NO_SCOPE, claim)
-        .login_limits()
+        .charges(&[Charge::Hashing])
         .summary("claimGuest", "Turn a guest into an account")
         .description(
             "Fails with `email_taken` if the e-mail address already has an account. The link then \
@@ -63,7 +63,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/user/guest/erase", PUBLIC, NO_SCOPE, erase_by_link)
         .no_idempotency_key()
-        .login_limits()
+        .charges(&[])
         .summary("eraseGuestByLink", "Erase a guest with their mailed link")
         .description(ABOUT_ERASURE)
         .request(json!({"token": "from-the-link"}))
@@ -98,7 +98,7 @@ async fn open(
     // Order e-mails go to this address.
     app.limits.mail_for("guest", &email, from)?;
     let opened = app.backend.open_guest(cx, &email, name, visitor(&app, from, &headers)).await?;
-    Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
+    Ok(session_response(&app, &opened, body.refresh, None)?.status(StatusCode::CREATED))
 }
 
 async fn open_link(
@@ -107,7 +107,8 @@ async fn open_link(
     Json(body): Json<GuestLinkBody>,
 ) -> JsonResult<SessionOut<'static>> {
     let opened = app.backend.open_guest_link(cx, &body.token).await?;
-    Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
+    app.limits.proofs.opened(&opened.account.email, &body.token);
+    Ok(session_response(&app, &opened, body.refresh, None)?.status(StatusCode::CREATED))
 }
 
 async fn claim(

@@ -13,7 +13,8 @@ use serde_json::json;
 use crate::backend::{Caller, Context, KeyView, NewKey, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{NO_SCOPE, Routes, USER};
+use crate::endpoint::step_up::StepUp;
+use crate::endpoint::{Charge, NO_SCOPE, Routes, USER};
 use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{NotFound, WrongState};
 use crate::http::json::{LINE, ListOut};
@@ -22,8 +23,13 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/key", USER, NO_SCOPE, create)
+        .charges(&[Charge::Record, Charge::Email])
+        .step_up(StepUp::Always)
         .summary("createKey", "Create an API key")
-        .description("The key is returned only in this response. The cluster stores its hash.")
+        .description(
+            "The key is returned only in this response. The cluster stores its hash, and tells the \
+             owner by e-mail.",
+        )
         .request(
             json!({"name": "Gate 7", "scopes": ["scan"], "expires_at": "2031-01-01T00:00:00Z"}),
         )

@@ -14,7 +14,7 @@ use super::users::AccountOut;
 use crate::backend::{Caller, Context, Export, KeyView, RefundView, SessionView, WriteContext};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{Charge, GUEST, NO_SCOPE, Routes, USER};
+use crate::endpoint::{GUEST, NO_SCOPE, Routes, USER};
 use crate::http::check::Check;
 use crate::http::error::Code::{BadCredentials, ErasureRefused, NotFound, VersionMismatch};
 use crate::http::json::{LINE, Rfc3339};
@@ -26,7 +26,6 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .patch("/user", GUEST, NO_SCOPE, rename)
-        .charges(&[Charge::Record, Charge::Email])
         .summary("updateUser", "Change the caller's name")
         .request(json!({"name": "Ada Lovelace"}))
         .response(200, "The account.")

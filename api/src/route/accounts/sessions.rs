@@ -8,6 +8,7 @@ use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use boxoffice_ledger::accounts::{AGENT_BYTES_MAX, SESSION_TTL};
 use boxoffice_ledger::ids::SessionId;
+use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -15,21 +16,24 @@ use serde_json::json;
 use super::users::AccountOut;
 use crate::auth::password;
 use crate::backend::{
-    Account, Caller, Context, Failure, Grant, OpenedSession, SessionView, Visitor, WriteContext,
+    Account, Caller, Context, Failure, Grant, OpenedSession, SecondFactor, SessionView, Visitor,
+    WriteContext,
 };
 use crate::bugs;
 use crate::endpoint::authenticate::{
     DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cookie_prefix, cross_site, same_origin,
 };
-use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, Query};
+use crate::endpoint::extract::{Json, Linearizable, Path, Query};
+use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
+use crate::endpoint::{Charge, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
 use crate::http::check::{Check, Flag, Variant, email};
 use crate::http::error::Code::{BadCredentials, CrossSite, NotFound};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::headers;
 use crate::http::json::{ListOut, Text};
 use crate::http::refusal::bad_credentials;
+use crate::limits::allowances::Verdict;
 use crate::state::{App, AppState};
 
 /// Tells the page's scripts that there is a refresh cookie. Safari deletes what scripts store after
@@ -43,7 +47,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .post("/session", PUBLIC, NO_SCOPE, log_in)
         .no_idempotency_key()
-        .login_limits()
+        .charges_in_handler(&[Charge::Record, Charge::Hashing, Charge::Login])
         .summary("logIn", "Log in")
         .description(
             "The refresh token is set as a cookie that scripts cannot read. With `refresh: true`, \
@@ -100,20 +104,36 @@ pub fn routes(routes: &mut Routes) {
 async fn log_in(
     State(app): State<App>,
     cx: Context,
-    ClientAddress(from): ClientAddress,
+    payer: Payer,
     request: HeaderMap,
     Json(body): Json<LoginBody>,
 ) -> JsonResult<SessionOut<'static>> {
     let address = email(&body.email).ok_or_else(bad_credentials)?;
-    let visitor = visitor(&app, from, &request);
+    let visitor = visitor(&app, payer.from, &request);
     let device = app.backend.known_device(cx, &address, visitor.device.as_deref()).await?;
-    app.limits.login(device, from)?;
-    app.limits.login_account(&address, device, from)?;
+    app.limits.login_account(&address, device, payer.from)?;
     if body.password.chars().count() > *password::CHARS.end() {
         return Err(bad_credentials());
     }
-    let opened = app.backend.log_in(cx, &address, body.password, body.code, visitor).await?;
-    Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
+
+    let hashing = payer.charge(&app, &[Charge::Hashing]).await?;
+    let guess = payer.charge_login(&app, device).await?;
+    let session = match payer.charge_session(&app, &address).await {
+        Ok(session) => session,
+        Err(refusal) => {
+            guess.give_back();
+            return Err(refusal);
+        }
+    };
+    let cx = session.after_wait(guess.after_wait(hashing.after_wait(cx)));
+    let opened = app.backend.log_in(cx, &address, body.password, body.code, visitor).await;
+    let opened = opened.map_err(HttpProblem::from);
+    let verdict = opened.as_ref().err().map_or(Verdict::Done, |wrong| Verdict::Failed(wrong.code));
+    guess.decide(verdict);
+    session.decide(verdict);
+    let opened = opened?;
+    let factor_at = (opened.account.second_factor == SecondFactor::Enabled).then(|| app.now());
+    Ok(session_response(&app, &opened, body.refresh, factor_at)?.status(StatusCode::CREATED))
 }
 
 async fn refresh(
@@ -132,7 +152,7 @@ async fn refresh(
     if !in_body && !same_origin(&request) {
         return Err(cross_site());
     }
-    session_response(&app, &app.backend.refresh(cx, token).await?, in_body)
+    session_response(&app, &app.backend.refresh(cx, token).await?, in_body, None)
 }
 
 async fn list(
@@ -202,6 +222,7 @@ pub fn token_response(
     account: &Account,
     session: Option<SessionId>,
     refresh: Option<&OpenedSession>,
+    factor_at: Option<Timestamp>,
 ) -> JsonResult<SessionOut<'static>> {
     let caller = Caller { user: account.user, role: account.rights() };
     let ttl = app.config.token_ttl;
@@ -212,6 +233,7 @@ pub fn token_response(
             version: Some(account.version),
             session,
             scopes: None,
+            factor_at,
             email_confirmed: None,
         },
         ttl,
@@ -234,9 +256,15 @@ pub fn session_response(
     app: &AppState,
     opened: &OpenedSession,
     in_body: bool,
+    factor_at: Option<Timestamp>,
 ) -> JsonResult<SessionOut<'static>> {
-    let mut response =
-        token_response(app, &opened.account, Some(opened.session), in_body.then_some(opened))?;
+    let mut response = token_response(
+        app,
+        &opened.account,
+        Some(opened.session),
+        in_body.then_some(opened),
+        factor_at,
+    )?;
     if !in_body {
         let ttl_s = SESSION_TTL.0 / 1000;
         set_cookie(

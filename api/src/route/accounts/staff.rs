@@ -3,14 +3,16 @@
 use axum::extract::State;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
+use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::users::{AccountOut, AssignableRoles, email_field};
+use super::users::{AccountOut, AssignableRoles, demotes, email_field};
 use crate::backend::{Caller, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, Query};
-use crate::endpoint::response::{JsonResponse, JsonResult};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::step_up::{Inspected, StepUp};
 use crate::endpoint::{ADMIN, NO_SCOPE, Routes};
 use crate::http::check::{Check, Variant, email};
 use crate::http::error::Code::WrongState;
@@ -26,6 +28,7 @@ pub fn routes(routes: &mut Routes) {
         .paged();
     routes
         .post("/staff", ADMIN, NO_SCOPE, set_role)
+        .step_up(StepUp::Unless(is_demotion))
         .summary("setStaffRole", "Change the role of an account by its e-mail address")
         .description(
             "The role `customer` takes access away. An account gets a higher role only if its \
@@ -48,6 +51,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
     routes
         .post("/user/{id}/unsuspend", ADMIN, NO_SCOPE, suspend::<false>)
+        .step_up(StepUp::Always)
         .summary("unsuspendUser", "Let a suspended account log in again")
         .response(200, "The account.")
         .written();
@@ -97,6 +101,16 @@ async fn set_role(
     check.done()?;
     let done = app.backend.set_staff_role(write, &email, body.role.checked("/role")?).await?;
     Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
+}
+
+fn is_demotion(request: Inspected<'_>) -> BoxFuture<'_, HttpResult<bool>> {
+    Box::pin(async move {
+        let body = json::parse::<StaffBody>(request.body)?;
+        let role = body.role.checked("/role")?;
+        let address = email(&body.email).unwrap_or_default();
+        let found = request.app.backend.find_account(request.cx, &address).await?;
+        Ok(found.value.items.first().is_some_and(|account| demotes(account, role)))
+    })
 }
 
 /// Body of `POST /staff`.

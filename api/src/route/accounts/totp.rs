@@ -13,6 +13,7 @@ use crate::backend::{Caller, Context, TotpKey, WriteContext};
 use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::step_up::StepUp;
 use crate::endpoint::{ADMIN, NO_SCOPE, Routes, USER};
 use crate::http::error::Code::{
     BadCredentials, NotFound, SecondFactorRequired, WrongCode, WrongState,
@@ -49,7 +50,21 @@ pub fn routes(routes: &mut Routes) {
         .header("Set-Cookie", true)
         .problems(&[WrongCode, NotFound, WrongState]);
     routes
+        .post("/session/step-up", USER, NO_SCOPE, step_up)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("stepUp", "Enter a code for sensitive operations")
+        .description(
+            "For five minutes, the new access token passes operations that respond with \
+             `step_up_required`. So does that of a log-in with a code, but not that of a refresh.",
+        )
+        .request(json!({"code": "287082"}))
+        .response(200, "A new access token of the same session.")
+        .header("Set-Cookie", true)
+        .problems(&[WrongCode, NotFound]);
+    routes
         .delete("/user/{id}/totp", ADMIN, NO_SCOPE, remove)
+        .step_up(StepUp::Always)
         .summary("removeTotp", "Remove the second factor of an account")
         .description(
             "For a lost device. All access to the account ends, and its owner can set up a new \
@@ -80,14 +95,29 @@ async fn confirm(
     Json(body): Json<TotpConfirmBody>,
 ) -> JsonResult<SessionOut<'static>> {
     let account = app.backend.confirm_totp(cx, caller, &body.code).await?;
-    let mut response =
-        token_response(&app, &account, cx.grant.and_then(|grant| grant.session), None)?;
+    let mut response = token_response(
+        &app,
+        &account,
+        cx.grant.and_then(|grant| grant.session),
+        None,
+        Some(app.now()),
+    )?;
     set_device(
         &app,
         response.headers_mut(),
         &app.backend.new_device(&account, cookie(&app, &request, DEVICE_COOKIE)),
     );
     Ok(response)
+}
+
+async fn step_up(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Json(body): Json<StepUpBody>,
+) -> JsonResult<SessionOut<'static>> {
+    let account = app.backend.step_up(cx, caller, &body.code).await?;
+    token_response(&app, &account, cx.grant.and_then(|grant| grant.session), None, Some(app.now()))
 }
 
 async fn remove(
@@ -111,6 +141,14 @@ struct TotpBody {
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct TotpConfirmBody {
+    code: String,
+}
+
+/// Body of `POST /session/step-up`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct StepUpBody {
+    /// Six digits from the authenticator app. Each code works once.
     code: String,
 }
 

@@ -6,6 +6,7 @@ use axum::http::{HeaderMap, StatusCode};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
+use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -17,6 +18,7 @@ use crate::backend::{Account, Caller, Context, NewAccount, Revision, SecondFacto
 use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::step_up::{Inspected, StepUp};
 use crate::endpoint::{ADMIN, Charge, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
 use crate::http::check::{Check, Variant, email};
 use crate::http::error::Code::{
@@ -24,14 +26,13 @@ use crate::http::error::Code::{
 };
 use crate::http::error::HttpProblem;
 use crate::http::headers;
-use crate::http::json::{LINE, Named, Text};
+use crate::http::json::{self, LINE, Named, Text};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/user", PUBLIC, NO_SCOPE, register)
-        .login_limits()
-        .charges(&[Charge::Record])
+        .charges(&[Charge::Registration, Charge::Hashing])
         .summary("register", "Create an account")
         .description(
             "Common passwords and their variants are refused with the field error `too_common`.",
@@ -51,6 +52,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[NotFound]);
     routes
         .post("/user/{id}/role", ADMIN, NO_SCOPE, set_role)
+        .step_up(StepUp::Unless(is_demotion))
         .summary("setRole", "Change the role of an account")
         .request(json!({"role": "coordinator"}))
         .response(200, "The account.")
@@ -63,7 +65,8 @@ pub fn routes(routes: &mut Routes) {
 fn password_routes(routes: &mut Routes) {
     routes
         .post("/user/password", USER, NO_SCOPE, change_password)
-        .login_limits()
+        .charges(&[Charge::Record, Charge::Hashing, Charge::Login])
+        .step_up(StepUp::Always)
         .summary("changePassword", "Change the password")
         .description(
             "All other access to the account ends: sessions, API keys, mailed links and \
@@ -79,7 +82,6 @@ fn password_routes(routes: &mut Routes) {
     routes
         .post("/user/password/reset", PUBLIC, NO_SCOPE, request_reset)
         .no_idempotency_key()
-        .login_limits()
         .charges(&[Charge::Email])
         .summary("requestPasswordReset", "Request a password reset")
         .description(
@@ -90,7 +92,7 @@ fn password_routes(routes: &mut Routes) {
         .response(202, "The link is mailed if the account exists.");
     routes
         .post("/user/password/reset/confirm", PUBLIC, NO_SCOPE, reset_password)
-        .login_limits()
+        .charges(&[Charge::Hashing])
         .summary("resetPassword", "Set a new password with a mailed link")
         .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
         .response(204, "The password is changed, and all sessions are ended.")
@@ -102,8 +104,8 @@ fn email_routes(routes: &mut Routes) {
     routes
         .post("/user/email", USER, NO_SCOPE, request_email_change)
         .no_idempotency_key()
-        .login_limits()
-        .charges(&[Charge::Email])
+        .charges(&[Charge::Email, Charge::Hashing, Charge::Login])
+        .step_up(StepUp::Always)
         .summary("requestEmailChange", "Request a change of the e-mail address")
         .description(
             "Mails a confirmation link to the new address. Send the current address to \
@@ -115,7 +117,7 @@ fn email_routes(routes: &mut Routes) {
     routes
         .post("/user/email/confirm", OPTIONAL, NO_SCOPE, confirm_email)
         .no_idempotency_key()
-        .login_limits()
+        .charges(&[])
         .summary("changeEmail", "Confirm an e-mail address with a mailed link")
         .description(
             "Confirms the current address, or changes it to the new one. Only accounts with a \
@@ -126,7 +128,7 @@ fn email_routes(routes: &mut Routes) {
         .problems(&[LinkExpired, EmailTaken, WrongState, NotFound]);
     routes
         .post("/user/email/undo", PUBLIC, NO_SCOPE, undo_email_change)
-        .login_limits()
+        .charges(&[Charge::Hashing])
         .summary("undoEmailChange", "Undo a change of the e-mail address with a mailed link")
         .description(
             "After a change, the old address gets a link that works for a week. It restores that \
@@ -189,7 +191,8 @@ async fn change_password(
     app.limits.login_account(&write.caller.user.to_string(), None, from)?;
     let keep = write.cx.grant.and_then(|grant| grant.session);
     let done = app.backend.change_password(write, keep, body.old_password, body.password).await?;
-    let mut response = token_response(&app, &done.value, keep, None)?;
+    let factor_at = write.cx.grant.and_then(|grant| grant.factor_at);
+    let mut response = token_response(&app, &done.value, keep, None, factor_at)?;
     // The owner entered the password here, so the browser stays a known device.
     set_device(
         &app,
@@ -210,6 +213,7 @@ async fn request_reset(
     let email = email_field(&mut check, &body.email);
     check.done()?;
     app.limits.mail_for("reset", &email, from)?;
+    app.limits.proofs.mailed(&email, from);
     // If others have just requested links for this address, the link in those e-mails is still
     // valid.
     if app.limits.mail(&email).is_ok() {
@@ -249,6 +253,7 @@ async fn request_email_change(
     // same address.
     app.limits.mail_for("confirm", &email, from)?;
     app.backend.request_email_change(cx, caller, body.password, email.clone()).await?;
+    app.limits.proofs.mailed(&email, from);
     Ok(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED))
 }
 
@@ -259,6 +264,7 @@ async fn confirm_email(
     Json(body): Json<EmailConfirmBody>,
 ) -> JsonResult<AccountOut<'static>> {
     let account = app.backend.change_email(cx, caller, &body.token).await?;
+    app.limits.proofs.opened(&account.email, "confirm");
     Ok(JsonResponse::new(AccountOut::new(&account, None)))
 }
 
@@ -320,6 +326,19 @@ struct RegisterBody {
 #[serde(deny_unknown_fields)]
 struct RoleBody {
     role: Variant<Role, AssignableRoles>,
+}
+
+fn is_demotion(request: Inspected<'_>) -> BoxFuture<'_, HttpResult<bool>> {
+    Box::pin(async move {
+        let role = json::parse::<RoleBody>(request.body)?.role.checked("/role")?;
+        let Ok(user) = UserId::parse(request.id) else { return Ok(false) };
+        Ok(demotes(&request.app.backend.account(request.cx, user).await?.value, role))
+    })
+}
+
+/// The role that staff have already does not count: it could undo a concurrent demotion.
+pub(super) fn demotes(account: &Account, role: Role) -> bool {
+    role < account.role || role == Role::Customer
 }
 
 /// All but the lowest, `guest`: guests are created by `POST /user/guest`, and become customers by

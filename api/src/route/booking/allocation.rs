@@ -3,6 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::BLOCK_SEATS_MAX;
+use boxoffice_ledger::model::plan::AreaIndex;
 use boxoffice_ledger::model::promos::ALLOCATION_CHARS_MAX;
 use boxoffice_ledger::seats::AllocationView;
 use schemars::JsonSchema;
@@ -121,7 +122,7 @@ struct AllocationOut<'a> {
 
 /// Places of an area that are set aside for an allocation.
 #[derive(Serialize, JsonSchema)]
-struct AllocatedAreaOut<'a> {
+pub(super) struct AllocatedAreaOut<'a> {
     index: u16,
     #[serde(skip_serializing_if = "Option::is_none")]
     area: Option<&'a str>,
@@ -132,8 +133,6 @@ impl<'a> AllocationOut<'a> {
     /// An allocation with the names of its seats and areas.
     fn new(allocation: &'a AllocationView, price_list: &'a PriceList) -> Self {
         let layout = &*price_list.layout;
-        let area =
-            |index: u16| layout.plan().areas.get(usize::from(index)).map(|area| area.name.as_str());
         Self {
             object: "allocation",
             name: &allocation.name,
@@ -143,15 +142,19 @@ impl<'a> AllocationOut<'a> {
                 .map(|&seat| SeatOut::named(seat, layout.place(seat)))
                 .collect(),
             seats_available: allocation.free,
-            areas: allocation
-                .areas
-                .iter()
-                .map(|&(index, available)| AllocatedAreaOut {
-                    index: index.0,
-                    area: area(index.0),
-                    available,
-                })
-                .collect(),
+            areas: AllocatedAreaOut::list(&allocation.areas, price_list),
         }
+    }
+}
+
+impl<'a> AllocatedAreaOut<'a> {
+    pub(super) fn list(areas: &[(AreaIndex, u32)], price_list: &'a PriceList) -> Vec<Self> {
+        let all = &price_list.layout.plan().areas;
+        let named = |&(AreaIndex(index), available): &(AreaIndex, u32)| Self {
+            index,
+            area: all.get(usize::from(index)).map(|area| area.name.as_str()),
+            available,
+        };
+        areas.iter().map(named).collect()
     }
 }

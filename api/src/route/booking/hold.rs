@@ -1,15 +1,13 @@
 //! Holds: create, show, extend and release them, and choose their ticket types. `payments/pay.rs`
 //! pays them.
 
-use std::net::IpAddr;
-
 use axum::extract::State;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Choice;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId, UserId};
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::model::orders::order_of;
-use boxoffice_ledger::model::promos::{self, PromoReason};
+use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::states::HoldState;
@@ -17,13 +15,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::code::{CodeAttempt, MEMBER_HEADER, MemberHeader};
 use super::resolve::{resolve_areas, resolve_seats, resolve_section};
 use super::seat_map::{AreaOut, SeatOut};
 use crate::auth::pass::Pass;
 use crate::backend::{
     Caller, Context, ExchangeView, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext,
 };
-use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path};
+use crate::endpoint::extract::{Json, Linearizable, Path};
+use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{BOOK, Charge, GUEST, Routes};
 use crate::http::check::Check;
@@ -37,7 +37,7 @@ use crate::http::error::HttpProblem;
 use crate::http::json::{
     AmountBody, AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, money,
 };
-use crate::http::refusal::{from_failure, promo_refused};
+use crate::http::refusal::from_failure;
 use crate::layout::PriceList;
 use crate::route::payments::refund::{REFUND_TICKETS_MAX, tickets_of};
 use crate::route::queue::pass::PassHeader;
@@ -92,7 +92,7 @@ pub fn routes(routes: &mut Routes) {
 fn create_route(routes: &mut Routes) {
     routes
         .post("/event/{id}/hold", GUEST, BOOK, create)
-        .charges(&[Charge::Hold])
+        .charges(&[Charge::Record, Charge::Hold])
         .summary("createHold", "Hold seats")
         .description(
             "Holds all requested seats or none. List seats (by index or label) and places in \
@@ -103,8 +103,10 @@ fn create_route(routes: &mut Routes) {
         .request_header(
             "Boxoffice-Pass",
             false,
-            "The pass from POST /event/{id}/queue/enter, if the event has a queue.",
+            "The pass from POST /event/{id}/queue/enter, if the event has a queue. During a \
+             presale with a shared code, the pass from POST /event/{id}/queue/pass.",
         )
+        .request_header("Boxoffice-Member", false, MEMBER_HEADER)
         .request(json!({"best": {"quantity": 2, "max_price": 5000}}))
         .response(201, "The hold.")
         .written()
@@ -128,10 +130,11 @@ fn create_route(routes: &mut Routes) {
 
 async fn create(
     State(app): State<App>,
-    write: WriteContext,
-    ClientAddress(from): ClientAddress,
+    mut write: WriteContext,
+    payer: Payer,
     Path(event): Path<EventId>,
     pass: PassHeader,
+    member: MemberHeader,
     Json(body): Json<HoldBody>,
 ) -> JsonResult<HoldOut<'static>> {
     let invalid =
@@ -145,32 +148,41 @@ async fn create(
     )?;
     let replaces = replaces(body.replaces.as_deref().unwrap_or_default(), is_in_person)?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
-    let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let (choice, expect_total) = choice(&body, shape, &price_list)?;
-    let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
+    let shown = pass.read(&app, event);
+    let mut proof = body.promo.as_deref().and_then(|text| member.proof(event, text));
+    if body.promo.is_some() && proof.is_none() && shown.and_then(Pass::person).is_some() {
+        let (person, identity) =
+            Box::pin(pass.identity(&app, write.cx, write.caller, event)).await?;
+        proof = Some(Proof::Pass(person, identity));
+    }
+    let attempt = match &body.promo {
+        Some(text) => Some(Box::pin(CodeAttempt::begin(&app, payer, &member, event, text)).await?),
+        None => None,
+    };
+    if let Some(attempt) = &attempt {
+        write.cx = attempt.charged.after_wait(write.cx);
+    }
     let input = HoldInput {
         choice,
         expect_total,
-        promo,
+        promo: attempt.as_ref().map(|attempt| attempt.code.clone()),
+        proof,
         sale_round,
-        has_entered,
+        has_entered: shown == Some(Pass::Session(write.caller.user)),
         is_in_person,
         reservation,
         replaces,
     };
-    let done = app
+    let result = app
         .backend
         .hold(WriteContext { cx: buyer_context(&app, write.cx), ..write }, event, input)
-        .await
-        .map_err(|failure| {
-            if let Failure::Rejected(Rejection::PromoRefused { reason: PromoReason::Unknown }, _) =
-                failure
-            {
-                app.limits.wrong_promo(from);
-            }
-            seats_refused(&app, event, &price_list, failure)
-        })?;
+        .await;
+    if let Some(attempt) = attempt {
+        attempt.finish(result.as_ref().err());
+    }
+    let done = result.map_err(|failure| seats_refused(&app, event, &price_list, failure))?;
     let hold = HoldOut::new(&app, &done.value, Some(&price_list), Some(event)).at(done.revision);
     Ok(JsonResponse::written(&done, hold)
         .created(format!("/event/{event}/hold/{}", done.value.hold)))
@@ -245,12 +257,6 @@ async fn extend(
         &done,
         HoldOut::new(&app, &done.value, price_list.as_deref(), Some(event)).at(done.revision),
     ))
-}
-
-/// A promo code in its normal form. A malformed code is refused like an unknown one.
-fn promo(app: &AppState, from: IpAddr, text: &str) -> HttpResult<String> {
-    app.limits.promo(from)?;
-    promos::normalize(text).ok_or_else(|| promo_refused(PromoReason::Unknown))
 }
 
 fn replaces(named: &[String], is_in_person: bool) -> HttpResult<Vec<TicketId>> {

@@ -62,7 +62,7 @@ pub fn routes(routes: &mut Routes) {
 const CODE: &str = r"^([A-Za-z0-9_-]|[^\x00-\xa0\s]){3,40}$";
 
 /// A promo code in a path, in its normal form.
-struct PromoCode(String);
+pub(super) struct PromoCode(pub String);
 
 impl PathParam for PromoCode {
     const OBJECT: &str = "code";
@@ -186,11 +186,11 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
             Discount::Fixed(amount.amount)
         }
         (None, None) => {
-            if body.allocation.is_none() && !body.presale {
+            if body.allocation.is_none() && !body.presale && !body.personal {
                 check.add_problem(
                     "/percent_bps",
                     "missing",
-                    "one of percent_bps, amount, allocation and presale is required",
+                    "one of percent_bps, amount, allocation, presale and personal is required",
                 );
             }
             Discount::None
@@ -214,6 +214,7 @@ fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
             .as_deref()
             .map(|name| check.line("/allocation", name, ALLOCATION_CHARS_MAX)),
         presale: body.presale.then_some(true),
+        personal: body.personal.then_some(true),
         uses_max: body.uses_max,
         tickets_max: body.tickets_max,
         per_user_max: body.per_user_max,
@@ -240,6 +241,10 @@ struct PromoBody {
     /// a queue, it needs an allocation.
     #[serde(default)]
     presale: bool,
+    /// Whether buyers need a link from `POST /event/{id}/promo/{promo}/links`. The limits then
+    /// count each member across accounts.
+    #[serde(default)]
+    personal: bool,
     /// Most orders with the code.
     #[schemars(range(min = 1))]
     uses_max: Option<u32>,
@@ -288,6 +293,7 @@ struct PromoOut<'a> {
     code: &'a str,
     active: bool,
     presale: bool,
+    personal: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     percent_bps: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -332,18 +338,14 @@ impl<'a> PromoOut<'a> {
         let terms = &promo.terms;
         let currency = promo.currency;
         let amount = |amount: u64| money(amount, currency);
-        let (percent_bps, fixed) = match terms.discount {
-            Discount::None => (None, None),
-            Discount::Percent(bps) => (Some(bps), None),
-            Discount::Fixed(fixed) => (None, Some(fixed)),
-        };
         Self {
             object: "promo",
             code: &promo.code,
             active: promo.active,
             presale: terms.is_presale(),
-            percent_bps,
-            amount: fixed.map(amount),
+            personal: terms.is_personal(),
+            percent_bps: terms.discount.percent_bps(),
+            amount: terms.discount.amount().map(amount),
             allocation: terms.allocation.as_deref(),
             uses_max: terms.uses_max,
             tickets_max: terms.tickets_max,

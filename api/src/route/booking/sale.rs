@@ -15,6 +15,7 @@ use super::resolve::{resolve_area, resolve_seats};
 use crate::backend::{Caller, Context, Revision, SaleStatus, WriteContext};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::step_up::StepUp;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{
@@ -57,6 +58,7 @@ pub fn routes(routes: &mut Routes) {
     }
     routes
         .post("/event/{id}/cancel", COORDINATOR, EVENTS, cancel)
+        .step_up(StepUp::Always)
         .summary("cancelEvent", "Cancel the event")
         .description(
             "Cannot be undone. Every paid order is refunded. GET /event/{id}/sale shows \

@@ -25,7 +25,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/order/{id}/seats", GUEST, BOOK, change_seats)
-        .charges(&[Charge::Hold])
+        .charges(&[Charge::Record, Charge::Hold, Charge::Email])
         .summary("changeSeats", "Move tickets to other seats of their price levels")
         .description(
             "Moves all tickets or none. Each keeps its id, price and type, and gets a new code. \

@@ -13,6 +13,7 @@ use crate::backend::{
     Suggestion,
 };
 use crate::endpoint::extract::{self, Paging, Path, PathParam, Query};
+use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{Charge, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::written_day;
@@ -102,6 +103,7 @@ type Options = (Paging, Query<FilterQuery>, Query<FacetQuery>, Expand);
 async fn search(
     State(app): State<App>,
     cx: Context,
+    payer: Payer,
     Query(query): Query<TextQuery>,
     options: Options,
 ) -> JsonResult<SearchOut<'static>> {
@@ -111,29 +113,33 @@ async fn search(
     } else {
         check_text(query.q.as_deref().unwrap_or_default())?
     };
-    find(&app, cx, text.to_owned(), options).await
+    find(&app, cx, payer, text.to_owned(), options).await
 }
 
 async fn search_by_path(
     State(app): State<App>,
     cx: Context,
+    payer: Payer,
     Path(text): Path<SearchText>,
     options: Options,
 ) -> JsonResult<SearchOut<'static>> {
-    find(&app, cx, check_text(&text.0)?.to_owned(), options).await
+    find(&app, cx, payer, check_text(&text.0)?.to_owned(), options).await
 }
 
 /// The search for similar words takes about a millisecond for every ten letters.
-fn charge_if_long(app: &App, cx: Context, text: &str) -> HttpResult<()> {
+async fn charge_if_long(app: &App, payer: Payer, text: &str) -> HttpResult<()> {
     const FREE_CHARS_MAX: usize = 32;
-    let from = cx.from.filter(|_| text.chars().count() > FREE_CHARS_MAX);
-    from.map_or(Ok(()), |from| app.limits.charge(&[Charge::Search], from))
+    if text.chars().count() > FREE_CHARS_MAX {
+        payer.charge(app, &[Charge::Search]).await?.keep();
+    }
+    Ok(())
 }
 
 /// An empty text finds all events.
 async fn find(
     app: &App,
     cx: Context,
+    payer: Payer,
     text: String,
     options: Options,
 ) -> JsonResult<SearchOut<'static>> {
@@ -142,7 +148,7 @@ async fn find(
     if query.filter.from.is_none() && query.filter.to.is_none() {
         take_day(&mut query);
     }
-    charge_if_long(app, cx, &query.text)?;
+    charge_if_long(app, payer, &query.text).await?;
     let found = app.backend.search_events(cx, &query, paging.limit, paging.cursor()).await?;
     let out = SearchOut::new(app, &found.value, expand, query.filter.collapse);
     Ok(JsonResponse::read(&found, out).next_page(&paging, found.value.next.as_deref()).cacheable())
@@ -162,11 +168,12 @@ struct SuggestQuery {
 async fn suggest(
     State(app): State<App>,
     cx: Context,
+    payer: Payer,
     Query(text): Query<TextQuery>,
     Query(query): Query<SuggestQuery>,
 ) -> JsonResult<ListOut<Suggestion>> {
     let typed = check_text(text.q.as_deref().unwrap_or_default())?;
-    charge_if_long(&app, cx, typed)?;
+    charge_if_long(&app, payer, typed).await?;
     let found = app
         .backend
         .suggest(cx, typed, extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?)

@@ -5,6 +5,7 @@ use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, WebhookId};
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::webhooks::{TYPES_MAX, URL_BYTES_MAX};
+use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -16,11 +17,12 @@ use crate::backend::{
 use crate::changes::KINDS;
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::step_up::{Inspected, StepUp};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{ChangesGone, NotFound, VersionMismatch, WrongState};
 use crate::http::error::HttpProblem;
-use crate::http::json::{ListOut, Rfc3339, Text};
+use crate::http::json::{self, ListOut, Rfc3339, Text};
 use crate::state::App;
 
 /// Selects every type of change, also those of later versions.
@@ -29,6 +31,7 @@ const ALL_TYPES: &str = "*";
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/webhook", COORDINATOR, EVENTS, create)
+        .step_up(StepUp::Always)
         .summary("createWebhook", "Create a webhook")
         .description(
             "Sends future changes to a URL, signed as specified by Standard Webhooks. Delivery is \
@@ -52,6 +55,7 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .patch("/webhook/{id}", COORDINATOR, EVENTS, change)
+        .step_up(StepUp::Unless(only_pauses))
         .summary("changeWebhook", "Update a webhook")
         .description(
             "`active: true` also resumes a webhook that was disabled after three days of failures.",
@@ -67,6 +71,7 @@ pub fn routes(routes: &mut Routes) {
         .header("Boxoffice-Revision", true);
     routes
         .post("/webhook/{id}/rotate", COORDINATOR, EVENTS, rotate)
+        .step_up(StepUp::Always)
         .summary("rotateWebhook", "Rotate the secret of a webhook")
         .description(
             "For one day, messages are also signed with the previous secret. The new secret is \
@@ -260,6 +265,13 @@ struct WebhookBody {
     types: Option<Vec<String>>,
     #[schemars(with = "Option<Text<EventId>>")]
     event: Option<String>,
+}
+
+fn only_pauses(request: Inspected<'_>) -> BoxFuture<'_, HttpResult<bool>> {
+    Box::pin(async move {
+        let body = json::parse::<WebhookPatchBody>(request.body)?;
+        Ok(matches!(body, WebhookPatchBody { url: None, types: None, active: Some(false) }))
+    })
 }
 
 /// Body of `PATCH /webhook/{id}`.

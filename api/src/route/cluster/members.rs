@@ -18,6 +18,7 @@ use crate::backend::{
 };
 use crate::endpoint::extract::{AnonymousWrite, Json, Path, PathParam, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::step_up::StepUp;
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{LinkExpired, NotFound, NotReady, WrongState};
@@ -41,6 +42,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[NotReady]);
     routes
         .post("/cluster/member", ADMIN, NO_SCOPE, invite)
+        .step_up(StepUp::Always)
         .summary("inviteMember", "Invite a node")
         .description(
             "Assigns a node number, which is never reused, and creates a token that works once. \
@@ -59,7 +61,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
     routes
         .post("/cluster/join", PUBLIC, NO_SCOPE, join)
-        .login_limits()
+        .charges(&[])
         .summary("joinCluster", "Join the cluster as a node")
         .description("Used by `boxoffice cluster join`. Requires the token of an invitation.")
         .request(json!({"node": 4, "level": 1, "token": "from-the-invitation"}))

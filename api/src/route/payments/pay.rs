@@ -1,27 +1,21 @@
 //! Paying a hold, and the payment provider: its name for checkout pages, and the webhook that it
 //! calls.
 
-use std::time::{Duration, Instant};
-
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use boxoffice_cluster_config::payment::ProviderKind;
-use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::limits::{PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 use boxoffice_ledger::model::orders::Tender;
-use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::states::HoldState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::charges::OnlinePayment;
 use super::orders::{InPersonTenders, OrderOut};
-use crate::backend::Failure;
-use crate::backend::{
-    BackendResult, Context, Freshness, InPersonSale, Payment, Person, WriteContext, Written,
-};
+use crate::backend::{Context, Failure, InPersonSale, Payment, Person, WriteContext};
 use crate::endpoint::extract::{Json, Path, RawBody};
+use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, NoContent, OneOf};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BOOK, Charge, GUEST, NO_SCOPE, PUBLIC, Routes};
@@ -34,21 +28,18 @@ use crate::http::error::{Code, HttpProblem};
 use crate::http::json::Named;
 use crate::http::refusal::from_failure;
 use crate::layout::PriceList;
-use crate::limits::declines::PaymentResult;
 use crate::route::booking::hold::HoldOut;
 use crate::state::App;
 
 /// The header with the provider's signature over the raw body.
 const SIGNATURE: &str = "stripe-signature";
 
-const BANK_POLL_INTERVAL: Duration = Duration::from_secs(1);
-
 pub fn routes(routes: &mut Routes) {
     let message: SchemaOf =
         |_| json!({"type": "object", "description": "An event object of the provider's API."});
     routes
         .post("/event/{id}/hold/{hold}/pay", GUEST, BOOK, pay)
-        .charges_in_handler(&[Charge::Payment, Charge::Decline])
+        .charges_in_handler(&[Charge::Payment, Charge::Decline, Charge::Email])
         .summary("payHold", "Pay a hold")
         .description(
             "If the total is zero, no payment method is needed. If the buyer must confirm the \
@@ -104,6 +95,7 @@ pub fn routes(routes: &mut Routes) {
 async fn pay(
     State(app): State<App>,
     write: WriteContext,
+    payer: Payer,
     Path((event, hold)): Path<(EventId, HoldId)>,
     Json(body): Json<PayBody>,
 ) -> HttpResult<OneOf<OrderOut, HoldOut<'static>>> {
@@ -111,7 +103,8 @@ async fn pay(
     let paid = match body.in_person_sale()? {
         Some(sale) => app.backend.sell_in_person(write, event, hold, sale).await,
         None => {
-            pay_online(&app, write, event, hold, body.payment_method.unwrap_or_default()).await?
+            let payment = OnlinePayment { app: app.clone(), payer, write, event, hold };
+            payment.pay(body.payment_method.unwrap_or_default()).await?
         }
     };
     let done = paid.map_err(|failure| not_paid(&app, failure, price_list.as_deref()))?;
@@ -128,77 +121,6 @@ async fn pay(
             Ok(OneOf::Second(response.location(format!("/event/{event}/hold/{}", view.hold.hold))))
         }
     }
-}
-
-/// Pays within the allowances for payments and declines. The outer error is theirs.
-async fn pay_online(
-    app: &App,
-    write: WriteContext,
-    event: EventId,
-    hold: HoldId,
-    method: String,
-) -> HttpResult<BackendResult<Written<Payment>>> {
-    let is_charged = !method.is_empty() && write.caller.role <= Role::Customer;
-    let Some(from) = write.cx.from.filter(|from| is_charged && !app.limits.trusts(*from)) else {
-        return Ok(app.backend.pay(write, event, hold, method).await);
-    };
-    let mut attempt = app.limits.declines.admit(from).await?;
-    app.limits
-        .charge(&[Charge::Payment], from)
-        .inspect_err(|_| attempt.result = PaymentResult::Neither)?;
-    let paid = app.backend.pay(write, event, hold, method).await;
-    if matches!(paid, Ok(Written { replayed: false, .. }) | Err(Failure::Declined { .. })) {
-        // A new attempt has begun, so the one before has failed.
-        app.limits.declines.settle(hold, PaymentResult::Declined);
-    }
-    attempt.result = match &paid {
-        Err(Failure::Declined { .. } | Failure::Rejected(Rejection::CardLimit { .. }, _)) => {
-            PaymentResult::Declined
-        }
-        // The provider does not know the payment method.
-        Err(Failure::Invalid(_)) => PaymentResult::Declined,
-        Ok(Written { value: Payment::Confirmed(order), replayed: false, .. })
-            if order.total > 0 =>
-        {
-            PaymentResult::Paid
-        }
-        Ok(Written { value: Payment::Pending(_), replayed: false, .. }) => {
-            app.limits.declines.add_pending(hold, from);
-            tokio::spawn(count_when_decided(app.clone(), write, event, hold));
-            PaymentResult::Neither
-        }
-        Err(Failure::ProviderError | Failure::Unknown) => PaymentResult::Neither,
-        _ => {
-            app.limits.give_back(&[Charge::Payment], from);
-            PaymentResult::Neither
-        }
-    };
-    Ok(paid)
-}
-
-/// Watches this node's replica while the buyer is at the bank. Where most cards need that, most
-/// orders are paid after their request.
-async fn count_when_decided(app: App, write: WriteContext, event: EventId, hold: HoldId) {
-    let result = loop {
-        tokio::time::sleep(BANK_POLL_INTERVAL).await;
-        let cx = Context {
-            deadline: Instant::now() + BANK_POLL_INTERVAL,
-            freshness: Freshness::Local,
-            ..write.cx
-        };
-        match app
-            .backend
-            .get_hold(cx, write.caller, event, hold)
-            .await
-            .map(|found| found.value.hold.state)
-        {
-            Ok(HoldState::Paying) => {}
-            Ok(HoldState::Converted) => break PaymentResult::Paid,
-            Ok(_) => break PaymentResult::Declined,
-            Err(_) => break PaymentResult::Neither,
-        }
-    };
-    app.limits.declines.settle(hold, result);
 }
 
 /// The problem for a failed payment. A declined one shows the hold, which can be paid in another

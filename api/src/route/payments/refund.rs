@@ -12,6 +12,7 @@ use serde_json::json;
 
 use crate::backend::{Caller, OrderOptions, RefundInput, RefundView, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path, Query};
+use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{BOOK, GUEST, Routes, TICKETS};
 use crate::http::check::Check;
@@ -21,6 +22,9 @@ use crate::state::{App, AppState};
 
 /// Most tickets in one refund.
 pub const REFUND_TICKETS_MAX: usize = 50;
+
+/// About as many tickets as take the bytes of a guest.
+const TICKETS_PER_RECORD: usize = 5;
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -111,6 +115,7 @@ pub fn tickets_of(
 async fn refund_order(
     State(app): State<App>,
     write: WriteContext,
+    payer: Payer,
     Path(order): Path<OrderId>,
     Json(body): Json<RefundBody>,
 ) -> JsonResult<RefundView> {
@@ -148,6 +153,7 @@ async fn refund_order(
     refund(
         &app,
         write,
+        payer,
         order,
         RefundInput { tickets, amount, currency, reason, block, paid_elsewhere, write_off },
     )
@@ -157,6 +163,7 @@ async fn refund_order(
 async fn refund_ticket(
     State(app): State<App>,
     write: WriteContext,
+    payer: Payer,
     Path(ticket): Path<TicketId>,
     Json(body): Json<TicketRefundBody>,
 ) -> JsonResult<RefundView> {
@@ -170,6 +177,7 @@ async fn refund_ticket(
     refund(
         &app,
         write,
+        payer,
         order_of(ticket).0,
         RefundInput { tickets: vec![ticket], reason, ..RefundInput::default() },
     )
@@ -179,10 +187,15 @@ async fn refund_ticket(
 async fn refund(
     app: &AppState,
     write: WriteContext,
+    payer: Payer,
     order: OrderId,
     input: RefundInput,
 ) -> JsonResult<RefundView> {
     let done = app.backend.refund(write, order, input).await?;
+    // Free tickets that come back can be ordered again, and each order is kept.
+    if done.value.amount.amount == 0 && !done.replayed {
+        payer.debit_records(app, 1 + done.value.tickets.len() / TICKETS_PER_RECORD);
+    }
     Ok(JsonResponse::from(done).status(StatusCode::CREATED))
 }
 

@@ -16,7 +16,8 @@ use serde_json::json;
 
 use crate::auth::pass::{Pass, Subject, Work};
 use crate::backend::{Caller, Context, Failure, MailClaim};
-use crate::endpoint::extract::{ClientAddress, Json, Path};
+use crate::endpoint::extract::{Json, Path};
+use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, OneOf};
 use crate::endpoint::{BOOK, Charge, Describe, OPTIONAL, Routes};
 use crate::http::check::{Check, mailbox};
@@ -54,11 +55,11 @@ async fn create(
     State(app): State<App>,
     cx: Context,
     caller: Option<Caller>,
-    ClientAddress(from): ClientAddress,
+    payer: Payer,
     Path(event): Path<EventId>,
     Json(body): Json<QueuePassBody>,
 ) -> HttpResult<OneOf<QueuePassOut, QueueCodeOut>> {
-    Ok(match prove(&app, cx, caller, from, event, &body).await? {
+    Ok(match prove(&app, cx, caller, payer, event, &body).await? {
         Some((person, pass)) => OneOf::First(JsonResponse::new(QueuePassOut::new(
             app.passes.issue(event, pass),
             person,
@@ -77,13 +78,13 @@ pub async fn prove(
     app: &AppState,
     cx: Context,
     caller: Option<Caller>,
-    from: IpAddr,
+    payer: Payer,
     event: EventId,
     body: &QueuePassBody,
 ) -> HttpResult<Option<(PersonId, Pass)>> {
     let terms = app.backend.queue_terms(cx, event).await?;
     let pass = match proof_of(body)? {
-        Identity::Mail => prove_by_mail(app, from, event, &terms, body)?.map(Pass::Email),
+        Identity::Mail => prove_by_mail(app, payer, event, &terms, body).await?.map(Pass::Email),
         Identity::Account => {
             Some(Pass::Account(prove_by_account(app, cx, caller, event, &terms).await?))
         }
@@ -128,9 +129,9 @@ fn check_accepted(terms: &QueueTerms, identity: Identity, pointer: &'static str)
 }
 
 /// The person whose e-mail address the body has. `None` if the code for it was mailed.
-fn prove_by_mail(
+async fn prove_by_mail(
     app: &AppState,
-    from: IpAddr,
+    payer: Payer,
     event: EventId,
     terms: &QueueTerms,
     body: &QueuePassBody,
@@ -144,6 +145,7 @@ fn prove_by_mail(
         let person = app.passes.person(event, Subject::Email(&email));
         let is_right = app.passes.is_code(event, &email, code);
         return if is_right {
+            app.limits.proofs.opened(&email, &event.to_string());
             Ok(Some(person))
         } else {
             Err(HttpProblem::field("/code", "wrong_code", "must be the code from the e-mail"))
@@ -152,19 +154,29 @@ fn prove_by_mail(
     check_accepted(terms, Identity::Mail, "/email")?;
 
     // Requests that are refused during a backlog must not use up the limits.
-    let stranger = app.limits.stranger(from);
-    app.backend.check_mail_capacity(stranger)?;
-    app.limits.charge(&[Charge::Email], from)?;
-    app.limits.mail_for("queue", &email, from)?;
-
-    // If others have just requested codes for this address, the code in those e-mails is the same.
-    let content = format!("queue {event} {}", mailbox(&email));
-    if app.limits.mail(&content).is_ok() {
-        let claim = MailClaim::new("queue", &email, stranger).with_content(&content);
-        let code = app.passes.code(event, &email);
-        app.backend.mail_queue_code(event, email, code, Some(claim))?;
+    app.backend.check_mail_capacity(app.limits.stranger(payer.from))?;
+    let charged = payer.charge(app, &[Charge::Email]).await?;
+    let mailed = mail_code(app, payer.from, event, &email);
+    if matches!(mailed, Ok(true)) {
+        charged.keep();
+        app.limits.proofs.mailed(&email, payer.from);
+    } else {
+        charged.give_back();
     }
-    Ok(None)
+    mailed.map(|_| None)
+}
+
+/// Returns false if others have just requested codes for this mailbox. The code in those e-mails is
+/// the same.
+fn mail_code(app: &AppState, from: IpAddr, event: EventId, email: &str) -> HttpResult<bool> {
+    app.limits.mail_for("queue", email, from)?;
+    let content = format!("queue {event} {}", mailbox(email));
+    if app.limits.mail(&content).is_err() {
+        return Ok(false);
+    }
+    let claim = MailClaim::new("queue", email, app.limits.stranger(from)).with_content(&content);
+    app.backend.mail_queue_code(event, email.into(), app.passes.code(event, email), Some(claim))?;
+    Ok(true)
 }
 
 /// The owner of the caller's account.

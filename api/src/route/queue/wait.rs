@@ -2,7 +2,6 @@
 //! public state of the queue and computes the rest (`web/src/wait`). For browsers without scripts,
 //! the node computes it, a cookie has the pass, and the page reloads itself.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 
 use askama::Template;
@@ -23,7 +22,8 @@ use crate::args;
 use crate::auth::pass::Pass;
 use crate::backend::{Context, DrawView, PriceBounds, QueuePlace, QueueView, SaleStage};
 use crate::endpoint::authenticate::{cookie, cross_site};
-use crate::endpoint::extract::{ClientAddress, Path, RawBody, number};
+use crate::endpoint::extract::{Path, RawBody, number};
+use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, Charge, NO_SCOPE, PUBLIC, Routes};
@@ -199,7 +199,7 @@ async fn show_plain(
 async fn join(
     State(app): State<App>,
     cx: Context,
-    ClientAddress(from): ClientAddress,
+    payer: Payer,
     Path(event): Path<EventId>,
     request: HeaderMap,
     RawBody(body): RawBody,
@@ -220,7 +220,7 @@ async fn join(
         work: None,
         partner: None,
     };
-    let shown = match add(&app, cx, from, event, &proof).await {
+    let shown = match add(&app, cx, payer, event, &proof).await {
         Ok(Some(mut place)) => {
             let shown = plain_view(&app, cx, event, Some(&mut place)).await;
             let mut response = page_response(&app, cx, event, shown).await?;
@@ -250,11 +250,11 @@ struct Form {
 async fn add(
     app: &AppState,
     cx: Context,
-    from: IpAddr,
+    payer: Payer,
     event: EventId,
     proof: &QueuePassBody,
 ) -> HttpResult<Option<CookiePlace>> {
-    let Some((person, pass)) = prove(app, cx, None, from, event, proof).await? else {
+    let Some((person, pass)) = prove(app, cx, None, payer, event, proof).await? else {
         return Ok(None);
     };
     let incarnation = app.backend.queue(cx, event).await?.value.incarnation;

@@ -8,6 +8,7 @@ use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX};
 use boxoffice_ledger::seats::DeadCode;
 use boxoffice_ledger::time::Millis;
+use futures::future::BoxFuture;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -18,11 +19,12 @@ use crate::backend::{Caller, Context, GateInput, GateView, TicketKey, WriteConte
 use crate::bugs;
 use crate::endpoint::extract::{Json, Path, PathParam};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::step_up::{Inspected, StepUp};
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
 use crate::http::headers;
-use crate::http::json::{Rfc3339, Text};
+use crate::http::json::{self, Rfc3339, Text};
 use crate::route::catalog::event_terms::{EntryTermsOut, TicketTypeOut};
 use crate::state::App;
 
@@ -38,6 +40,7 @@ pub fn routes(routes: &mut Routes) {
         .etag();
     routes
         .post("/event/{id}/gate", COORDINATOR, EVENTS, set)
+        .step_up(StepUp::Unless(adds_nobody))
         .summary("setGate", "Create or update a gate")
         .description(
             "Accounts with the role `gate` can scan only at the gates that list them. Sellers and \
@@ -49,6 +52,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState]);
     routes
         .post("/event/{id}/gate/{name}/token", COORDINATOR, EVENTS, create_token)
+        .step_up(StepUp::Always)
         .summary("createGateToken", "Let a steward without an account scan at a gate")
         .description(
             "Creates or opens the gate, and registers a new user id there. The token can do \
@@ -105,6 +109,19 @@ async fn set(
     };
     check.done()?;
     Ok(NoContent::written(&app.backend.set_gate(write, event, gate).await?))
+}
+
+fn adds_nobody(request: Inspected<'_>) -> BoxFuture<'_, HttpResult<bool>> {
+    Box::pin(async move {
+        let Inspected { app, cx, caller, id, body } = request;
+        let GateBody { name, users } = json::parse(body)?;
+        let Ok(event) = id.parse::<EventId>() else { return Ok(false) };
+        let name = Check::default().line("/name", &name, GATE_CHARS_MAX);
+        let gates = app.backend.scan_report(cx, caller, event, 0, 0).await?.value.gates;
+        let gate = gates.iter().find(|gate| *gate.name == *name);
+        let is_listed = |user: UserId| gate.is_some_and(|gate| gate.users.contains(&user));
+        Ok(users.iter().flatten().all(|user| UserId::parse(user).is_ok_and(is_listed)))
+    })
 }
 
 /// The name of a gate in a path.

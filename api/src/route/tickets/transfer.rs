@@ -77,6 +77,9 @@ async fn offer(
     // another e-mail.
     let notify = app.limits.mail_for("offer", &to, from).is_ok();
     let done = app.backend.offer_ticket(write, ticket, to, notify).await?;
+    if !done.replayed {
+        app.limits.proofs.mailed(&done.value.to, from);
+    }
     Ok(JsonResponse::written(&done, TransferOut::new(&done.value, done.revision))
         .created(format!("/user/ticket/{ticket}")))
 }

@@ -216,3 +216,32 @@ async fn guessing_codes_is_slow() {
     );
     assert_eq!(app.user("POST", &path("/hold"), r#"{"seats":[2]}"#).await.status, 201);
 }
+
+#[tokio::test]
+async fn only_a_wrong_code_is_a_guess_and_a_link_never_waits() {
+    let app = TestApp::new();
+    let members = r#"{"members":["ada"]}"#;
+    let shared =
+        app.as_role(Role::Coordinator, "POST", &path("/promo/SUMMER/links"), members).await;
+    assert_eq!(shared.code(), "wrong_state");
+    let links = app.as_role(Role::Coordinator, "POST", &path("/promo/club/links"), members).await;
+    let link = links.json["data"][0]["link"].as_str().unwrap();
+    let member = format!("boxoffice-member: {}", link.split_once("#code=CLUB&member=").unwrap().1);
+    let read = async |code: &str, headers: &[&str]| {
+        app.send("GET", &path(&format!("/code/{code}")), headers, "").await
+    };
+
+    assert_eq!(read("CLUB?in_person=true", &[]).await.status, 403);
+    for _ in 0..10 {
+        let right = read("summer", &[]).await;
+        assert_eq!(right.json["amount"]["amount"], 300);
+        assert_eq!(right.header("cache-control"), "private, no-store");
+        assert_eq!(read("GONE", &[]).await.json["reason"], "used_up");
+        assert_eq!(read("WINTER", &[]).await.json["reason"], "unknown");
+    }
+    for code in ["SUMMER", "GONE", "WINTER", "!"] {
+        assert_eq!(read(code, &[]).await.status, 429, "{code}");
+    }
+    assert_eq!(read("club", &[&member]).await.status, 200);
+    assert_eq!(read("club", &[&member[..member.len() - 2]]).await.json["reason"], "link_invalid");
+}

@@ -378,7 +378,13 @@ fn paid_order(id: OrderId, user: UserId) -> Order {
         void: false,
         ticket_type: None,
     };
-    let promo = Applied { code: "SUMMER".into(), discount: 300, allocation: None, tickets: 1 };
+    let promo = Applied {
+        code: "SUMMER".into(),
+        discount: 300,
+        allocation: None,
+        tickets: 1,
+        person: None,
+    };
     Order {
         id,
         hold: HoldId(5),
@@ -517,6 +523,10 @@ impl Transfers for Fake {
 impl Payments for Fake {
     fn payment_methods(&self, _: Currency) -> Vec<PaymentMethod> {
         vec![PaymentMethod::Card]
+    }
+
+    fn local_payment(&self, write: WriteContext, _: EventId, hold: HoldId) -> Option<LocalPayment> {
+        Some(LocalPayment { hold: self.the_hold(write.caller, hold).ok()?, attempt: None })
     }
 
     async fn pay(

@@ -48,4 +48,8 @@ impl Guests for Fake {
     async fn erase_guest(&self, _: Context, _: Caller, _: UserId) -> BackendResult<Written<()>> {
         self.stub()
     }
+
+    async fn is_earlier_customer(&self, _: Context, user: UserId) -> BackendResult<bool> {
+        Ok(self.inner.lock().earlier_customers.contains(&user))
+    }
 }

@@ -1,8 +1,8 @@
-//! The fake's promo codes: one with a discount of 3.00, and one that is used up.
+//! The fake's promo codes: one with a discount of 3.00, one that is used up, and a personal one.
 
 use boxoffice_ledger::model::promos::{Discount, PromoAction, PromoReason, PromoTerms};
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::seats::{AllocationView, Tally};
+use boxoffice_ledger::seats::{AllocationView, CodeUser, CodeView, Tally};
 use boxoffice_macros::async_trait;
 
 use super::*;
@@ -11,7 +11,7 @@ impl Fake {
     /// The discount of a code, in minor units.
     pub fn discount(&self, promo: Option<&str>) -> BackendResult<u64> {
         let reason = match promo {
-            None => return Ok(0),
+            None | Some("CLUB") => return Ok(0),
             Some("SUMMER") => return Ok(300),
             Some("GONE") => PromoReason::UsedUp,
             Some(_) => PromoReason::Unknown,
@@ -88,11 +88,25 @@ impl Promotions for Fake {
     ) -> BackendResult<Read<PromoView>> {
         self.enter("promo")?;
         self.known(event)?;
-        if code == "SUMMER" {
-            self.read(cx, self.the_promo(code, self.summer(), true))
-        } else {
-            Err(Failure::NotFound("code"))
-        }
+        let terms = match code {
+            "SUMMER" => self.summer(),
+            "CLUB" => PromoTerms { personal: Some(true), ..PromoTerms::default() },
+            _ => return Err(Failure::NotFound("code")),
+        };
+        self.read(cx, self.the_promo(code, terms, true))
+    }
+
+    async fn view_code(
+        &self,
+        cx: Context,
+        event: EventId,
+        code: &str,
+        _: CodeUser,
+    ) -> BackendResult<Read<CodeView>> {
+        self.enter("view_code")?;
+        self.known(event)?;
+        self.discount(Some(code))?;
+        self.read(cx, CodeView { terms: self.summer(), ..CodeView::default() })
     }
 
     async fn allocate(

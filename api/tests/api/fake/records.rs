@@ -72,7 +72,7 @@ impl Records for Fake {
     }
 
     async fn record_export(&self, _: Context, _: Caller, _: EventId, _: &str) -> BackendResult<()> {
-        self.stub()
+        self.enter("record_export")
     }
 
     async fn print_order(&self, _: WriteContext, _: OrderId) -> BackendResult<Vec<TicketView>> {

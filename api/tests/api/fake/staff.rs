@@ -55,6 +55,10 @@ impl SecondFactors for Fake {
         self.stub()
     }
 
+    async fn step_up(&self, _: Context, _: Caller, _: &str) -> BackendResult<Account> {
+        self.stub()
+    }
+
     async fn remove_totp(&self, _: WriteContext, _: UserId) -> BackendResult<Written<Account>> {
         self.stub()
     }

@@ -64,21 +64,37 @@ async fn all_devices_of_an_address_count_towards_its_limit() {
     assert_eq!(statuses, [201, 201, 201, 429]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn one_address_does_not_occupy_the_threads_that_hash_passwords() {
     let app = TestApp::new();
     let busy = app.fake.log_ins.write().await;
     let mut waiting: FuturesUnordered<_> =
-        (0..20).map(|_| app.send("POST", "/session", &[], RIGHT)).collect();
+        (0..16 + 256 + 4).map(|_| app.send("POST", "/session", &[], RIGHT)).collect();
     for _ in 0..4 {
         let refused = waiting.next().await.unwrap();
-        assert_eq!(
-            (refused.status.as_u16(), refused.code(), refused.header("retry-after")),
-            (503, "overloaded", "1")
-        );
+        assert_eq!((refused.code(), refused.header("retry-after")), ("rate_limited", "1"));
     }
     drop(busy);
-    assert_eq!(waiting.map(|reply| reply.status.as_u16()).collect::<Vec<_>>().await, [201; 16]);
+    let statuses = waiting.map(|reply| reply.status.as_u16()).collect::<Vec<_>>().await;
+    assert_eq!(statuses, [201; 16 + 256], "those at the threads, and those that waited");
+}
+
+#[tokio::test]
+async fn staff_have_a_bounded_limit_beyond_that_of_their_address() {
+    let app = TestApp::with(tight());
+    app.get("/event").await;
+    app.get("/event").await;
+    for (number, role, expected) in [
+        (1, Role::Guest, [429; 3]),
+        (2, Role::Customer, [429; 3]),
+        (3, Role::Gate, [200, 200, 429]),
+        (4, Role::Seller, [200, 200, 429]),
+    ] {
+        let token = format!("authorization: Bearer {}", app.token(role, number));
+        for status in expected {
+            assert_eq!(app.send("GET", "/event", &[&token], "").await.status, status, "{role:?}");
+        }
+    }
 }
 
 #[tokio::test]
@@ -137,7 +153,7 @@ async fn only_what_a_stranger_makes_us_store_is_charged() {
     }
     let refused = hold(Role::Guest, seat).await;
     assert_eq!(refused.status, 429);
-    assert_eq!(refused.header("ratelimit-policy"), "\"hold\";q=15;w=60");
+    assert_eq!(refused.header("ratelimit-policy"), "\"hold\";q=10;w=3600");
     assert_eq!(hold(Role::Seller, seat).await.status, 201);
 }
 

@@ -137,6 +137,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             }
         }
         _ => super::guests::parse(line, step)
+            .or_else(|| super::forgetting::parse(line))
             .or_else(|| super::erasure::parse(line, step))
             .unwrap_or_else(|| command(line, step)),
     }
@@ -200,7 +201,7 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
 
 pub(super) struct Bench {
     pub(super) ledger: AccountLedger,
-    at: u64,
+    pub(super) at: u64,
     step: u64,
 }
 

@@ -223,6 +223,7 @@ fn registered() -> AccountLedger {
         name,
         password_hash,
         role: Role::Customer,
+        may_be_forgotten: None,
     };
     ledger.apply(Timestamp(1), &command, &mut vec![]);
     let command = EmailCommand::Own { email: "ada@b".to_string() };
@@ -437,6 +438,20 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
         .collect();
     assert_eq!(emails, expected.map(|news| ("ada@b".to_string(), news)));
     ledger.check_invariants().unwrap();
+}
+
+#[test]
+fn a_new_key_is_reported_once_from_level_2_on() {
+    let create =
+        takeover().into_iter().find(|one| matches!(one, AccountCommand::Key { .. })).unwrap();
+    let notice = ("ada@b".to_string(), NoticeKind::KeyCreated(KeyId(5)));
+    for (level, expected) in [(1, vec![]), (2, vec![notice])] {
+        let mut ledger = registered();
+        for command in [&AccountCommand::Raise(crate::level::Level(level)), &create, &create] {
+            ledger.apply(Timestamp(9), command, &mut vec![]);
+        }
+        assert_eq!(emails(&ledger), expected);
+    }
 }
 
 #[test]

@@ -8,6 +8,7 @@ use crate::command::HoldBounds;
 use crate::cow::{CowKey, CowMap};
 use crate::ids::UserId;
 use crate::model::origin::{Origin, Standing};
+use crate::model::promos::Proof;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
 use crate::seats::records::UserCount;
@@ -57,13 +58,18 @@ impl EventSale {
         is_offer: bool,
     ) -> Option<Origin> {
         // Buyers on the waiting list do not have to come from the queue.
-        let standing =
-            match self.queue().filter(|_| !is_offer).and_then(|queue| queue.entry_of(user)) {
-                Some((_, entry)) if entry.is_proven => Standing::Proven,
-                Some(_) => Standing::Queued,
-                None if bounds.is_confirmed => Standing::Confirmed,
-                None => Standing::Guest,
-            };
+        let queue = self.queue().filter(|_| !is_offer);
+        let is_proven = match bounds.proof {
+            Some(Proof::Link(_)) => Some(true),
+            Some(Proof::Pass(_, identity)) => queue.map(|queue| queue.terms().is_strong(identity)),
+            None => queue.and_then(|queue| queue.entry_of(user)).map(|(_, entry)| entry.is_proven),
+        };
+        let standing = match is_proven {
+            Some(true) => Standing::Proven,
+            Some(false) => Standing::Queued,
+            None if bounds.is_confirmed => Standing::Confirmed,
+            None => Standing::Guest,
+        };
         Some(bounds.origin?.with(standing))
     }
 

@@ -12,6 +12,7 @@ use crate::model::orders::TicketPlace;
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::{ALLOCATIONS_MAX, AllocationIndex, PromoReason};
 use crate::outcome::{Rejection, SeatOutcome};
+use crate::seats::event::EventSale;
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::{Cell, Item};
 use crate::seats::transaction::Transaction;
@@ -19,6 +20,27 @@ use crate::states::SeatState;
 
 /// Areas, with a number of places of each.
 type AreaPlaces = [(AreaIndex, u32)];
+
+/// What is free in an allocation. Seat maps show it as not for sale.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FreePlaces {
+    /// Ascending.
+    pub seats: Vec<SeatIndex>,
+    /// The number of places in each area, ascending.
+    pub areas: Vec<(AreaIndex, u32)>,
+}
+
+impl EventSale {
+    /// Reads the seats of all allocations.
+    pub(crate) fn free_in_allocation(&self, number: AllocationIndex) -> Option<FreePlaces> {
+        let members = self.promos.members.sorted().into_iter().map(|(&seat, _)| SeatIndex(seat));
+        let is_free = |seat: &SeatIndex| self.cells.get(seat.0 as usize) == Some(kept_for(number));
+        Some(FreePlaces {
+            seats: members.filter(is_free).collect(),
+            areas: self.promos.allocations.get(usize::from(number.0))?.areas.clone(),
+        })
+    }
+}
 
 impl Transaction<'_> {
     /// Sets free seats and places aside, all or none. Seats that already belong to the allocation

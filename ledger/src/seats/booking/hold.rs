@@ -6,7 +6,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::best_available::{SeatQuery, best};
-use super::promo_codes::Usable;
+use super::code_access::{CodeUser, Usable};
+use super::promo_codes::refused;
 use super::promos::kept_for;
 use super::rules::{alternatives, orphans, without_companion};
 use super::typed_prices::inherit_types;
@@ -14,7 +15,7 @@ use crate::command::{Choice, HoldBounds};
 use crate::ids::{HoldId, UserId};
 use crate::model::orders::{Exchange, TicketPlace};
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
-use crate::model::promos::AllocationIndex;
+use crate::model::promos::{AllocationIndex, PromoReason};
 use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::records::{Cell, Extras, Hold, Item, Items, UserCount};
@@ -66,8 +67,13 @@ impl Transaction<'_> {
             self.check_lapses(self.sale.user_count(buyer.user))?;
         }
 
-        let usable: Option<Usable> =
-            promo.map(|code| self.find_usable_promo(code, buyer.user)).transpose()?;
+        let by = CodeUser { user: Some(buyer.user), proof: buyer.bounds.proof, is_in_person };
+        let usable = promo
+            .map(|code| self.sale.check_code(code, by, self.now.clock, self.level))
+            .transpose()?;
+        if usable.is_some_and(|usable| usable.needs_pass && usable.proof.is_none()) {
+            return Err(refused(PromoReason::PassRequired));
+        }
         let allocation = usable.and_then(|usable| usable.allocation);
         if is_early {
             if !usable.is_some_and(|usable| usable.is_presale) {
@@ -99,6 +105,7 @@ impl Transaction<'_> {
         usable: Option<Usable>,
     ) -> Result<SeatOutcome, Rejection> {
         let Buyer { hold: id, user, expect_total, bounds, is_offer, ref replaces } = *buyer;
+        let bounds = HoldBounds { proof: usable.and_then(|usable| usable.proof), ..bounds };
         let allocation = usable.and_then(|usable| usable.allocation);
         let items = self.quote(&seats, &areas);
         let has = self.sale.user_count(user);
@@ -109,7 +116,7 @@ impl Transaction<'_> {
                 .refusal("hold as many seats and places as the tickets that they replace"));
         }
         if !bounds.is_in_person {
-            self.check_user_limit(user, count)?;
+            self.check_room(self.sale.counted_seats(user, bounds.proof).count, count)?;
             self.check_unpaid_limit(&bounds, has, count)?;
             if let Some(full) = origin.and_then(|origin| self.sale.full_origin(origin, count)) {
                 return Err(Rejection::AddressLimit { limit: full.limit });
@@ -172,6 +179,9 @@ impl Transaction<'_> {
             areas.into_iter().for_each(|(area, count)| {
                 self.take_places(area, SeatState::Held, count, allocation)
             });
+        }
+        if let Some(proof) = bounds.proof {
+            self.set_proven(user, proof);
         }
         self.count_hold(user, promo.as_ref(), true);
         self.update_demand(id, true);
@@ -348,10 +358,7 @@ impl Transaction<'_> {
 
     /// Refuses seats beyond the limit. Those of all accounts of the same person count.
     pub(crate) fn check_user_limit(&self, user: UserId, count: u32) -> Result<(), Rejection> {
-        self.check_room(
-            self.sale.persons.total(user).unwrap_or_else(|| self.sale.user_count(user).total()),
-            count,
-        )
+        self.check_room(self.sale.counted_seats(user, None).count, count)
     }
 
     /// Refuses seats beyond the limit for a buyer who has so many.

@@ -1,29 +1,20 @@
-//! Promo codes: creating and changing them, checking them for a hold, and counting their uses.
+//! Promo codes: creating and changing them, their effect on a hold, and counting their uses.
 
 use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::code_access::Usable;
 use super::lifecycle::not_found;
 use super::promos::{Promo, Stage, Tally, hash_promo};
 use crate::command::HoldBounds;
 use crate::ids::{OrderId, UserId};
 use crate::model::change::Change;
-use crate::model::promos::{
-    AllocationIndex, Applied, CODES_MAX, PromoAction, PromoReason, PromoTerms,
-};
+use crate::model::promos::{Applied, CODES_MAX, PromoAction, PromoReason, PromoTerms, Proof};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::{Hold, Items};
 use crate::seats::transaction::Transaction;
-
-/// A code that can be used: its number, and the allocation that it opens.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Usable {
-    number: usize,
-    pub(crate) allocation: Option<AllocationIndex>,
-    pub(crate) is_presale: bool,
-}
 
 pub(crate) fn refused(reason: PromoReason) -> Rejection {
     Rejection::PromoRefused { reason }
@@ -113,27 +104,17 @@ impl Transaction<'_> {
             .zip(book.tallies.get(number))
             .ok_or_else(|| not_found("code"))?;
         if (promo.terms.discount, &promo.terms.allocation) != (new.discount, &new.allocation)
-            || promo.terms.presale != new.presale
+            || (promo.terms.presale, promo.terms.personal) != (new.presale, new.personal)
         {
             return Err(wrong(
                 "the discount and the allocation of a code cannot change: create another code",
             ));
         }
 
-        let by_user = book
-            .users
-            .sorted()
-            .into_iter()
-            .filter(|((code, _), _)| usize::from(*code) == number)
-            .map(|(_, uses)| *uses);
         let limits = [
             ("uses_max", new.uses_max.map(u64::from), u64::from(tally.uses())),
             ("tickets_max", new.tickets_max.map(u64::from), u64::from(tally.tickets)),
-            (
-                "per_user_max",
-                new.per_user_max.map(u64::from),
-                u64::from(by_user.max().unwrap_or(0)),
-            ),
+            ("per_user_max", new.per_user_max.map(u64::from), u64::from(book.most_uses(number))),
             ("budget", new.budget, tally.discount()),
         ];
         match limits.into_iter().find(|(_, most, used)| most.is_some_and(|most| most < *used)) {
@@ -142,32 +123,6 @@ impl Transaction<'_> {
             }
             None => Ok(()),
         }
-    }
-
-    /// Finds a code with which this user can make a hold. Refuses unknown, expired and used-up
-    /// codes.
-    pub(crate) fn find_usable_promo(&self, code: &str, user: UserId) -> Result<Usable, Rejection> {
-        let book = &self.sale.promos;
-        let unknown = || refused(PromoReason::Unknown);
-        let number = book.number(code).ok_or_else(unknown)?;
-        let promo = book.codes.get(number).ok_or_else(unknown)?;
-        let terms = &promo.terms;
-        if !promo.active || terms.from.is_some_and(|from| self.now.clock < from) {
-            return Err(unknown());
-        }
-        if terms.until.is_some_and(|until| until <= self.now.clock) {
-            return Err(refused(PromoReason::Expired));
-        }
-
-        let uses = book.tallies.get(number).map_or(0, Tally::uses);
-        let own = book.users.get(&(number as u16, user)).copied().unwrap_or(0);
-        if terms.uses_max.is_some_and(|most| uses >= most) {
-            return Err(refused(PromoReason::UsedUp));
-        }
-        if terms.per_user_max.is_some_and(|most| own >= most) {
-            return Err(refused(PromoReason::AlreadyUsed));
-        }
-        Ok(Usable { number, allocation: promo.allocation, is_presale: terms.is_presale() })
     }
 
     /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit
@@ -188,12 +143,11 @@ impl Transaction<'_> {
             discount => price.saturating_sub(bounds.rounded(price.saturating_sub(discount))),
         };
         let used = book.tallies.get(usable.number).copied().unwrap_or_default();
-        let budget_left =
-            promo.terms.budget.map_or(u64::MAX, |budget| budget.saturating_sub(used.discount()));
-        let tickets_left =
-            promo.terms.tickets_max.map_or(u32::MAX, |most| most.saturating_sub(used.tickets));
+        let budget_left = used.budget_left(&promo.terms).unwrap_or(u64::MAX);
+        let tickets_left = used.tickets_left(&promo.terms).unwrap_or(u32::MAX);
         let discount = discount_of(price).min(price.saturating_sub(total_min));
-        let opens_seats = usable.is_presale || usable.allocation.is_some();
+        let opens_seats =
+            usable.is_presale || usable.allocation.is_some() || usable.proof.is_some();
         if discount == 0 && total_min > 0 && !opens_seats {
             return Err(refused(PromoReason::NoDiscount));
         }
@@ -211,6 +165,7 @@ impl Transaction<'_> {
             discount,
             allocation: usable.allocation,
             tickets,
+            person: usable.proof.map(Proof::person),
         }))
     }
 

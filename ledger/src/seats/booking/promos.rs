@@ -7,6 +7,7 @@
 //!  members      the allocation of each seat that has one  }
 //!  tallies      uses and discounts, by holds and orders   } derived
 //!  users        uses by account                           }
+//!  persons      uses by person                            }
 //! ```
 //! A free seat of an allocation has the state `Blocked`, and the allocation as its owner. So
 //! counters, boards and seat maps do not show it as on sale.
@@ -14,10 +15,11 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::address_limits::tally;
 use crate::codec;
 use crate::cow::CowMap;
 use crate::digest::{Accumulator, RecordHasher};
-use crate::ids::{EventId, UserId};
+use crate::ids::{EventId, PersonId, UserId};
 use crate::model::orders::Order;
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::{AllocationIndex, Applied, PromoTerms};
@@ -44,6 +46,8 @@ pub(crate) struct PromoBook {
     pub(crate) tallies: Vec<Tally>,
     /// Uses by number of the code and account; never zero.
     pub(crate) users: CowMap<(u16, UserId), u32>,
+    /// The same by person, for uses with a proof.
+    pub(crate) persons: CowMap<(u16, PersonId), u32>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -110,6 +114,16 @@ impl Tally {
     pub fn discount(&self) -> u64 {
         self.reserved.saturating_add(self.spent)
     }
+
+    /// In minor units; `None` = no limit.
+    pub(crate) fn budget_left(&self, terms: &PromoTerms) -> Option<u64> {
+        terms.budget.map(|budget| budget.saturating_sub(self.discount()))
+    }
+
+    /// `None` = no limit.
+    pub(crate) fn tickets_left(&self, terms: &PromoTerms) -> Option<u32> {
+        terms.tickets_max.map(|most| most.saturating_sub(self.tickets))
+    }
 }
 
 /// The record of a free seat of an allocation.
@@ -163,12 +177,19 @@ impl PromoBook {
             };
         }
 
-        let key = (number as u16, user);
-        let uses = self.users.get_or_insert_with(key, || 0);
-        *uses = if more { uses.saturating_add(1) } else { uses.saturating_sub(1) };
-        if *uses == 0 {
-            self.users.remove(&key);
+        let change = if more { 1 } else { -1 };
+        tally(&mut self.users, (number as u16, user), change);
+        if let Some(person) = applied.person {
+            tally(&mut self.persons, (number as u16, person), change);
         }
+    }
+
+    /// The most uses of a code by one account or person.
+    pub(crate) fn most_uses(&self, number: usize) -> u32 {
+        let users = self.users.sorted().into_iter().map(|(key, uses)| (key.0, *uses));
+        let persons = self.persons.sorted().into_iter().map(|(key, uses)| (key.0, *uses));
+        let own = users.chain(persons).filter(|(code, _)| usize::from(*code) == number);
+        own.map(|(_, uses)| uses).max().unwrap_or(0)
     }
 }
 
@@ -248,6 +269,7 @@ impl EventSale {
         let mut book = core::mem::take(&mut self.promos);
         book.tallies = alloc::vec![Tally::default(); book.codes.len()];
         book.users = CowMap::default();
+        book.persons = CowMap::default();
         if !book.codes.is_empty() {
             for (_, hold) in self.holds.sorted() {
                 if let Some(applied) = hold.promo.as_ref().filter(|_| Hold::is_live(hold)) {

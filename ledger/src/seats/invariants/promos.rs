@@ -25,6 +25,10 @@ pub(super) fn check(sale: &EventSale) -> Check {
         fresh.promos.users.sorted() == sale.promos.users.sorted(),
         "the uses of codes by an account do not match"
     );
+    must!(
+        fresh.promos.persons.sorted() == sale.promos.persons.sorted(),
+        "the uses of codes by a person do not match"
+    );
     Ok(())
 }
 
@@ -65,6 +69,10 @@ fn check_codes(sale: &EventSale) -> Check {
             uses > 0 && most.is_none_or(|most| uses <= most),
             "user {user} used a code {uses} times"
         );
+    }
+    for (&(number, person), &uses) in book.persons.sorted() {
+        let most = book.codes.get(usize::from(number)).and_then(|promo| promo.terms.per_user_max);
+        must!(most.is_none_or(|most| uses <= most), "person {person} used a code {uses} times");
     }
     Ok(())
 }

@@ -99,3 +99,21 @@ fn the_reasons_of_a_buyer_are_erased_and_the_amounts_stay() {
     expected.order.refunds[0].reason = Arc::default();
     assert_eq!(ledger.order(EVENT, order_id(1)), Some(expected));
 }
+
+#[test]
+fn an_account_is_needed_from_its_hold_to_the_delivery_and_while_it_has_an_offer() {
+    let accounts = [(USER, String::new()), (UserId(2), ADDRESS.into())];
+    let needed = |ledger: &SeatLedger| ledger.needed_among(&accounts, ledger.at());
+    let mut ledger = SeatLedger::default();
+    for (step, command) in (1..=7).zip(scenario()) {
+        accept(&mut ledger, step, 1, [command]);
+        assert_eq!(needed(&ledger) == [USER], step >= 4, "after step {step}");
+    }
+
+    let to = ADDRESS.into();
+    let offer = TicketAction::Offer { ticket: ticket(0), user: USER, to, is_silent: false };
+    let ack = SeatCommand::OutboxAck { acks: vec![(9, u64::MAX)] };
+    accept(&mut ledger, 10, 1, [act(300, offer), ack]);
+    assert_eq!(needed(&ledger), [UserId(2)]);
+    assert_eq!(ledger.needed_among(&accounts, ledger.at().plus(OFFER_TTL)), []);
+}

@@ -29,6 +29,7 @@ fn promo_scenario() -> Vec<SeatCommand> {
         until: Some(Timestamp(1_790_000_000_000_000)),
         tickets_max: None,
         presale: None,
+        personal: None,
     };
     let fixed = PromoTerms { discount: Discount::Fixed(300), ..PromoTerms::default() };
     let opens = PromoTerms { allocation: Some("Fans".to_string()), ..PromoTerms::default() };
@@ -108,6 +109,7 @@ fn damage_to_codes_in_memory_is_noticed() {
         discount: 300,
         allocation: None,
         tickets: 0,
+        person: None,
     }));
     wound(|sale| sale.promos.tallies[0].used += 1);
     wound(|sale| sale.promos.tallies[1].reserved += 1);

@@ -66,6 +66,13 @@ fn waited(count: usize) -> SeatLedger {
 }
 
 #[test]
+fn buyers_who_wait_or_have_an_offer_are_not_forgotten() {
+    let ledger = waited(usize::MAX);
+    let accounts = [1, 2, 3].map(|number| (buyer(number), String::new()));
+    assert_eq!(ledger.needed_among(&accounts, ledger.at()), [buyer(1), buyer(2)]);
+}
+
+#[test]
 fn waiting_lists_survive_encoding() {
     let ledger = waited(usize::MAX);
     let entry = |number| ledger.event(EVENT).unwrap().waitlist_entry(buyer(number), ledger.now());

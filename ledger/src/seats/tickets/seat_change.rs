@@ -12,22 +12,13 @@ use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::AllocationIndex;
 use crate::model::tickets::SeatChange;
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
+use crate::seats::booking::allocation::FreePlaces;
 use crate::seats::booking::lifecycle::not_found;
-use crate::seats::booking::promos::kept_for;
 use crate::seats::event::EventSale;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::states::SeatState;
 use crate::time::{Now, Timestamp};
-
-/// What is free in an allocation. Seat maps show it as not for sale.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FreePlaces {
-    /// Ascending.
-    pub seats: Vec<SeatIndex>,
-    /// The number of places in each area, ascending.
-    pub areas: Vec<(AreaIndex, u32)>,
-}
 
 /// The old and the new place of one ticket.
 struct Reseating {
@@ -89,13 +80,7 @@ impl EventSale {
     /// Where tickets from an allocation can move; `None` = among the seats on sale. Reads the seats
     /// of all allocations.
     pub fn free_in_allocation_of(&self, tickets: &[TicketId]) -> Option<FreePlaces> {
-        let number = self.allocation_of(tickets)?;
-        let members = self.promos.members.sorted().into_iter().map(|(&seat, _)| SeatIndex(seat));
-        let is_free = |seat: &SeatIndex| self.cells.get(seat.0 as usize) == Some(kept_for(number));
-        Some(FreePlaces {
-            seats: members.filter(is_free).collect(),
-            areas: self.promos.allocations.get(usize::from(number.0))?.areas.clone(),
-        })
+        self.free_in_allocation(self.allocation_of(tickets)?)
     }
 
     /// The allocation to which a place of these tickets returns when it is freed.

@@ -62,7 +62,9 @@ fn check_terms(terms: &PromoTerms) -> Result<(), Rejection> {
         Discount::Fixed(amount) if amount == 0 || amount > PRICE_MAX => {
             return Err(malformed("/amount", format!("from 1 to {PRICE_MAX} minor units")));
         }
-        Discount::None if terms.allocation.is_none() && !terms.is_presale() => {
+        Discount::None
+            if terms.allocation.is_none() && !terms.is_presale() && !terms.is_personal() =>
+        {
             return Err(malformed("", "a code must give a discount, open an allocation, or both"));
         }
         Discount::None if terms.budget.is_some() => {

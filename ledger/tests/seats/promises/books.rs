@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use boxoffice_ledger::command::{PaymentCommand, RefundPolicy, SeatCommand};
-use boxoffice_ledger::ids::{HoldId, OrderId};
+use boxoffice_ledger::ids::{HoldId, OrderId, PersonId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, Movement, Order, Refund, order_of};
@@ -21,6 +21,8 @@ use crate::house::START;
 #[derive(Default)]
 pub struct Books {
     pub quotes: BTreeMap<HoldId, Quote>,
+    /// Whose link each hold had.
+    pub members: BTreeMap<HoldId, PersonId>,
     pub accounts: BTreeMap<OrderId, Account>,
     /// What the counter took less what it handed back, by date and day.
     pub till: BTreeMap<(Date, u64), i64>,
@@ -88,7 +90,8 @@ impl Books {
             }
         }
         match (step.command, step.outcome) {
-            (SeatCommand::Hold { .. }, Some(SeatOutcome::Hold(hold))) => {
+            (SeatCommand::Hold { bounds, .. }, Some(SeatOutcome::Hold(hold))) => {
+                self.members.extend(bounds.proof.map(|proof| (hold.hold, proof.person())));
                 self.record_hold(dates, step.date, hold)
             }
             (SeatCommand::SetTypes { .. }, Some(SeatOutcome::Hold(hold))) => {

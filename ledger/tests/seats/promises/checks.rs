@@ -1,5 +1,6 @@
 //! One module for each promise. `docs/guarantees.md` must list every exception that they make.
 
+mod codes;
 mod fees;
 mod limits;
 mod prices;
@@ -64,6 +65,7 @@ pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     seat_changes::check_step(step)?;
     shares::check_step(theatre, step)?;
     limits::check_step(theatre, step)?;
+    codes::check_step(step)?;
     reports::check_step(step)
 }
 

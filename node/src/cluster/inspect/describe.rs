@@ -337,6 +337,10 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
         AccountCommand::Erasure { user, command } => {
             nested("erasure", command, vec![("user", user.to_string())])
         }
+        AccountCommand::Forget { unneeded, needed, .. } => named(
+            command,
+            vec![("unneeded", unneeded.len().to_string()), ("needed", needed.len().to_string())],
+        ),
         AccountCommand::Rename { user, .. } => named(command, vec![("user", user.to_string())]),
         AccountCommand::Cluster(command) => nested("cluster", command, Vec::new()),
         AccountCommand::Denied { actor, what, times, .. } => named(
@@ -501,6 +505,7 @@ mod tests {
             name: "Ada".into(),
             password_hash: "$argon2id$secret".into(),
             role: Role::Customer,
+            may_be_forgotten: None,
         };
         assert_eq!(
             view::<AccountLedger>(GroupKind::Users, &register),

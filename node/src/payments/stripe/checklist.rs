@@ -76,6 +76,7 @@ pub async fn run(
         key: key.into(),
         webhook_secrets: Vec::new(),
         return_url: "https://example.com/tickets".into(),
+        request_three_d_secure: false,
         // Clusters ignore the payments and webhooks of another name.
         cluster: format!("check-stripe-{:x}", entropy()),
         pacer: Arc::default(),

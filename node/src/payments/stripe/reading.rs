@@ -1,5 +1,6 @@
 //! Interprets the provider's objects.
 
+use boxoffice_api::backend::PaymentResult;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_URL_BYTES_MAX};
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport, Tender, failure};
@@ -23,6 +24,15 @@ const BUYERS_ERRORS: [&str; 5] = [
 
 /// Errors that are ours even if their type is `card_error`.
 const OUR_ERRORS: [&str; 3] = ["account_invalid", "test_mode_live_card", "testmode_charges_only"];
+
+/// Errors about the token that the client sent.
+const METHOD_ERRORS: [&str; 5] = [
+    "payment_intent_incompatible_payment_method",
+    "payment_method_invalid_parameter",
+    "payment_method_unexpected_state",
+    "payment_method_unsupported_type",
+    "resource_missing",
+];
 
 /// Longest id of the provider, in bytes.
 const REFERENCE_MAX: usize = 255;
@@ -115,18 +125,32 @@ pub fn failure_code(error: &Value) -> String {
     let general = error["code"].as_str().unwrap_or_default();
     if OUR_ERRORS.contains(&code.as_str()) {
         failure::PROVIDER_ERROR.into()
+    } else if code == "generic_decline"
+        && PaymentResult::of_failure(general) == PaymentResult::Failed
+    {
+        // That decline code would hide that the buyer turned back.
+        short(general)
     } else if error["type"] == "card_error"
         || error["decline_code"].is_string()
         || BUYERS_ERRORS.contains(&general)
     {
         code
-    } else if matches!(error["param"].as_str(), Some("payment_method" | "confirmation_token"))
-        || matches!(general, "resource_missing" | "payment_intent_incompatible_payment_method")
-    {
+    } else if is_about_method(error) {
         failure::UNKNOWN_METHOD.into()
     } else {
         failure::PROVIDER_ERROR.into()
     }
+}
+
+/// Anyone can cause such an error, so it must not count as one of our account. For a token that is
+/// spent or does not fit the intent, Stripe may send neither a code nor a parameter.
+fn is_about_method(error: &Value) -> bool {
+    let text = |name: &str| error[name].as_str().unwrap_or_default();
+    matches!(text("param"), "payment_method" | "confirmation_token")
+        || METHOD_ERRORS.contains(&text("code"))
+        || ["PaymentMethod", "ConfirmationToken", "Stripe Elements"]
+            .into_iter()
+            .any(|name| text("message").contains(name))
 }
 
 /// An intent as a payment; `None` if it is not from this cluster. An unknown status counts as in

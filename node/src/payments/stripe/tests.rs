@@ -1,6 +1,7 @@
 //! How responses are interpreted. `tests/it` tests the adapter against a sandbox provider over
 //! sockets.
 
+use boxoffice_api::backend::PaymentResult;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::model::orders::{DisputeState, failure};
 use boxoffice_ledger::states::RefundState;
@@ -122,6 +123,29 @@ fn only_errors_of_the_buyer_are_declines() {
         (error("invalid_request_error", "resource_missing"), failure::UNKNOWN_METHOD),
     ] {
         assert_eq!(failure_code(&error), code, "{error}");
+    }
+}
+
+#[test]
+fn only_a_refusal_of_the_bank_or_an_unknown_method_counts_against_the_buyer() {
+    use PaymentResult::{Declined, Failed};
+    let card = |code: &str, reason: &str| json!({"code": code, "decline_code": reason});
+    for (error, result) in [
+        (card("card_declined", "generic_decline"), Declined),
+        (card("card_declined", "a_reason_of_tomorrow"), Declined),
+        (card("payment_method_provider_decline", "generic_decline"), Declined),
+        (json!({"code": "payment_method_unexpected_state"}), Declined),
+        (json!({"message": "The provided PaymentMethod was previously used."}), Declined),
+        (card("payment_method_customer_decline", "generic_decline"), Failed),
+        (card("card_declined", "issuer_not_available"), Failed),
+        (card("processing_error", "processing_error"), Failed),
+        (json!({"code": "payment_intent_authentication_failure"}), Failed),
+        (json!({"type": "api_error"}), Failed),
+    ] {
+        assert_eq!(PaymentResult::of_failure(&failure_code(&error)), result, "{error}");
+    }
+    for code in [failure::CANCELLED, failure::CARD_LIMIT, failure::TIMED_OUT] {
+        assert_eq!(PaymentResult::of_failure(code), Failed);
     }
 }
 

@@ -250,7 +250,11 @@ impl Wire {
                 };
                 return classify(status, replayed, body).inspect_err(warn);
             }
-            self.pacer.back_off(&endpoint);
+            // A lock concerns one object. A stranger who sends one payment method many times at
+            // once must not slow down all payments.
+            if body["error"]["code"] != "lock_timeout" {
+                self.pacer.back_off(&endpoint);
+            }
         }
         Ok(ApiResponse::RateLimited)
     }

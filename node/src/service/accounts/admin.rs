@@ -138,7 +138,6 @@ impl Service {
             CatalogCommand::RotateKey { request, overlap },
         ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
-        // The caller's next request must see the rotation.
         let epoch = self.wait_for_stored(cx, &applied).await?;
         Ok(applied.written(
             u32::try_from(epoch).map_err(|_overflow| bugs::unknown("an epoch is too large"))?,

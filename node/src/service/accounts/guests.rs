@@ -1,7 +1,7 @@
 //! Guests: their accounts, the links that are mailed to them, and what these links do.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Guests, OpenedSession, Visitor, Written,
+    BackendResult, Caller, Context, Failure, Freshness, Guests, OpenedSession, Visitor, Written,
     unproved_session,
 };
 use boxoffice_ledger::accounts::Account;
@@ -24,7 +24,7 @@ use crate::texts::args;
 /// Maximum number of a guest's orders in one e-mail.
 const ORDERS_MAX: usize = 100;
 
-/// Maximum number of guests with the same address who are mailed at once, newest first. Each
+/// Maximum number of guests with the same address whose links are mailed, newest first. Each
 /// purchase without a session creates another guest.
 const GUESTS_MAX: usize = 10;
 
@@ -74,6 +74,7 @@ impl Guests for Service {
         // checks the link.
         if !is_retry {
             let guest = self.guest_of_link(cx, token).await?;
+            self.credit_opened(&guest.email, token);
             self.free_if_stale(cx, &guest.email).await?;
         }
         let command = GuestCommand::Claim { request, token: self.credentials.hash(token), hash };
@@ -99,21 +100,42 @@ impl Guests for Service {
         }
         self.erase_guest_on_request(cx, &guest, Some(admin)).await
     }
+
+    async fn is_earlier_customer(&self, cx: Context, user: UserId) -> BackendResult<bool> {
+        let cx = Context { freshness: Freshness::Local, ..cx };
+        Ok(self.ask_user(cx, user).paid_earlier(user).await?.value)
+    }
 }
 
 impl Service {
-    /// Queues an e-mail with the link to their tickets for each guest with this address.
-    pub async fn notify_guests_at(&self, cx: Context, email: &str) -> BackendResult<()> {
-        let group = self.user_slot_group(new_id::slot_of_email(email));
-        for guest in self.ask(cx, group).guests_at(email.into(), GUESTS_MAX).await?.value {
-            self.write_account(
-                cx,
-                guest.id,
-                &AccountCommand::MailTickets { user: guest.id, order: None },
-            )
-            .await?;
+    /// The e-mail for somebody who lost their password or tickets. The request is charged for one
+    /// e-mail, so that has all links of the address. Without an account, it is queued as a notice
+    /// to the newest guest, and this returns `None`.
+    pub async fn recovery_email(&self, cx: Context, email: &str) -> BackendResult<Option<Email>> {
+        let guests = self.newest_guests(cx, email).await?;
+        if let Some(mut reset) = self.reset_email(cx, email).await? {
+            reset.text += &self.guest_links(cx, "guest-links", &guests).await?;
+            return Ok(Some(reset));
         }
-        Ok(())
+        if let Some(guest) = guests.first() {
+            let command = AccountCommand::MailTickets { user: guest.id, order: None };
+            self.write_account(cx, guest.id, &command).await?;
+        }
+        Ok(None)
+    }
+
+    /// The e-mail for the notice that [`Self::recovery_email`] queues.
+    pub async fn guest_recovery_email(&self, cx: Context, guest: &Account) -> BackendResult<Email> {
+        let mut others = self.newest_guests(cx, &guest.email).await?;
+        others.retain(|other| other.id != guest.id);
+        let mut email = self.guest_email(cx, guest, "guest-asked").await?;
+        email.text += &self.guest_links(cx, "earlier-guest-links", &others).await?;
+        Ok(email)
+    }
+
+    async fn newest_guests(&self, cx: Context, email: &str) -> BackendResult<Vec<Account>> {
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        Ok(self.ask(cx, group).guests_at(email.into(), GUESTS_MAX).await?.value)
     }
 
     /// The command that creates a guest. It has their link, so that the e-mail about an order needs
@@ -157,8 +179,7 @@ impl Service {
     pub async fn guest_link(&self, cx: Context, guest: &Account) -> BackendResult<String> {
         let token = self.guest_token(guest.id, guest.version);
         let hash = self.credentials.hash(&token);
-        let at = self.account_ledger(self.user_group(guest.id))?.read().at();
-        if !guest.is_guest_link(hash, at.plus(RENEW_BEFORE)) {
+        if !guest.is_guest_link(hash, self.clock().plus(RENEW_BEFORE)) {
             self.guest_write(cx, guest.id, GuestCommand::Ask { token: hash }).await?;
         }
         Ok(format!("{}/#/guest/{token}", self.base_url))
@@ -181,12 +202,22 @@ impl Service {
             });
             holders.take(GUESTS_MAX).cloned().collect()
         };
+        self.guest_links(cx, "other-guest-links", &guests).await
+    }
+
+    /// A paragraph that starts with the text `title`; empty without guests.
+    async fn guest_links(
+        &self,
+        cx: Context,
+        title: &str,
+        guests: &[Account],
+    ) -> BackendResult<String> {
         if guests.is_empty() {
             return Ok(String::new());
         }
 
-        let mut text = format!("\n{}\n", self.texts.get("other-guest-links"));
-        for guest in &guests {
+        let mut text = format!("\n{}\n", self.texts.get(title));
+        for guest in guests {
             text += &format!("\n{}\n", self.guest_link(cx, guest).await?);
         }
         Ok(text)

@@ -120,18 +120,9 @@ impl Identity for Service {
     }
 
     fn request_password_reset(&self, email: String, from: Option<IpAddr>) {
-        let links = [
-            ("tickets", LinkRequest::Tickets(email.clone())),
-            ("reset", LinkRequest::Password(email.clone())),
-        ];
-        for (purpose, link) in links {
-            let claim = MailClaim::new(purpose, &email, from);
-            if self
-                .mail_soon(link, Some(claim.with_content(&format!("{purpose} {email}"))))
-                .is_err()
-            {
-                tracing::warn!("too many links waiting to be mailed, one dropped");
-            }
+        let claim = MailClaim::new("reset", &email, from).with_content(&format!("reset {email}"));
+        if self.mail_soon(LinkRequest::Password(email), Some(claim)).is_err() {
+            tracing::warn!("too many links waiting to be mailed, one dropped");
         }
     }
 

@@ -50,7 +50,10 @@ impl Service {
         let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
         let hash = self.hash_new_password(&account, new).await?;
         let command = PasswordCommand::Reset { request, token: self.credentials.hash(token), hash };
-        self.recover_account(cx, &account, &AccountCommand::Password { user, command }).await
+        let done =
+            self.recover_account(cx, &account, &AccountCommand::Password { user, command }).await?;
+        self.credit_opened(&account.email, token);
+        Ok(done)
     }
 
     /// Writes a command with which a mailed link sets the password and ends all access. Returns the
@@ -80,7 +83,7 @@ impl Service {
     }
 
     /// The e-mail with a link to set a password; `None` if there is no account with this address.
-    pub(in crate::service) async fn reset_email(
+    pub(super) async fn reset_email(
         &self,
         cx: Context,
         email: &str,

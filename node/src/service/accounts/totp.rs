@@ -29,14 +29,7 @@ impl SecondFactors for Service {
         let generator = self.generator(&account, self.enrolment(cx, &account)?.1)?;
         if let Some(old) = account.totp {
             let code = code.ok_or(Failure::SecondFactorRequired)?;
-            let step = self.check_code(cx, &account, old.seed, &code).await?;
-            let command = AccountCommand::Access {
-                user: account.id,
-                command: AccessCommand::UseTotp { step },
-            };
-            if self.write_account(cx, account.id, &command).await?.outcome != AccountOutcome::Done {
-                return Err(Failure::WrongCode);
-            }
+            self.use_code(cx, &account, old, &code).await?;
         }
         Ok(TotpKey {
             secret: generator.secret().to_base32(),
@@ -60,6 +53,19 @@ impl SecondFactors for Service {
             command: AccessCommand::EnrolTotp { totp, session },
         };
         Ok(self.change_access(cx, caller, caller.user, command).await?.value)
+    }
+
+    async fn step_up(
+        &self,
+        cx: Context,
+        caller: Caller,
+        code: &str,
+    ) -> BackendResult<backend::Account> {
+        cx.grant.and_then(|grant| grant.session).ok_or(Failure::NotFound("session"))?;
+        let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
+        let totp = account.totp.ok_or(Failure::NotFound("second factor"))?;
+        self.use_code(cx, &account, totp, code).await?;
+        Ok(self.account_view(&account))
     }
 
     async fn remove_totp(
@@ -95,6 +101,23 @@ impl Service {
             check,
         )
         .await
+    }
+
+    /// Fails with `WrongCode` also if any node has accepted the code before.
+    async fn use_code(
+        &self,
+        cx: Context,
+        account: &Account,
+        totp: Totp,
+        code: &str,
+    ) -> BackendResult<()> {
+        let step = self.check_code(cx, account, totp.seed, code).await?;
+        let command =
+            AccountCommand::Access { user: account.id, command: AccessCommand::UseTotp { step } };
+        match self.write_account(cx, account.id, &command).await?.outcome {
+            AccountOutcome::Done => Ok(()),
+            _ => Err(Failure::WrongCode),
+        }
     }
 
     /// The caller's session, and the seed of the key that it is offered. No other session is ever

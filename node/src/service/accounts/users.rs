@@ -6,9 +6,11 @@ use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, SecondFactor,
     WriteContext, Written,
 };
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
+use boxoffice_ledger::level::Level;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::new_id;
@@ -55,23 +57,24 @@ impl Service {
         let email = new.email;
         let name = new.name;
         let role = Role::Customer;
-        let command = AccountCommand::Register {
+        let may_be_forgotten =
+            self.accounts.has_mail_server && self.level(CATALOG) >= Level::SECOND;
+        let command = |request| AccountCommand::Register {
             request,
             user,
             email: email.clone(),
             name: name.clone(),
-            password_hash,
+            password_hash: password_hash.clone(),
             role,
+            may_be_forgotten: may_be_forgotten.then_some(true),
         };
-        let mut applied = self.write_account(cx, user, &command).await?;
+        let mut applied = self.write_account(cx, user, &command(request)).await?;
         let taken = |applied: &Applied<AccountOutcome>| {
             applied.outcome == AccountOutcome::Rejected(Rejection::EmailTaken)
         };
         if taken(&applied) && self.free_if_stale(cx, &email).await? {
             // The rejection is stored under the request's id, so retry with an id derived from it.
-            let request = derived_request(request);
-            let command = with_request(command, request);
-            applied = self.write_account(cx, user, &command).await?;
+            applied = self.write_account(cx, user, &command(derived_request(request))).await?;
         }
         match &applied.outcome {
             AccountOutcome::Registered { user } => {
@@ -249,13 +252,4 @@ pub fn derived_request(request: Request) -> Request {
     let mut id = [0; 16];
     id.copy_from_slice(&blake3::hash(&request.id.0.to_le_bytes()).as_bytes()[..16]);
     Request { id: boxoffice_ledger::ids::RequestId(u128::from_le_bytes(id)), ..request }
-}
-
-fn with_request(command: AccountCommand, new: Request) -> AccountCommand {
-    match command {
-        AccountCommand::Register { user, email, name, password_hash, role, .. } => {
-            AccountCommand::Register { request: new, user, email, name, password_hash, role }
-        }
-        other => other,
-    }
 }

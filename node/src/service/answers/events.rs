@@ -22,6 +22,7 @@ use crate::archive::Unreadable;
 use crate::cluster::inspect::check;
 use crate::cluster::inspect::check::Compared;
 use crate::payments::Origin;
+use crate::process::blocking::compute;
 use crate::service::base::reads::read_at;
 use crate::service::base::replies::{
     Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, GroupTakings, KeptList,
@@ -341,6 +342,21 @@ impl Local<'_> {
             }
         })
         .await
+    }
+
+    pub async fn needed_accounts(
+        self,
+        accounts: Vec<(UserId, String)>,
+    ) -> BackendResult<Read<Vec<UserId>>> {
+        let Read { value: frozen, revision, age_ms } = self.seats(SeatLedger::clone).await?;
+        let mut value = Vec::new();
+        let with_queues: Vec<_> = frozen.events().filter(|sale| sale.queue().is_some()).collect();
+        for sale in with_queues {
+            value.extend(self.service.queued_among(sale, &accounts).await?);
+        }
+        let at = self.service.retention_clock();
+        value.extend(compute(move || frozen.needed_among(&accounts, at)).await?);
+        Ok(Read { value, revision, age_ms })
     }
 
     pub async fn recall(self, event: EventId) -> BackendResult<Read<()>> {

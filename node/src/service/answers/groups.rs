@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Failure, MailKeys, Read, Revision};
 use boxoffice_api::bugs;
+use boxoffice_api::limits::proofs::{OpenedKeys, ProofBatch};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::ids::{AttemptId, MediaHash, Request};
@@ -198,6 +199,18 @@ impl Local<'_> {
 
     pub async fn admit_mail(self, keys: Vec<MailKeys>) -> BackendResult<Read<Vec<bool>>> {
         self.done(keys.into_iter().map(|keys| self.service.mail.mailboxes().admit(keys)).collect())
+    }
+
+    pub async fn credit_proofs(
+        self,
+        opened: Vec<OpenedKeys>,
+        paid: Vec<String>,
+    ) -> BackendResult<Read<()>> {
+        if let Some(proofs) = self.service.links.proofs.get() {
+            let paid = paid.iter().filter_map(|from| from.parse().ok()).collect();
+            proofs.receive(ProofBatch { opened, paid });
+        }
+        self.done(())
     }
 
     pub async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {

@@ -43,6 +43,7 @@ impl Local<'_> {
             };
             let is_valid = match session {
                 _ if account.version > version => Some(false),
+                _ if ledger.is_dormant(account, self.service.steady(self.group)) => None,
                 Some(session) if account.session(session, ledger.at()).is_none() => None,
                 // An idle group does not advance its time.
                 Some(session) if account.role.is_staff() => {
@@ -161,6 +162,11 @@ impl Local<'_> {
             ledger.orders_of(user, None).map(|order| (order.event, order.id)).collect()
         })
         .await
+    }
+
+    pub async fn paid_earlier(self, user: UserId) -> BackendResult<Read<bool>> {
+        let now = self.service.clock();
+        self.accounts(|ledger| ledger.is_earlier_customer(user, now)).await
     }
 
     pub async fn event_of_order(

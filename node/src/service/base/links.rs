@@ -7,10 +7,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 use boxoffice_api::backend::{BackendResult, Failure, MailClaim, MailKeys};
 use boxoffice_api::limits::connections::Block;
+use boxoffice_api::limits::proofs::Proofs;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
@@ -31,10 +33,8 @@ const RETRY_MS: (u64, u64) = (5_000, 120_000);
 /// A request for a link by e-mail.
 #[derive(Clone, Debug)]
 pub enum LinkRequest {
-    /// A link to set the password of the account with this address.
+    /// The links for this address: to set the password of its account, and to its guests' tickets.
     Password(String),
-    /// Links to the tickets of the guests with this address.
-    Tickets(String),
     /// A link that was already written.
     Written(Email),
 }
@@ -63,6 +63,8 @@ pub struct LinkQueue {
     pub ready: Notify,
     /// Notified when a request waits for the check of its mailbox's limits.
     pub unchecked: Notify,
+    /// Shared with the HTTP API. Not set in the simulator.
+    pub proofs: OnceLock<Arc<Proofs>>,
 }
 
 /// The requests that are not done, by their number.
@@ -161,6 +163,18 @@ impl Links {
 }
 
 impl Service {
+    /// Call it before the workers start.
+    pub fn share_proofs(&self, proofs: &Arc<Proofs>) {
+        self.links.proofs.get_or_init(|| Arc::clone(proofs));
+    }
+
+    /// [`Proofs::opened`], for a request whose handler does not learn the mailbox.
+    pub fn credit_opened(&self, email: &str, link: &str) {
+        if let Some(proofs) = self.links.proofs.get() {
+            proofs.opened(email, link);
+        }
+    }
+
     /// Passes a request to this node's sender. One that a stranger can repeat needs a claim.
     ///
     /// # Errors

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use boxoffice_api::backend::{BackendResult, MailKeys, Read};
+use boxoffice_api::limits::proofs::OpenedKeys;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity};
 use boxoffice_ledger::command::Delivery;
@@ -131,6 +132,8 @@ queries! {
     19 fn is_authorizing(attempt: AttemptId) -> Read<bool>;
     /// Checks all invariants of a replica. Returns whether they are known to hold.
     90 fn is_sound() -> Read<bool>;
+    /// Opened e-mails, and the client addresses of paid orders, for this node's allowances.
+    100 [once] fn credit_proofs(opened: Vec<OpenedKeys>, paid: Vec<String>) -> Read<()>;
 
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;
@@ -163,6 +166,8 @@ queries! {
     38 fn till_name(user: UserId) -> Read<Option<String>>;
     /// The number of people in the group who get an announcement of an event.
     39 fn count_recipients(event: EventId) -> Read<u64>;
+    /// Whether a guest or account is an earlier customer.
+    95 fn paid_earlier(user: UserId) -> Read<bool>;
 
     40 fn sale(event: EventId) -> Read<Option<SaleFacts>>;
     41 fn figures(event: EventId) -> Read<Figures>;
@@ -241,4 +246,7 @@ queries! {
     85 fn exchange_quote(buyer: UserId, tickets: Vec<TicketId>) -> Read<Exchange>;
     /// Handles a webhook for a node that does not reach the provider. Returns whether that worked.
     86 fn payment_webhook(body: ByteVec, signature: String) -> Read<bool>;
+    /// Those of these accounts, each with its address, that must not be forgotten. Needs feature
+    /// level 2.
+    96 fn needed_accounts(accounts: Vec<(UserId, String)>) -> Read<Vec<UserId>>;
 }

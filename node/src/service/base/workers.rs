@@ -31,6 +31,7 @@ pub enum Worker {
     Draws,
     Erasures,
     FirstAdmin,
+    Forgetting,
     GuestErasures,
     Images,
     Invariants,

@@ -1,13 +1,14 @@
 //! The path of every command to its group, and of its outcome back to the caller.
 
 use std::fmt::Debug;
+use std::time::Instant;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, Revision, WriteContext, Written,
 };
 use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::command::{Audited, SeatCommand};
 use boxoffice_ledger::ids::{EventId, Request};
 use boxoffice_ledger::machine::Machine;
@@ -15,8 +16,10 @@ use boxoffice_ledger::model::tickets::{TicketAction, TicketOutcome};
 use boxoffice_ledger::outcome::{AccountOutcome, CatalogOutcome, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_raft::error::ProposeError;
+use futures::future::join_all;
 
-use super::context::linearizable;
+use super::context::{linearizable, with_half_the_time};
+use super::reads::MIN_REVISION_WAIT;
 use crate::service::Service;
 
 /// A ledger's reply to a command, with its revision.
@@ -124,11 +127,37 @@ impl Service {
         let reply = M::decode_reply(&committed.value).map_err(|error| {
             bugs::unknown(format_args!("cannot decode a reply of {group}: {error}"))
         })?;
+        if M::is_revocation(command, &reply.outcome) {
+            Box::pin(self.wait_for_revocation(cx, committed.revision)).await?;
+        }
         Ok(Applied {
             outcome: reply.outcome,
             replayed: reply.replayed,
             revision: committed.revision,
         })
+    }
+
+    /// Waits until this node has applied a revocation, and gives `Unknown` if it does not in time.
+    ///
+    /// The client's next request may be forwarded, or checked by a replica on another node. So this
+    /// also waits for the other replicas, but briefly: one that is down must not prevent a log-out.
+    async fn wait_for_revocation(&self, cx: Context, revision: Revision) -> BackendResult<()> {
+        let group = GroupId(revision.group);
+        if let Some(own) = self.groups.get(&group) {
+            own.wait_applied(revision.index, cx.deadline.into()).await.map_err(unconfirmed)?;
+        }
+        // Workers have no client.
+        if cx.from.is_none() {
+            return Ok(());
+        }
+
+        let cx = Context { freshness: Freshness::Local, ..with_half_the_time(cx) };
+        let members = self.ask(cx, group).members().await.map_err(unconfirmed)?.value;
+        let replicas = members.voters.into_iter().chain(members.learners).map(NodeId);
+        let deadline = cx.deadline.min(Instant::now() + MIN_REVISION_WAIT);
+        let cx = Context { deadline, freshness: Freshness::AtLeast(revision), ..cx };
+        join_all(replicas.map(|node| self.ask_node(cx, group, node).position())).await;
+        Ok(())
     }
 
     /// Writes a command of staff to an event's group, with an entry in the audit trail.

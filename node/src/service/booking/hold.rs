@@ -7,9 +7,11 @@ use boxoffice_api::backend::{
     BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision,
     SaleRound, SaleStage, WriteContext, Written,
 };
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{HoldBounds, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, Request, UserId};
+use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -205,7 +207,9 @@ impl Service {
     ) -> BackendResult<SeatCommand> {
         let WriteContext { cx, caller, request } = write;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
-        let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
+        // Below level 2, no code needs a proof.
+        let proof = input.proof.filter(|_| self.level(CATALOG) >= Level::SECOND);
+        let bounds = HoldBounds { sale_round, proof, ..self.hold_bounds(cx, caller, event).await? };
         let HoldInput { choice, expect_total, promo, .. } = input;
         Ok(SeatCommand::Hold {
             request,

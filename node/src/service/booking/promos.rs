@@ -8,9 +8,11 @@ use boxoffice_api::bugs;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::level::Level;
-use boxoffice_ledger::model::promos::{PromoAction, PromoTerms};
-use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::seats::{AllocationView, EventSale, Promo, SeatLedger, Tally};
+use boxoffice_ledger::model::promos::{PromoAction, PromoReason, PromoTerms};
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::seats::{
+    AllocationView, CodeUser, CodeView, EventSale, Promo, SeatLedger, Tally,
+};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
@@ -76,6 +78,30 @@ impl Promotions for Service {
             sale.promo(code).map(|found| view(sale, found, self.clock()))
         })
         .await
+    }
+
+    async fn view_code(
+        &self,
+        cx: Context,
+        event: EventId,
+        code: &str,
+        by: CodeUser,
+    ) -> BackendResult<Read<CodeView>> {
+        let group = self.event_group(event);
+        let replica = self.seats(event)?;
+        let select = |ledger: &SeatLedger| ledger.frozen(event);
+        let mut sale = self.find(cx, replica, select).await?.ok_or(Failure::NotFound("event"))?;
+        // Another node may have just created the code. Without a quorum it stays unknown: any other
+        // failure would tell a wrong code from a right one, and would not count as a guess.
+        let mut view = sale.value.view_code(code, by, self.times(group).clock);
+        if matches!(view, Err(Rejection::PromoRefused { reason: PromoReason::Unknown }))
+            && let Ok(Some(newest)) = self.find(linearizable(cx), replica, select).await
+        {
+            sale = newest;
+            view = sale.value.view_code(code, by, self.times(group).clock);
+        }
+        let view = view.map_err(|rejection| Failure::Rejected(rejection, sale.revision))?;
+        Ok(sale.map(|_| view))
     }
 
     async fn allocate(

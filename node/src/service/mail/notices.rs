@@ -6,7 +6,7 @@ use boxoffice_api::backend::{BackendResult, Context, EventView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, Notice, NoticeKind};
-use boxoffice_ledger::command::{Event, EventStatus, Role};
+use boxoffice_ledger::command::{Event, EventStatus, IncidentKind, Role};
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::model::orders::Order;
@@ -14,7 +14,9 @@ use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::states::HoldState;
 use fluent_bundle::FluentArgs;
 
-use crate::mail::{Compose, Email, MailedTicket, SendError, exchanges, incidents, notices};
+use crate::mail::{
+    Compose, Email, MailedTicket, SendError, exchanges, incidents, notices, strangers,
+};
 use crate::service::Service;
 use crate::service::base::context::{context_of_system, linearizable, with_half_the_time};
 use crate::service::base::replies::Grants;
@@ -45,6 +47,10 @@ impl Service {
             )));
         }
         if let (NoticeKind::Incident(incident), Some(event)) = (&notice.news, notice.event) {
+            // No money is at stake, and a stranger can cause this with free tickets.
+            if incident.kind == IncidentKind::ExchangeRefused && incident.amount == 0 {
+                return Ok(None);
+            }
             let event = self.view_of_sale(event)?;
             return Ok(Box::pin(self.house_address())
                 .await?
@@ -56,7 +62,32 @@ impl Service {
         let Some(account) = account.filter(|account| !account.email.is_empty()) else {
             return Ok(None);
         };
-        Box::pin(self.email_to(context_of_system(), group, notice, &account)).await
+        let cx = context_of_system();
+        if Box::pin(self.is_withheld(cx, group, notice, &account)).await? {
+            return Ok(None);
+        }
+        Box::pin(self.email_to(cx, group, notice, &account)).await
+    }
+
+    /// Whether a stranger may have caused the notice without a charge.
+    async fn is_withheld(
+        &self,
+        cx: Context,
+        group: GroupId,
+        notice: &Notice,
+        account: &Account,
+    ) -> BackendResult<bool> {
+        if !strangers::is_stranger(&self.account_ledger(group)?.read(), account) {
+            return Ok(false);
+        }
+        let found = match (&notice.news, notice.event) {
+            (NoticeKind::Refunded { order, .. }, Some(event)) => {
+                self.ask_event(linearizable(cx), event).order(event, *order).await?.value
+            }
+            _ => None,
+        };
+        let sold = found.as_ref().map(|found| &found.order);
+        Ok(strangers::is_uncharged(&notice.news, account.role, sold))
     }
 
     /// Who gets e-mails about money: `site.contact_email`, or else somebody who is an admin now.
@@ -130,7 +161,7 @@ impl Service {
                         to,
                         event,
                         "offered",
-                        args!(sender = notices::sender(account), link),
+                        args!(sender = notices::sender(texts, account), link),
                     )
                 }))
             }
@@ -291,7 +322,7 @@ impl Service {
                     to,
                     event,
                     "own-offer-expired",
-                    args!(receiver = &*offer.to, link),
+                    args!(receiver = notices::receiver(texts, account, &offer.to), link),
                 );
                 Email { tickets: self.mailed_ticket(cx, account.id, ticket).await?, ..email }
             }
@@ -312,7 +343,7 @@ impl Service {
                 self.guest_email(cx, account, "guest-logged-out").await?
             }
             NoticeKind::LinkAsked if account.role == Role::Guest => {
-                self.guest_email(cx, account, "guest-asked").await?
+                self.guest_recovery_email(cx, account).await?
             }
             NoticeKind::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
             NoticeKind::OfferMade { receiver } if account.role == Role::Guest => {
@@ -336,6 +367,11 @@ impl Service {
                     &args!(email, link = self.undo_link(account.id, *link)),
                 )
             }
+            NoticeKind::KeyCreated(key) => texts.email(
+                to,
+                "key-created",
+                &args!(key = key.to_string(), link = format!("{}/account", self.base_url)),
+            ),
             NoticeKind::SecondFactorSet => texts.email(to, "factor-set", &FluentArgs::new()),
             NoticeKind::SecondFactorRemoved => {
                 texts.email(to, "factor-removed", &FluentArgs::new())

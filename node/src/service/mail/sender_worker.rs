@@ -314,10 +314,7 @@ impl Service {
     async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
         let link = self.links.requests.lock().get(number).cloned();
         let message = match link {
-            Some(LinkRequest::Password(email)) => self.reset_email(cx, &email).await?,
-            Some(LinkRequest::Tickets(email)) => {
-                self.notify_guests_at(cx, &email).await.map(|()| None)?
-            }
+            Some(LinkRequest::Password(email)) => self.recovery_email(cx, &email).await?,
             Some(LinkRequest::Written(message)) => Some(message),
             None => None,
         };

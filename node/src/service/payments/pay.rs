@@ -5,8 +5,8 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, HoldView, Payment, Payments, Progress,
-    Revision, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Freshness, HoldView, LocalPayment, Payment, Payments,
+    Progress, Revision, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::payment::PaymentMethod;
@@ -64,8 +64,7 @@ impl ActivePayment {
         self.pending(Some(Progress::new(AttemptState::Unknown, None, None)), revision)
     }
 
-    /// The response to an attempt that failed with this code. Only the buyer's own failures are
-    /// declines.
+    /// The response to an attempt that failed with this code.
     fn failure(&self, code: String, hold: HoldInfo) -> Failure {
         match code.as_str() {
             failure::PROVIDER_ERROR => Failure::ProviderError,
@@ -73,7 +72,8 @@ impl ActivePayment {
                 "/payment_method",
                 "unknown",
                 "is unknown to the payment provider, or none of the hold's payment_methods",
-            ),
+            )
+            .replayed(self.replayed),
             _ => Failure::Declined { code, hold: Box::new(hold) }.replayed(self.replayed),
         }
     }
@@ -86,6 +86,22 @@ impl Payments for Service {
         let enabled =
             [PaymentMethod::Card].into_iter().chain(has_paypal.then_some(PaymentMethod::Paypal));
         enabled.filter(|method| self.payments.provider.offers(*method, currency)).collect()
+    }
+
+    fn local_payment(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+    ) -> Option<LocalPayment> {
+        let seats = self.seats(event).ok()?.read();
+        let hold = seats.hold(event, hold).filter(|held| held.user == write.caller.user)?;
+        let id = attempt_of(write.request, event);
+        let attempt = hold
+            .order
+            .and_then(|order| seats.order(event, order))
+            .and_then(|view| view.order.attempts.into_iter().find(|known| known.id == id));
+        Some(LocalPayment { hold, attempt })
     }
 
     async fn pay(

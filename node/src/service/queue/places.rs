@@ -2,13 +2,17 @@
 
 use std::time::Duration;
 
+use boxoffice_api::auth::pass::Subject;
 use boxoffice_api::backend::{BackendResult, Context, Failure, QueuePlace};
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::ids::{EventId, PersonId};
+use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::Tree;
+use boxoffice_ledger::seats::EventSale;
 
 use super::requests::{place_in, queue_in, read_list};
+use crate::queue::join_list::FoundNumbers;
 use crate::service::Service;
+use crate::service::views::sales::check_sale_not_over;
 
 /// Pause while a list gets the people of the last entries.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -64,6 +68,42 @@ impl Service {
             .enumerate()
             .map(|(at, person)| place_in(queue, person, found.of(at), incarnation))
             .collect())
+    }
+
+    /// Those of these accounts that have a session in a sale's queue, or whose mailbox has a place
+    /// there. Places with other proofs belong to no account. All of them if this node cannot tell.
+    pub async fn queued_among(
+        &self,
+        sale: &EventSale,
+        accounts: &[(UserId, String)],
+    ) -> BackendResult<Vec<UserId>> {
+        let event = sale.id();
+        let is_on = check_sale_not_over(sale, self.sale_end(event), self.retention_clock()).is_ok();
+        let Some(queue) = sale.queue().filter(|_| is_on) else { return Ok(Vec::new()) };
+        let group = self.event_group(event);
+        let tree = self.tree_of(group, event).await.ok_or(Failure::Overloaded(1_000))?;
+        let people: Vec<PersonId> = accounts
+            .iter()
+            .map(|(_, email)| self.queue.passes.person(event, Subject::Email(email)))
+            .collect();
+        let found = if tree.count() == 0 {
+            Some(FoundNumbers::default())
+        } else {
+            let list = self.lists().get(event);
+            let people = people.clone();
+            read_list(move || Ok(list.find_all(&people))).await?
+        };
+
+        let incarnation = self.group(group)?.incarnation();
+        let now = self.times(group);
+        let may_wait = |at: usize| {
+            found.as_ref().is_none_or(|found| {
+                place_in(queue, people[at], found.of(at), incarnation).is_some()
+            })
+        };
+        let users = accounts.iter().map(|(user, _)| *user).enumerate();
+        let queued = users.filter(|&(at, user)| may_wait(at) || queue.session(user, now).is_some());
+        Ok(queued.map(|(_, user)| user).collect())
     }
 
     /// The position with which a person joins the event's waiting list; `None` = they have none.

@@ -111,8 +111,9 @@ impl Transfers for Service {
             other => other?,
         };
         self.check_offer_valid(cx, event, ticket).await?;
-        let action = TicketAction::Claim { ticket, user: caller.user, email };
+        let action = TicketAction::Claim { ticket, user: caller.user, email: email.clone() };
         let applied = self.ticket_write(cx, event, request, action).await?;
+        self.credit_opened(&email, &ticket.to_string());
         self.fresh(
             Context { freshness: Freshness::AtLeast(applied.revision), ..cx },
             self.event_group(event),

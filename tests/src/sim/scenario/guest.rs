@@ -24,6 +24,7 @@ pub async fn visit(world: &World, rng: &Rng) -> Option<()> {
         version: Some(account.version),
         session: Some(session),
         scopes: None,
+        factor_at: None,
         email_confirmed: None,
     };
 

@@ -7,6 +7,7 @@ import { tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
+import { CodeEntry, useCode } from "../../shared/sale/code-entry.js";
 import { Stepper } from "../../shared/sale/parts.js";
 import { read, useRead, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
@@ -68,7 +69,8 @@ function useHold(event) {
 /** @param {import("../event.js").TabProps} props */
 export function BoxOffice({ event, item }) {
   const exchange = useExchange(event);
-  const { sale, error, load } = useStaffSale(event, exchange.movable);
+  const code = useCode(event.id, { isInPerson: true });
+  const { sale, error, load } = useStaffSale(event, exchange.movable, code);
   const { hold, setHold, error: holdError, resume } = useHold(event.id);
   const [sold, setSold] = useState(/** @type {Sold | null} */ (null));
   /** @type {import("../data.js").Read<Schema<"ListOfReservation">>} */
@@ -91,10 +93,12 @@ export function BoxOffice({ event, item }) {
     setHold(null),
     show(""),
     setSold(result),
+    code.enter(""),
     sale.selection.clear()
   );
   const cancel = async () => (
     await release()?.catch((failure) => isGone(failure) || Promise.reject(failure)),
+    code.read(),
     setHold(null)
   );
   const held = (/** @type {Schema<"Hold">} */ next) => (
@@ -112,6 +116,7 @@ export function BoxOffice({ event, item }) {
   const reserved = (/** @type {string} */ name) => (
     setHold(null),
     sale.selection.clear(),
+    code.enter(""),
     setSaid(t("c-reserved-for", { name }))
   );
   const shown = hold ? undefined : reservations.find(({ id }) => id === shownId);
@@ -177,7 +182,7 @@ export function BoxOffice({ event, item }) {
  * }} props
  */
 function Choice({ sale, held, moved, exchange }) {
-  const { model, selection, event, prices } = sale;
+  const { model, selection, event, prices, code } = sale;
   const [best, setBest] = useState(0);
   const areas = [...selection.areas].map(([area, quantity]) => ({ area, quantity }));
   const picked = areas.reduce((sum, { quantity }) => sum + quantity, selection.chosen.size);
@@ -201,7 +206,9 @@ function Choice({ sale, held, moved, exchange }) {
       picked > 0
         ? { seats: [...selection.chosen], areas }
         : { best: { quantity: best, split: true } };
-    held(await write("POST", `/event/${event.id}/hold`, { ...choice, in_person: true }, QUIET));
+    if (code.isUnresolved) throw code.error ?? new Error(t("code-checking"));
+    const body = { ...choice, promo: code.opens?.code, in_person: true };
+    held(await write("POST", `/event/${event.id}/hold`, body, QUIET));
   };
   const line = (
     /** @type {string} */ label,
@@ -234,6 +241,7 @@ function Choice({ sale, held, moved, exchange }) {
     <${Action} look="button" run=${isMove ? move : hold}>
       ${t(isMove ? "move-confirm" : "c-continue", { count: picked || best })}
     <//>
+    ${!isMove && html`<${CodeEntry} code=${code} event=${event} />`}
     ${picked > 0 && html`
       <p>
         <button type="button" class="link" onClick=${() => selection.clear()}>
@@ -258,7 +266,7 @@ function Choice({ sale, held, moved, exchange }) {
  */
 function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchange }) {
   const path = `/event/${event.id}/hold/${hold.id}`;
-  const types = event.ticket_types ?? [];
+  const types = hold.discount?.amount ? [] : (event.ticket_types ?? []);
   const places = placesOf(hold);
   const [tender, setTender] = useState("cash");
   const [names, setNames] = useState(() =>

@@ -4,8 +4,9 @@ import { count, money, shortDate } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { html } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
-import { Ask, ListEnd, Section, Table } from "../parts.js";
+import { Ask, ListEnd, Opens, Section, Table } from "../parts.js";
 import { decimalsOf, Invalid, localOf, Parser, unscaled } from "../values.js";
+import { MemberLinks, SharedLink } from "./links.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {Record<string, string>} Values */
@@ -77,9 +78,10 @@ export function Codes({ event, status: { currency } }) {
       ...gives,
       allocation: values.allocation || null,
       presale: "presale" in values || null,
+      personal: "personal" in values || null,
       ...limitsOf(values, parse),
     });
-    if (!gives.percent_bps && !gives.amount && !body.allocation && !body.presale)
+    if (!gives.percent_bps && !gives.amount && !body.allocation && !body.presale && !body.personal)
       throw new Invalid("percent_bps", t("c-code-gives-nothing"));
     if (body.presale && !body.from) throw new Invalid("from", t("c-presale-from"));
     const filled = Object.entries(body).filter(([, value]) => value !== null);
@@ -110,9 +112,14 @@ export function Codes({ event, status: { currency } }) {
       disabled: !isScheduled,
       hint: t(isScheduled ? "c-presale-text" : "c-presale-unscheduled"),
     },
+    { name: "personal", type: "checkbox", label: t("c-personal"), hint: t("c-personal-text") },
     ...limitFields({}, currency, zone),
   ];
   const rows = (codes.data?.data ?? []).map((promo) => cellsOf(promo, event, currency));
+  const isExposed =
+    event.sale?.queue &&
+    isScheduled &&
+    codes.data?.data.some(({ active, presale, personal }) => active && presale && !personal);
   const head = [t("c-code"), t("c-gives"), t("c-state"), t("c-tab-orders"), t("nav-tickets"), ""];
   return html`
     <${Section} title=${t("c-tab-codes")} text=${t("c-codes-text")}>
@@ -126,6 +133,7 @@ export function Codes({ event, status: { currency } }) {
         />
       `}
       <${ListEnd} list=${codes} />
+      ${isExposed && html`<p class="notice">${t("c-personal-advice")}</p>`}
       <div>
         <${Ask} look="button" label=${t("c-create-code")} fields=${fields} send=${create} />
       </div>
@@ -156,17 +164,30 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
     { name: "active", type: "checkbox", label: t("c-code-active"), defaultChecked: active },
   ];
   const period = until ? t("c-until", { date: shortDate(until, zone) }) : t("c-code-active");
+  const Links = promo.personal ? MemberLinks : SharedLink;
   const state = active ? period : t("c-code-off");
   const discount = share ? t("c-percent", { percent: share / 100 }) : money(promo.amount);
   return [
     html`<b>${code}</b>`,
-    [promo.presale && t("c-presale"), discount && `−${discount}`, promo.allocation]
+    [
+      promo.personal && t("c-personal"),
+      promo.presale && t("c-presale"),
+      discount && `−${discount}`,
+      promo.allocation,
+    ]
       .filter(Boolean)
       .join(", "),
     promo.warnings?.length ? html`<p class="notice error">${t("c-invalid-no_presale")}</p>` : state,
     used(uses.sold + uses.held, promo.uses_max),
     used(uses.tickets, promo.tickets_max),
     html`
+      <${Opens}
+        key="links ${code}"
+        look="link"
+        label=${t(promo.personal ? "c-member-links" : "c-code-link")}
+        title=${code}
+        draw=${() => html`<${Links} event=${id} code=${code} />`}
+      />${" · "}
       <${Ask}
         key=${code}
         look="link"

@@ -66,8 +66,9 @@ class StaffSelection {
  * An event's seats, kept up to date.
  * @param {import("../../types.js").FullEvent} event
  * @param {import("../../shared/sale/exchange.js").OldTickets} [old] tickets that can move
+ * @param {Sale["code"]} [code]
  */
-export function useStaffSale(event, old) {
+export function useStaffSale(event, old, code) {
   const key = [event.id, old?.tickets.map(({ id, epoch }) => [id, epoch])].join();
   const [state, setState] = useState(/** @type {{sale?: StaffSale, error?: unknown}} */ ({}));
   const turn = useRef(0);
@@ -75,12 +76,12 @@ export function useStaffSale(event, old) {
   const load = () => {
     const mine = ++turn.current;
     setState({});
-    Sale.load(api, event, old)
+    Sale.load(api, event, old, code)
       .then((sale) => ({ sale: Object.assign(sale, { selection: new StaffSelection(sale) }) }))
       .catch((error) => ({ error }))
       .then((result) => mine === turn.current && setState(result));
   };
-  useLayoutEffect(load, [key]);
+  useLayoutEffect(load, [key, code]);
   useLayoutEffect(() => (state.sale?.listeners.add(redraw), state.sale?.watch()), [state.sale]);
   return { ...state, load };
 }

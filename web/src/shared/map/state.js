@@ -62,6 +62,8 @@ export class SeatStates {
     this.adjust = adjust;
     this.sectionOf = sectionOf;
     this.states = new Uint8Array(sectionOf.length).fill(BLOCKED);
+    /** The states before `adjust`. */
+    this.public = this.states.slice();
     this.free = new Int32Array(sections);
     /** Revision of the event's group that this reflects. */
     this.rev = 0;
@@ -107,6 +109,7 @@ export class SeatStates {
    * @returns {boolean} whether the state changed
    */
   set(seat, state) {
+    this.public[seat] = state;
     if (this.adjust) state = this.adjust(seat, state);
     const before = this.states[seat];
     if (before === state) return false;

@@ -2,26 +2,20 @@
 // `changed` after each change.
 
 import { ApiError, newKey } from "../api.js";
-import { queuePlace, stored } from "../storage.js";
+import { holdPlace, queuePlace, stored } from "../storage.js";
 import { hasText } from "../texts.js";
 
 /** @import { Schema } from "../../types.js" */
 /**
  * @typedef {Schema<"Hold">} Hold
  * @typedef {"choosing" | "holding" | "held" | "paying" | "pending" | "done"} Phase
- * @typedef {{id: string, args?: Record<string, string | number>} | {error: unknown}} Notice a
- *   text, or a failed request
+ * @typedef {{id: string, args?: Record<string, string | number>, cancel?: () => void}} Text
+ * @typedef {Text | {error: unknown}} Notice a text, or a failed request
  * @typedef {(string | null)[]} Types the name of a type for each ticket; null is the full price
  */
 
 /** States in which a hold can still be paid. */
 const ALIVE = ["active", "paying"];
-
-/**
- * The place in a store of an event's hold, as `{hold, intent, name}`.
- * @param {string} event
- */
-export const holdPlace = (event) => `boxoffice.hold.${event}`;
 
 /**
  * What an exchange carries over beyond today's prices, in minor units.
@@ -101,6 +95,8 @@ export class Checkout {
     this.notice = null;
     /** Whether a page shows this checkout. Polling ends without one. */
     this.isWatched = true;
+    /** Ends the wait of a hold for the limit on codes. */
+    this.stopWaiting = () => {};
     this.isPolling = false;
     this.isExpiring = false;
     /** @type {() => void} */
@@ -116,12 +112,20 @@ export class Checkout {
   }
 
   /**
-   * Forgets what the waiting page stored.
+   * The proof of a person from the waiting page, which a shared presale code needs with a queue.
+   * @returns {{pass?: string, email?: string}}
+   */
+  person() {
+    return stored(this.store, this.queue);
+  }
+
+  /**
+   * Forgets parts of what the waiting page stored, if it has the first of them.
    * @param {...string} parts
    */
   leaveQueue(...parts) {
     const own = stored(this.store, this.queue);
-    if (!own.session) return;
+    if (!own[parts[0]]) return;
     for (const part of parts) delete own[part];
     this.store.setItem(this.queue, JSON.stringify(own));
   }
@@ -183,8 +187,9 @@ export class Checkout {
     const [, sent] = JSON.parse(this.intent?.body ?? "[]");
     const retry = { ...named, expect_total: sent?.expect_total };
     const isRetry = JSON.stringify(retry) === JSON.stringify(sent);
+    const pass = this.pass() ?? (body.promo && !this.api.member ? this.person().pass : undefined);
     try {
-      return await this.send("hold", isRetry ? sent : named, this.pass());
+      return await this.send("hold", isRetry ? sent : named, pass);
     } catch (error) {
       const next =
         error instanceof ApiError && error.code === "sale_round_changed"
@@ -522,10 +527,16 @@ export class Checkout {
     if (this.intent?.body !== text) this.intent = { body: text, key: newKey() };
     if (this.hold) this.keep(this.hold);
     const onRetry = () => this.tell({ id: "retrying" });
+    const onWait = (/** @type {() => void} */ cancel) => {
+      this.stopWaiting = cancel;
+      if (this.isWatched) this.tell({ id: "code-waiting", cancel });
+      else cancel();
+    };
     return this.api.post(path.startsWith("/") ? path : `/event/${this.event.id}/${path}`, body, {
       key: this.intent.key,
       pass,
       onRetry,
+      onWait: "promo" in body && body.promo ? onWait : undefined,
     });
   }
 
@@ -536,6 +547,7 @@ export class Checkout {
   settle(error) {
     if (!(error instanceof ApiError) || error.unknown) return null;
     if (error.code === "admission_required") this.leaveQueue("session");
+    if (error.problem.reason === "pass_required") this.leaveQueue("pass", "place");
     // A server that is busy now says nothing about an earlier request with this key.
     if (!error.isTemporary) this.intent = null;
     return error;

@@ -66,9 +66,15 @@ export const noticeText = (notice) =>
  */
 export function Message({ notice }) {
   if (!notice) return null;
-  const isCalm = "id" in notice && notice.id === "retrying";
+  const cancel = "id" in notice && notice.cancel;
+  const isCalm = cancel || ("id" in notice && notice.id === "retrying");
   return html`
-    <p class=${isCalm ? "notice" : "notice error"} role="alert">${noticeText(notice)}</p>
+    <p class=${isCalm ? "notice" : "notice error"} role="alert">
+      ${noticeText(notice)}${cancel && " "}
+      ${cancel && html`
+        <button type="button" class="link" onClick=${cancel}>${t("code-stop")}</button>
+      `}
+    </p>
   `;
 }
 

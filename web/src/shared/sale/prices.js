@@ -1,5 +1,7 @@
 // The prices of an event by level, updated by the messages of the live map. Pure.
 
+import { discounted } from "./code.js";
+
 /**
  * A price change in a delta.
  * @typedef {{level: number, amount: number, from: number, version: number, cause: string}} Repriced
@@ -9,6 +11,8 @@ export class Prices {
   /** @param {{level: number, name?: string, price: import("../format.js").Money}[]} list */
   constructor(list) {
     this.list = list;
+    /** @type {import("../../types.js").Schema<"Code"> | null} */
+    this.code = null;
     /** Currency and decimals of all prices. */
     this.unit = {
       currency: list[0]?.price.currency ?? "EUR",
@@ -17,10 +21,18 @@ export class Prices {
   }
 
   /**
+   * The price of one ticket, after the code's percentage.
+   * @param {number} level
+   */
+  of(level) {
+    return discounted(this.fullOf(level), this.code);
+  }
+
+  /**
    * @param {number} level
    * @returns {import("../format.js").Money}
    */
-  of(level) {
+  fullOf(level) {
     return this.list[level]?.price ?? { amount: 0, ...this.unit };
   }
 
@@ -31,10 +43,11 @@ export class Prices {
    */
   total(model, seats, areas) {
     let amount = 0;
-    for (const seat of seats) amount += this.of(model.level[seat]).amount;
+    for (const seat of seats) amount += this.fullOf(model.level[seat]).amount;
     for (const [area, quantity] of areas)
-      amount += this.of(model.areas[area].level).amount * quantity;
-    return { amount, ...this.unit };
+      amount += this.fullOf(model.areas[area].level).amount * quantity;
+    amount = Math.max(0, amount - (this.code?.amount?.amount ?? 0));
+    return discounted({ amount, ...this.unit }, this.code);
   }
 
   /**

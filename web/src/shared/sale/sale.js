@@ -4,10 +4,11 @@
 import { money } from "../format.js";
 import { deviceStore, tabStore } from "../storage.js";
 import { Checkout } from "./checkout.js";
+import { Code } from "./code.js";
 import { Exchange } from "./exchange.js";
 import { LiveSeats } from "./live.js";
 import { SeatModel } from "../map/model.js";
-import { decodeStates, FREE, SeatStates } from "../map/state.js";
+import { BLOCKED, decodeStates, FREE, SeatStates } from "../map/state.js";
 import { Prices } from "./prices.js";
 import { Selection } from "./selection.js";
 
@@ -25,8 +26,9 @@ export class Sale {
    * @param {import("../api.js").Api} api
    * @param {Schema<"Event">} event
    * @param {OldTickets} [old]
+   * @param {Code} [code]
    */
-  static async load(api, event, old) {
+  static async load(api, event, old, code) {
     const plan = (/** @type {string} */ hash) => api.get(`/layout/${hash}/compact`);
     const [map, layout] = await Promise.all([
       api.get(`/event/${event.id}/seat`),
@@ -39,6 +41,7 @@ export class Sale {
       map,
       map.layout === event.layout ? layout : await plan(map.layout),
       old,
+      code,
     );
   }
 
@@ -49,15 +52,19 @@ export class Sale {
    * @param {import("../map/model.js").Layout} layout
    * @param {OldTickets} [old]
    */
-  constructor(api, event, map, layout, old) {
+  constructor(api, event, map, layout, old, code = new Code(api, event.id)) {
+    this.code = code;
+    /**
+     * The seats that are known to be in the code's allocation; null if it has none.
+     * @type {Set<number> | null}
+     */
+    this.allocated = null;
     this.api = api;
     this.event = event;
     this.model = new SeatModel(layout);
     this.exchange = old && new Exchange(old, event, this.model);
-    this.seats = new SeatStates(
-      this.model.section,
-      this.model.sections.length,
-      this.exchange?.stateOf.bind(this.exchange),
+    this.seats = new SeatStates(this.model.section, this.model.sections.length, (seat, state) =>
+      this.stateOf(seat, state),
     );
     this.seats.replace(decodeStates(map.states, this.model.count), indexOf(map.$revision));
     this.prices = new Prices(map.prices);
@@ -85,7 +92,6 @@ export class Sale {
       tabStore,
       this.exchange,
     );
-    this.selection.sawChanges();
     /** Increases when seats or prices change. */
     this.version = 0;
     /**
@@ -93,9 +99,74 @@ export class Sale {
      * @type {Set<(seats: number[]) => void>}
      */
     this.listeners = new Set();
-    // A stored hold may turn out to be paid. The buyer is here for more tickets.
-    this.checkout.changed = () =>
-      this.checkout.phase === "done" ? this.checkout.enter("choosing") : this.notify([]);
+    let hadHold = Boolean(this.checkout.hold);
+    this.checkout.changed = () => {
+      const hasEnded = hadHold && !this.checkout.hold;
+      hadHold = Boolean(this.checkout.hold);
+      // The hold had a use of the code, and some of its seats.
+      if (hasEnded && code.text) code.read();
+      // A stored hold may turn out to be paid. The buyer is here for more tickets.
+      if (this.checkout.phase === "done") this.checkout.enter("choosing");
+      else this.notify([]);
+    };
+    this.applyCode();
+  }
+
+  /**
+   * The state of a seat for this buyer. For the public, a free seat of an allocation is blocked.
+   * @param {number} seat
+   * @param {number} state for the public
+   * @returns {number}
+   */
+  stateOf(seat, state) {
+    if (!this.isAllocated(this.model.level[seat]))
+      return this.exchange?.stateOf(seat, state) ?? state;
+    if (state === BLOCKED && this.allocated?.has(seat)) return FREE;
+    return state === FREE ? BLOCKED : state;
+  }
+
+  /**
+   * Whether the code's allocation decides what is free in a level. A change of seats takes no code.
+   * @param {number} level
+   */
+  isAllocated(level) {
+    const { allocated, exchange } = this;
+    return (
+      allocated !== null && !(exchange?.mayMove && exchange.own.some((one) => one.level === level))
+    );
+  }
+
+  /** Shows the seats and prices of the code, and deselects what it cannot buy. */
+  applyCode() {
+    const { code, seats, selection, checkout } = this;
+    const isOther = code.opens?.code !== this.prices.code?.code;
+    this.prices.code = code.opens;
+    this.allocated = code.opens?.allocation ? new Set(code.opens.allocation.seats) : null;
+    selection.promo = code.text;
+    const changed = seats.replace(seats.public, seats.rev);
+    if (isOther && !code.isUnresolved && !checkout.intent) {
+      for (const seat of selection.chosen)
+        if (seats.states[seat] === BLOCKED) selection.chosen.delete(seat);
+      for (const [area, quantity] of selection.areas)
+        if (quantity > this.freeIn(area)) selection.areas.delete(area);
+      checkout.notice = null;
+    }
+    this.cheapest.clear();
+    this.after(changed, {});
+  }
+
+  /**
+   * Applies a live update. It does not say to which allocation a seat returns, nor whose places
+   * were taken, so the code is then read again.
+   * @param {number[]} changed
+   * @param {Parameters<Sale["after"]>[1]} message
+   */
+  update(changed, message) {
+    const isUnclear =
+      changed.some((seat) => this.seats.public[seat] === BLOCKED && !this.allocated?.has(seat)) ||
+      this.model.areas.some(({ name }) => message.agg?.[name]);
+    if (this.allocated && isUnclear) this.code.refreshSoon();
+    this.after(changed, message);
   }
 
   /**
@@ -107,14 +178,17 @@ export class Sale {
       rev: () => this.seats.rev,
       snapshot: (message) => {
         if (message.layout && message.layout !== this.event.layout) return location.reload();
-        this.after(
+        this.update(
           this.seats.replace(decodeStates(message.state, this.model.count), message.rev),
           message,
         );
       },
-      delta: (message) => this.after(this.seats.apply(message.set ?? [], message.rev), message),
+      delta: (message) => this.update(this.seats.apply(message.set ?? [], message.rev), message),
     });
-    return () => live.close();
+    const applyCode = () => this.applyCode();
+    this.code.listeners.add(applyCode);
+    applyCode();
+    return () => (this.code.listeners.delete(applyCode), live.close());
   }
 
   /**
@@ -128,7 +202,9 @@ export class Sale {
   after(changed, { agg = {}, sale, prices }) {
     const before = this.total().amount;
     const listed = this.listPrice().amount;
-    this.state = sale ?? this.state;
+    // The live map has no state `scheduled`: it says `on_sale` before the opening, too.
+    const opens = sale === "on_sale" && this.state !== "on_sale" && this.event.on_sale_at;
+    this.state = opens && Date.parse(opens) > this.api.now() ? "scheduled" : (sale ?? this.state);
     for (const [name, [available]] of Object.entries(agg)) this.available.set(name, available);
     if (this.prices.take(prices).length > 0) this.cheapest.clear();
     if (this.listPrice().amount !== listed) this.quote = null;
@@ -136,7 +212,7 @@ export class Sale {
     if (this.total().amount !== before && this.checkout.phase === "choosing")
       this.checkout.notice = this.repriced();
     this.version++;
-    this.selection.sawChanges();
+    if (!this.code.isUnresolved) this.selection.sawChanges();
     this.notify(changed);
   }
 
@@ -158,15 +234,15 @@ export class Sale {
     const refusal = await (best
       ? this.selection.holdBest(best)
       : this.selection.holdChosen(this.total()));
+    if (this.code.opens && refusal && !refusal.isTemporary) this.code.read();
     return this.catchUp(refusal);
   }
 
   /**
-   * Asks the buyer to accept the new total. Only the server knows a code's discount.
+   * Asks the buyer to accept the new total.
    * @returns {import("./checkout.js").Notice}
    */
   repriced() {
-    if (this.selection.promo.trim()) return { id: "repriced" };
     return { id: "repriced-total", args: { total: money(this.total(), { exact: true }) } };
   }
 
@@ -206,7 +282,7 @@ export class Sale {
     return refusal;
   }
 
-  /** Today's price of the selection, before types and a discount. */
+  /** Today's price of the selection, after the code's discount and before types. */
   listPrice() {
     return this.prices.total(this.model, this.selection.chosen, this.selection.areas);
   }
@@ -229,6 +305,8 @@ export class Sale {
    * @param {number} area
    */
   freeIn(area) {
+    if (this.isAllocated(this.model.areas[area].level))
+      return this.code.opens?.allocation?.areas.find(({ index }) => index === area)?.available ?? 0;
     const onSale = this.available.get(this.model.areas[area].name) ?? 0;
     return this.exchange?.freeIn(area, onSale) ?? onSale;
   }

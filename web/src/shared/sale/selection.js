@@ -44,11 +44,8 @@ export class Selection {
      * @type {Map<number, number>}
      */
     this.areas = new Map(saved.areas);
-    /**
-     * The promo code, as typed.
-     * @type {string}
-     */
-    this.promo = saved.promo ?? "";
+    /** The text of the sale's code. */
+    this.promo = "";
     /** @type {Advice | null} */
     this.advice = null;
     checkout.intent ??= saved.intent ?? null;
@@ -208,7 +205,7 @@ export class Selection {
   }
 
   /**
-   * Lets the server choose: it can split a party, and knows the seats that a promo code opens.
+   * Lets the server choose: it can split a party.
    * @param {Schema<"BestBody">} best
    */
   holdBest(best) {
@@ -217,8 +214,7 @@ export class Selection {
 
   /** @param {Schema<"HoldBody">} body */
   async hold(body) {
-    const promo = this.promo.trim();
-    const { replaces } = this;
+    const { promo, replaces } = this;
     this.advice = null;
     const sent = this.checkout.holdWith({
       ...body,
@@ -230,7 +226,6 @@ export class Selection {
     if (this.checkout.hold) {
       this.chosen = new Set();
       this.areas = new Map();
-      this.promo = "";
     }
     this.save();
     if (refusal) this.refused(refusal);
@@ -294,12 +289,7 @@ export class Selection {
     const intent = this.checkout.hold ? null : this.checkout.intent;
     this.store.setItem(
       this.place,
-      JSON.stringify({
-        seats: [...this.chosen],
-        areas: [...this.areas],
-        promo: this.promo,
-        intent,
-      }),
+      JSON.stringify({ seats: [...this.chosen], areas: [...this.areas], intent }),
     );
   }
 }

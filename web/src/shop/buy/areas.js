@@ -17,20 +17,21 @@ const FEW = 20;
 /**
  * @param {{
  *   event: import("../../types.js").FullEvent,
+ *   code: import("../../shared/sale/code.js").Code,
  *   old?: OldTickets,
  *   onPrices?: (amounts: number[]) => void,
  * }} props `onPrices` gets the live prices by level, in minor units, and none once they end
  */
-export function Areas({ event, old, onPrices }) {
-  const { sale, error, load } = useSale(event, old);
-  const amounts = sale?.amounts() ?? [];
+export function Areas({ event, code, old, onPrices }) {
+  const { sale, error, load } = useSale(event, code, old);
+  const amounts = sale?.prices.list.map(({ price }) => price.amount) ?? [];
   useLayoutEffect(() => {
     onPrices?.(amounts);
     return () => onPrices?.([]);
   }, [amounts.join()]);
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
-  if (sale.isSoldOut() && !selection.promo && !checkout.hold && selection.quantity() === 0) {
+  if (sale.isSoldOut() && !sale.allocated && !checkout.hold && selection.quantity() === 0) {
     return html`
       <div class="areas">
         <h2>${t("sale-sold-out")}</h2>
@@ -45,11 +46,9 @@ export function Areas({ event, old, onPrices }) {
     const free = sale.freeIn(area);
     const value = selection.areas.get(area) ?? 0;
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
-    // A code may open places that are set aside.
-    const most = selection.promo ? selection.limit : free;
     const note =
       free === 0
-        ? !selection.promo && t("sale-sold-out")
+        ? t("sale-sold-out")
         : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
     return html`
       <li class="line">
@@ -57,7 +56,7 @@ export function Areas({ event, old, onPrices }) {
           <b>${name}</b>
           <small class="figures">${money(prices.of(level))}${note && html`, ${note}`}</small>
         </span>
-        <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : most} set=${set} />
+        <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : free} set=${set} />
       </li>
     `;
   };

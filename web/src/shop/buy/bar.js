@@ -1,15 +1,23 @@
-// From a selection to the checkout: the bar with the total, and the dialog for a guest's
+// From a selection to the checkout: the bar with the total, and the dialogs for a guest's
 // details and a promo code.
 
 import { withExchange } from "../../shared/exchange.js";
 import { holdCountdown, isPresale, money, saleNote, saleState } from "../../shared/format.js";
 import { loginUrl, navigate } from "../../shared/router.js";
+import { CodeEntry, proofUrl } from "../../shared/sale/code-entry.js";
 import { Sale } from "../../shared/sale/sale.js";
 import { api, session, useNow, useUser } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Dialog, Field, Form, Lazy } from "../../shared/ui.js";
-import { html, useEffect, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
-import { noticeText, useRedraw } from "../../shared/sale/parts.js";
+import {
+  html,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useState,
+} from "../../vendor/preact.js";
+import { useRedraw } from "../../shared/sale/parts.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
@@ -18,19 +26,20 @@ export const loadExchange = () => import("./exchange.js");
 /**
  * Loads an event's sale, keeps it up to date, and redraws the component after each change.
  * @param {FullEvent | undefined} event
+ * @param {Sale["code"]} code
  * @param {import("../../shared/sale/exchange.js").OldTickets} [old]
  */
-export function useSale(event, old) {
+export function useSale(event, code, old) {
   const [state, setState] = useState(/** @type {{sale?: Sale, error?: unknown}} */ ({}));
   const redraw = useRedraw();
   const load = () => {
     if (event)
-      Sale.load(api, event, old).then(
+      Sale.load(api, event, old, code).then(
         (sale) => setState({ sale }),
         (error) => setState({ error }),
       );
   };
-  useLayoutEffect(load, [event?.id]);
+  useLayoutEffect(load, [event?.id, code]);
   const { sale } = state;
   useLayoutEffect(() => {
     if (!sale) return;
@@ -44,6 +53,7 @@ export function useSale(event, old) {
     return () => {
       stop();
       sale.checkout.isWatched = false;
+      sale.checkout.stopWaiting();
       removeEventListener("pageshow", onShow);
     };
   }, [sale]);
@@ -80,12 +90,19 @@ function summary({ selection, model }) {
  *   if nothing is selected
  */
 export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?? 1 } }) {
-  const { checkout, selection, event, exchange } = sale;
+  const { checkout, selection, event, exchange, code } = sale;
   const now = useNow();
   const user = useUser();
   const [dialog, setDialog] = useState(/** @type {"" | "details" | "code" | "move"} */ (""));
   const close = () => setDialog("");
+  // A refusal may have opened the code's dialog meanwhile.
+  const closeDetails = () => setDialog((open) => (open === "details" ? "" : open));
   const { hold } = checkout;
+  // Why the buyer must continue as a new guest; empty if they need not.
+  const [conflict, setConflict] = useState("");
+  // Without a map, the page itself has room for the code.
+  const needsLook = sale.model.count > 0 && !hold && Boolean(code.error || code.cancel);
+  useEffect(() => void (needsLook && setDialog("code")), [needsLook]);
   const left = hold && holdCountdown(hold, now);
   useEffect(() => void (left?.over && checkout.expired()));
 
@@ -93,18 +110,21 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
   const seen = useRef(0);
   if (!dialog) seen.current = sale.total().amount;
 
-  /** @returns {Promise<string>} why the promo code was refused, or empty */
+  /** @returns {Promise<string>} why another guest must buy, or empty */
   const send = async () => {
     // A code may have come with a selection that needs no hold, or cannot have one.
     if (exchange?.keepsLevels(selection) || exchange?.obstacle(selection)) return "";
     const refusal = await sale.hold(seen.current, selection.quantity() > 0 ? undefined : best);
     if (checkout.hold) navigate(withExchange(`/checkout/${event.id}/${checkout.hold.id}`));
-    if (refusal?.code === "unauthenticated") setDialog("details");
-    if (refusal?.code === "sale_not_open" && isPresale(event, api.now())) {
-      checkout.tell({ id: "presale-needs-code" });
-      return t("presale-needs-code");
+    if (refusal?.code === "unauthenticated") {
+      // A guest who was forgotten cannot log in, and continues as a new one.
+      if (user?.role === "guest") checkout.tell(null);
+      setDialog("details");
     }
-    return refusal?.code === "promo_refused" ? noticeText({ error: refusal }) : "";
+    const why = resolveConflict(checkout, refusal?.problem);
+    setConflict(why);
+    if (why) (checkout.tell(null), setDialog("details"));
+    return why;
   };
   const draw = (
     /** @type {unknown} */ title,
@@ -117,8 +137,16 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
       ${dialog === "move" && html`
         <${Lazy} load=${loadExchange} name="ConfirmMove" sale=${sale} close=${close} />
       `}
-      ${dialog && dialog !== "move" && html`
-        <${Details} sale=${sale} hasCode=${dialog === "code"} send=${send} close=${close} />
+      ${dialog === "code" && html`
+        <${Dialog} title=${t(code.opens ? "code-change" : "code-add")} close=${close}>
+          ${isPresale(event, now) && !code.opens?.presale && html`
+            <p>${t("presale-needs-code")}</p>
+          `}
+          <${CodeEntry} code=${code} event=${event} isOpen done=${close} />
+        <//>
+      `}
+      ${dialog === "details" && html`
+        <${Details} sale=${sale} conflict=${conflict} send=${send} close=${closeDetails} />
       `}
     </div>
   `;
@@ -131,7 +159,8 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
     return draw(t("held-label"), t("time-left", { time: left.text }), pay);
   }
   const isMove = exchange?.mayMove && exchange.keepsLevels(selection);
-  const isEarly = sale.state === "scheduled" && (isMove || isPresale(event, now));
+  const isEarly =
+    sale.state === "scheduled" && (isMove || code.opens?.presale || isPresale(event, now));
   const closed = !isEarly && closedText(sale, now);
   if (
     !isEarly &&
@@ -147,20 +176,28 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
     );
   }
   if (closed) return draw(closed, selection.quantity() > 0 && summary(sale), null);
+  if (isEarly && !isMove && code.opens?.identities && !checkout.person().pass)
+    return draw(
+      t("code-prove"),
+      null,
+      html`<a class="button" href=${proofUrl(code)}>${t("continue")}</a>`,
+    );
 
   const isEmpty = selection.quantity() === 0;
-  const code = selection.promo.trim();
   const count = selection.replaces?.length;
   const isShort = Boolean(count) && selection.quantity() !== count;
   // Within one event, the choice decides whether there is a hold, so the server cannot make it.
-  const mayFind = (code || best.split) && !exchange?.isSameEvent;
+  const mayFind = best.split && !exchange?.isSameEvent;
   const obstacle = exchange?.obstacle(selection);
   const isOff =
     checkout.phase !== "choosing" || Boolean(obstacle) || (isEmpty ? !mayFind : isShort);
   const onClick = () => {
     if (isOff) return obstacle && selection.review();
     if (isMove) return setDialog("move");
-    return isEarly && !code ? setDialog("code") : user ? send() : setDialog("details");
+    const lacksCode = code.isUnresolved || (isEarly && !code.opens?.presale);
+    // A hold with an unknown outcome may have used the code up itself.
+    if (lacksCode && !checkout.intent) return setDialog("code");
+    return user ? send() : setDialog("details");
   };
   const line = html`<${Total} sale=${sale} askCode=${() => setDialog("code")} />`;
   const label = t(
@@ -197,37 +234,56 @@ function Total({ sale, askCode }) {
     return t("exchange-old-price", { total });
   return html`
     ${hasTotal && html`<span>${total}</span>`}
-    <button type="button" class="link" onClick=${askCode}>
-      ${selection.promo.trim() ? t("code-change") : t("code-add")}
-    </button>
+    ${sale.model.count > 0 && html`
+      <button type="button" class="link" onClick=${askCode}>
+        ${selection.promo ? t("code-change") : t("code-add")}
+      </button>
+    `}
   `;
+}
+
+/**
+ * Explains a refusal that a new guest would not get; empty for others. Drops a proof that no guest
+ * can use, such as that of an account, so that the page asks for another.
+ * @param {Sale["checkout"]} checkout
+ * @param {import("../../shared/api.js").Problem} [problem]
+ */
+function resolveConflict(checkout, problem) {
+  if (problem?.reason === "other_member") return t("code-other-member");
+  if (problem?.errors?.[0]?.code !== "other_person") return "";
+  const { email } = checkout.person();
+  if (email && email.toLowerCase() !== session.user?.email.toLowerCase())
+    return t("code-other-person", { email });
+  checkout.leaveQueue("pass", "place");
+  checkout.tell({ id: "error-promo_refused-pass_required" });
+  return "";
 }
 
 /** What was typed into the dialog, in case it is closed and opened again. */
 const typed = { email: "", name: "" };
 
-/** @param {{sale: Sale, hasCode: boolean, send: () => Promise<string>, close: () => void}} props */
-function Details({ sale: { selection, checkout }, hasCode, send, close }) {
+/** @param {{sale: Sale, conflict: string, send: () => Promise<string>, close: () => void}} props */
+function Details({ sale: { selection, checkout, code }, conflict, send, close }) {
   const user = useUser();
-  const [showsCode, setShowsCode] = useState(hasCode || selection.promo !== "");
   const [chosen] = useState(selection.quantity());
-  // With nothing selected, a code is only kept for later.
-  const isOnlyCode = hasCode && chosen === 0;
-  const isGuest = (useState(!user)[0] || !user) && !isOnlyCode;
+  useMemo(() => {
+    typed.email =
+      (code.opens?.identities && checkout.person().email) || typed.email || user?.email || "";
+    typed.name ||= user?.name ?? "";
+  }, [conflict]);
+  // The page says that the hold waits, and can cancel it.
+  const isWaiting = checkout.notice && "cancel" in checkout.notice;
+  useEffect(() => void (isWaiting && close()), [isWaiting]);
   const submit = async () => {
-    if (isOnlyCode) return close();
     // A new guest would replace the session that has the earlier tickets.
     if (session.isUnknown) await session.renew();
     const address = typed.email.trim();
-    const isOther = isGuest && address.toLowerCase() !== session.user?.email.toLowerCase();
+    const isOther = conflict || address.toLowerCase() !== session.user?.email.toLowerCase();
     if (!session.user || isOther) await session.asGuest(address, typed.name.trim());
     // Seats were taken while the dialog covered the page, which says so and offers others.
     if (selection.quantity() < chosen) return close();
     const refused = await send();
-    if (!checkout.hold && !refused) close();
-    if (!refused) return;
-    checkout.tell(null);
-    throw new Error(refused);
+    if (!checkout.hold && !refused && session.user) close();
   };
   const bind = (/** @type {string} */ value, /** @type {(value: string) => void} */ set) => ({
     value,
@@ -236,51 +292,28 @@ function Details({ sale: { selection, checkout }, hasCode, send, close }) {
   });
   const email = bind(typed.email, (value) => (typed.email = value));
   const name = bind(typed.name, (value) => (typed.name = value));
-  const code = bind(selection.promo, (value) => ((selection.promo = value), selection.save()));
-  useEffect(
-    () => void (showsCode && !hasCode && document.getElementsByName("promo")[0]?.focus()),
-    [showsCode],
-  );
   return html`
-    <${Dialog} title=${t(isGuest ? "details-title" : "code-add")} close=${close}>
-      <${Form} submit=${t(isOnlyCode ? "code-use" : "to-payment")} send=${submit}>
-        ${isGuest && html`
-          <${Field}
-            label=${t("details-email")}
-            name="email"
-            type="email"
-            autocomplete="email"
-            maxlength="254"
-            ...${email}
-          />
-          <${Field}
-            label=${t("field-name")}
-            name="name"
-            autocomplete="name"
-            maxlength="120"
-            ...${name}
-          />
-        `}
-        ${showsCode && html`
-          <${Field}
-            label=${t("code")}
-            name="promo"
-            required=${false}
-            autocomplete="off"
-            maxlength="40"
-            ...${code}
-          />
-        `}
+    <${Dialog} title=${t("details-title")} close=${close}>
+      <${Form} submit=${t("to-payment")} send=${submit}>
+        ${conflict && html`<p class="notice" role="alert">${conflict}</p>`}
+        <${Field}
+          label=${t("details-email")}
+          name="email"
+          type="email"
+          autocomplete="email"
+          maxlength="254"
+          ...${email}
+        />
+        <${Field}
+          label=${t("field-name")}
+          name="name"
+          autocomplete="name"
+          maxlength="120"
+          ...${name}
+        />
       <//>
-      ${isGuest && html`
-        <p class="details-links">
-          <a class="link" href=${loginUrl()}>${t("log-in")}</a>
-          ${!showsCode && html`
-            <button type="button" class="link" onClick=${() => setShowsCode(true)}>
-              ${t("code-add")}
-            </button>
-          `}
-        </p>
+      ${!conflict && html`
+        <p class="details-links"><a class="link" href=${loginUrl()}>${t("log-in")}</a></p>
       `}
     <//>
   `;

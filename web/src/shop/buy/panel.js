@@ -25,7 +25,10 @@ import {
  * @param {Wish} wish
  */
 export function useOffers(sale, wish) {
-  const shown = useMemo(() => ({ offers: /** @type {Offer[]} */ ([]) }), [wish]);
+  const shown = useMemo(
+    () => ({ offers: /** @type {Offer[]} */ ([]) }),
+    [wish, sale.code.opens?.code],
+  );
   return useMemo(() => {
     const {
       model,
@@ -273,6 +276,8 @@ export function adviceOf(sale, take) {
       action: [t("continue"), () => checkout.holdAgain()],
     };
   }
+  if (checkout.notice && "id" in checkout.notice && checkout.notice.cancel)
+    return { text: noticeText(checkout.notice), action: [t("code-stop"), checkout.notice.cancel] };
   if (checkout.notice)
     return { text: noticeText(checkout.notice), isUrgent: checkout.phase !== "holding" };
   if (!advice) return null;
@@ -321,6 +326,7 @@ export function adviceOf(sale, take) {
 export function Advice({ sale, advice: { text, isUrgent, action } }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   const isQuestion = sale.selection.advice?.kind === "wheelchair";
+  const isWaiting = action?.[1] === sale.checkout.stopWaiting;
   // A question gets the focus. The focus goes back when the advice is closed.
   useLayoutEffect(() => {
     const before = document.activeElement;
@@ -339,9 +345,11 @@ export function Advice({ sale, advice: { text, isUrgent, action } }) {
         ${action && html`
           <button type="button" class="link" onClick=${action[1]}>${action[0]}</button>
         `}
-        <button type="button" class="plain" onClick=${() => sale.selection.advise(null)}>
-          ${t(action ? "dismiss" : "got-it")}
-        </button>
+        ${!isWaiting && html`
+          <button type="button" class="plain" onClick=${() => sale.selection.advise(null)}>
+            ${t(action ? "dismiss" : "got-it")}
+          </button>
+        `}
       </div>
     </div>
   `;

@@ -1,7 +1,7 @@
 // The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale,
 // queue, or join the waiting list.
 
-import { exchangedTickets, withExchange } from "../../shared/exchange.js";
+import { withExchange } from "../../shared/exchange.js";
 import {
   countdown,
   isOver,
@@ -10,11 +10,11 @@ import {
   saleNote,
   saleState,
 } from "../../shared/format.js";
-import { navigate } from "../../shared/router.js";
+import { CodeEntry, proofUrl } from "../../shared/sale/code-entry.js";
 import { useNow } from "../../shared/shop.js";
-import { deviceStore, queuePlace, selectionPlace, stored, tabStore } from "../../shared/storage.js";
+import { deviceStore, queuePlace, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
-import { Field, Form, Lazy } from "../../shared/ui.js";
+import { Lazy } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 
 /** @import { OldTickets } from "../../shared/sale/exchange.js" */
@@ -34,12 +34,13 @@ const hasEntered = (event, now) =>
 /**
  * @param {{
  *   event: FullEvent,
+ *   code: import("../../shared/sale/code.js").Code,
  *   old?: OldTickets,
  *   onPrices: (amounts: number[]) => void,
  *   children: ComponentChildren,
  * }} props `children` is the list of prices
  */
-export function NextStep({ event, old, onPrices, children: prices }) {
+export function NextStep({ event, code, old, onPrices, children: prices }) {
   const now = useNow();
   const { id, sale } = event;
   const state = event.state === "cancelled" ? "cancelled" : (saleState(event, now) ?? "published");
@@ -52,6 +53,9 @@ export function NextStep({ event, old, onPrices, children: prices }) {
     <a class="button wide" href=${withExchange(`/e/${id}/seats`)}>${t("choose-seats")}</a>
   `;
   const note = saleNote(event, now);
+  const entry = html`
+    <${CodeEntry} key="code" code=${code} event=${event} isOpen=${isPresale(event, now)} />
+  `;
 
   // Seats can also change before the opening, or within an allocation of a sold-out event.
   if (old?.event.id === id && old.options.seats_changeable) return html`${choose} ${prices}`;
@@ -63,6 +67,17 @@ export function NextStep({ event, old, onPrices, children: prices }) {
       <a class="button wide" href="/">${t("all-events")}</a>
     `;
   }
+  if (state === "scheduled" && code.opens?.presale) {
+    const mustProve = code.opens.identities && !stored(deviceStore, queuePlace(id)).pass;
+    const href = mustProve ? proofUrl(code) : withExchange(`/e/${id}/seats`);
+    return html`
+      <h2>${t("sale-presale")}</h2>
+      ${code.available === 0
+        ? mustQueue && queue
+        : html`<a class="button wide" href=${href}>${t("presale-buy")}</a>`}
+      ${entry} ${prices}
+    `;
+  }
   if (state === "scheduled" && event.on_sale_at) {
     const { seconds, text } = countdown(Date.parse(event.on_sale_at), now);
     return html`
@@ -72,12 +87,19 @@ export function NextStep({ event, old, onPrices, children: prices }) {
           : t("opens-in", { time: text })}
       </h2>
       <p>${t("opens-at", { date: longDate(event.on_sale_at, event.time_zone) })}</p>
-      <${Presale} event=${event} now=${now} />
+      ${!code.error?.problem.from && html`
+        <${Presale} event=${event} now=${now} hasCode=${Boolean(code.opens)} />
+      `}
+      ${(isPresale(event, now) || mustQueue || code.text) && entry}
       ${mustQueue && queue} ${prices}
     `;
   }
   if (state !== "on_sale")
-    return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p>${mustQueue && queue} ${prices}`;
+    return html`
+      <h2>${note?.text}</h2>
+      <p>${t(`next-${state}`)}</p>
+      ${mustQueue && queue} ${code.text && entry} ${prices}
+    `;
   if (sale?.seats === 0 && !mustQueue)
     return html`
       <${Lazy}
@@ -86,10 +108,12 @@ export function NextStep({ event, old, onPrices, children: prices }) {
         name="Areas"
         event=${event}
         old=${old}
+        code=${code}
         onPrices=${onPrices}
       />
+      ${entry}
     `;
-  if (sale?.available === 0) {
+  if (sale?.available === 0 && !code.available) {
     return html`
       <h2>${note?.text}</h2>
       <${Lazy}
@@ -98,37 +122,23 @@ export function NextStep({ event, old, onPrices, children: prices }) {
         name="Waitlist"
         event=${event}
       />
-      ${prices}
+      ${entry} ${prices}
     `;
   }
   // The page lists the other dates of a run, which may have plenty of seats.
-  const warning = note && (event.series ? t("date-note", { note: note.text }) : note.text);
+  const warning =
+    !code.available && note && (event.series ? t("date-note", { note: note.text }) : note.text);
   return html`
     ${mustQueue ? queue : choose}
-    ${warning && html`<p class="signal"><b>${warning}</b></p>`} ${prices}
+    ${warning && html`<p class="signal"><b>${warning}</b></p>`} ${entry} ${prices}
   `;
 }
 
-/** @param {{event: FullEvent, now: number}} props */
-function Presale({ event, now }) {
+/** @param {{event: FullEvent, now: number, hasCode: boolean}} props */
+function Presale({ event, now, hasCode }) {
   const from = event.sale?.presale?.from ?? "";
   if (Date.parse(from) > now)
     return html`<p>${t("presale-from", { date: longDate(from, event.time_zone) })}</p>`;
   if (!isPresale(event, now)) return null;
-  const send = async (/** @type {Record<string, string>} */ { promo }) => {
-    const place = selectionPlace(event, exchangedTickets());
-    tabStore.setItem(place, JSON.stringify({ ...stored(tabStore, place), promo }));
-    navigate(withExchange(`/e/${event.id}/seats`));
-  };
-  return html`
-    <${Form} submit=${t("presale-buy")} send=${send}>
-      <${Field}
-        label=${t("presale-code")}
-        hint=${t("presale-now")}
-        name="promo"
-        autocomplete="off"
-        maxlength="40"
-      />
-    <//>
-  `;
+  return html`<p>${t(hasCode ? "presale-needs-code" : "presale-now")}</p>`;
 }

@@ -1,11 +1,10 @@
 // What may become a ticket: transfers that are offered to the user, and their waiting lists.
 
 import { newKey } from "../../shared/api.js";
-import { holdPlace } from "../../shared/sale/checkout.js";
 import { shortDate } from "../../shared/format.js";
 import { loginUrl } from "../../shared/router.js";
 import { api, useEvent, useGet, useInterval } from "../../shared/shop.js";
-import { deviceStore, stored, tabStore } from "../../shared/storage.js";
+import { deviceStore, holdPlace, stored, tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";

@@ -2,6 +2,7 @@
 
 create-account = Konto erstellen
 why-log-in = Deine Tickets auf jedem Gerät. Du kannst auch ohne Konto kaufen.
+account-idle = Ein Konto ohne Bestellungen können wir nach einer Woche ohne Nutzung löschen. Um deines zu behalten, bestätige deine E-Mail-Adresse unter „Konto“.
 new-here = Neu hier?
 have-account = Du hast schon ein Konto?
 logged-in-as = Angemeldet als { $email }
@@ -11,6 +12,9 @@ password-hint = Mindestens 8 Zeichen. Drei zufällige Wörter eignen sich gut.
 factor-code = Code
 factor-code-hint = Die 6 Ziffern aus deiner Authenticator-App.
 factor-lost = Handy verloren? Bitte einen Admin, deinen zweiten Faktor zu entfernen.
+step-up = Bestätige, dass du es bist
+step-up-submit = Bestätigen und fortfahren
+error-step_up_required = Dafür brauchst du einen Code aus deiner Authenticator-App. Versuche es noch einmal, und gib ihn ein.
 error-second_factor_required = Melde dich mit deinem Passwort und dem Code aus deiner Authenticator-App an.
 error-wrong_code = Dieser Code ist falsch oder schon benutzt. Gib den nächsten ein, den deine App zeigt.
 
@@ -38,7 +42,7 @@ setting-name-text = Der Name, unter dem du Tickets kaufst.
 change-name = Namen ändern
 name-changed = Name geändert.
 setting-email = E-Mail
-setting-email-text = Gib eine neue Adresse ein, oder deine jetzige, um sie zu bestätigen. Sie gilt, sobald du den Link öffnest, den wir dorthin schicken.
+setting-email-text = Gib eine neue Adresse ein, oder deine jetzige, um sie zu bestätigen. Sie gilt, sobald du den Link öffnest, den wir dorthin schicken. Ein unbestätigtes Konto ohne Bestellungen können wir löschen, wenn du es eine Woche lang nicht nutzt.
 send-link = Link senden
 email-link-sent = Öffne den Link, den wir an { $email } geschickt haben.
 setting-password = Passwort

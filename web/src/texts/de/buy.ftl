@@ -114,17 +114,16 @@ area-short = { $available ->
    *[other] { $area }: nur noch { $available } frei. Wir haben deine Auswahl angepasst. Prüfe sie, bevor du weitergehst.
 }
 repriced-total = Der Preis hat sich gerade geändert. Die neue Summe ist { $total }. Geh weiter, um sie anzunehmen.
-repriced = Der Preis hat sich gerade geändert. Prüfe die neue Summe, bevor du weitergehst.
 
 ## A guest's details, and promo codes
 
 details-title = Wer geht hin?
 details-email = E-Mail für deine Tickets
 to-payment = Weiter zur Zahlung
-code = Aktionscode
-code-add = Code eingeben
-code-use = Code verwenden
 code-change = Code ändern
+code-prove = Bestätige, wer du bist
+code-other-member = Du hast schon den Link eines anderen Mitglieds benutzt, daher bestellst du jetzt als neuer Gast. Du kannst dieselbe Adresse nehmen. Deine bisherigen Tickets bleiben gültig. Du findest sie in deiner E-Mail oder deinem Konto.
+code-other-person = In diesem Presale kaufst du mit der Adresse, die du bestätigt hast: { $email }.
 
 ## The waiting list
 
@@ -218,22 +217,19 @@ error-no_matching_seats = Es sind nicht genug Plätze frei. Versuche es mit weni
 error-orphan_seats = So bleibt ein Platz einzeln frei. Nimm ihn dazu, oder rücke einen Platz weiter.
 error-sold_out = Gerade ist nichts frei. Oft kommen nach wenigen Minuten Plätze zurück. Versuche es gleich noch einmal.
 error-sale_not_open = Der Verkauf läuft gerade nicht. Versuche es später noch einmal.
-error-price_changed = { repriced }
+error-price_changed = Der Preis hat sich gerade geändert. Prüfe die neue Summe, bevor du weitergehst.
 error-admission_required = Deine Zeit zum Auswählen ist um. Stell dich wieder an.
 error-address_limit = In deinem Netz gibt es zu viele unbezahlte oder kostenlose Tickets. Versuche es später noch einmal, oder über eine andere Verbindung.
-error-promo_refused = Dieser Code ist unbekannt oder gilt gerade nicht. Prüfe oder entferne ihn.
-error-promo_refused-expired = Dieser Code ist abgelaufen. Entferne ihn, oder nimm einen anderen.
-error-promo_refused-used_up = Dieser Code ist aufgebraucht. Entferne ihn, oder nimm einen anderen.
-error-promo_refused-already_used = Du hast diesen Code schon benutzt. Entferne ihn, oder nimm einen anderen.
 error-promo_refused-too_many_tickets = Dieser Code reicht nicht für so viele Tickets. Wähle weniger, oder entferne den Code.
 error-promo_refused-no_discount = Mit diesem Code sparst du bei diesem Umtausch nichts. Entferne ihn, und heb ihn für ein anderes Mal auf.
 error-promo_refused-over_budget = Das Guthaben dieses Codes reicht für keines dieser Tickets. Entferne ihn, oder nimm einen anderen.
-error-promo_refused-not_for_these_seats = Dieser Code gilt für andere Plätze. Entferne deine Auswahl, dann suchen wir sie. Oder entferne den Code.
+error-promo_refused-not_for_these_seats = Dieser Code gilt für andere Plätze. Wähle neu, oder entferne den Code.
+error-promo_refused-pass_required = Bestätige, wer du bist, um in diesem Presale zu kaufen.
 error-payment_declined = Deine Zahlung wurde abgelehnt. Deine Tickets bleiben reserviert. Nimm ein anderes Zahlungsmittel.
 error-payment_declined-insufficient_funds = Dein Konto ist nicht gedeckt. Deine Tickets bleiben reserviert. Nimm ein anderes Zahlungsmittel.
 error-payment_declined-expired_card = Deine Karte ist abgelaufen. Deine Tickets bleiben reserviert. Nimm eine andere Karte.
 error-card_limit = Mit diesem Zahlungsmittel wurden schon zu viele Tickets für dieses Event bezahlt. Deine Tickets bleiben reserviert. Nimm ein anderes Zahlungsmittel.
-error-too_many_declines = In deinem Netzwerk wurden gerade zu viele Zahlungen abgelehnt. Es wurde nichts abgebucht, und deine Tickets bleiben reserviert. Versuche es in 30 Sekunden noch einmal.
+error-too_many_declines = In deinem Netz wurden zu viele Zahlungen abgelehnt. Es wurde nichts abgebucht. Deine Tickets bleiben nur reserviert, bis die Zeit abläuft.
 error-payments_unavailable = Wir können gerade keine Zahlungen annehmen. Nichts wurde abgebucht, und deine Tickets bleiben reserviert. Versuche es gleich noch einmal.
 error-payment_in_progress = Deine Zahlung läuft noch. Warte einen Moment.
 error-wrong_state-type_not_on_sale = Diese Ticketart gibt es nicht mehr. Wähle eine andere.
@@ -245,7 +241,6 @@ error-wrong_state-email_unconfirmed = Für mehr Zeit brauchst du ein Konto mit b
 invalid-payment_method = Wir konnten dieses Zahlungsmittel nicht verwenden. Es wurde nichts abgebucht. Versuche es noch einmal.
 
 card-pm_test_paypal = fragt nach
-presale-needs-code = Vor dem Verkaufsstart gilt nur ein Presale-Code.
 exchange-choose = Umtausch: wähle { $count }
 exchange-limit = Du tauschst { $limit } um. Entferne eins, um ein anderes zu wählen.
 exchange-amounts = Du zahlst jetzt { $paid } und bekommst in ein paar Tagen { $refund } zurück.

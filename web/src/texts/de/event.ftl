@@ -76,7 +76,6 @@ tier-past = Beendet
 
 fact-exchange = Umtausch
 presale-from = Mit einem Presale-Code kannst du ab { $date } kaufen.
-presale-code = Presale-Code
 presale-now = Der Presale läuft. Mit einem Code kannst du schon jetzt kaufen.
 presale-buy = Im Presale kaufen
 exchanging = { $count ->

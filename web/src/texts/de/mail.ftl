@@ -128,6 +128,8 @@ guest-link =
 
     Wenn du keine Tickets bestellt hast, hat sich jemand bei der Adresse vertippt. Ignoriere dann diese E-Mail.
 other-guest-links = Deine weiteren Bestellungen für diese Veranstaltung haben eigene Links. Gib sie nicht weiter:
+earlier-guest-links = Deine früheren Bestellungen haben eigene Links. Gib sie nicht weiter:
+guest-links = Diese Links öffnen die Tickets, die du als Gast gekauft hast. Gib sie nicht weiter:
 guest-tickets =
     { $reason }
 
@@ -236,6 +238,8 @@ lost = Der Kauf deines Tickets wurde erstattet oder zurückgebucht, deshalb gilt
     .subject = Dein Ticket für { $name } gilt nicht mehr
 lost-cancelled = { cancelled } Die Erstattung bekommt, wer dein Ticket gekauft hat.
     .subject = { cancelled.subject }
+unnamed-sender = Jemand
+unnamed-receiver = Die andere Person
 offered =
     { $sender } möchte dir ein Ticket weitergeben.
 
@@ -376,6 +380,14 @@ account-erased =
 
     Du kannst mit dieser Adresse jederzeit ein neues Konto erstellen.
     .subject = Dein Konto ist gelöscht
+key-created =
+    Für dein Konto wurde der API-Schlüssel { $key } erstellt. Er gilt auch, nachdem du dich abgemeldet hast.
+
+    Wenn du das nicht warst, ändere sofort dein Passwort. Danach gilt keiner deiner API-Schlüssel mehr:
+
+    { $link }
+    .subject = Dein Konto hat einen neuen API-Schlüssel
+    .button = { offer-made.button }
 factor-set =
     Für dein Konto wurde eine neue Authenticator-App eingerichtet. Ab jetzt gelten nur ihre Codes. Deine anderen Geräte wurden abgemeldet, und deine API-Schlüssel gelten nicht mehr.
 

@@ -36,8 +36,10 @@ wait-code-sent = Wir senden dir einen Code. Das kann einige Minuten dauern.
 wait-no-email = Keine E-Mail? Noch einmal versuchen
 wait-with-account = Mit deinem Konto anstellen
 wait-log-in = Anmelden und anstellen
-wait-other-way = Auf andere Weise anstellen
+wait-other-way = Auf andere Weise teilnehmen
 wait-invitation = Du brauchst eine Einladung. Öffne den Link darin.
+wait-prove = Am Presale teilnehmen
+wait-prove-text = Die Tickets sind pro Person begrenzt. Bestätige, wer du bist, dann kannst du ohne Wartezeit kaufen.
 
 ## Waiting
 

@@ -2,6 +2,7 @@
 
 create-account = Create an account
 why-log-in = Your tickets on every device. You can also buy without an account.
+account-idle = We may delete an account without orders after a week without use. To keep yours, confirm your e-mail address under Account.
 new-here = New here?
 have-account = Already have an account?
 logged-in-as = Logged in as { $email }
@@ -11,6 +12,9 @@ password-hint = At least 8 characters. Three unrelated words work well.
 factor-code = Code
 factor-code-hint = The 6 digits that your authenticator app shows.
 factor-lost = Lost your phone? Ask an admin to remove your second factor.
+step-up = Confirm that it is you
+step-up-submit = Confirm and continue
+error-step_up_required = This needs a code from your authenticator app. Try again, and enter one.
 error-second_factor_required = Log in with your password and the code from your authenticator app.
 error-wrong_code = This code is wrong or already used. Enter the next one that your app shows.
 
@@ -38,7 +42,7 @@ setting-name-text = The name under which you buy tickets.
 change-name = Change name
 name-changed = Name changed.
 setting-email = E-mail
-setting-email-text = Enter a new address, or your present one to confirm it. It counts once you open the link that we send there.
+setting-email-text = Enter a new address, or your present one to confirm it. It counts once you open the link that we send there. We may delete an unconfirmed account without orders after a week without use.
 send-link = Send link
 email-link-sent = Open the link that we sent to { $email }.
 setting-password = Password

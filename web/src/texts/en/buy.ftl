@@ -114,17 +114,16 @@ area-short = { $available ->
    *[other] { $area } has only { $available } left, so we changed your choice. Check it and continue.
 }
 repriced-total = The price has just changed. The new total is { $total }. Continue to accept it.
-repriced = The price has just changed. Check the new total before you continue.
 
 ## A guest's details, and promo codes
 
 details-title = Who’s going?
 details-email = E-mail for your tickets
 to-payment = Continue to payment
-code = Promo code
-code-add = Add a code
-code-use = Use this code
 code-change = Change code
+code-prove = Confirm who you are
+code-other-member = You have already used another member’s link, so this order continues as a new guest. You can use the same address. Your earlier tickets stay valid, and are in your e-mail or your account.
+code-other-person = In this presale, you buy with the address that you confirmed: { $email }.
 
 ## The waiting list
 
@@ -221,22 +220,19 @@ error-no_matching_seats = Not enough seats are free. Try fewer people or a highe
 error-orphan_seats = This leaves a single seat alone. Take it too, or move over by one.
 error-sold_out = Nothing is free right now. Seats often come back within minutes, so try again soon.
 error-sale_not_open = Tickets are not on sale right now. Try again later.
-error-price_changed = { repriced }
+error-price_changed = The price has just changed. Check the new total before you continue.
 error-admission_required = Your time to choose is over. Join the queue again.
 error-address_limit = People in your network have too many unpaid or free tickets. Try again later, or from another connection.
-error-promo_refused = This code is unknown, or not valid at the moment. Check it, or remove it.
-error-promo_refused-expired = This code has expired. Remove it, or try another.
-error-promo_refused-used_up = This code is used up. Remove it, or try another.
-error-promo_refused-already_used = You have already used this code. Remove it, or try another.
 error-promo_refused-too_many_tickets = This code covers fewer tickets. Choose fewer, or remove the code.
 error-promo_refused-no_discount = This code would save you nothing in this exchange. Remove it, and keep it for another time.
 error-promo_refused-over_budget = What is left of this code does not cover any of these tickets. Remove it, or try another.
-error-promo_refused-not_for_these_seats = This code is for other seats. Remove your choice and we’ll find them, or remove the code.
+error-promo_refused-not_for_these_seats = This code is for other seats. Choose again, or remove the code.
+error-promo_refused-pass_required = Confirm who you are to buy in this presale.
 error-payment_declined = Your payment was declined. Your tickets are still held. Try another way to pay.
 error-payment_declined-insufficient_funds = Your funds are not sufficient. Your tickets are still held. Try another way to pay.
 error-payment_declined-expired_card = Your card has expired. Your tickets are still held. Try another card.
 error-card_limit = This payment method has paid for too many tickets to this event. Your tickets are still held. Try another way to pay.
-error-too_many_declines = Too many payments were declined in your network just now. Nothing was charged, and your tickets are still held. Try again in 30 seconds.
+error-too_many_declines = Too many payments were declined in your network. Nothing was charged. Your tickets are held only until the timer ends.
 error-payments_unavailable = We cannot take payments right now. Nothing was charged, and your tickets are still held. Try again in a moment.
 error-payment_in_progress = Your payment is still running. Wait a moment.
 error-wrong_state-type_not_on_sale = This ticket type is no longer on sale. Choose another.
@@ -248,7 +244,6 @@ error-wrong_state-email_unconfirmed = For more time, you need an account with a 
 invalid-payment_method = We could not use this payment method. Nothing was charged. Try again.
 
 card-pm_test_paypal = asks you to approve
-presale-needs-code = Only a presale code works before the sale opens.
 exchange-choose = Exchange: choose { $count }
 exchange-limit = You are exchanging { $limit }. Remove one to choose another.
 exchange-amounts = You pay { $paid } now, and get { $refund } back in a few days.

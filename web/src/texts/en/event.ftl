@@ -76,7 +76,6 @@ tier-past = Ended
 
 fact-exchange = Exchange
 presale-from = With a presale code, you can buy from { $date }.
-presale-code = Presale code
 presale-now = The presale is open. With a code, you can buy now.
 presale-buy = Buy in the presale
 exchanging = { $count ->

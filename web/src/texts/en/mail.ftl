@@ -114,6 +114,8 @@ guest-link =
 
     If you did not order any tickets, someone mistyped their e-mail address. Ignore this e-mail.
 other-guest-links = Your other orders for this event have their own links. Do not share them:
+earlier-guest-links = Your earlier orders have their own links. Do not share them:
+guest-links = These links open the tickets that you bought as a guest. Do not share them:
 guest-tickets =
     { $reason }
 
@@ -222,6 +224,8 @@ lost = The purchase of your ticket was refunded or reversed, so it is no longer 
     .subject = Your ticket for { $name } is no longer valid
 lost-cancelled = { cancelled } The buyer of your ticket gets the refund.
     .subject = { cancelled.subject }
+unnamed-sender = Someone
+unnamed-receiver = The recipient
 offered =
     { $sender } wants to transfer a ticket to you.
 
@@ -362,6 +366,14 @@ account-erased =
 
     You can register again with this address at any time.
     .subject = Your account is erased
+key-created =
+    The API key { $key } was created for your account. It keeps working after you log out.
+
+    If it was not you, change your password now. That ends all your API keys:
+
+    { $link }
+    .subject = Your account has a new API key
+    .button = { offer-made.button }
 factor-set =
     A new authenticator app was set up for your account. Only its codes work from now on. Your other devices were logged out, and your API keys have ended.
 

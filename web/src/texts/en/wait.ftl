@@ -38,6 +38,8 @@ wait-with-account = Join with your account
 wait-log-in = Log in and join
 wait-other-way = Join in another way
 wait-invitation = You need an invitation. Open the link in it.
+wait-prove = Join the presale
+wait-prove-text = Tickets are limited per person, so confirm who you are. Then you can buy without waiting.
 
 ## Waiting
 

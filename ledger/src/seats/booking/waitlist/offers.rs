@@ -112,7 +112,7 @@ impl Transaction<'_> {
         let within = self
             .check_user_limit(user, quantity)
             .and_then(|()| self.check_unpaid_limit(&entry.bounds, has, quantity));
-        within.is_err().then(|| Obstacle::Limit(self.sale.persons.of.get(&user).copied()))
+        within.is_err().then(|| Obstacle::Limit(self.sale.counted_seats(user, None).person))
     }
 
     fn make_offer(&mut self, entry: WaitlistEntry, picked: Picked) -> Result<(), Rejection> {

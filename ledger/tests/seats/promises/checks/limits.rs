@@ -16,7 +16,7 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     let holds: Vec<_> = quotes.map(|quote| &quote.hold).collect();
     for new in holds.iter().filter(|hold| BUYERS.map(user_id).contains(&hold.user)) {
         if step.before.hold(new.hold, step.now).is_none() && held(step, new) > 0 {
-            check_new_hold(step, &holds, new)?;
+            check_new_hold(theatre, step, &holds, new)?;
         }
     }
     match (step.command, step.outcome) {
@@ -42,7 +42,12 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     Ok(())
 }
 
-fn check_new_hold(step: &Step<'_>, holds: &[&HoldInfo], new: &HoldInfo) -> Checked {
+fn check_new_hold(
+    theatre: &Theatre,
+    step: &Step<'_>,
+    holds: &[&HoldInfo],
+    new: &HoldInfo,
+) -> Checked {
     let places = |hold: &HoldInfo| {
         held(step, hold) + online(step.after).find(|order| order.hold == hold.hold).map_or(0, valid)
     };
@@ -57,6 +62,23 @@ fn check_new_hold(step: &Step<'_>, holds: &[&HoldInfo], new: &HoldInfo) -> Check
         return Ok(());
     };
     let uses = holds.iter().filter(|hold| hold.promo == new.promo && places(hold) > 0);
+    if promo.terms.is_personal() {
+        let member_of = |hold: &HoldInfo| {
+            let (code, _) = step.after.promo(hold.promo.as_deref()?)?;
+            theatre.books.members.get(&hold.hold).filter(|_| code.terms.is_personal())
+        };
+        let member = member_of(new);
+        require!(member.is_some(), "a personal code needs a link", "{}", promo.code);
+        let own = holds.iter().filter(|hold| member_of(hold) == member);
+        let count: u32 = own.map(|hold| places(hold)).sum();
+        let used = uses.clone().filter(|hold| member_of(hold) == member).count() as u32;
+        require!(
+            (limit == 0 || count <= limit)
+                && promo.terms.per_user_max.is_none_or(|most| used <= most),
+            "a member stays within the limits",
+            "{count} tickets, {used} uses"
+        );
+    }
     for (count, limit) in [
         (uses.clone().count() as u32, promo.terms.uses_max),
         (

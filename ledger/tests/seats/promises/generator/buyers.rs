@@ -159,7 +159,10 @@ fn check_out(turn: &mut Turn<'_>, user: u64, count: usize, replaces: &str) -> Op
     let places =
         if turn.one_in(8) { format!("best={count} expect=10000") } else { turn.places(count)? };
     let code = code(turn);
-    turn.request(format!("hold {places} user={user} id={hold} {replaces} {code}"));
+    let is_personal = ["promo=FANS", "promo=CLASS"].contains(&code.as_str());
+    let link =
+        if is_personal { turn.pick(["link=m1", "link=m1", "link=m1", "link=m2", ""]) } else { "" };
+    turn.request(format!("hold {places} user={user} id={hold} {replaces} {code} {link}"));
     if turn.one_in(3) {
         choose_types(turn, &hold, user, count);
     }

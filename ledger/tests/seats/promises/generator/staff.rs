@@ -56,11 +56,14 @@ pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
         turn.request("dates v=1 start=200000s");
         turn.request("open");
         let code = if has_presale {
-            "FANS presale since=0s tickets=6"
+            turn.pick(["FANS presale since=0s tickets=6", "FANS presale personal since=0s each=2"])
         } else {
             turn.rng.choice(&CODES[..3])?
         };
         turn.request(format!("code {code}"));
+        if is_raised {
+            turn.request("code CLASS personal each=1");
+        }
     }
     Some(())
 }
