@@ -285,6 +285,7 @@ impl<'r> Probes<'_, 'r> {
             operation.id.as_str(),
             "putPlan"
                 | "createLayout"
+                | "createMemberLinks"
                 | "createEvent"
                 | "changeEvent"
                 | "importEvents"
