@@ -21,8 +21,8 @@ use crate::house::START;
 #[derive(Default)]
 pub struct Books {
     pub quotes: BTreeMap<HoldId, Quote>,
-    /// Whose link each hold had.
-    pub members: BTreeMap<HoldId, PersonId>,
+    /// Whose link or pass each hold had.
+    pub persons: BTreeMap<HoldId, PersonId>,
     pub accounts: BTreeMap<OrderId, Account>,
     /// What the counter took less what it handed back, by date and day.
     pub till: BTreeMap<(Date, u64), i64>,
@@ -91,7 +91,7 @@ impl Books {
         }
         match (step.command, step.outcome) {
             (SeatCommand::Hold { bounds, .. }, Some(SeatOutcome::Hold(hold))) => {
-                self.members.extend(bounds.proof.map(|proof| (hold.hold, proof.person())));
+                self.persons.extend(bounds.proof.map(|proof| (hold.hold, proof.person())));
                 self.record_hold(dates, step.date, hold)
             }
             (SeatCommand::SetTypes { .. }, Some(SeatOutcome::Hold(hold))) => {

@@ -20,7 +20,7 @@ pub type Coverage = BTreeSet<String>;
 const LEFT_OUT: [(&str, &str, &str); 3] = [
     (
         "QueueCommand",
-        "Create Join Close Draw Enter Admit Control Restored Watch Void",
+        "Join Close Draw Enter Admit Restored Watch Void",
         "a queue decides only who may hold: see queue_random.rs",
     ),
     ("TicketAction", "Decline EraseReasons", "only the erasure of an account sends it"),

@@ -62,20 +62,22 @@ fn check_new_hold(
         return Ok(());
     };
     let uses = holds.iter().filter(|hold| hold.promo == new.promo && places(hold) > 0);
-    if promo.terms.is_personal() {
-        let member_of = |hold: &HoldInfo| {
+    if promo.terms.is_personal() || (promo.terms.is_presale() && step.after.queue().is_some()) {
+        // Links and passes name their persons apart.
+        let person_of = |hold: &HoldInfo| {
             let (code, _) = step.after.promo(hold.promo.as_deref()?)?;
-            theatre.books.members.get(&hold.hold).filter(|_| code.terms.is_personal())
+            let is_same_kind = code.terms.is_personal() == promo.terms.is_personal();
+            theatre.books.persons.get(&hold.hold).filter(|_| is_same_kind)
         };
-        let member = member_of(new);
-        require!(member.is_some(), "a personal code needs a link", "{}", promo.code);
-        let own = holds.iter().filter(|hold| member_of(hold) == member);
+        let person = person_of(new);
+        require!(person.is_some(), "the code needs a link or a pass", "{}", promo.code);
+        let own = holds.iter().filter(|hold| person_of(hold) == person);
         let count: u32 = own.map(|hold| places(hold)).sum();
-        let used = uses.clone().filter(|hold| member_of(hold) == member).count() as u32;
+        let used = uses.clone().filter(|hold| person_of(hold) == person).count() as u32;
         require!(
             (limit == 0 || count <= limit)
                 && promo.terms.per_user_max.is_none_or(|most| used <= most),
-            "a member stays within the limits",
+            "a person stays within the limits",
             "{count} tickets, {used} uses"
         );
     }

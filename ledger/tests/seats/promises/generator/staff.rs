@@ -55,6 +55,9 @@ pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
         turn.request(format!("date start=200000s {} {TYPES}", terms.join(" ")));
         turn.request("dates v=1 start=200000s");
         turn.request("open");
+        if has_presale && turn.one_in(2) {
+            presell_with_queue(turn);
+        }
         let code = if has_presale {
             turn.pick(["FANS presale since=0s tickets=6", "FANS presale personal since=0s each=2"])
         } else {
@@ -66,6 +69,20 @@ pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
         }
     }
     Some(())
+}
+
+/// The first two buyers are one person. The rest of the season has no queue.
+fn presell_with_queue(turn: &mut Turn<'_>) {
+    turn.request("queue create closes=80s rate=1");
+    turn.request("aside Front Floor*5");
+    turn.request("code FIRST presale since=0s opens=Front each=2");
+    for _ in 0..4 {
+        let buyer = turn.pick(["user=1 pass=p1", "user=2 pass=p1", "user=3 pass=p2", "user=3"]);
+        let count = turn.pick([1, 2]);
+        let number = turn.number + turn.actions.len();
+        turn.request(format!("hold Floor*{count} {buyer} id=h{number} promo=FIRST"));
+    }
+    turn.request("queue remove");
 }
 
 pub(super) fn end_season(turn: &mut Turn<'_>) -> Option<()> {
