@@ -8,6 +8,7 @@ mod accounts;
 mod archive;
 mod backup;
 mod booking;
+mod brand;
 mod catalog;
 mod changes;
 mod cluster;
@@ -31,6 +32,7 @@ pub use booking::promos::*;
 pub use booking::sale::*;
 pub use booking::seat_map::*;
 pub use booking::waitlist::*;
+pub use brand::*;
 pub use catalog::events::*;
 pub use catalog::import::*;
 pub use catalog::reads::*;
@@ -46,6 +48,7 @@ pub use cluster::status::*;
 pub use media::*;
 pub use payments::orders::*;
 pub use payments::pay::*;
+pub use payments::questions::*;
 pub use payments::records::*;
 pub use payments::refund::*;
 pub use payments::types::*;
@@ -66,6 +69,7 @@ pub trait Backend:
     + Booking
     + BoxOffice
     + Orders
+    + Questions
     + Refunds
     + Records
     + Tickets
@@ -88,6 +92,7 @@ pub trait Backend:
     + Search
     + Imports
     + MediaLibrary
+    + Branding
     + ChangeFeed
     + WebhookAdmin
     + Membership

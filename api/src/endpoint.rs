@@ -69,6 +69,8 @@ pub struct Route {
     pub step_up: StepUp,
     pub key: Key,
     pub class: Class,
+    /// Whether pages of any origin may read its public responses and its errors.
+    pub allows_any_origin: bool,
     /// What a request is charged before its work. Its end decides what it gets back.
     pub charges: &'static [Charge],
     /// Whether the handler charges instead of the middleware, because it depends on the input.
@@ -98,6 +100,7 @@ pub enum Verb {
     /// Includes HEAD.
     Get,
     Post,
+    Put,
     Patch,
     Delete,
 }
@@ -195,6 +198,20 @@ impl Routes {
         self.add(Verb::Post, path, access, scope, boxed(handler), H::describe)
     }
 
+    /// Adds a PUT route. An Idempotency-Key is optional.
+    pub fn put<H, T: 'static, A>(
+        &mut self,
+        path: &'static str,
+        access: Access,
+        scope: Option<Scope>,
+        handler: H,
+    ) -> &mut Route
+    where
+        H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
+    {
+        self.add(Verb::Put, path, access, scope, boxed(handler), H::describe)
+    }
+
     /// Adds a PATCH route. An Idempotency-Key is optional.
     pub fn patch<H, T: 'static, A>(
         &mut self,
@@ -235,7 +252,7 @@ impl Routes {
         let key = match method {
             Verb::Get => Key::None,
             Verb::Post => Key::Required,
-            Verb::Patch | Verb::Delete => Key::Optional,
+            Verb::Put | Verb::Patch | Verb::Delete => Key::Optional,
         };
         let class = Class::Normal;
         // A new route is charged unless it says otherwise. What can be deleted was charged before.
@@ -253,6 +270,7 @@ impl Routes {
             step_up: StepUp::Never,
             key,
             class,
+            allows_any_origin: false,
             charges,
             is_charged_by_handler: false,
             body_max,
@@ -280,7 +298,7 @@ impl Route {
         self.charges(&[Charge::Hashing, Charge::Login])
     }
 
-    /// Replaces the usual charge of a POST or PATCH, which is [`Charge::Record`].
+    /// Replaces the usual charge of a POST, PUT or PATCH, which is [`Charge::Record`].
     pub fn charges(&mut self, charges: &'static [Charge]) -> &mut Self {
         self.charges = charges;
         self
@@ -301,6 +319,12 @@ impl Route {
     /// Serves the route during an overload too, and on the port for probes.
     pub fn probe(&mut self) -> &mut Self {
         self.class = Class::Probe;
+        self
+    }
+
+    /// For what other websites show: lists of events, published events and images.
+    pub fn any_origin(&mut self) -> &mut Self {
+        self.allows_any_origin = true;
         self
     }
 
@@ -328,6 +352,7 @@ impl Verb {
         match self {
             Self::Get => "GET",
             Self::Post => "POST",
+            Self::Put => "PUT",
             Self::Patch => "PATCH",
             Self::Delete => "DELETE",
         }

@@ -16,6 +16,7 @@ pub mod bugs;
 pub mod cache;
 pub mod changes;
 pub mod client;
+pub mod color;
 pub mod config;
 pub mod fuzz;
 pub mod http;
@@ -28,7 +29,7 @@ pub mod server;
 pub mod state;
 pub mod wire;
 
-pub use boxoffice_import::zones;
+pub use boxoffice_import::{days, zones};
 
 // For `tests/api`, which checks every route.
 pub use endpoint::step_up::StepUp;

@@ -251,6 +251,7 @@ fn load_context() -> Context {
         from: None,
         request: RequestTag::NONE,
         grant: None,
+        language: None,
     }
 }
 

@@ -2,6 +2,7 @@
 //! queues.
 
 pub(crate) mod assets;
+pub(crate) mod brand;
 pub(crate) mod calendar;
 pub(crate) mod content_policy;
 pub(crate) mod event_version;

@@ -5,6 +5,7 @@ mod accounts;
 pub mod archive;
 pub mod backup;
 pub mod booking;
+mod brand;
 pub mod catalog;
 mod changes;
 mod cluster;
@@ -51,10 +52,11 @@ fn collect() -> Routes {
     );
     routes.tag(
         "Booking",
-        "Holds, payments, orders, refunds and changes of seats.",
+        "Holds, answers to questions, payments, orders, refunds and changes of seats.",
         &[
             booking::hold::routes,
             booking::reservations::routes,
+            payments::questions::routes,
             payments::pay::routes,
             payments::orders::routes,
             payments::refund::routes,
@@ -111,7 +113,11 @@ fn collect() -> Routes {
         "Venues with their seating plans, and performers.",
         &[catalog::venues::routes, catalog::venues::layout_routes, catalog::performers::routes],
     );
-    routes.tag("Images", "Images and posters of events.", &[media::routes]);
+    routes.tag(
+        "Images",
+        "Images and posters of events, and the logo and colour of the house.",
+        &[media::routes, brand::routes],
+    );
     routes.tag(
         "Accounts",
         "Accounts with their password, e-mail address, role and personal data, the staff, \

@@ -21,6 +21,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use boxoffice_import::days::Days;
 use boxoffice_import::listings::Listing;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::time::Timestamp;
@@ -32,7 +33,6 @@ use hdrhistogram::Histogram;
 use serde_json::json;
 
 use super::setup::{self, Cluster};
-use boxoffice_node::local_day;
 use boxoffice_node::local_time;
 use boxoffice_node::new_id;
 use listings::pick;
@@ -214,7 +214,9 @@ pub fn unsold(listing: &Listing) -> EventDoc {
         starts_at_us: listing.starts_at_us,
         starts_local_us: local_time(Timestamp(listing.starts_at_us), &listing.place.time_zone).0,
         over_at_us: listing.starts_at_us,
-        day: local_day(listing.starts_at_us, &listing.place.time_zone),
+        days: Some(Days::new(Timestamp(listing.starts_at_us), None, &listing.place.time_zone)),
+        runs_until_us: None,
+        sales_end_us: None,
         currency: *b"EUR",
         from_price: Some(5_000),
         availability: Availability::Available,

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields, default)]
 pub struct Accounts {
     /// The personal data of a guest is erased this many days after the doors of their last event
-    /// have closed. Banks accept most disputes for 120 days.
+    /// have closed, and so are all answers to an event's questions. Banks accept most disputes for
+    /// 120 days.
     pub erase_guests_after_days: u16,
     /// Whether sellers, coordinators, operators and admins need a second factor to use their roles.
     pub require_second_factor: bool,

@@ -21,6 +21,7 @@ use crate::payment::{Payment, ProviderKind};
 use crate::site::Site;
 use crate::sources::{ConfigError, Sources};
 use crate::tls::Tls;
+use crate::wallet::Wallet;
 
 /// The configuration of one node. [`Config::parse`] checks it.
 ///
@@ -99,6 +100,9 @@ pub struct Config {
     /// them.
     #[serde(default)]
     pub tickets: TicketKeys,
+    /// With this section, buyers can add tickets to their phones' wallets. Give it to every node.
+    #[serde(default)]
+    pub wallet: Option<Wallet>,
     /// Past events move from memory to files, where their orders stay readable.
     #[serde(default)]
     pub archive: Archive,
@@ -357,6 +361,10 @@ impl Config {
                 ("tls.peers.certificate", Some(&peers.certificate)),
             ]);
             named.push(("tls.peers.key", Some(&peers.key)));
+        }
+        if let Some(wallet) = &self.wallet {
+            named.push(("wallet.certificate", Some(&wallet.certificate)));
+            named.push(("wallet.key", Some(&wallet.key)));
         }
         if let Some(clients) = &self.tls.clients {
             named.extend([

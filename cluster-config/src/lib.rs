@@ -23,3 +23,4 @@ pub mod site;
 pub mod sources;
 pub mod tls;
 pub mod trace;
+pub mod wallet;

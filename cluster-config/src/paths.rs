@@ -64,6 +64,9 @@ impl Config {
                 .iter_mut()
                 .flat_map(|clients| [&mut clients.certificate, &mut clients.key]),
         );
+        files.extend(
+            self.wallet.iter_mut().flat_map(|wallet| [&mut wallet.certificate, &mut wallet.key]),
+        );
         let buckets = self.backup.s3.iter_mut().chain(&mut self.media.s3);
         files.extend(
             buckets.flat_map(|bucket| [&mut bucket.access_key_file, &mut bucket.secret_key_file]),

@@ -33,8 +33,8 @@ pub struct Site {
     /// refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
-    /// The URL of an image that replaces the name in the shop's header, without `?` or `%`. It is
-    /// shown on light and dark backgrounds.
+    /// Deprecated: upload the logo in the console, under "Brand". Until you do, pages show the
+    /// image at this URL, which has no `?` or `%`. E-mails, PDFs and icons never do.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub logo_url: Option<String>,
     /// The URL of your legal notice (imprint), to which the shop links.
@@ -46,8 +46,9 @@ pub struct Site {
     /// The URL of your privacy policy, to which the shop links.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub privacy_url: Option<String>,
-    /// The language of e-mails and PDFs: `en`, `de`, or one whose texts you have added. The shop
-    /// uses it if it has none of the browser's languages.
+    /// The house's language: `en`, `de`, or one whose texts you have added. The counter uses it,
+    /// and so does the shop if it has none of the browser's languages. E-mails and tickets have it
+    /// unless the buyer used the shop in another language.
     pub language: String,
 }
 

@@ -10,6 +10,7 @@ use std::ops::RangeInclusive;
 
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind, Section};
 
+use super::draft::PALETTE;
 use super::order::CapacityOutOfRange;
 use super::rings::{Ring, at, fit, reserve_wheelchairs};
 
@@ -44,9 +45,9 @@ const SIDES: [(Side, usize); 8] = [
 /// Tiers from the pitch outwards: name, color of the long sides, color of the ends, wheelchair
 /// pairs in the last row of each block.
 const TIERS: [(&str, u32, u32, usize); 3] = [
-    ("Lower tier", 0xC62828, 0xEF6C00, 4),
-    ("Middle tier", 0x6A1B9A, 0x1565C0, 2),
-    ("Upper tier", 0x00838F, 0x2E7D32, 0),
+    ("Lower tier", PALETTE[2], PALETTE[4], 4),
+    ("Middle tier", PALETTE[3], PALETTE[1], 2),
+    ("Upper tier", PALETTE[5], PALETTE[0], 0),
 ];
 
 #[derive(Clone, Copy)]

@@ -18,8 +18,9 @@ const ROW_MAX: usize = 2_000;
 /// The level of a seat or area without a category, until [`Draft::check_levels`] has run.
 pub(super) const NO_LEVEL: LevelIndex = LevelIndex(u16::MAX);
 
-/// Default colors for levels.
-const PALETTE: [u32; 6] = [0x2E7D32, 0x1565C0, 0xC62828, 0x6A1B9A, 0xEF6C00, 0x00838F];
+/// The colors of levels that have none of their own. They are part of a plan's hash, so they must
+/// not change. `web/src/shared/map/colors.js` knows them, and colors such levels by price instead.
+pub(super) const PALETTE: [u32; 6] = [0x2E7D32, 0x1565C0, 0xC62828, 0x6A1B9A, 0xEF6C00, 0x00838F];
 
 #[derive(Default)]
 pub(super) struct Draft {

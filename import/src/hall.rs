@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind, Section};
 
+use super::draft::PALETTE;
 use super::order::CapacityOutOfRange;
 use super::rings::{Ring, at, fit, reserve_wheelchairs};
 
@@ -29,12 +30,12 @@ const ROWS_WITH_TIERS: usize = 12;
 /// Tiers from the stage outwards: the prefix of their sections' names, and the name and color of
 /// their price level.
 const TIERS: [(&str, &str, u32); 3] = [
-    ("Stalls", "Stalls", 0x1565C0),
-    ("Circle", "Circle", 0x00838F),
-    ("Balcony", "Balcony", 0x2E7D32),
+    ("Stalls", "Stalls", PALETTE[1]),
+    ("Circle", "Circle", PALETTE[5]),
+    ("Balcony", "Balcony", PALETTE[0]),
 ];
 /// The first rows have a separate price level.
-const FRONT: (&str, u32) = ("Front stalls", 0xC62828);
+const FRONT: (&str, u32) = ("Front stalls", PALETTE[2]);
 
 /// Draws a hall with exactly `capacity` seats. Sections are "Stalls left", "Stalls center", ..
 /// "Balcony right"; rows have letters.

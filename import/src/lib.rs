@@ -7,12 +7,14 @@
 //!                                     \--> every problem, and the fix for them
 //! ```
 //! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, `listings` reads CSV
-//! files, and `demo` embeds real files.
+//! files, and `demo` embeds real files. `zones`, `days` and `written` have the rules for local
+//! times and written dates, which other crates share.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
 mod arrange;
 pub mod bowl;
+pub mod days;
 pub mod demo;
 mod draft;
 mod floors;
@@ -28,6 +30,7 @@ mod problem;
 mod renumber;
 mod rings;
 mod seatsio;
+pub mod written;
 pub mod zones;
 
 #[cfg(test)]

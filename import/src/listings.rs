@@ -13,9 +13,10 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
-use strum::{EnumString, IntoStaticStr, VariantNames};
+use strum::IntoStaticStr;
 
 use super::UPLOAD_BYTES_MAX;
+use crate::written::DateOrder;
 use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX};
 pub use shift::Shift;
 
@@ -32,16 +33,6 @@ pub struct Options {
     pub time_zone: Option<String>,
     /// Without it, a date such as 01/05/2027 is refused.
     pub date_order: Option<DateOrder>,
-}
-
-/// The order of day and month in dates that end with the year.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, VariantNames)]
-#[strum(serialize_all = "snake_case")]
-pub enum DateOrder {
-    /// The day is first.
-    Dmy,
-    /// The month is first.
-    Mdy,
 }
 
 /// The reason for refusing a whole file.

@@ -16,6 +16,7 @@ mod notice_queues;
 mod notices;
 mod passwords;
 mod purchase;
+mod questions;
 mod sessions;
 mod store;
 mod till_names;
@@ -29,13 +30,15 @@ use alloc::vec::Vec;
 
 use crate::audit::{AuditAction, Trail, Trails};
 use crate::codec::{self, CodecError};
-use crate::command::{AccountCommand, Role};
+use crate::command::{AccountCommand, Audited, Role};
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::ids::{Request, UserId};
 use crate::level::Level;
 use crate::machine::{Machine, Violation};
 use crate::model::change::Change;
+use crate::model::language::Language;
+use crate::model::questions::AnswerSet;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::requests::{Requests, Write};
 use crate::snapshot::{FrameReader, FrameWriter, Header};
@@ -73,6 +76,7 @@ const GUESSES: u8 = 24;
 const NOTICES: u8 = 25;
 const NOTICE: u8 = 26;
 const TILL_NAME: u8 = 27;
+const ANSWERS: u8 = 28;
 const CLOCK: u32 = 15;
 
 /// The account that has, had or is about to get an e-mail address, unless the account still has its
@@ -114,14 +118,16 @@ pub struct AccountLedger {
     /// The network address that the current command came from; empty between commands.
     asked_from: String,
     holdings: CowMap<UserId, Arc<Holdings>>,
+    /// What each buyer answered at checkouts, ordered by key. No list is empty.
+    answers: CowMap<UserId, Arc<Vec<Arc<AnswerSet>>>>,
     /// Tickets with an offer that was neither withdrawn nor accepted, by the time when it expires.
     offers: BTreeSet<notices::OfferKey>,
     guesses: GuessLog,
     /// Pending e-mails.
     notices: Notices,
     requests: Requests,
-    /// Covers accounts, erased ids, pointers, the cluster's identity and purchases. The other
-    /// fields have their own digests.
+    /// Covers accounts, erased ids, pointers, the cluster's identity, purchases and answers. The
+    /// other fields have their own digests.
     digest: Accumulator,
 }
 
@@ -250,6 +256,18 @@ impl AccountLedger {
         Ok(AccountOutcome::Registered { user })
     }
 
+    fn set_language(
+        &mut self,
+        user: UserId,
+        language: Language,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
+        self.change(user, changes, |account| {
+            account.language = Some(language);
+            Ok(AccountOutcome::Done)
+        })
+    }
+
     fn rename(
         &mut self,
         user: UserId,
@@ -278,6 +296,21 @@ impl AccountLedger {
         reply
     }
 
+    /// Audits the commands that do not name their sender, because customers send them too.
+    fn audit_staff(&mut self, asked: &Audited<AccountCommand>) {
+        let (trail, action, object, detail) = match &*asked.command {
+            AccountCommand::Erasure { user, .. } => {
+                (Trail::Done, AuditAction::AccountErased, format!("{user}"), "started by an admin")
+            }
+            AccountCommand::SetAnswers { set: AnswerSet { order: Some(order), .. }, .. } => {
+                (Trail::Staff, AuditAction::AnswersChanged, format!("{order}"), "")
+            }
+            _ => return,
+        };
+        let trail = self.audit.get_mut(trail);
+        trail.push(self.now.at, Some(asked.actor), action, &object, detail, &asked.address);
+    }
+
     fn dispatch(
         &mut self,
         command: &AccountCommand,
@@ -290,11 +323,18 @@ impl AccountLedger {
                     ledger.rename(*user, name, changes)
                 })
             }
+            AccountCommand::SetLanguage { user, language } => {
+                reply_of(self.set_language(*user, *language, changes))
+            }
             AccountCommand::Erasure { user, command } => {
                 reply_of(self.erasure(*user, command, changes))
             }
             AccountCommand::Forget { due_at, unneeded, needed } => {
                 reply_of(self.forget_idle(*due_at, unneeded, needed))
+            }
+            AccountCommand::SetAnswers { request, set } => self.set_answers(*request, set),
+            AccountCommand::ReviewAnswers { ordered, unneeded } => {
+                reply_of(self.review_answers(ordered, unneeded))
             }
             AccountCommand::Register {
                 request,
@@ -304,6 +344,7 @@ impl AccountLedger {
                 password_hash,
                 role,
                 may_be_forgotten,
+                language,
             } => {
                 let well_formed = check::register(email, name, password_hash)
                     .and_then(|()| check::not_guest(*role));
@@ -312,7 +353,7 @@ impl AccountLedger {
                     let hash = password_hash.clone();
                     let new = Account::new(*user, email, name.clone(), hash, *role, ledger.now);
                     let idle = (*may_be_forgotten == Some(true)).then(|| Idle::new(new.opened));
-                    ledger.register(Account { idle, ..new }, changes)
+                    ledger.register(Account { idle, language: *language, ..new }, changes)
                 })
             }
             AccountCommand::SetRole { request, user, role, actor, email } => {
@@ -423,19 +464,8 @@ impl Machine for AccountLedger {
                 self.asked_from.clone_from(&asked.address);
                 let reply = self.execute(&asked.command, changes);
                 self.asked_from.clear();
-                if let (AccountCommand::Erasure { user, .. }, AccountOutcome::Done) =
-                    (&*asked.command, &reply.outcome)
-                {
-                    let trail = self.audit.get_mut(Trail::Done);
-                    let guest = format!("{user}");
-                    trail.push(
-                        self.now.at,
-                        Some(asked.actor),
-                        AuditAction::AccountErased,
-                        &guest,
-                        "started by an admin",
-                        &asked.address,
-                    );
+                if !reply.replayed && matches!(reply.outcome, AccountOutcome::Done) {
+                    self.audit_staff(asked);
                 }
                 reply
             }
@@ -485,6 +515,7 @@ impl Machine for AccountLedger {
         self.notices.check()?;
         let mut digest = self.check_accounts()?;
         self.check_purchases(&mut digest)?;
+        self.check_answers(&mut digest)?;
         if digest == self.digest {
             Ok(())
         } else {
@@ -505,6 +536,7 @@ impl Machine for AccountLedger {
             .into_iter()
             .for_each(|(_, account)| writer.record(ACCOUNT, &**account));
         self.write_purchases(&mut writer);
+        self.answer_sets().for_each(|set| writer.record(ANSWERS, set));
         self.erased.sorted().into_iter().for_each(|(user, ())| writer.record(ERASED, user));
         self.till_names.sorted().iter().for_each(|name| writer.record(TILL_NAME, name));
         for (email, pointer) in self.pointers.sorted() {

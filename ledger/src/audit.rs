@@ -96,7 +96,7 @@ pub enum AuditAction {
     /// Staff requested a backup.
     #[n(21)]
     BackupRequested,
-    /// A gate was registered or closed, or its list of staff changed.
+    /// A gate was registered or closed, or its staff or sections changed.
     #[n(22)]
     GateChanged,
     /// Staff created, paused, resumed or drained a queue, let someone bypass it, or entered the
@@ -144,6 +144,12 @@ pub enum AuditAction {
     /// An admin suspended an account, or ended that.
     #[n(63)]
     SuspensionChanged,
+    /// An admin changed the house's logo or colour.
+    #[n(70)]
+    BrandChanged,
+    /// Staff changed the names or other answers of an order. The entry leaves them out.
+    #[n(71)]
+    AnswersChanged,
 }
 
 /// A group has several trails, so that what is easy to repeat displaces no decisions, and customers

@@ -4,11 +4,13 @@
 mod audited;
 mod backup;
 mod books;
+mod brand;
 mod check;
 mod members;
 mod overlaps;
 mod popularity;
 mod put;
+mod series;
 mod signing_keys;
 mod webhooks;
 
@@ -28,7 +30,9 @@ use crate::level::Level;
 use crate::limits::PAYMENT_URL_BYTES_MAX;
 use crate::machine::{Machine, Violation};
 use crate::model::backup::BackupStatus;
+use crate::model::brand::BrandRecord;
 use crate::model::change::Change;
+use crate::model::gates::Gate;
 use crate::model::members::Members;
 use crate::model::plan::PlanIndex;
 use crate::model::webhooks::Webhooks;
@@ -58,6 +62,8 @@ const MEMBER: u8 = 54;
 const BACKUPS: u8 = 60;
 const PAYMENT_CURSOR: u8 = 65;
 const KEY_EPOCHS: u8 = 66;
+const SERIES_GATES: u8 = 75;
+const BRAND: u8 = 83;
 const CLOCK: u32 = 15;
 
 /// The state of the catalog group.
@@ -84,14 +90,19 @@ pub struct CatalogLedger {
     payment_cursor: String,
     /// Ascending by epoch. Empty = only the key of epoch 0.
     key_epochs: Vec<KeyEpoch>,
-    /// Covers venues, performers, events, summaries and demand. The other fields have their own
-    /// digests.
+    brand: Option<Arc<BrandRecord>>,
+    /// By the key of their series, in the order of their creation.
+    series_gates: CowMap<String, Arc<[Gate]>>,
+    /// Covers venues, performers, events, summaries, demand and gates. The other fields have their
+    /// own digests.
     digest: Accumulator,
     // Indexes, derived from the maps above.
     venue_order: CowSet<VenueId>,
     performer_order: CowSet<PerformerId>,
     event_order: CowSet<EventId>,
     schedule: CowSet<(VenueId, Timestamp, EventId)>,
+    /// Events by the hash of the key of their series.
+    series_order: CowSet<(u64, EventId)>,
     unprovisioned: CowSet<EventId>,
     unnotified: CowSet<EventId>,
     last_receipt_prefix: u32,
@@ -263,6 +274,16 @@ impl CatalogLedger {
                     ledger.rotate_key(*overlap)
                 })
             }
+            CatalogCommand::ChangeGate { request, series, gate, change } => self.run_once(
+                request.creates(Slot::new(0)),
+                series::check_change(gate, change),
+                |ledger| ledger.change_gate(series, gate, change),
+            ),
+            CatalogCommand::ChangeBrand { request, brand, sets_color, sets_logo } => {
+                self.run_once(request.creates(Slot::new(0)), brand::check_size(brand), |ledger| {
+                    Ok(ledger.change_brand(brand, *sets_color, *sets_logo))
+                })
+            }
             CatalogCommand::MarkNotified { event, news } => {
                 reply_of(self.mark_announced(*event, *news))
             }
@@ -321,6 +342,7 @@ impl CatalogLedger {
             }
         }
         self.check_demand(&mut digest)?;
+        self.check_series(&mut digest)?;
         let lists = self.event_order.len() == self.events.len()
             && self.schedule.len() == self.events.len()
             && self.venue_order.len() == self.venues.len()
@@ -346,6 +368,11 @@ impl CatalogLedger {
             BACKUPS => self.backup_status = BackupStatus::read_record(bytes)?,
             PAYMENT_CURSOR => self.payment_cursor = codec::read_record(bytes)?,
             KEY_EPOCHS => self.key_epochs = codec::read_record(bytes)?,
+            SERIES_GATES => {
+                let (series, gates) = codec::read_record(bytes)?;
+                self.store_gates(series, gates);
+            }
+            BRAND => self.brand = Some(Arc::new(codec::read_record(bytes)?)),
             VENUE => {
                 let venue: Venue = codec::read_record(bytes)?;
                 self.digest.add(hash_venue(&venue));
@@ -421,6 +448,9 @@ impl Machine for CatalogLedger {
         digest.add(self.backup_status.hash(BACKUPS));
         digest.add(hash_record(PAYMENT_CURSOR, &self.payment_cursor));
         digest.add(hash_record(KEY_EPOCHS, &self.key_epochs));
+        if let Some(brand) = self.brand.as_deref() {
+            digest.add(hash_record(BRAND, brand));
+        }
         digest.add(self.level.hash());
         digest.add(RecordHasher::new(CLOCK).now(self.now).u64(self.requests.limit()).finish());
         digest.digest()
@@ -460,11 +490,17 @@ impl Machine for CatalogLedger {
             .into_iter()
             .for_each(|(id, demand)| writer.record(DEMAND, &(*id, *demand)));
         self.visitors.write_snapshot(&mut writer);
+        for (series, gates) in self.series_gates.sorted() {
+            writer.record(SERIES_GATES, &(series, &**gates));
+        }
         self.webhooks.write_snapshot(&mut writer, WEBHOOK, WEBHOOK_CURSOR);
         self.members.write_snapshot(&mut writer, MEMBER);
         self.backup_status.write_snapshot(&mut writer, BACKUPS);
         writer.record(PAYMENT_CURSOR, &self.payment_cursor);
         writer.record(KEY_EPOCHS, &self.key_epochs);
+        if let Some(brand) = self.brand.as_deref() {
+            writer.record(BRAND, brand);
+        }
         self.audit.write_snapshot(&mut writer, AUDIT_ROOT, AUDIT_ENTRY);
         self.requests.write_snapshot(&mut writer);
         writer.finish(self.digest());

@@ -2,10 +2,13 @@
 //! Nothing here applies a command.
 
 pub mod backup;
+pub mod brand;
 pub mod change;
 pub mod demand;
+pub mod gates;
 pub mod invalid_field;
 pub mod journal;
+pub mod language;
 pub mod members;
 pub mod merkle;
 pub mod orders;
@@ -13,6 +16,7 @@ pub mod origin;
 pub mod plan;
 pub mod pricing;
 pub mod promos;
+pub mod questions;
 pub mod queue;
 pub mod ticket_types;
 pub mod tickets;

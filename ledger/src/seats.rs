@@ -53,7 +53,7 @@ pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
-pub use tickets::{Conflict, DeadCode, Gate, GateLink};
+pub use tickets::{Conflict, DeadCode};
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;

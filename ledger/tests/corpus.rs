@@ -26,6 +26,7 @@ use boxoffice_ledger::ids::{EventId, Hex, OrderId, Request, RequestId, UserId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::backup::LostOrder;
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
@@ -195,6 +196,7 @@ fn more_commands(target: &str, name: &str) -> Vec<Vec<u8>> {
         AccountCommand::MailTickets { user, order: Some(id) },
         AccountCommand::OrderLost { request: request(2), email: "c@d".into(), order },
         AccountCommand::Mailed { numbers: vec![0, 1] },
+        AccountCommand::SetLanguage { user, language: Language::parse("de").unwrap() },
         AccountCommand::Cluster(ClusterCommand::EndClaim { request: request(3) }),
     ];
     match (target, name) {

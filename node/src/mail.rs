@@ -16,11 +16,14 @@ pub mod strangers;
 use std::sync::Arc;
 
 use boxoffice_api::backend::Failure;
+use boxoffice_api::color::Color;
 use boxoffice_api::pages::palette::Colors;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_ledger::model::language::Language;
 use boxoffice_macros::async_trait;
 use fluent_bundle::{FluentArgs, FluentValue};
 
+use crate::brand::PaperLogo;
 use crate::texts::Texts;
 use files::FileMailer;
 use message::Sender;
@@ -32,6 +35,8 @@ pub use stats::MailStats;
 pub struct Email {
     /// The recipient's normalised address.
     pub to: String,
+    /// The language of its text, which the footer and the attachments follow; `None` = the house's.
+    pub language: Option<Language>,
     pub subject: String,
     /// Plain text. It may contain a link that gives access: never log it.
     pub text: String,
@@ -39,6 +44,14 @@ pub struct Email {
     pub button: Option<Button>,
     /// Tickets whose codes the HTML form shows, and whose pages are attached.
     pub tickets: Vec<MailedTicket>,
+    pub letterhead: Letterhead,
+}
+
+/// The brand in the HTML form of an e-mail.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Letterhead {
+    pub color: Option<Color>,
+    pub logo: Option<PaperLogo>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,6 +68,8 @@ pub struct MailedTicket {
     pub when_and_where: String,
     /// Section, row, seat and ticket type.
     pub place: String,
+    /// The name on the ticket, if it has one.
+    pub name: Option<String>,
     pub colors: Colors,
     /// Its QR code.
     pub png: Vec<u8>,
@@ -64,7 +79,21 @@ pub struct MailedTicket {
 
 impl Email {
     pub fn new(to: String, subject: impl Into<String>, text: String) -> Self {
-        Self { to, subject: subject.into(), text, button: None, tickets: Vec::new() }
+        Self {
+            to,
+            language: None,
+            subject: subject.into(),
+            text,
+            button: None,
+            tickets: Vec::new(),
+            letterhead: Letterhead::default(),
+        }
+    }
+
+    /// Adds a paragraph after the first one.
+    pub fn add_note(&mut self, note: &str) {
+        let at = self.text.find("\n\n").unwrap_or(self.text.len());
+        self.text.insert_str(at, &format!("\n\n{note}"));
     }
 }
 
@@ -86,6 +115,7 @@ impl Compose for Texts {
         };
         Email {
             button,
+            language: Language::parse(&self.language()),
             ..Email::new(
                 to,
                 self.format(&format!("{id}.subject"), args),

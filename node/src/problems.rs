@@ -18,6 +18,7 @@ pub enum Kind {
     ReplicasDiffer,
     DiskFilling,
     CertificateExpiring,
+    WalletCertificate,
     PaymentAccount,
     ProviderUnreachable,
     CardTesting,
@@ -67,6 +68,10 @@ impl Kind {
             Self::CertificateExpiring => {
                 "Replace its files, for example with `boxoffice cluster cert renew`. The node \
                  loads them by itself."
+            }
+            Self::WalletCertificate => {
+                "Get a new certificate from Apple, and replace the files of [wallet]: see \
+                 docs/wallet.md. Sales go on, and tickets that are in wallets stay valid."
             }
             Self::PaymentAccount => {
                 "Nobody can pay, unless other nodes have a valid key. Check the key and the \
@@ -128,6 +133,7 @@ impl Kind {
             Self::ReplicasDiffer => "replicas-differ",
             Self::DiskFilling => "a-disk-is-full-or-slow",
             Self::CertificateExpiring => "a-certificate-expires",
+            Self::WalletCertificate => "the-wallet-certificate-expires",
             Self::PaymentAccount => "nobody-can-pay",
             Self::ProviderUnreachable => "a-node-cannot-reach-the-provider",
             Self::CardTesting => "somebody-tests-stolen-cards",
@@ -155,9 +161,11 @@ impl Kind {
     /// which a monitor that is already alarmed would hide a dead server.
     pub fn stops_ping(self) -> bool {
         match self {
-            Self::CardTesting | Self::RefundFailed | Self::EmailGivenUp | Self::StartShifted => {
-                false
-            }
+            Self::CardTesting
+            | Self::RefundFailed
+            | Self::EmailGivenUp
+            | Self::StartShifted
+            | Self::WalletCertificate => false,
             Self::GroupHalted
             | Self::BrokenInvariant
             | Self::DamagedFile

@@ -27,13 +27,14 @@ use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use boxoffice_cluster_config::site::Site;
 use boxoffice_raft::group::Group;
+use boxoffice_tls::wallet::WalletCertificate;
 
 use crate::accounts::credentials::Credentials;
 use crate::archive::Archive;
 use crate::feed::Feed;
 use crate::media::Library;
 use crate::replica::Replicas;
-use crate::texts::Texts;
+use crate::texts::Languages;
 use crate::tickets::keys::Keyring;
 use base::items::Items;
 use base::links::LinkQueue;
@@ -61,10 +62,11 @@ pub struct Service {
     pub site: Arc<Site>,
     /// The start of links in e-mails, without a slash at its end.
     pub base_url: String,
-    /// The texts in the language of the site.
-    pub texts: Texts,
+    pub languages: Languages,
     /// Signs and verifies the codes of tickets.
     pub keyring: Keyring,
+    /// `None` without the section `[wallet]`.
+    pub wallet: Option<Arc<WalletCertificate>>,
     pub images: Arc<Library>,
     /// The files of archived events.
     pub past_events: Arc<Archive>,

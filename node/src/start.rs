@@ -44,7 +44,7 @@ use crate::queue::join_list::{JoinLists, SharedFiles};
 use crate::replica::Replicas;
 use crate::service::workers;
 use crate::service::{self, Service};
-use crate::texts::Texts;
+use crate::texts::Languages;
 use crate::tickets::keys::Keyring;
 use crate::{api_config, payments};
 
@@ -222,7 +222,7 @@ pub(crate) fn assemble(
     let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
     let beacon = Beacon::new(&config.beacon)?;
     let mail = service::mail::State::new(config, mail::open(config)?, standby.clone());
-    let texts = Texts::of(&config.site.language)?;
+    let languages = Languages::load(&config.site.language)?;
     let service = Arc::new_cyclic(|this| Service {
         this: Weak::clone(this),
         node: config.node,
@@ -242,8 +242,9 @@ pub(crate) fn assemble(
         links: Default::default(),
         site: Arc::new(config.site.clone()),
         base_url: config.public_url_base(),
-        texts,
+        languages,
         keyring: outside.keyring,
+        wallet: outside.certificates.wallet.clone(),
         images: media,
         past_events: archive,
         base: Default::default(),

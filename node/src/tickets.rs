@@ -7,6 +7,7 @@
 //!  base45     compact text encoding for QR
 //!  qr         the QR symbol
 //!  svg, pdf   drawings of a ticket
+//!  wallet     the signed file for a phone's wallet
 //!  map        seating plan around the seat
 //!  font       fonts of the PDF
 //! ```
@@ -22,6 +23,7 @@ pub mod pdf;
 pub mod png;
 mod qr;
 pub mod svg;
+pub mod wallet;
 
 use boxoffice_api::backend::{EventView, TicketView};
 use boxoffice_ledger::command::{Event, Venue};
@@ -36,6 +38,8 @@ pub use qr::Symbol;
 pub struct Printed<'a> {
     pub texts: &'a Texts,
     pub ticket: &'a TicketRecord,
+    /// The name on the ticket, if its event asks for names.
+    pub name: Option<&'a str>,
     pub event: &'a Event,
     pub venue: &'a Venue,
     /// The seating plan.
@@ -53,7 +57,15 @@ impl<'a> Printed<'a> {
         symbol: &'a Symbol,
     ) -> Option<Self> {
         let EventView { event, venue, .. } = view.event.as_ref()?;
-        Some(Self { texts, ticket: &view.ticket, event, venue, plan, symbol })
+        Some(Self {
+            texts,
+            ticket: &view.ticket,
+            name: view.name.as_deref(),
+            event,
+            venue,
+            plan,
+            symbol,
+        })
     }
 
     /// Section, row and seat in one line.
@@ -69,12 +81,13 @@ impl<'a> Printed<'a> {
         }
     }
 
-    /// The start in the venue's local time.
+    /// The start in the venue's local time, and the last day if there are several.
     fn starts(&self) -> String {
         if self.event.is_undated {
             self.texts.get("no-date")
         } else {
-            self.moment(self.event.starts_at)
+            let start = self.moment(self.event.starts_at);
+            self.texts.span_from(start, self.event, &self.venue.time_zone)
         }
     }
 

@@ -1,6 +1,6 @@
 //! An event as a document of the index.
 
-use crate::dates::LocalDay;
+use boxoffice_import::days::Days;
 
 /// How many places of an event are free.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,8 +50,10 @@ pub struct EventDoc {
     /// The end, in microseconds since the Unix epoch. From then on, searches for upcoming events do
     /// not find the event.
     pub over_at_us: u64,
-    /// The date of the start, in local time.
-    pub day: LocalDay,
+    /// `None` while it waits for a new date.
+    pub days: Option<Days>,
+    /// The end of an event of several days, in microseconds since the Unix epoch.
+    pub runs_until_us: Option<u64>,
     /// The ISO 4217 code of the currency of its prices.
     pub currency: [u8; 3],
     /// The lowest price of the free places, in minor units; `None` if no place is free.
@@ -60,6 +62,8 @@ pub struct EventDoc {
     /// The time from which places can be held, in microseconds since the Unix epoch; 0 = now.
     /// `None` if the sale has no such time.
     pub on_sale_from_us: Option<u64>,
+    /// The end of the sale, in microseconds since the Unix epoch; `None` = never.
+    pub sales_end_us: Option<u64>,
     /// A measure of demand. Ranking uses its logarithm.
     pub popularity: u64,
 }
@@ -76,6 +80,16 @@ pub struct Fingerprints {
 }
 
 impl EventDoc {
+    /// A time on its last day, encoded as if local time were UTC.
+    pub(crate) fn last_day_us(&self) -> u64 {
+        self.days.map_or(self.starts_local_us, |days| days.last_midnight().0)
+    }
+
+    /// The latest time from which a range still includes the event.
+    pub(crate) fn last_moment_us(&self) -> u64 {
+        self.runs_until_us.map_or(self.starts_at_us, |end| end.saturating_sub(1))
+    }
+
     pub fn fingerprints(&self) -> Fingerprints {
         let mut content = Fnv::default();
         let texts =
@@ -86,10 +100,10 @@ impl EventDoc {
             .chain([&self.venue_id])
             .for_each(|id| content.bytes(&id.to_le_bytes()));
         [self.starts_at_us, self.starts_local_us, self.over_at_us]
-            .iter()
+            .into_iter()
+            .chain([self.last_day_us(), self.last_moment_us()])
+            .chain(self.sales_end_us)
             .for_each(|time| content.bytes(&time.to_le_bytes()));
-        content.bytes(&self.day.year.to_le_bytes());
-        content.bytes(&[self.day.month, self.day.day, self.day.weekday]);
         content.bytes(&self.currency);
         content.text(self.series.as_deref().unwrap_or_default());
         let mut figures = Fnv::default();

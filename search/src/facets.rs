@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::io;
 
-use tantivy::columnar::{Column, StrColumn};
+use tantivy::columnar::{Cardinality, Column, StrColumn};
 use tantivy::{DocId, SegmentReader};
 
 use crate::dates::month_text;
@@ -29,7 +29,7 @@ pub enum Facet {
     City,
     /// The venue's id, in 32 hexadecimal digits.
     Venue,
-    /// The month of the start in local time, such as "2026-07".
+    /// Each month in which the event has a day, such as "2026-07".
     Month,
 }
 
@@ -98,11 +98,20 @@ impl FacetCounter {
             for &doc in &matches.docs {
                 counts[values[doc as usize] as usize] += 1;
             }
+            // `values` has only the first month of an event.
+            let all_values =
+                |doc| numbers.values_for_doc(doc).map(|number| number - numbers.min_value() + 1);
+            if numbers.get_cardinality() == Cardinality::Multivalued {
+                for value in matches.docs.iter().flat_map(|doc| all_values(*doc).skip(1)) {
+                    counts[value as usize] += 1;
+                }
+            }
             let mut series_by_value: HashMap<u64, HashSet<u64>> = HashMap::new();
             for &(doc, series) in dates {
-                let value = values[doc as usize];
-                counts[value as usize] +=
-                    u32::from(series_by_value.entry(value.into()).or_default().insert(series));
+                for value in all_values(doc) {
+                    counts[value as usize] +=
+                        u32::from(series_by_value.entry(value).or_default().insert(series));
+                }
             }
             let mut found: Vec<(u64, u32)> = (numbers.min_value()..)
                 .zip(counts.split_off(1))

@@ -6,7 +6,8 @@ use crate::document::{currency_number, series_number};
 use crate::facets::Facet;
 use crate::matches::Matches;
 use crate::schema::{
-    AVAILABILITY, CURRENCY, FROM_PRICE, ON_SALE, OVER_AT, SERIES, STARTS_AT, STARTS_LOCAL,
+    AVAILABILITY, CURRENCY, FROM_PRICE, LAST_DAY, LAST_MOMENT, ON_SALE, OVER_AT, SALES_END, SERIES,
+    STARTS_AT, STARTS_LOCAL,
 };
 use crate::tables::Tables;
 use crate::{QUERY_WORDS_MAX, Query, text};
@@ -41,13 +42,16 @@ pub(crate) fn narrow(
     let series = query.series.as_deref().map(series_number);
     let ranges = [
         (SERIES, series, series),
-        (STARTS_AT, query.from_us, query.to_us.map(|to| to.saturating_sub(1))),
-        (STARTS_LOCAL, query.from_day_us, query.to_day_us.map(|to| to.saturating_sub(1))),
+        (LAST_MOMENT, query.from_us, None),
+        (STARTS_AT, None, query.to_us.map(|to| to.saturating_sub(1))),
+        (LAST_DAY, query.from_day_us, None),
+        (STARTS_LOCAL, None, query.to_day_us.map(|to| to.saturating_sub(1))),
         (OVER_AT, query.upcoming_only.then_some(now_us.saturating_add(1)), None),
         (CURRENCY, currency, currency),
         (FROM_PRICE, query.min_price, query.max_price),
         (AVAILABILITY, query.available_only.then_some(1), None),
         (ON_SALE, query.on_sale_only.then_some(1), query.on_sale_only.then_some(now_us)),
+        (SALES_END, query.on_sale_only.then_some(now_us.saturating_add(1)), None),
     ];
     for (name, from, to) in ranges {
         if from.is_none() && to.is_none() {

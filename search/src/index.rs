@@ -19,6 +19,7 @@ use crate::names::spellings;
 use crate::partial_matches;
 use crate::postings::{Lookup, PartPostings, SegmentPostings};
 use crate::query::{Part, required_parts};
+use crate::query_dates::DatedText;
 use crate::rank::{Ranking, TopHits};
 use crate::schema::{Fields, VERSION};
 use crate::series::SeriesHits;
@@ -261,18 +262,15 @@ fn find(
     let ranking = Ranking::at(now_us);
     let mut best = TopHits::new(limit + 1, after);
     let mut counting = FacetCounter::new(&query.facets);
-    if let Some(parts) = required_parts(&query.text).filter(|_| !filters::matches_nothing(query)) {
-        let lookup = Lookup {
-            fields,
-            searcher: &view.searcher,
-            loose: effort == Effort::TypingErrors,
-            now_us,
-        };
-        let respelled = spellings(&query.text)
-            .nth(1)
-            .and_then(|text| required_parts(&text))
-            .unwrap_or_default();
-        // Quoted words must always match.
+    let lookup =
+        Lookup { fields, searcher: &view.searcher, loose: effort == Effort::TypingErrors, now_us };
+    let text = DatedText::new(&query.text, &|first, second| lookup.is_pair(first, second));
+    let with_past = text.has_year.then(|| Query { upcoming_only: false, ..query.clone() });
+    let query = with_past.as_ref().unwrap_or(query);
+    if let Some(parts) = text.parts().filter(|_| !filters::matches_nothing(query)) {
+        let respelled =
+            spellings(&text.rest).nth(1).and_then(|text| required_parts(&text)).unwrap_or_default();
+        // Quoted words and a written day must always match.
         let can_miss =
             |part: &Part| effort == Effort::FewerWords && matches!(part, Part::Word { .. });
         let mut some = Vec::new();
@@ -284,14 +282,23 @@ fn find(
                 needed.push(segments_postings)
             }
         }
+        if let Some(day) = &text.day {
+            needed.push(lookup.mention(day)?);
+        }
+        if let Some(time) = &text.time {
+            let list = if effort == Effort::FewerWords { &mut some } else { &mut needed };
+            list.push(lookup.mention(time)?);
+        }
         needed.extend(lookup.filters(query)?);
-        let bonuses = lookup.bonuses(&parts, &respelled)?;
+        let whole =
+            text.has_mention().then(|| required_parts(&query.text)).flatten().unwrap_or_default();
+        let bonuses = lookup.bonuses(&parts, [&parts, &respelled, &whole])?;
         let segments = view.searcher.segment_readers();
         let mut found = Vec::with_capacity(segments.len());
         for (at, (segment, tables)) in segments.iter().zip(&view.tables).enumerate() {
             let mut matches =
                 Matches::find(segment, of_segment(&needed, at), &of_segment(&bonuses, at))?;
-            if parts.is_empty() {
+            if parts.is_empty() && !text.has_mention() {
                 matches.weights.fill(EMPTY_QUERY);
             }
             filters::narrow(&mut matches, segment, tables, query, now_us)?;

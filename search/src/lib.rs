@@ -30,6 +30,7 @@ mod names;
 mod partial_matches;
 mod postings;
 mod query;
+mod query_dates;
 mod rank;
 mod schema;
 mod series;
@@ -49,7 +50,6 @@ mod _deadline;
 use std::fmt;
 use std::str::FromStr;
 
-pub use dates::LocalDay;
 pub use document::{Availability, EventDoc, Fingerprints};
 pub use facets::{FACET_VALUES_MAX, Facet, FacetCounts};
 pub use index::Index;
@@ -72,7 +72,7 @@ pub const HITS_MAX: usize = 1_000;
 
 /// A search. Every text is valid. Each word must match in some field. The last word may be
 /// unfinished, and words in double quotes must be consecutive. Stop words such as "in" and "the"
-/// are ignored.
+/// are ignored. A written date or time, such as "31.12." or "8pm", matches as a whole.
 ///
 /// A word that no event has also matches with typing errors, and all words do if nothing is found
 /// otherwise. If that finds nothing either, the best partial matches are returned. An empty text
@@ -81,16 +81,16 @@ pub const HITS_MAX: usize = 1_000;
 pub struct Query {
     /// The text as the user typed it.
     pub text: String,
-    /// Only events that start at this time or later.
+    /// Only events that start at this time or later, or have several days and end after it.
     pub from_us: Option<u64>,
     /// Only events that start before this time.
     pub to_us: Option<u64>,
-    /// Only events that start on this day or later, in local time. The value is midnight, encoded
-    /// as if local time were UTC.
+    /// Only events whose last day is this one or later, in local time. The value is midnight,
+    /// encoded as if local time were UTC.
     pub from_day_us: Option<u64>,
     /// Only events that start before this day, in local time.
     pub to_day_us: Option<u64>,
-    /// Only events that are not over.
+    /// Only events that are not over, unless the text has a date with a year.
     pub upcoming_only: bool,
     /// Only events whose city has these words next to each other, whatever their case and accents.
     pub city: Option<String>,

@@ -10,12 +10,13 @@ use tantivy::query::{EnableScoring, FuzzyTermQuery, PhraseQuery, Query as IndexQ
 use tantivy::schema::{Field, IndexRecordOption, Term};
 use tantivy::{DocId, InvertedIndexReader, Searcher, SegmentReader, TERMINATED};
 
-use crate::dates::Days;
+use crate::dates::RelativeDays;
 use crate::query::{Part, whole_name};
-use crate::schema::{Fields, STARTS_AT, STARTS_LOCAL, id_text};
+use crate::query_dates::Mention;
+use crate::schema::{Fields, LAST_DAY, STARTS_AT, STARTS_LOCAL, id_text};
 use crate::weights::{
-    ANY_GRADE, DATE, ENDING, FILTER, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED, WHOLE_NAME,
-    Weight, Weights,
+    ANY_GRADE, DATE, ENDING, FILTER, Grade, ONE_TYPO, PAIR, TWO_TYPOS, TYPED, UNFINISHED,
+    WHOLE_NAME, Weight, Weights,
 };
 use crate::words::{ENDING_LETTERS_MIN, HEAD_LETTERS_MIN};
 use crate::{Query, text};
@@ -130,20 +131,45 @@ impl Lookup<'_> {
                         .flatten(),
                 )
             }
-            Part::Phrase(words) => self.phrase(words, words.len() as Weight),
+            Part::Phrase(words) => self.phrase(words, words.len() as Weight, Grade::Description),
         };
         parts.iter().enumerate().map(part).collect()
     }
 
-    /// The postings that only add weight: those of the query as a whole name, and of each pair of
-    /// consecutive words.
+    /// The events on a written day or at a written time, and those that have its words in a name.
+    /// Descriptions do not count, because they often list other dates.
+    pub fn mention(&self, mention: &Mention) -> tantivy::Result<SegmentPostings> {
+        let mut found = self.empty();
+        match mention.words.as_slice() {
+            [] => {}
+            [word] => {
+                for field in [self.fields.name, self.fields.performers, self.fields.venue] {
+                    self.term(&mut found, field, word, &DATE)?;
+                }
+            }
+            words => found = self.phrase(words, 1, Grade::Place)?,
+        }
+        for term in &mention.terms {
+            self.term(&mut found, self.fields.dates, term, &DATE)?;
+        }
+        Ok(found)
+    }
+
+    /// Whether some event has these words next to each other, outside its description.
+    pub fn is_pair(&self, first: &str, second: &str) -> bool {
+        let term = Term::from_field_text(self.fields.pairs, &text::pair(first, second));
+        self.searcher.doc_freq(&term).is_ok_and(|events| events > 0)
+    }
+
+    /// The postings that only add weight: those of each of `names` as a whole name, and of each
+    /// pair of consecutive words.
     pub fn bonuses(
         &self,
         parts: &[Part],
-        respelled: &[Part],
+        names: [&[Part]; 3],
     ) -> tantivy::Result<Vec<SegmentPostings>> {
         let mut named = self.empty();
-        for parts in [parts, respelled].into_iter().filter(|parts| !parts.is_empty()) {
+        for parts in names.into_iter().filter(|parts| !parts.is_empty()) {
             self.term(&mut named, self.fields.pairs, &whole_name(parts), &WHOLE_NAME)?;
         }
 
@@ -232,7 +258,7 @@ impl Lookup<'_> {
         for joined in joined {
             known |= self.term(&mut segments_postings, self.fields.words, &joined, &TYPED)?;
         }
-        if let Some(days) = Days::from_word(word) {
+        if let Some(days) = RelativeDays::from_word(word) {
             self.add_days(&mut segments_postings, days)?;
         }
 
@@ -348,10 +374,11 @@ impl Lookup<'_> {
             if self.term(&mut ignored, self.fields.words, first, &TYPED)?
                 && self.term(&mut ignored, self.fields.words, second, &TYPED)?
             {
-                for (part_postings, found) in segments_postings
-                    .iter_mut()
-                    .zip(self.phrase(&[first.to_owned(), second.to_owned()], 1)?)
-                {
+                for (part_postings, found) in segments_postings.iter_mut().zip(self.phrase(
+                    &[first.to_owned(), second.to_owned()],
+                    1,
+                    Grade::Description,
+                )?) {
                     any |= found.len() > 0;
                     part_postings.sources.extend(found.sources);
                 }
@@ -361,15 +388,21 @@ impl Lookup<'_> {
     }
 
     /// Adds the events on these days, in the local time of each event.
-    fn add_days(&self, segments_postings: &mut SegmentPostings, days: Days) -> tantivy::Result<()> {
+    fn add_days(
+        &self,
+        segments_postings: &mut SegmentPostings,
+        days: RelativeDays,
+    ) -> tantivy::Result<()> {
         for (part_postings, segment) in
             segments_postings.iter_mut().zip(self.searcher.segment_readers())
         {
             let utc = segment.fast_fields().u64(STARTS_AT)?;
             let local = segment.fast_fields().u64(STARTS_LOCAL)?;
-            let fits = |doc: &DocId| match (utc.first(*doc), local.first(*doc)) {
-                (Some(utc), Some(local)) => {
-                    days.contains(local, self.now_us.saturating_add(local).saturating_sub(utc))
+            let last = segment.fast_fields().u64(LAST_DAY)?;
+            let fits = |doc: &DocId| match (utc.first(*doc), local.first(*doc), last.first(*doc)) {
+                (Some(utc), Some(local), Some(last)) => {
+                    let now = self.now_us.saturating_add(local).saturating_sub(utc);
+                    days.overlaps(local..=last.max(local), now)
                 }
                 _ => false,
             };
@@ -381,10 +414,16 @@ impl Lookup<'_> {
         Ok(())
     }
 
-    /// The events that have these words consecutively. They weigh as much as `count` words.
-    fn phrase(&self, words: &[String], count: Weight) -> tantivy::Result<SegmentPostings> {
+    /// The events that have these words consecutively, in a field of at least this grade. They
+    /// weigh as much as `count` words.
+    fn phrase(
+        &self,
+        words: &[String],
+        count: Weight,
+        grade_min: Grade,
+    ) -> tantivy::Result<SegmentPostings> {
         let mut segments_postings = self.empty();
-        for (field, grade) in self.fields.graded() {
+        for (field, grade) in self.fields.graded().into_iter().filter(|one| one.1 >= grade_min) {
             let query = PhraseQuery::new(
                 words.iter().map(|word| Term::from_field_text(field, word)).collect(),
             );

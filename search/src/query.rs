@@ -9,6 +9,8 @@ use tantivy::schema::{Field, IndexRecordOption, Term};
 use crate::text;
 use crate::{QUERY_BYTES_MAX, QUERY_WORDS_MAX};
 
+pub(crate) const QUOTES: [char; 4] = ['"', '\u{201C}', '\u{201D}', '\u{201E}'];
+
 /// A word or a phrase.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
@@ -61,8 +63,7 @@ pub(crate) fn whole_name(parts: &[Part]) -> String {
 /// Splits a text into at most [`QUERY_WORDS_MAX`] words. `None` if one of them is too long to be
 /// indexed.
 fn parts(text: &str) -> Option<Vec<Part>> {
-    let pieces: Vec<&str> =
-        text[..used_bytes(text)].split(['"', '\u{201C}', '\u{201D}', '\u{201E}']).collect();
+    let pieces: Vec<&str> = text[..used_bytes(text)].split(QUOTES).collect();
     let mut parts = Vec::new();
     let mut room = QUERY_WORDS_MAX;
     for (position, piece) in pieces.iter().enumerate() {
@@ -89,7 +90,7 @@ pub(crate) fn first_words(text: &str) -> Option<Vec<String>> {
 }
 
 /// The length of the text that is used, in bytes.
-fn used_bytes(text: &str) -> usize {
+pub(crate) fn used_bytes(text: &str) -> usize {
     let mut end = text.len().min(QUERY_BYTES_MAX);
     while !text.is_char_boundary(end) {
         end -= 1;

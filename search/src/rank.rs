@@ -16,10 +16,12 @@ use crate::{Cursor, Hit};
 
 const SECOND_US: u64 = 1_000_000;
 const MINUTE_S: u64 = 60;
+const HOUR_S: u64 = 3_600;
 const DAY_S: f64 = 86_400.0;
 /// The bonus for events that start soon is halved for an event this many days away.
 const SOON_DAYS: f64 = 30.0;
-/// Factors for events that have started, and for events that are sold out.
+/// Factors for events that have started, and for events that are sold out. An event of several
+/// days ranks as if it started now, until it ends.
 const BEGUN: f64 = 0.3;
 const SOLD_OUT: f64 = 0.7;
 /// The increase of the factor with each binary digit of the popularity.
@@ -36,11 +38,14 @@ type Key = (u64, Reverse<u128>);
 pub(crate) type Factor = f32;
 
 /// The fields of an event that ranking needs, packed into one number, so that each hit costs one
-/// read: the start in seconds, the step of the popularity, and the availability.
+/// read: the start in seconds (40 bits), the hours for which an event of several days runs (14),
+/// the step of the popularity (8), and the availability (2).
 pub(crate) fn packed(event: &EventDoc) -> u64 {
-    let starts_at_s = event.starts_at_us / SECOND_US;
+    let starts_at_s = (event.starts_at_us / SECOND_US).min(u64::MAX >> 24);
+    let runs_us = event.last_moment_us().saturating_sub(event.starts_at_us);
+    let hours = runs_us.div_ceil(HOUR_S * SECOND_US).min(0x3FFF);
     let popularity = u64::from(popularity_step(event.popularity));
-    starts_at_s << 16 | popularity << 8 | event.availability as u64
+    starts_at_s << 24 | hours << 10 | popularity << 2 | event.availability as u64
 }
 
 /// The ranking during one minute. The factors do not depend on the query, so they are computed once
@@ -57,13 +62,16 @@ impl Ranking {
 
     /// The factor of an event: popularity x soonness x availability.
     pub fn factor(self, packed: u64) -> Factor {
-        let starts_at_s = packed >> 16;
-        let popularity = packed >> 8 & 0xFF;
-        let availability = packed & 0xFF;
+        let starts_at_s = packed >> 24;
+        let hours = packed >> 10 & 0x3FFF;
+        let popularity = packed >> 2 & 0xFF;
+        let availability = packed & 0b11;
+        let now_s = self.minute * MINUTE_S;
         let popularity = 1.0 + popularity as f64 * POPULARITY_STEP;
-        let soonness = match starts_at_s.checked_sub(self.minute * MINUTE_S) {
-            Some(ahead) => 1.0 + 1.0 / (1.0 + ahead as f64 / (DAY_S * SOON_DAYS)),
-            None => BEGUN,
+        let soonness = if now_s > starts_at_s + hours * HOUR_S {
+            BEGUN
+        } else {
+            1.0 + 1.0 / (1.0 + starts_at_s.saturating_sub(now_s) as f64 / (DAY_S * SOON_DAYS))
         };
         let availability =
             if availability == Availability::SoldOut as u64 { SOLD_OUT } else { 1.0 };

@@ -11,7 +11,7 @@ use crate::query::{required_parts, whole_name};
 use crate::text::{ANALYZER, CUT, clean};
 use crate::weights::Grade;
 use crate::words::Words;
-use crate::{city, country, names, rank};
+use crate::{city, country, dates, names, rank};
 
 /// Names of the fast fields. Segments look them up by name.
 pub(crate) const ID_HIGH: &str = "id_high";
@@ -22,6 +22,9 @@ pub(crate) const CONTENT_FINGERPRINT: &str = "content_print";
 pub(crate) const FIGURES_FINGERPRINT: &str = "figures_print";
 pub(crate) const STARTS_AT: &str = "starts_at";
 pub(crate) const STARTS_LOCAL: &str = "starts_local";
+pub(crate) const LAST_DAY: &str = "last_day";
+pub(crate) const LAST_MOMENT: &str = "last_moment";
+pub(crate) const SALES_END: &str = "sales_end";
 pub(crate) const OVER_AT: &str = "over_at";
 pub(crate) const CURRENCY: &str = "currency";
 pub(crate) const FROM_PRICE: &str = "from_price";
@@ -39,7 +42,7 @@ pub(crate) const VENUE_ID: &str = "venue_id";
 
 /// Raise this when the fields or the tokenization change. An index of an older version is then
 /// rebuilt, and serves until then if it has all of these fields.
-pub(crate) const VERSION: u32 = 11;
+pub(crate) const VERSION: u32 = 12;
 
 /// Handles of the fields.
 #[derive(Clone, Debug)]
@@ -53,7 +56,7 @@ pub(crate) struct Fields {
     country: Field,
     pub category: Field,
     description: Field,
-    /// Words for the date of the start.
+    /// Terms for each of its days, and for the time of its start.
     pub dates: Field,
     /// The words of all texts except `dates`, once each. Their frequency is the grade of the best
     /// field that has them.
@@ -77,6 +80,9 @@ pub(crate) struct Fields {
     category_shown: Field,
     starts_at: Field,
     starts_local: Field,
+    last_day: Field,
+    last_moment: Field,
+    sales_end: Field,
     over_at: Field,
     currency: Field,
     from_price: Field,
@@ -122,6 +128,9 @@ pub(crate) fn schema() -> Schema {
         FROM_PRICE,
         AVAILABILITY,
         ON_SALE,
+        LAST_DAY,
+        LAST_MOMENT,
+        SALES_END,
     ];
     for name in numbers.into_iter().chain([STARTS_AT, STARTS_LOCAL, OVER_AT, SERIES]) {
         schema.add_u64_field(name, FAST);
@@ -161,6 +170,9 @@ impl Fields {
             category_shown: field(CATEGORY_SHOWN)?,
             starts_at: field(STARTS_AT)?,
             starts_local: field(STARTS_LOCAL)?,
+            last_day: field(LAST_DAY)?,
+            last_moment: field(LAST_MOMENT)?,
+            sales_end: field(SALES_END)?,
             over_at: field(OVER_AT)?,
             currency: field(CURRENCY)?,
             from_price: field(FROM_PRICE)?,
@@ -221,7 +233,7 @@ impl Fields {
         document.add_text(self.words, words.graded());
         document.add_text(self.endings, words.endings());
         document.add_text(self.pairs, words.pairs());
-        document.add_text(self.dates, event.day.words());
+        document.add_text(self.dates, dates::terms(event));
         let shown = [
             (self.name_shown, &event.name),
             (self.venue_shown, &event.venue),
@@ -255,19 +267,20 @@ impl Fields {
             (self.figures_print, prints.figures),
             (self.starts_at, event.starts_at_us),
             (self.starts_local, event.starts_local_us),
+            (self.last_day, event.last_day_us()),
+            (self.last_moment, event.last_moment_us()),
+            (self.sales_end, event.sales_end_us.unwrap_or(u64::MAX)),
             (self.over_at, event.over_at_us),
             (self.series, event.series.as_deref().map_or(0, series_number)),
             (self.currency, currency_number(event.currency)),
             (self.availability, event.availability as u64),
             (self.on_sale, event.on_sale_from_us.map_or(0, |from| from.max(1))),
         ];
-        let optional =
-            [(self.month, event.day.month_number()), (self.from_price, event.from_price)];
-        let optional =
-            optional.into_iter().filter_map(|(field, number)| number.map(|number| (field, number)));
+        let months = event.days.into_iter().flat_map(dates::month_numbers);
         numbers
             .into_iter()
-            .chain(optional)
+            .chain(months.map(|month| (self.month, month)))
+            .chain(event.from_price.map(|price| (self.from_price, price)))
             .for_each(|(field, number)| document.add_u64(field, number));
     }
 }

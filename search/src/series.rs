@@ -8,7 +8,9 @@ use tantivy::{DocId, SegmentReader};
 
 use crate::matches::Matches;
 use crate::rank::{Factor, score};
-use crate::schema::{AVAILABILITY, ID_HIGH, ID_LOW, ON_SALE, OVER_AT, SERIES, STARTS_AT};
+use crate::schema::{
+    AVAILABILITY, ID_HIGH, ID_LOW, ON_SALE, OVER_AT, SALES_END, SERIES, STARTS_AT,
+};
 use crate::{Availability, Hit};
 
 /// Decides which date stands for a series, in searches and in lists: the lowest one. The fields are
@@ -48,6 +50,7 @@ impl SeriesHits {
         let over_at = column(OVER_AT)?;
         let availability = column(AVAILABILITY)?;
         let on_sale = column(ON_SALE)?;
+        let sales_end = column(SALES_END)?;
         let starts_at = column(STARTS_AT)?;
         let id_high = column(ID_HIGH)?;
         let id_low = column(ID_LOW)?;
@@ -57,7 +60,8 @@ impl SeriesHits {
             let date = DateChoice {
                 is_over: number(&over_at) <= now_us,
                 is_sold_out: number(&availability) == Availability::SoldOut as u64,
-                is_off_sale: !(1..=now_us).contains(&number(&on_sale)),
+                is_off_sale: !(1..=now_us).contains(&number(&on_sale))
+                    || number(&sales_end) <= now_us,
                 starts_at_us: number(&starts_at),
                 id: u128::from(number(&id_high)) << 64 | u128::from(number(&id_low)),
             };

@@ -1,24 +1,25 @@
 //! Tests of the index with the World Cup's fixtures: hits and their order, restarts, and damaged
 //! files.
 
+mod dates;
 mod spellings;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use boxoffice_import::days::Days;
 use tempfile::TempDir;
 
 use crate::schema::VERSION;
 use crate::{
-    Availability, Cursor, EventDoc, Facet, Index, InvalidCursor, Kind, LocalDay, Query, SearchError,
+    Availability, Cursor, EventDoc, Facet, Index, InvalidCursor, Kind, Query, SearchError,
 };
 
 const HOUR: u64 = 3_600_000_000;
 const NOW: u64 = 1_780_000_000_000_000;
 
-/// The 104 matches, one hour apart, with ids from 1. They are parsed here because this crate does
-/// not depend on the importer.
+/// The 104 matches, one hour apart, with ids from 1.
 fn fixtures() -> Vec<EventDoc> {
     let matches = include_str!("../../demo/events/worldcup2026.csv").lines().skip(1);
     let event = |(position, line): (usize, &str)| {
@@ -27,6 +28,7 @@ fn fixtures() -> Vec<EventDoc> {
             panic!("too few cells: {line}")
         };
         let (round, teams) = name.trim_start_matches("World Cup 2026 ").split_once(": ").unwrap();
+        let day = format!("2026-0{}-{}", 6 + position / 60, 15 + position % 7).parse().unwrap();
         EventDoc {
             id: position as u128 + 1,
             name: teams.to_owned(),
@@ -43,12 +45,7 @@ fn fixtures() -> Vec<EventDoc> {
             on_sale_from_us: position.is_multiple_of(2).then_some(0),
             venue_id: ground_id(city),
             performer_ids: vec![position as u128],
-            day: LocalDay {
-                year: 2026,
-                month: 6 + (position / 60) as u8,
-                day: 13,
-                weekday: 1 + (position % 7) as u8,
-            },
+            days: Some(Days { first: day, last: day }),
             performers: teams.split(" v ").map(str::to_owned).collect(),
             ..EventDoc::default()
         }

@@ -22,9 +22,12 @@ pub(crate) fn analyzer() -> TextAnalyzer {
         .build()
 }
 
-/// Stop words. A query ignores them unless they are quoted or it has no other words.
-const FILLERS: [&str; 14] =
-    ["a", "an", "and", "at", "by", "for", "from", "in", "of", "on", "the", "this", "to", "with"];
+/// Stop words, with the German ones that stand before dates.
+/// A query ignores them unless they are quoted or it has no other words.
+const FILLERS: [&str; 16] = [
+    "a", "am", "an", "and", "at", "by", "for", "from", "im", "in", "of", "on", "the", "this", "to",
+    "with",
+];
 
 /// Whether this is a stop word.
 pub(crate) fn is_filler(word: &str) -> bool {

@@ -38,7 +38,7 @@ pub(crate) const ANY_GRADE: usize = 0;
 pub(crate) const TYPED: Weights = [0, EXACT + 10, EXACT + 30, EXACT + 50, EXACT + 70, EXACT + 80];
 /// The word is the start of a longer one.
 pub(crate) const UNFINISHED: Weights = [0, EXACT + 9, EXACT + 9, EXACT + 9, EXACT + 9, EXACT + 40];
-/// The word matches the date of the start.
+/// The word matches a day of the event.
 pub(crate) const DATE: Weights = [EXACT + 40; 6];
 /// The word is the last part of a longer one. That can be chance, as with "ring" in "engineering",
 /// so it is not an exact word.
@@ -64,13 +64,15 @@ mod tests {
     #[test]
     fn weights_never_add_up_to_an_exact_word() {
         let words = QUERY_WORDS_MAX as Weight;
+        // A written date and a time count as one word each.
+        let mentions = 2 * TYPED[Grade::Name as usize];
         let best = words * TYPED[Grade::Name as usize] + words * PAIR[ANY_GRADE];
         assert_eq!(
             (best >> EXACT_SHIFT, usize::from(best >> EXACT_SHIFT)),
             (words, QUERY_WORDS_MAX)
         );
         assert!(
-            best < Weight::MAX - WHOLE_NAME[ANY_GRADE],
+            best < Weight::MAX - WHOLE_NAME[ANY_GRADE] - mentions,
             "one is left to tell what counts nothing from what is not there"
         );
     }

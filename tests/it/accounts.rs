@@ -6,6 +6,7 @@ mod erasure;
 mod forgetting;
 mod guests;
 mod keys;
+mod language;
 mod second_factor;
 mod sessions;
 mod staff;

@@ -440,7 +440,8 @@ async fn zbar_reads_the_mailed_codes() {
         .output()
         .expect("it runs")
         .stdout;
-    says(&String::from_utf8_lossy(&text), &[name, "Organiser: The Opera, help@example.org"]);
+    let text = String::from_utf8_lossy(&text).replace('\n', " ");
+    says(&text, &[name, "Organiser: The Opera, help@example.org"]);
 }
 
 #[tokio::test]

@@ -8,6 +8,7 @@ use boxoffice_cluster_config::media::Media;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{Client, TIMEOUT};
+use boxoffice_tests::people;
 use boxoffice_tests::shop::{self, Terms};
 use image::{DynamicImage, ImageFormat, RgbImage};
 use reqwest::Response;
@@ -163,4 +164,46 @@ async fn an_image_survives_the_loss_of_its_first_node() {
         });
     assert_eq!(refused.await["status"], 503);
     assert_eq!(shown(&cluster, 2, &path).await.0, 900, "looking goes on");
+}
+
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn the_brand_reaches_the_cached_pages_of_other_nodes_and_e_mails() {
+    let cluster = Cluster::start(Options::default()).expect("the cluster starts");
+    let admin = cluster.client(1, Role::Admin);
+    let event = shop::put_on_sale(&admin, &Terms::free(2)).await;
+    let pages = [format!("/e/{event}"), format!("/event/{event}/wait"), "/sw.js".into()];
+    let wait_for_pages = async |text: &str, is_shown: bool| {
+        for path in &pages {
+            shop::eventually(&format!("{path} follows the brand"), TIMEOUT, async || {
+                let page = get(&cluster, 2, path).await.text().await.expect("text");
+                (page.contains(text) == is_shown).then_some(())
+            })
+            .await;
+        }
+    };
+    wait_for_pages("/static/brand-", false).await;
+
+    let image = uploaded(&admin, "image/png", picture(80, 40, ImageFormat::Png)).await;
+    let change = async |body: Value| {
+        admin.send(admin.request("PATCH", "/brand").json(&body)).await.expect("a response")
+    };
+    change(json!({"color": "red"})).await.problem(422, "validation_failed");
+    change(json!({"color": "#FFE600"})).await.expect(200);
+    let brand = change(json!({"logo": image["id"]})).await.expect(200);
+    let logo = brand["logo_url"].as_str().expect("a path");
+    wait_for_pages(logo, true).await;
+    assert_eq!(shown(&cluster, 2, logo).await, (240, "image/png".into()));
+    let styles = get(&cluster, 2, &logo.replace("logo.png", "colors.css")).await;
+    assert!(styles.text().await.expect("text").contains("--brand: #ffe600; --on-brand: #000000"));
+    let outdated = get(&cluster, 2, "/static/brand-0/logo.png").await;
+    assert_eq!(outdated.headers()["cache-control"], "no-store");
+
+    let guest = people::guest(&cluster.anonymous_client(2), "fan@example.org").await;
+    shop::buy(&guest, &event, 0).await;
+    let message = cluster.email_to("fan@example.org").await.expect("the ticket");
+    assert_eq!(message.matches("Content-Type: image/png").count(), 2, "the code and the logo");
+
+    change(json!({"color": null, "logo": null})).await.expect(200);
+    wait_for_pages("/static/brand-", false).await;
 }

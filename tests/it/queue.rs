@@ -269,7 +269,7 @@ async fn people_who_may_bypass_the_queue_get_a_code_by_mail() {
         .post(&format!("{path}/bypass"), &json!({"email": email, "reason": "Needs an assistant."}))
         .await
         .expect(204);
-    let message = cluster().email_with(&email, "Your code for the queue").await.expect("an e-mail");
+    let message = cluster().email_with(&email, "Your confirmation code").await.expect("an e-mail");
     let code = code_in(&message).expect("a code");
     assert!(message.contains(&format!("/event/{}/wait#email=ida", queue.event)), "{message}");
 

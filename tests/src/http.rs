@@ -248,6 +248,17 @@ impl Client {
         self.send(self.request("POST", path).header("Idempotency-Key", key).json(body)).await.ok()
     }
 
+    /// Sends a PUT request to a running node, with a new key.
+    ///
+    /// # Panics
+    /// When there is no response.
+    pub async fn put(&self, path: &str, body: &Value) -> Reply {
+        let request = self.request("PUT", path).header("Idempotency-Key", new_key()).json(body);
+        self.send(request)
+            .await
+            .unwrap_or_else(|error| panic!("PUT {}{path}: {error:?}", self.base))
+    }
+
     /// Sends a PATCH request to a running node, with a new key.
     ///
     /// # Panics

@@ -150,7 +150,7 @@ pub async fn link(cluster: &Cluster, address: &str, kind: &str) -> String {
 /// The token of the first link of this kind in a text.
 pub fn token(text: &str, kind: &str) -> Option<String> {
     let (_, rest) = text.split_once(&format!("/#/{kind}/"))?;
-    Some(rest.split_whitespace().next()?.to_owned())
+    Some(rest.split_whitespace().next()?.split('/').next()?.to_owned())
 }
 
 /// The code of a key from `POST /user/totp`, this many time steps from now.

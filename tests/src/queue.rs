@@ -100,8 +100,7 @@ impl Queue {
             .post(&format!("{}/pass", self.path()), &json!({"email": email}))
             .await
             .expect(202);
-        let message =
-            cluster.email_with(email, "Your code for the queue").await.expect("an e-mail");
+        let message = cluster.email_with(email, "Your confirmation code").await.expect("an e-mail");
         self.fan(client, &json!({"email": email, "code": code_in(&message)})).await
     }
 

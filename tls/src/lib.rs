@@ -8,6 +8,7 @@
 //!      files  certificates and keys as PEM          certificate  names and validity
 //!
 //!  issue    creates a CA and certificates for nodes, in a folder
+//!  wallet   signs wallet files with a certificate from Apple
 //! ```
 //!
 //! In the server, only this crate uses rustls and X.509. TLS 1.3 is required in both directions.
@@ -20,6 +21,7 @@ pub mod files;
 pub mod issue;
 pub mod peers;
 pub mod stream;
+pub mod wallet;
 
 mod live;
 

@@ -22,6 +22,15 @@ function withSets(document) {
   });
 }
 
+/** Whether a parameter's pattern only gained alternatives, as from `(a|b)` to `(a|b|c)`. */
+function acceptsMore({ action, path, before, after }) {
+  if (action !== "replace" || path[3] !== "parameters" || path.at(-1) !== "pattern") return false;
+  const end = before.lastIndexOf(")");
+  return (
+    end > 0 && after.startsWith(`${before.slice(0, end)}|`) && after.endsWith(before.slice(end))
+  );
+}
+
 function breakingChanges(before, after) {
   const isStable = ({ path: [part, route] }) =>
     part === "paths" && !INTERNAL.some((prefix) => `${route}/`.startsWith(`${prefix}/`));
@@ -35,7 +44,7 @@ function breakingChanges(before, after) {
     (action === "replace" && ["type", "const"].includes(path.at(-1)));
   return compareOpenApi(withSets(before), withSets(after))
     .diffs.filter(isStable)
-    .filter(isBreaking)
+    .filter((change) => isBreaking(change) && !acceptsMore(change))
     .map(({ action, path }) => `${action} ${path.join(" ")}`);
 }
 
@@ -56,9 +65,11 @@ test("breaking changes are found, and others are not", () => {
   Block.properties.object.const = "blk";
   Block.properties.action["x-extensible-enum"].splice(0, 1, "hold", "back");
   changed.paths["/user/guest"].post.security = [{ bearer: ["admin"] }];
+  const [{ schema: ticket }] = changed.paths["/user/ticket/{id}"].get.parameters;
+  ticket.pattern = ticket.pattern.replace("pdf", "png");
 
   delete changed.paths["/cluster/rebalance"];
   PayBody.properties.added = Block.properties.added = { type: "string" };
   const found = breakingChanges(current(), changed);
-  assert.equal(found.length, 8, found.join("\n"));
+  assert.equal(found.length, 9, found.join("\n"));
 });

@@ -25,9 +25,12 @@ import {
   mailedLink,
   newEmail,
   PASSWORD,
+  STAFF_EMAIL,
+  STAFF_PASSWORD,
 } from "./cluster.mjs";
-import { logIn } from "./devices.mjs";
-import { assertAccessible, DESKTOP, PHONE, scenario } from "./harness.mjs";
+import { blockStorage, logIn } from "./devices.mjs";
+import { assertAccessible, DESKTOP, PHONE, press, scenario } from "./harness.mjs";
+import { fill, payByCard } from "./stories/steps.mjs";
 
 const sees = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
 const button = (page, name) => page.getByRole("button", { name });
@@ -400,3 +403,94 @@ scenario(
     }
   },
 );
+
+const NAME = { label: "Name", kind: "name", required: true };
+const MEAL = { label: "Meal / diet", kind: "choice", per: "ticket", choices: ["Fish", "Vegan"] };
+const nameOn = (page, ticket) => page.locator(`[name="/tickets/${ticket}/Name"]`);
+const logInAsStaff = (page, path) =>
+  logIn(page, { email: STAFF_EMAIL, password: STAFF_PASSWORD }, path);
+
+/** Opens the checkout for two seats. */
+async function checkOut(page, event) {
+  await useStripe(page);
+  await page.goto(`/e/${event.id}/seats`);
+  await page.locator(".offers .offer").first().click();
+  await continueAsGuest(page);
+  await page.locator(PAY).waitFor();
+}
+
+scenario("answers survive a reload, a decline and the bank, and are corrected", async (device) => {
+  const event = await createEvent({ questions: [MEAL, NAME] });
+  const page = await device(PHONE);
+  await checkOut(page, event);
+  await typeCard(page, CARDS.pays);
+  await page.click(PAY);
+  await nameOn(page, 1).and(page.locator("[aria-invalid]:focus")).waitFor();
+  await assertAccessible(page);
+  await nameOn(page, 1).fill("Charles Babage");
+  await page.getByLabel(MEAL.label).last().selectOption("Vegan");
+  await page.reload();
+  await typeCard(page, CARDS.declined);
+  await page.click(PAY);
+  await sees(page, "Your payment was declined");
+  await typeCard(page, CARDS.asksBank);
+  await page.click(PAY);
+  await button(page, "Decline").click();
+  assert.equal(await nameOn(page, 1).inputValue(), "Charles Babage");
+  await page.locator(".pay-action .notice").waitFor();
+  // Without storage, the answers come from the server.
+  await page.addInitScript(blockStorage);
+  await page.reload();
+  await eventually("the saved name", () => nameOn(page, 1).inputValue());
+  await payByCard(page);
+
+  await press(page, "Edit names and answers");
+  await nameOn(page, 1).fill(" ");
+  await press(page, "Save");
+  await sees(page, "Enter the name of the person");
+  await assertAccessible(page);
+  await nameOn(page, 1).fill("Charles Babbage");
+  await press(page, "Save");
+  await sees(page, "Charles Babbage");
+  await assertAccessible(page);
+
+  const staff = await device();
+  await logInAsStaff(staff, `/console/e/${event.id}/orders`);
+  await press(staff, "Ada Lovelace");
+  await press(staff, "Edit names and answers");
+  await nameOn(staff, 1).fill("Mary Somerville");
+  await assertAccessible(staff);
+  await press(staff, "Save");
+  await sees(staff, "Mary Somerville");
+  await staff.getByRole("row", { name: /^2\..*Meal \/ diet Vegan/ }).waitFor();
+  await assertAccessible(staff);
+});
+
+scenario("a checkout loads no questions until the organiser adds one", async (device) => {
+  const event = await createEvent();
+  const page = await device(PHONE);
+  const requests = [];
+  page.on("request", (request) => requests.push(request.url()));
+  await checkOut(page, event);
+  await typeCard(page, CARDS.declined);
+  await page.click(PAY);
+  await sees(page, "Your payment was declined");
+  assert.doesNotMatch(requests.join("\n"), /answers|questions|linearizable/);
+
+  const staff = await device();
+  await logInAsStaff(staff, `/console/e/${event.id}/settings`);
+  await staff.getByText("Names and questions").click();
+  await press(staff, "Add a question");
+  await fill(staff, { label: "I am 18 / over", kind: "checkbox" }, "questions/0/");
+  await staff.getByLabel("Required").check();
+  await press(staff, "Save changes");
+  await sees(staff, "Saved.");
+  await assertAccessible(staff);
+
+  await typeCard(page, CARDS.pays);
+  await page.click(PAY);
+  await sees(page, "Tick this box to continue.");
+  await assertAccessible(page);
+  await page.getByLabel("I am 18 / over").check();
+  await payByCard(page);
+});

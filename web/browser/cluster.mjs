@@ -164,7 +164,7 @@ export function mailed(address, pattern) {
 
 /** The path of a mailed link, such as `/#/reset/{token}`. */
 export const mailedLink = async (address, kind) =>
-  (await mailed(address, new RegExp(`/#/${kind}/[\\w.~-]+`)))[0];
+  (await mailed(address, new RegExp(`/#/${kind}/[\\w.~/-]+`)))[0];
 
 /** Confirms the address of an account from `createPerson`. */
 export async function confirmEmail({ email, token }) {

@@ -7,9 +7,8 @@ import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { startDev } from "./dev.mjs";
+import { ADMIN, startDev } from "./dev.mjs";
 
-const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 const dev = await startDev(ADMIN);
 after(dev.stop);
 const {
@@ -26,14 +25,11 @@ const {
 const { logIn } = await import("./devices.mjs");
 const { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } =
   await import("./harness.mjs");
+const { becomeAdmin, closed, see, startSelling, tab } = await import("./stories/steps.mjs");
 
 const DAY = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
 const demoFile = (path) => fileURLToPath(new URL(`../../demo/${path}`, import.meta.url));
 const fill = (page, name, value) => page.fill(`[name="${name}"]`, value);
-const see = (page, text) => page.getByText(text).first().waitFor();
-const tab = (page, name) =>
-  page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
-const closed = (page) => page.locator("dialog").waitFor({ state: "detached" });
 const hasCurrency = (page, code) =>
   page.locator("[name=currency] option:checked", { hasText: code }).waitFor({ state: "attached" });
 const events = {};
@@ -47,9 +43,7 @@ async function beginEvent(page, name, venue) {
 
 /** Publishes the form, and returns the event as fans get it. */
 async function publish(page) {
-  await press(page, "Publish and start selling");
-  await page.locator(".state.is-on_sale").waitFor();
-  return call("GET", `/event/${/evt_\w+/.exec(page.url())[0]}?consistency=linearizable`);
+  return call("GET", `/event/${await startSelling(page)}?consistency=linearizable`);
 }
 
 async function open(device, path, options) {
@@ -60,11 +54,7 @@ async function open(device, path, options) {
 
 scenario("the first admin puts a club of 500 on sale with at most 10 inputs", async (device) => {
   const page = await device();
-  await page.goto(dev.claim);
-  for (const [name, value] of Object.entries({ name: "Grace Hopper", ...ADMIN }))
-    await fill(page, name, value);
-  await page.keyboard.press("Enter");
-  await heading(page, "Create your first event");
+  await becomeAdmin(page, dev);
   await assertAccessible(page);
   await page.evaluate(() => {
     window.inputs = new Set();
@@ -298,7 +288,7 @@ scenario(
     });
     assert.equal((await buy({ token: guest.access_token }, club, places(3))).total.amount, 7500);
 
-    await tab(page, "Seats");
+    await tab(page, "Places");
     await setCapacity(page, "4");
     const fan = await createPerson();
     await confirmEmail(fan);
@@ -690,4 +680,31 @@ scenario("one click replaces the old price rule, in an event and in its copy", a
       [8500, 5500].map((base) => ({ type: "scarcity", base, ceiling: 12_000, unit: 100 })),
     );
   }
+});
+
+scenario("a logo and a colour reach a device that has already stored the shop", async (device) => {
+  const page = await open(device, "/console/brand", { ...DESKTOP, serviceWorkers: "allow" });
+  await page.evaluate(async () => {
+    await navigator.serviceWorker.register("/sw.js");
+    await navigator.serviceWorker.ready;
+  });
+  const svg = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9"><circle r="3"/></svg>';
+  const file = { name: "logo.svg", mimeType: "image/svg+xml", buffer: Buffer.from(svg) };
+  await page.setInputFiles("[type=file]", file);
+  await see(page, "Remove the logo");
+  await fill(page, "color", "FFE600");
+  await press(page, "Save");
+  await see(page, "Remove the colour");
+  await assertAccessible(page);
+  await page.goto("/");
+  await page.locator(".top .logo img").waitFor();
+  await eventually("the colour is stored", () =>
+    page.evaluate(async () => {
+      await (await navigator.serviceWorker.ready).update();
+      const shell = await (await caches.match("/tickets", { ignoreVary: true }))?.text();
+      const sheet = shell?.match(/[^"]+colors\.css/)?.[0];
+      const stored = sheet ? await caches.match(sheet, { ignoreVary: true }) : undefined;
+      return (await stored?.text())?.includes("#ffe600");
+    }),
+  );
 });

@@ -8,6 +8,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
+/** The first admin of an empty cluster. */
+export const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
+
 /** Returns what `dev` prints when it is ready, `stop` and `providerSums`. */
 export async function startDev(
   staff = { email: "", password: "" },

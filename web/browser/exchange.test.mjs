@@ -131,19 +131,19 @@ scenario(
     // She changes seats before the sale opens, without her code.
     await page.tap(".band-action .button");
     await press(page, "Exchange");
-    await press(page, "Choose a date and seats");
+    await press(page, "Choose a date");
     await press(page, "Choose seats");
     await page.locator(".offers .offer", { hasText: "No charge" }).first().tap();
     await page.tap(CONTINUE);
     await press(page, "Change seats");
-    await sees(page, "Your seats are changed.");
+    await sees(page, "Your tickets have changed.");
 
     await page.tap(".stub .button");
     const oldCode = await scan(page);
     await press(page, "Exchange");
     await page.locator("dialog [type=checkbox]").nth(1).uncheck();
     await sees(page, "has a fee of €2");
-    await press(page, "Choose a date and seats");
+    await press(page, "Choose a date");
     await page.tap(`.event-dates a[href*="${second.id}"]`);
     await sees(page, "You are exchanging your ticket");
     await press(page, "Choose seats");
@@ -350,7 +350,7 @@ scenario("the counter moves a ticket within its allocation, and prints it", asyn
   await press(page, "Select the best seats");
   await sees(page, "Row 3, seat 2");
   await press(page, "Change seat");
-  await sees(page, "Seats changed");
+  await sees(page, "Tickets changed");
   const printed = page.waitForResponse("**/print");
   await press(page, "Print tickets");
   assert.ok((await printed).ok());

@@ -8,7 +8,7 @@ import { after } from "node:test";
 
 import { asStaff, buy, call, createEvent, createPerson, eventually } from "./cluster.mjs";
 import { browserArgs } from "./devices.mjs";
-import { cameraArgs, filmCode, gateLink, typeCode } from "./gates.mjs";
+import { cameraArgs, filmCode, gateLink, setOffline, typeCode } from "./gates.mjs";
 import { assertAccessible, heading, PHONE, press, scenario } from "./harness.mjs";
 
 const folder = await mkdtemp(join(tmpdir(), "boxoffice-camera-"));
@@ -21,16 +21,6 @@ const storedFiles = (page) =>
   page.evaluate(async () =>
     (await (await caches.open((await caches.keys())[0])).keys()).map(({ url }) => url),
   );
-
-/** Also for the service worker, and without the HTTP cache. */
-async function setOffline(page, isOffline) {
-  const context = page.context();
-  await (await context.newCDPSession(page)).send("Network.clearBrowserCache");
-  await (isOffline
-    ? context.route("**", (route) => route.abort("internetdisconnected"))
-    : context.unroute("**"));
-  await context.setOffline(isOffline);
-}
 
 /**
  * An event with open doors. Ada has three tickets, and Jörg one. They are students', so that the

@@ -23,6 +23,16 @@ export const typeCode = (page, code) =>
     [...code, "Enter"],
   );
 
+/** Also for the service worker, and without the HTTP cache. */
+export async function setOffline(page, isOffline) {
+  const context = page.context();
+  await (await context.newCDPSession(page)).send("Network.clearBrowserCache");
+  await (isOffline
+    ? context.route("**", (route) => route.abort("internetdisconnected"))
+    : context.unroute("**"));
+  await context.setOffline(isOffline);
+}
+
 /** The arguments with which Chromium's camera shows a file. */
 export const cameraArgs = (file) => [
   "--use-fake-device-for-media-stream",

@@ -220,7 +220,7 @@ let rush;
 async function watchRush(page) {
   await page.goto("/tour");
   await (rush ??= startRush(page));
-  await page.getByText("They enter in the order of the draw").waitFor();
+  await page.getByText("The draw decided who goes first").waitFor();
   await moreSeatsAreSold(page);
 }
 

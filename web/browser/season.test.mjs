@@ -1,26 +1,24 @@
 // A theatre's season, from an empty cluster to the month's takings. People use only the pages. The
-// house writes its e-mails in German.
+// house's language is German, and its buyers use the shop in English.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 
-import { startDev } from "./dev.mjs";
+import { ADMIN, startDev } from "./dev.mjs";
 
-const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 const SELLER = { email: "sam@example.com", password: ADMIN.password };
 process.env.BOXOFFICE_SITE__LANGUAGE = "de";
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { CARDS, CONTINUE, PAY, typeCard, typeGuest, useStripe } = await import("./buying.mjs");
+const { CONTINUE, typeGuest, useStripe } = await import("./buying.mjs");
 const { eventually, mailed, mailedLink } = await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
 const { assertAccessible, heading, PHONE, press, scenario } = await import("./harness.mjs");
+const { becomeAdmin, fill, newEvent, payByCard, see, startSelling, tab, typeRows } =
+  await import("./stories/steps.mjs");
 
-/**
- * The lines of the plan's table: 348 seats and 40 standing places. A new line starts as a
- * copy of the one above.
- */
+/** The lines of the plan's table: 348 seats and 40 standing places. */
 const ROOM = [
   { numbering: "odd-left", row: "A-D", last: "24", gaps: "1", level: "Front" },
   { row: "E-N", level: "Back" },
@@ -39,18 +37,6 @@ const ROOM = [
 
 const evening = (day) =>
   `${new Date(Date.now() + (30 + day) * 86_400_000).toISOString().slice(0, 10)}T19:30`;
-const see = (page, text) => page.getByText(text).filter({ visible: true }).first().waitFor();
-const tab = (page, name) =>
-  page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
-
-async function fill(page, values, prefix = "") {
-  for (const [name, value] of Object.entries(values)) {
-    const field = page.locator(`[name="${prefix}${name}"]`).last();
-    await (["side", "numbering", "role"].includes(name)
-      ? field.selectOption(value)
-      : field.fill(value));
-  }
-}
 
 /** Opens a tab of the run's date with this index, from the list of events. */
 async function openDate(page, index, name) {
@@ -64,23 +50,12 @@ async function openDate(page, index, name) {
 }
 
 async function createRun(page) {
-  await press(page, "New event");
-  await fill(page, {
-    name: "Hamlte",
-    start: evening(0),
-    "venue/name": "Stadttheater",
-    "venue/city": "Berlin",
-  });
-  await page.getByLabel("Rows", { exact: true }).check();
-  for (const [at, line] of ROOM.entries()) {
-    if (at > 0) await press(page, "Add a line");
-    await fill(page, line, `plan/lines/${at}/`);
-  }
+  await newEvent(page, { name: "Hamlte", start: evening(0), venue: "Stadttheater" });
+  await typeRows(page, ROOM);
   await fill(page, ["40", "25", "8"], "prices/");
   await see(page, "388 places");
   await assertAccessible(page);
-  await press(page, "Publish and start selling");
-  await page.locator(".state.is-on_sale").waitFor();
+  await startSelling(page);
 
   await press(page, "Add dates");
   await fill(page, { "dates/0": evening(1) });
@@ -143,10 +118,9 @@ async function buy(page, index, email) {
   await page.tap(CONTINUE);
   await typeGuest(page, email);
   await page.tap("dialog .button");
-  await typeCard(page, CARDS.pays);
-  await page.tap(PAY);
+  await payByCard(page);
   await see(page, /You.re going!/);
-  await mailed(email, /Belegnummer/);
+  await mailed(email, /Receipt number/);
   return path;
 }
 
@@ -207,7 +181,7 @@ async function announceAndCancel(page) {
   await see(page, "1 order has no address");
   await assertAccessible(page);
   await press(page, "Save and send the e-mails");
-  await mailed("third@example.com", /Mitteilung des Veranstalters:\s+Beginn eine Stunde nach Plan/);
+  await mailed("third@example.com", /From the organiser:\s+Beginn eine Stunde nach Plan/);
   // The announcement must not hold back the notice of another change.
   await fill(page, { name: "Hamlet (Gala)" });
   await press(page, "Save changes");
@@ -220,8 +194,8 @@ async function announceAndCancel(page) {
   await fill(page, { reason: "Ophelia ist krank." });
   await assertAccessible(page);
   await press(page, "Cancel the event");
-  await mailed("fifth@example.com", /ist abgesagt[^]*Ophelia ist krank/);
-  await mailed("third@example.com", /hat bei Hamlet \(Gala\) etwas/);
+  await mailed("fifth@example.com", /is cancelled[^]*Ophelia ist krank/);
+  await mailed("third@example.com", /has changed Hamlet \(Gala\)/);
 }
 
 /**
@@ -254,9 +228,7 @@ scenario(
     const admin = await device();
     const seller = await device();
     const fan = await device(PHONE);
-    await admin.goto(dev.claim);
-    await fill(admin, { name: "Grace Hopper", ...ADMIN });
-    await admin.keyboard.press("Enter");
+    await becomeAdmin(admin, dev);
     await createRun(admin);
     await correctTitle(admin);
     await hireSeller(admin, seller);

@@ -111,7 +111,7 @@ async function walk(page, variant, fan) {
   await shoot("transfer");
   await page.evaluate(() => navigator.serviceWorker.ready);
   await page.context().setOffline(true);
-  await visit("offline", "/tickets", ".wallet .notice");
+  await visit("offline", "/tickets", ".my-tickets .notice");
 }
 
 /**

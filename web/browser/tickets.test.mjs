@@ -72,6 +72,37 @@ for (const [name, options] of Object.entries({
   });
 }
 
+scenario(
+  "a guest's language follows the shop, and a wallet file opens as a page",
+  async (device) => {
+    const guest = await createPerson({ isGuest: true });
+    const { tickets } = await buy(guest, await createEvent(), [0]);
+    const page = await device({ ...PHONE, locale: "de-DE" });
+    await page.goto(await mailedLink(guest.email, "guest"));
+    await press(page, "Meine Tickets anzeigen");
+    await page.waitForURL("/tickets");
+    assert.equal((await call("GET", "/user", guest)).language, "de");
+    await page.goto(`/tickets/${tickets[0]}`);
+    await page.getByRole("button", { name: "PDF" }).waitFor();
+    assert.equal(await page.getByText("Zum Wallet").count(), 0, "this cluster has no certificate");
+
+    await page.route(/\/user\/ticket\?/, async (route) => {
+      const json = await (await route.fetch()).json();
+      for (const ticket of json.data) ticket.has_wallet_file = true;
+      await route.fulfill({ json });
+    });
+    const file = { contentType: "application/vnd.apple.pkpass", body: "PK" };
+    await page.route(/\.pkpass$/, (route) => route.fulfill(file));
+    await page.reload();
+    const [download] = await Promise.all([
+      page.waitForEvent("download"),
+      press(page, "Zum Wallet hinzufügen"),
+    ]);
+    assert.equal(download.url(), `${BASE_URL}/user/ticket/${tickets[0]}.pkpass`);
+    await assertAccessible(page);
+  },
+);
+
 scenario("the cookie brings back tickets that the browser has deleted", async (device) => {
   const fan = await createPerson();
   await buy(fan, await createEvent(), [0]);
@@ -177,6 +208,9 @@ scenario("a fan replaces a code, transfers one ticket and returns another", asyn
 
   const phone = await device(PHONE);
   await phone.goto(await mailedLink(friend, "tickets"));
+  const offered = await phone.locator(".offered:has(.poster)").innerText();
+  assert.match(offered, /Midnight Radio[^]*\d:\d\d[^]*Arena North/i);
+  await assertAccessible(phone);
   await press(phone, "Log in");
   await press(phone, "Create an account");
   for (const [name, value] of Object.entries({ name: "Ben", email: friend, password: PASSWORD }))

@@ -68,9 +68,9 @@ tour(
     await press(page, "Kill two nodes");
     await nodes(page, "Down", 2);
     const outage = page.locator(".outages li").nth(1);
-    await outage.getByText(/search answered (\d\d+) of \1 requests/).waitFor();
-    await outage.getByText("Bookings wait for a quorum").waitFor();
-    assert.match(await check(page), /^Incomplete/);
+    await outage.getByText(/(\d\d+) of \1 searches succeeded/).waitFor();
+    await outage.getByText("for a second node").waitFor();
+    assert.match(await check(page), /^The check is incomplete/);
     await assertAccessible(page);
 
     await press(page, "Start them again");
@@ -83,9 +83,9 @@ tour(
     let result = "";
     await eventually(
       "a complete check",
-      async () => !(result = await check(page)).startsWith("Incomplete"),
+      async () => !(result = await check(page)).includes("is incomplete"),
     );
-    assert.match(result, /^Clean[^]*two of the \d\d+ acknowledged sales/);
+    assert.match(result, /^All good[^]*twice in \d\d+ purchases/);
     await page.locator("#inbox summary", { hasText: "Your ticket" }).first().click();
     await page.locator("#inbox [open]").getByText("Raft Hall, Berlin").waitFor();
     await assertAccessible(page);
@@ -99,7 +99,7 @@ tour(
   async (page) => {
     await moreSeatsAreSold(page);
     await eventually("a double sale", async () =>
-      /^Violated[^]*was sold twice: ord_/.test(await check(page)),
+      /^The check failed[^]*was sold twice, in orders ord_/.test(await check(page)),
     );
     await assertAccessible(page);
   },

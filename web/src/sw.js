@@ -2,11 +2,12 @@
 // a network. It never stores a response of the API. The node puts a line in front of this file
 // that sets `self.BUILD`.
 
-const worker = /** @type {ServiceWorkerGlobalScope & {BUILD: {id: string, files: string[]}}} */ (
+/** @typedef {{version: string, files: string[]}} Build both also cover the logo and the colour */
+const worker = /** @type {ServiceWorkerGlobalScope & {BUILD: Build}} */ (
   /** @type {unknown} */ (self)
 );
-const { id, files } = worker.BUILD;
-const CACHE = `boxoffice-${id}`;
+const { version, files } = worker.BUILD;
+const CACHE = `boxoffice-${version}`;
 
 /** This page has no data of an event, so it can stand in for every other. */
 const SHELL = "/tickets";
@@ -84,9 +85,9 @@ async function storeFile(cache, path) {
   if (await cache.match(path, { ignoreVary: true })) return;
   const isPage = !files.includes(path);
   const response = await fetch(path, { cache: isPage ? "no-cache" : "default" });
-  // During an upgrade, another node may respond with another build.
+  // Another node may respond with another build or brand.
   const isOwn = isPage
-    ? (await response.clone().text()).includes(`/static/${id}/`)
+    ? (await response.clone().text()).includes(`"version":"${version}"`)
     : !response.headers.get("cache-control")?.includes("no-store");
   if (!response.ok || !isOwn) throw new Error(`${path} is not of this build`);
   await cache.put(path, response);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./english.mjs";
-import { blankForm } from "../src/console/editor/form.js";
+import { blankForm, questionForm } from "../src/console/editor/form.js";
 import { linesOf, monthsAcross, totalsOf } from "../src/console/month.js";
 import { applied, sharedChanges } from "../src/console/series/changes.js";
 import { nextWeek } from "../src/console/values.js";
@@ -99,4 +99,20 @@ test("a month has the money that moved in it, by payment and currency", () => {
     byRate.map(({ rate, figures }) => `${rate} ${figures[4]}`),
     ["70000 2000", "190000 -1005"],
   );
+});
+
+test("a later date gets new and changed questions once, and keeps its own", () => {
+  const meal = questionForm({ label: "Meal", kind: "choice", choices: ["Fish", "Vegan"] });
+  const talk = questionForm({ label: "Staying for the talk?", kind: "checkbox" });
+  const typed = { questions: [{ ...meal, choices: "Fish \n\nVegan" }] };
+  const { questions } = carry(typed, { ...matinee, questions: [talk] }).body;
+  assert.deepEqual(questions.map(questionForm), [talk, meal]);
+
+  const changed = { ...matinee, questions: [talk, meal] };
+  const again = carry(typed, changed);
+  assert.deepEqual([again.body, again.hasOwn], [{}, false]);
+
+  const off = { ...meal, active: false };
+  const changes = sharedChanges({ ...first, questions: [meal] }, { ...first, questions: [off] });
+  assert.deepEqual(applied(changed, changes).body.questions.map(questionForm), [talk, off]);
 });

@@ -8,13 +8,16 @@ import {
   countdown,
   holdCountdown,
   isoDay,
+  isOnToday,
   longDate,
   money,
   refundText,
   listingNote,
+  ownName,
   saleNote,
   saleState,
   shortDate,
+  startText,
   timeOf,
 } from "../src/shared/format.js";
 import "./english.mjs";
@@ -150,4 +153,24 @@ test("a run is not advertised with the sale of one date", () => {
   assert.equal(note({ available: 0, held: 2 }, 11), undefined);
   assert.equal(note({ available: 0 }, 11), "This date is sold out");
   assert.equal(note({ state: "paused" }, 11), "This date: Sales paused");
+});
+
+test("a festival shows its last day, and is on during each day at its venue", () => {
+  const concert = { starts_at: "2021-07-03T03:00:00Z", time_zone: "America/Los_Angeles" };
+  const festival = { ...concert, last_day: "2021-07-04" };
+  assert.equal(startText(concert), "Fri 2 Jul 2021, 20:00");
+  assert.match(startText(festival), /^Fri 2 Jul 2021, 20:00 – Sun\s4\sJul\s2021$/);
+  assert.match(startText(festival, longDate), / – Sunday\s4\sJuly\s2021$/);
+  const daysOn = (event) =>
+    [1, 2, 3, 4, 5].filter((day) => isOnToday(event, Date.parse(`2021-07-0${day}T23:00-07:00`)));
+  assert.deepEqual(daysOn(concert), [2]);
+  assert.deepEqual(daysOn(festival), [2, 3, 4]);
+  assert.deepEqual(daysOn({ ...festival, date_unknown: true }), []);
+});
+
+test("a date is named unless most dates have its name", () => {
+  const named = (...names) =>
+    names.map((name) => ({ name })).map((date, _, all) => ownName(date, all));
+  assert.deepEqual(named("Premiere", "Hamlet", "Hamlet"), ["Premiere", "", ""]);
+  assert.deepEqual(named("v Leeds", "v York"), ["v Leeds", "v York"]);
 });

@@ -42,13 +42,14 @@ const listed = (number, fields) => ({
 });
 
 /** The doors in this code closed in 1970. */
-function code(ticket, { event = 1, epoch = 0, key = 7 } = {}) {
+function code(ticket, { event = 1, epoch = 0, key = 7, place = 0 } = {}) {
   const body = Buffer.alloc(53);
   body[0] = 1;
   body[4] = key;
   body[20] = event;
   body[36] = ticket;
   body[40] = epoch;
+  body.writeUInt32BE(place, 41);
   const bytes = Buffer.concat([
     body,
     sign(null, Buffer.concat([Buffer.from("boxoffice ticket code\0"), body]), privateKey),
@@ -75,25 +76,25 @@ function memoryStore() {
   return {
     get: async (name) => structuredClone(values.get(name)),
     set: async (name, value) => void values.set(name, structuredClone(value)),
+    delete: async (name) => void values.delete(name),
+    names: async () => [...values.keys()],
     lines: async () => structuredClone([...lines.values()]),
     put: async (all) => all.map(put).at(-1),
     remove: async (all) => all.forEach(({ number }) => lines.delete(number)),
   };
 }
 
+const LIST = [listed(1, { ticket_type: "Child" }), listed(2, { name: "Ada", section: "East" })];
+const serving = (terms) => (path) => [200, path.endsWith("/ticket") ? { data: LIST } : terms];
+
 /**
  * A phone that has loaded the event, and then lost its network. `node.answer(path, body, token)`
  * gives `[status, body]`, or nothing.
  */
-async function offlinePhone(terms = TERMS) {
+async function offlinePhone(answer = serving(TERMS), firstLink = LINK) {
   const store = memoryStore();
   const writes = [];
-  const node = {
-    answer: (path) => [
-      200,
-      path.endsWith("/ticket") ? { data: [listed(1, { ticket_type: "Child" }), listed(2)] } : terms,
-    ],
-  };
+  const node = { answer };
   const send = async (path, { body, headers }) => {
     if (body)
       writes.push({
@@ -113,9 +114,9 @@ async function offlinePhone(terms = TERMS) {
     await scanner.load(link);
     return scanner;
   };
-  const first = await open(LINK);
+  const first = await open(firstLink);
   await first.readTerms();
-  await first.readList();
+  await first.prepare();
   node.answer = () => {};
   return { scanner: await open(), open, node, store, writes };
 }
@@ -282,7 +283,7 @@ test("scans outlast an expired link, the door list and another gate's link", asy
     token === "north" ? [401, { code: "unauthenticated" }] : working()(path, body);
   await scanner.sync(true);
   assert.deepEqual(
-    [await verdict(await open(), code(2)), await store.get("list")],
+    [await verdict(await open(), code(2)), await store.get(`list ${LINK.event}`)],
     ["expired", undefined],
   );
   const other = await open({ event: id("evt", 2), gate: "South", token: "south" });
@@ -315,7 +316,7 @@ test("a seller scans with their session, and stops when they log out, also offli
   node.answer = () => {};
   session.user = null;
   await scanner.sync();
-  assert.deepEqual([await verdict(scanner, code(2)), scanner.tickets.size], ["logged_out", 0]);
+  assert.deepEqual([await verdict(scanner, code(2)), scanner.date.tickets.size], ["logged_out", 0]);
 });
 
 test("the door list is deleted when the doors close, also offline", async () => {
@@ -324,7 +325,11 @@ test("the door list is deleted when the doors close, also offline", async () => 
   scanner.api.clockAhead = Date.parse(DOORS.doors_close_at) - Date.now();
   await scanner.sync();
   assert.deepEqual(
-    [scanner.tickets.size, await store.get("list"), (await store.lines()).length],
+    [
+      scanner.date.tickets.size,
+      await store.get(`list ${LINK.event}`),
+      (await store.lines()).length,
+    ],
     [0, undefined, 1],
   );
 });
@@ -478,7 +483,7 @@ test("a second use is refused offline, and uploaded as a refusal", async () => {
 test("after a postponement, neither the phone's scans nor the door list's count", async () => {
   const { scanner } = await offlinePhone();
   await verdict(scanner, code(1));
-  scanner.tickets.set(
+  scanner.date.tickets.set(
     id("tkt", 2),
     listed(2, {
       state: "checked_in",
@@ -486,7 +491,7 @@ test("after a postponement, neither the phone's scans nor the door list's count"
       last_scan: { at: DOORS.doors_open_at, gate: "South" },
     }),
   );
-  scanner.terms.scans_from = new Date(Date.now() + 60_000).toISOString();
+  scanner.date.terms.scans_from = new Date(Date.now() + 60_000).toISOString();
   scanner.api.clockAhead = 30 * 86_400_000;
   for (const shown of [code(1), code(2)]) {
     assert.deepEqual(
@@ -494,4 +499,150 @@ test("after a postponement, neither the phone's scans nor the door list's count"
       ["admitted", "already_used"],
     );
   }
+});
+
+test("offline, a ticket at the wrong gate stays unused, and learns its gates", async () => {
+  const AREA = 2 ** 31;
+  const sections = [
+    { name: "North", first_place: 0, places: 10 },
+    { name: "East", first_place: 10, places: 10 },
+    { name: "Terrace", first_place: AREA, places: 1 },
+  ];
+  const gates = [
+    { name: "Main" },
+    { name: "North", sections: ["North"] },
+    { name: "Away", sections: ["East"] },
+  ];
+  const { scanner, node, writes } = await offlinePhone(serving({ ...TERMS, sections, gates }));
+  for (const [shown, expected] of [
+    [{ code: code(3, { place: 10 }) }, ["wrong_gate", "East", ["Away"]]],
+    [{ code: code(4, { place: AREA }) }, ["wrong_gate", "Terrace", ["Main"]]],
+    [{ ticket: id("tkt", 2) }, ["wrong_gate", "East", ["Away"]]],
+    [{ code: code(8, { place: 10 }) }, ["void", undefined, undefined]],
+  ]) {
+    const answer = await scanner.scan(shown, "in");
+    assert.deepEqual([answer.reason, answer.section, answer.gates], expected);
+  }
+  assert.equal(await verdict(scanner, code(2, { epoch: 1, place: 9 })), "admitted", "a new seat");
+  const leaving = { direction: "out", gate: "North" };
+  assert.equal(decide(scanner.date.terms, LIST[1], { isInside: true }, leaving).isInside, false);
+  node.answer = working();
+  await scanner.sync();
+  assert.deepEqual(
+    writes.at(-1).scans.map(({ refused }) => refused),
+    [true, true, true, undefined],
+  );
+});
+
+const HOUR = 3_600_000;
+const WEEK = 168;
+const SERIES_LINK = { series: "league", gate: "North", token: "league" };
+
+/** A phone at a series whose doors open after so many hours, for 12. `at` sets the hour. */
+async function seriesPhone(context, hours) {
+  const start = Date.now();
+  const time = (hour) => new Date(start + hour * HOUR).toISOString();
+  const dates = hours.map((hour, at) => ({
+    event: id("evt", at + 1),
+    name: `Match ${at + 1}`,
+    doors_open_at: time(hour),
+    doors_close_at: time(hour + 12),
+  }));
+  const paths = [];
+  const online = (path, body) => {
+    paths.push(path);
+    if (body) return working()(path, body);
+    const date = dates.find(({ event }) => path.includes(event));
+    if (!date) return [200, { dates }];
+    return serving({ ...TERMS, event: date.event, entry: { reentry: "none", ...date } })(path);
+  };
+  const { mock } = context.mock.method(Date, "now", () => start);
+  const at = (hour) => mock.mockImplementation(() => start + hour * HOUR);
+  const asked = (end) =>
+    paths.filter((path) => path.endsWith(end)).map((path) => Number(/\d+/.exec(path)));
+  return { ...(await offlinePhone(online, SERIES_LINK)), online, at, asked };
+}
+
+test("offline, a series' gate moves on, and uploads each scan to its date", async (context) => {
+  const season = Array.from({ length: 40 }, (_, week) => (week - 1) * WEEK);
+  const { scanner, open, node, store, online, at, asked } = await seriesPhone(context, season);
+  assert.deepEqual(asked("/ticket"), [2, 3], "only two door lists");
+  assert.equal(await verdict(scanner, code(3, { event: 2 })), "admitted");
+  const early = await scanner.scan({ code: code(4, { event: 3 }) }, "in");
+  assert.deepEqual([early.reason, early.date.name], ["wrong_event", "Match 3"]);
+  at(12);
+  assert.equal(await verdict(scanner, code(4, { event: 3 })), "outside_doors");
+  at(WEEK);
+  assert.equal(await verdict(scanner, code(4, { event: 3 })), "admitted");
+  assert.equal(await store.get(`list ${id("evt", 2)}`), undefined);
+
+  const reloaded = await open();
+  const byName = await reloaded.scan({ ticket: id("tkt", 2) }, "in");
+  assert.deepEqual([byName.name, reloaded.admitted()], ["Ada", 2]);
+  at(2 * WEEK);
+  assert.equal(await verdict(reloaded, code(5, { event: 4 })), "no_data");
+  node.answer = online;
+  await reloaded.sync();
+  assert.deepEqual([asked("/offline"), reloaded.log.unsent()], [[2, 3], []]);
+});
+
+test("a chosen date outlasts a reload, but not the next opening of doors", async (context) => {
+  const { scanner, open, at } = await seriesPhone(context, [-3, -1, 2, WEEK]);
+  const shownAt = async (hour) => (at(hour), Number((await open()).date.event.slice(4)));
+  assert.equal(await shownAt(0), 2);
+  await scanner.choose(id("evt", 1));
+  assert.equal(await verdict(scanner, code(1)), "admitted");
+  assert.deepEqual([await shownAt(1), await shownAt(2)], [1, 3]);
+  await scanner.choose(id("evt", 1));
+  assert.deepEqual([await shownAt(8), await shownAt(9), await shownAt(20)], [1, 3, 4]);
+  await scanner.choose(id("evt", 3));
+  assert.deepEqual([await shownAt(21), await shownAt(WEEK)], [3, 4]);
+});
+
+test("a date that is gone neither ends a series' link nor stops its uploads", async (context) => {
+  const { scanner, node, store, online, at, asked } = await seriesPhone(context, [0, 2]);
+  await verdict(scanner, code(1));
+  at(2);
+  await verdict(scanner, code(2, { event: 2 }));
+  await scanner.choose(LINK.event);
+  await scanner.syncing;
+  const gone = [404, { code: "not_found" }];
+  node.answer = (path, body) => (path.includes(LINK.event) ? gone : online(path, body));
+  await scanner.sync(true);
+  assert.deepEqual(
+    [asked("/offline"), scanner.stuck.length, scanner.access.ended],
+    [[2], 1, undefined],
+  );
+  node.answer = () => gone;
+  assert.equal(await verdict(scanner, code(3)), "closed");
+  assert.doesNotMatch((await store.names()).join(), /list/);
+});
+
+test("a series' link uploads the scans of a date's expired link", async (context) => {
+  const { open, node, online, asked } = await seriesPhone(context, [0]);
+  await verdict(await open(LINK), code(1));
+  node.answer = (path, body, token) => (token === LINK.token ? [401, {}] : online(path, body));
+  const renewed = await open(SERIES_LINK);
+  await renewed.sync();
+  assert.deepEqual([asked("/offline"), renewed.stuck, renewed.log.unsent()], [[1], [], []]);
+});
+
+test("a phone keeps working offline with what version 0.1.0 has stored", async () => {
+  const { open, node, store, writes } = await offlinePhone();
+  for (const name of await store.names()) await store.delete(name);
+  const { event, gate } = LINK;
+  const at = Date.now();
+  await store.set("links", [LINK]);
+  await store.set("terms", { event, terms: TERMS, at, clockAhead: HOUR });
+  await store.set("list", { event, at, tickets: LIST, cursor: "" });
+  const after = { isInside: true, entries: 1, at, gate };
+  await store.put([{ kind: "in", event, gate, ticket: id("tkt", 1), nonce: "old", at, after }]);
+  await open();
+  const scanner = await open();
+  assert.deepEqual([scanner.api.clockAhead, await store.get("list")], [HOUR, undefined]);
+  assert.equal(await verdict(scanner, code(1)), "already_used");
+  assert.equal(await verdict(scanner, { ticket: id("tkt", 2) }), "admitted");
+  node.answer = working();
+  await scanner.sync();
+  assert.deepEqual([writes.at(-1).scans[0].nonce, scanner.log.unsent()], ["old", []]);
 });

@@ -1,11 +1,12 @@
 // The seating plan in the map: numbering, names, hit tests, neighbours, the viewport.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { clusters, convexHull, grow, inside } from "../src/shared/map/geometry.js";
 import { hitTest } from "../src/shared/map/input.js";
-import { INKS, levelColors } from "../src/shared/map/paint.js";
+import { INKS, lookOf, ownColors } from "../src/shared/map/colors.js";
 import { SEAT_CLICK, SEAT_TOUCH, View } from "../src/shared/map/view.js";
 import { modelOf } from "./plans.mjs";
 
@@ -85,26 +86,57 @@ test("a label covers no seat, and is nearest to its own section", () => {
 });
 
 test("colours follow the order of prices, not of levels", () => {
-  const { ramp } = INKS.light;
-  assert.deepEqual(levelColors([90, 20, 90, 40], ramp), [ramp[5], ramp[0], ramp[5], ramp[3]]);
-  assert.ok(
-    levelColors([1, 2, 3, 4, 5, 6, 7, 8, 9], ramp)
-      .concat(levelColors([0], ramp))
-      .every((color) => ramp.includes(color)),
-  );
+  const [light, middle, dark] = INKS.light.scale;
+  assert.deepEqual(lookOf([90, 20, 90, 40], [], INKS.light).colors, [dark, light, dark, middle]);
 });
 
-test("no two prices have a similar hue", () => {
-  const hueOf = (color) => {
-    const [red, green, blue] = color.match(/\w\w/g).map((pair) => parseInt(pair, 16));
-    return (Math.atan2(Math.sqrt(3) * (green - blue), 2 * red - green - blue) * 180) / Math.PI;
-  };
-  for (const { ramp } of Object.values(INKS)) {
-    const hues = ramp.map(hueOf).sort((a, b) => a - b);
-    const gaps = hues.map((hue, index) => (hue - hues.at(index - 1) + 360) % 360);
-    assert.ok(Math.min(...gaps) > 26, `${ramp}: ${gaps}`);
-  }
+test("a plan's own colours win, but the server's defaults do not", () => {
+  const source = readFileSync(new URL("../../import/src/draft.rs", import.meta.url), "utf8");
+  const [palette] = source.toLowerCase().match(/const palette[^=]*=[^;]*/);
+  const defaults = palette.match(/(?<=0x)\w+/g).map((digits) => `#${digits}`);
+  const own = (colors) => ownColors(colors.map((color) => ({ color })));
+  assert.equal(own(defaults.toReversed()).join(""), "");
+  const { colors } = lookOf([1, 2, 3], own(["#ffcc00", defaults[1], defaults[0]]), INKS.light);
+  assert.deepEqual(colors, ["#ffcc00", INKS.light.scale[1], defaults[0]]);
 });
+
+/** Matrices for linear RGB, from Machado, Oliveira and Fernandes (2009), at full severity. */
+const VISIONS = {
+  typical: [1, 0, 0, 0, 1, 0, 0, 0, 1],
+  protanopia: [0.152, 1.053, -0.205, 0.115, 0.786, 0.099, -0.004, -0.048, 1.052],
+  deuteranopia: [0.367, 0.861, -0.228, 0.28, 0.673, 0.047, -0.012, 0.043, 0.969],
+  tritanopia: [1.256, -0.077, -0.179, -0.078, 0.931, 0.148, 0.005, 0.691, 0.304],
+};
+/** From linear RGB to XYZ, relative to white. */
+const XYZ = [0.434, 0.376, 0.19, 0.213, 0.715, 0.072, 0.018, 0.109, 0.873];
+
+/** A colour in CIELAB, where people just notice a distance of 2.3. */
+function seenAs(color, vision) {
+  const times = (matrix, [a, b, c]) =>
+    [0, 3, 6].map((at) => Math.max(0, matrix[at] * a + matrix[at + 1] * b + matrix[at + 2] * c));
+  const linear = (pair) => ((parseInt(pair, 16) / 255 + 0.055) / 1.055) ** 2.4;
+  const [x, y, z] = times(XYZ, times(vision, color.match(/\w\w/g).map(linear))).map(Math.cbrt);
+  return [116 * y - 16, 500 * (x - y), 200 * (y - z)];
+}
+
+for (const [name, vision] of Object.entries(VISIONS))
+  test(`prices differ from each other and from seats that are not free: ${name}`, () => {
+    const seen = (color) => seenAs(color, vision);
+    const distance = (a, b) => Math.hypot(...seen(a).map((value, at) => value - seen(b)[at]));
+    for (const ink of Object.values(INKS))
+      for (let count = 1; count <= 16; count++) {
+        const { colors } = lookOf([...Array(count).keys()], [], ink);
+        const least = count <= 4 ? 12 : count <= 8 ? 5 : 2.3;
+        for (const [at, color] of colors.entries()) {
+          // A sold seat, the inside of a held one, a selected one, and a sold-out section.
+          for (const other of [ink.taken, ink.paper, ink.text, ink.wash])
+            assert.ok(distance(color, other) > 15, `${color} and ${other}`);
+          if (at === 0) continue;
+          assert.ok(seen(color)[0] < seen(colors[at - 1])[0], `${color} is darker`);
+          assert.ok(distance(color, colors[at - 1]) > least, `${color} among ${count}`);
+        }
+      }
+  });
 
 test("zooming keeps the point under the pointer", () => {
   const model = modelOf(layout());

@@ -110,20 +110,20 @@ test("people learn their real chances", () => {
   assert.equal(far.title, "You are number 3,204,112");
   assert.equal(
     far.text,
-    "94,000 seats are left. Numbers above 60,000 rarely get one. 3,204,111 people are before you.",
+    "94,000 tickets are left. Numbers above 60,000 rarely get one. 3,204,111 people are before you.",
   );
   const near = told(at("0100000000000000"), { threshold: "00e0000000000000", free: 20_000 });
   assert.equal(near.title, "You are number 77,343");
   assert.equal(
     near.text,
-    "20,000 seats are left. Numbers up to about 80,000 usually get one. " +
+    "20,000 tickets are left. Numbers up to about 80,000 usually get one. " +
       "9,668 people are before you, which takes about 5 minutes.",
   );
   assert.ok(near.share > 0.87 && near.share < 0.88 && Math.round(near.wait) === 322);
   assert.match(told(at("0100000000000000"), { free: 0 }).text, /^Nothing is left at the moment/);
   assert.match(
     told(at("0100000000000000"), { sale: "scheduled", state: "ready" }).text,
-    /Seats go on sale at 18 Dec, 20:00\.$/,
+    /Tickets go on sale at 18 Dec, 20:00\.$/,
   );
   assert.match(
     told(at("0100000000000000"), { state: "paused" }).text,
@@ -151,7 +151,7 @@ test("people learn what they can do", () => {
   assert.match(told({}, early).text, /^At 18 Dec, 19:50, a draw decides/);
   assert.match(
     told({}).text,
-    /^You are number 9,999,871 if you join now\. 94,000 seats are left\. Numbers above 60,000/,
+    /^You are number 9,999,871 if you join now\. 94,000 tickets are left\. Numbers above 60,000/,
   );
   assert.deepEqual(
     [told(at(), early).title, told(at(), early).can],
@@ -529,7 +529,7 @@ test("a person who has entered continues on another device", async () => {
     "#email=ada%40example.com&code=x",
   );
   await seen.submit();
-  assert.equal(seen.shown("go"), "Enter and choose seats");
+  assert.equal(seen.shown("go"), "Enter and choose tickets");
   seen.close();
 });
 
@@ -543,7 +543,7 @@ test("during a pause, only a person who has entered continues on another device"
   const inside = await open(session);
   assert.deepEqual(
     [inside.shown("title"), inside.shown("go")],
-    ["The queue is paused", "Enter and choose seats"],
+    ["The queue is paused", "Enter and choose tickets"],
   );
   await inside.submit();
   assert.deepEqual([inside.went, inside.shown("error")], [["/e/evt_1/seats"], ""]);
@@ -637,7 +637,7 @@ test("with no ordinary seats left, the page says so and leads to the waiting lis
     assert.equal(seen.shown("title"), title);
     assert.match(
       seen.shown("text"),
-      /^Nothing is left at the moment, except perhaps accessible seats\. .* waiting list first\./,
+      /^Nothing is left at the moment, except perhaps accessible places\. .* waiting list first\./,
     );
     assert.notEqual(seen.shown("waitlist"), false);
   }

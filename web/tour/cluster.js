@@ -24,21 +24,22 @@ export function Nodes({ nodes, group, story }) {
       </li>`;
     })}
   </ul>
-  <p class="hint">Each Raft group has its own leader. This is group ${group}, which has ${story.event ? "this event’s seats" : "the catalog"}.</p>`;
+  <p class="hint">Each Raft group has its own leader. This is group ${group}, which stores ${story.event ? "this event’s seats" : "the list of events"}.</p>`;
 }
 
 /** @param {State} state */
 export function Outages({ story, now_ms }) {
   const lines = story.outages.slice(-3).map((outage) => {
     const { killed, pause_ms, searches, failed_searches, slowest_search_ms } = outage;
-    const nodes = `${killed.length > 1 ? "Nodes" : "Node"} ${killed.join(" and ")}`;
-    const waits = `Bookings wait${outage.has_quorum ? "" : " for a quorum"}`;
-    let bookings = `${waits}: ${Math.round((now_ms - outage.at_ms) / 1000)} s.`;
+    const nodes = `${killed.length > 1 ? "nodes" : "node"} ${killed.join(" and ")}`;
+    const awaited = outage.has_quorum ? "a new leader" : "a second node";
+    const seconds = Math.round((now_ms - outage.at_ms) / 1000);
+    let bookings = `Bookings have been waiting ${seconds} s for ${awaited}.`;
     if (pause_ms !== null) bookings = `Bookings paused for ${(pause_ms / 1000).toFixed(2)} s.`;
-    if (outage.error) bookings = `The pause was not measured: ${outage.error}.`;
+    if (outage.error) bookings = `The pause could not be measured: ${outage.error}.`;
     return html`<li>
-      ${`${nodes} killed${outage.has_quorum ? "" : ", so two of three were down"}. `}<b>${bookings}</b>
-      ${searches > 0 && html`<p class="hint">${`Meanwhile, search answered ${searches - failed_searches} of ${searches} requests. The slowest took ${slowest_search_ms} ms.`}</p>`}
+      ${`You killed ${nodes}${outage.has_quorum ? "" : ", which left only one"}. `}<b>${bookings}</b>
+      ${searches > 0 && html`<p class="hint">${`Meanwhile, ${searches - failed_searches} of ${searches} searches succeeded. The slowest took ${slowest_search_ms} ms.`}</p>`}
     </li>`;
   });
   return lines.length > 0 && html`<ul class="outages figures">${lines}</ul>`;
@@ -53,7 +54,7 @@ export function Plot({ sales_at_ms, story, now_ms }) {
   const top = Math.max(5, Math.ceil(Math.max(...counts) / 5) * 5);
   const label = `${sales_at_ms.length} sales in two minutes, at most ${Math.max(...counts)} a second`;
   return html`<figure class="plot">
-    <figcaption><b>Sales a second</b><span class="hint">${top}</span></figcaption>
+    <figcaption><b>Sales per second</b><span class="hint">${top}</span></figcaption>
     <svg viewBox="0 0 ${PLOT_SECONDS} ${top}" preserveAspectRatio="none" role="img" aria-label=${label}>
       ${story.outages.filter((outage) => !outage.error).map(({ at_ms, pause_ms }) => {
         const width = Math.max(0.4, (pause_ms ?? now_ms - at_ms) / 1000);
@@ -61,6 +62,6 @@ export function Plot({ sales_at_ms, story, now_ms }) {
       })}
       ${counts.map((count, x) => html`<rect x=${x} y=${top - count} width="0.75" height=${count} />`)}
     </svg>
-    <p class="hint"><span>2 minutes ago</span><span class="key pause">No bookings</span><span>now</span></p>
+    <p class="hint"><span>2 minutes ago</span><span class="key pause">Bookings paused</span><span>now</span></p>
   </figure>`;
 }

@@ -15,10 +15,10 @@ export function Inbox() {
 
   return html`<section id="inbox">
     <h2>Inbox</h2>
-    <p class="soft">The newest e-mails, with their codes and links. None leaves this machine.</p>
+    <p class="soft">E-mails from the shop land here. Nothing is really sent.</p>
     <label class="choice">
       <input type="checkbox" checked=${!withCrowd} onChange=${() => setWithCrowd(!withCrowd)} />
-      Hide those to the demo’s buyers
+      Hide e-mails to simulated buyers
     </label>
     ${mails.map((mail) => {
       const { to, subject, text } = parse(mail.source);

@@ -14,9 +14,9 @@ export function Sale({ event: id, invitation, is_rushing }) {
   const [map] = usePolled(id && `/event/${id}/seat`, 500);
   const [queue] = usePolled(invitation && `/event/${id}/queue`, 1000);
   const [layout] = usePolled(map && `/layout/${map.layout}/compact`);
-  let phase = "Start a rush: 300 buyers then queue for a new event.";
+  let phase = "Start a rush, and 300 buyers will queue for a new event.";
   if (is_rushing) phase = queue ? describe(queue) : "Creating the event…";
-  else if (invitation) phase = "The rush is over. You can still join the queue, and buy.";
+  else if (invitation) phase = "The rush is over. You can still join the queue and buy tickets.";
   if (map && map.sale !== "on_sale") phase = `This sale is ${map.sale.replace("_", " ")}.`;
   return html`<section>
     <h2>${event ? html`<a href="/e/${id}">${event.name}</a>` : "The sale"}</h2>
@@ -29,9 +29,9 @@ export function Sale({ event: id, invitation, is_rushing }) {
 function describe({ state, count, closes_at }) {
   // The list is closed ten seconds after early joining ends.
   const seconds = Math.ceil((Date.parse(closes_at) - Date.now()) / 1000) + 10;
-  if (state === "open") return `${count} people joined. They enter in the order of the draw.`;
+  if (state === "open") return `${count} people joined. The draw decided who goes first.`;
   if (!["joining", "drawing", "ready"].includes(state)) return `The queue is ${state}.`;
-  return `${count} people have joined. The draw is ${seconds > 0 ? `in ${seconds} s` : "next"}.`;
+  return `${count} people have joined. The draw is ${seconds > 0 ? `in ${seconds} s` : "about to start"}.`;
 }
 
 /** @param {{layout: import("/static/dev/shared/map/model.js").Layout, map: Schemas["SeatMap"]}} props */

@@ -10,12 +10,12 @@ import { Sale } from "./sale.js";
 
 /** The worst comes first. */
 const VERDICTS = {
-  violated: { mark: "Wrong", summary: "Violated: the cluster broke a promise." },
+  violated: { mark: "Failed", summary: "The check failed: the cluster made a mistake." },
   unknown: {
     mark: "Unknown",
-    summary: "Incomplete: check again when all nodes run and the sale is quiet.",
+    summary: "The check is incomplete. Try again when all nodes are up and the rush is over.",
   },
-  clean: { mark: "True", summary: "Clean: no seat was sold twice, and no sale was lost." },
+  clean: { mark: "Passed", summary: "All good: no seat was sold twice, and no sale was lost." },
 };
 
 function Page() {
@@ -27,9 +27,9 @@ function Page() {
     <main class="page tour">
       <div class="intro">
         <h1>Try to break it</h1>
-        <p class="soft">These are real processes on your machine, and the buttons kill them with SIGKILL. Only the buyers and the money are invented.</p>
+        <p class="soft">These are real processes on your machine, and the buttons kill them with SIGKILL. Only the buyers and the money are simulated.</p>
       </div>
-      ${hasFailed && html`<p class="notice error" role="alert">boxoffice dev does not respond. Start it again in the terminal.</p>`}
+      ${hasFailed && html`<p class="notice error" role="alert">boxoffice dev is not responding. Start it again in the terminal.</p>`}
       ${state && html`<${Tour} state=${state} /><${Inbox} />`}
     </main>`;
 }
@@ -71,7 +71,7 @@ function Tour({ state }) {
         ${button("kill-two", "Kill two nodes", dead < 2, "outline")}
         ${button("restart", "Start them again", dead > 0, "outline")}
       </li>
-      <li><b>3. Count</b>${button("check", pending === "check" ? "Checking…" : "Check", true)}</li>
+      <li><b>3. Verify</b>${button("check", pending === "check" ? "Checking…" : "Check", true)}</li>
     </ol>
     ${problem && html`<p class="notice error" role="alert">${problem}</p>`}
     <div role="status" class="result">${findings && html`<${Findings} findings=${findings} />`}</div>

@@ -5,6 +5,7 @@ use std::pin::Pin;
 use std::task::{self, Poll};
 
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::pricing::{Policy, PriceRange};
 use boxoffice_ledger::model::queue::drand::Signature;
@@ -262,12 +263,13 @@ pub trait Queues: Send + Sync + 'static {
     /// waiting to be sent, in all or for the client at this address.
     fn check_mail_capacity(&self, from: Option<IpAddr>) -> BackendResult<()>;
     /// Mails the code that proves access to a mailbox. Returns before it is sent. Staff need no
-    /// claim.
+    /// claim. Without a `language`, the e-mail has the house's.
     fn mail_queue_code(
         &self,
         event: EventId,
         email: String,
         code: String,
+        language: Option<Language>,
         claim: Option<MailClaim>,
     ) -> BackendResult<()>;
     /// Adds a person to the join list, unless they have a place that is not used up. Either

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, Performer, Role, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, Request, UserId, VenueId};
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::orders::{Confirmation, Order};
 use boxoffice_ledger::model::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
@@ -131,6 +132,8 @@ pub struct Context {
     /// The grant of the caller's access token; `None` for visitors, API keys and the node's own
     /// work.
     pub grant: Option<super::Grant>,
+    /// The language in which the client shows the shop, if it says so.
+    pub language: Option<Language>,
 }
 
 impl Context {
@@ -227,6 +230,15 @@ pub enum Failure {
     LinkExpired,
     /// The ticket does not admit. This was decided without a log entry.
     NotAdmitted(ScanReason),
+    /// The ticket is for another date of the same series.
+    WrongDate { event: EventId, starts_at: Timestamp },
+    /// The ticket would admit at another gate.
+    WrongGate {
+        /// Its section or area.
+        section: String,
+        /// The open gates to go to.
+        gates: Vec<String>,
+    },
     /// Invalid fields of the request.
     Invalid(Vec<Problem>),
     /// No payment provider is configured. Only free tickets are available.
@@ -338,8 +350,8 @@ pub struct EventFilter {
     pub category: Option<String>,
     /// Only at this venue.
     pub venue: Option<VenueId>,
-    /// Only events that start at this time or later. Without `from` and `to`, past events are left
-    /// out.
+    /// Only events that start at this time or later, or have several days and still run then.
+    /// Without `from` and `to`, past events are left out.
     pub from: Option<Bound>,
     /// Only events that start before this time.
     pub to: Option<Bound>,
@@ -374,6 +386,8 @@ pub enum Sort {
     Popular,
     /// Earliest start first.
     Start,
+    /// Latest start first.
+    StartDesc,
     /// By name, from a to z. Case and accents do not matter.
     Name,
 }
@@ -406,6 +420,10 @@ pub struct TicketView {
     pub state: TicketState,
     /// Its code, if the ticket is valid for entry and its owner asked for it.
     pub code: Option<String>,
+    /// The name on the ticket, if its event asks for names.
+    pub name: Option<String>,
+    /// Whether it has a code, and this node can sign a wallet file for it.
+    pub has_wallet_file: bool,
 }
 
 /// A page of a user's tickets.
@@ -439,6 +457,8 @@ pub struct Account {
     pub version: u32,
     pub second_factor: SecondFactor,
     pub is_suspended: bool,
+    /// Of its e-mails and tickets; `None` = the house's.
+    pub language: Option<Language>,
 }
 
 /// Whether an account has a second factor.
@@ -462,6 +482,7 @@ impl Account {
             version: 0,
             second_factor: SecondFactor::None,
             is_suspended: false,
+            language: None,
         }
     }
 

@@ -10,8 +10,9 @@ use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::Response;
-use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::ids::{OrderId, UserId};
 use boxoffice_ledger::model::orders::TaxRate;
+use boxoffice_ledger::model::questions::{Per, Question};
 use boxoffice_ledger::money::{Decimal, Money};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
@@ -25,7 +26,7 @@ use super::extract::Query;
 use super::response::with_media_type;
 use super::schemas::Schemas;
 use super::{Describe, Route};
-use crate::backend::{Context, EventView, Found, Freshness, People};
+use crate::backend::{Context, EventView, Failure, Found, Freshness, People, SaleAnswers};
 use crate::http::check::Variant;
 use crate::http::error::HttpProblem;
 use crate::http::headers::preferred_type;
@@ -90,6 +91,21 @@ pub struct Table<I> {
     /// The account whose name a record shows.
     pub user: fn(&Found<I>, I) -> Option<UserId>,
     pub row: fn(&Found<I>, I, &People, &Cells) -> Option<Row>,
+    /// The event's questions of this kind add a column each, after those of `header`.
+    pub per: Per,
+    /// The order that has the answers for a record.
+    pub order: fn(I) -> OrderId,
+    pub answer: AnswerOf<I>,
+}
+
+/// Finds the answer for a record to the question at a position.
+type AnswerOf<I> = for<'a> fn(&'a SaleAnswers, I, u8, &'a People) -> Option<&'a str>;
+
+impl<I> Table<I> {
+    /// The questions that have a column, with their positions in the event.
+    fn questions<'a>(&self, view: &'a EventView) -> Vec<(u8, &'a Question)> {
+        (0_u8..).zip(view.event.questions()).filter(|(_, asked)| asked.per == self.per).collect()
+    }
 }
 
 /// One cell for each column.
@@ -155,6 +171,15 @@ pub fn response<I: Copy + Send + Sync + 'static>(
     table: &'static Table<I>,
 ) -> Response {
     let name = format!("{}-{}", table.name, found.event.event.id);
+    let view = found.event.clone();
+    // Programs find a column by its title, so a question must not take that of another.
+    let titles = Vec::from_iter(table.questions(&view).into_iter().map(|(_, asked)| {
+        let suffix = if table.header.contains(&asked.label.as_str()) { " (answer)" } else { "" };
+        format!("{}{suffix}", asked.label)
+    }));
+    let mut header: Vec<&str> = table.header.to_vec();
+    header.extend(titles.iter().map(String::as_str));
+
     let rows = stream::try_unfold((app, found, 0), move |(app, found, from)| async move {
         let Some(ids) = found.ids.get(from..).and_then(|rest| rest.chunks(ROWS).next()) else {
             return Ok(None);
@@ -162,21 +187,30 @@ pub fn response<I: Copy + Send + Sync + 'static>(
         let users = ids.iter().filter_map(|&id| (table.user)(&found, id)).collect();
         // The first piece brings this node's accounts up to date.
         let freshness = if from == 0 { cx.freshness } else { Freshness::Local };
-        let people = app
-            .backend
-            .people(Context { deadline: Instant::now() + PIECE_TIME, freshness, ..cx }, users)
-            .await;
-        let people = people.map_err(|failure| {
-            io::Error::other(format!("failed to load names for an export: {failure:?}"))
-        })?;
+        let cx = Context { deadline: Instant::now() + PIECE_TIME, freshness, ..cx };
+        let people = app.backend.people(cx, users).await.map_err(not_loaded)?;
+        let orders = ids.iter().copied().map(table.order).collect();
+        let answers = found.answers(&*app.backend, cx, orders).await.map_err(not_loaded)?;
+
         let begun = Instant::now();
         let cells = Cells { view: &found.event, dialect };
-        let bytes =
-            write(dialect, ids.iter().filter_map(|&id| (table.row)(&found, id, &people, &cells)))?;
+        let questions = table.questions(&found.event);
+        let row = |id: I| {
+            let mut row = (table.row)(&found, id, &people, &cells)?;
+            for &(question, _) in &questions {
+                row.push((table.answer)(&answers, id, question, &people).unwrap_or("").into());
+            }
+            Some(row)
+        };
+        let bytes = write(dialect, ids.iter().copied().filter_map(row))?;
         tokio::time::sleep(begun.elapsed().saturating_mul(PAUSE_FACTOR).min(PAUSE_MAX)).await;
         Ok::<_, io::Error>(Some((bytes, (app, found, from + ROWS))))
     });
-    file(&name, dialect, table.header, rows)
+    file(&name, dialect, &header, rows)
+}
+
+fn not_loaded(failure: Failure) -> io::Error {
+    io::Error::other(format!("failed to load names for an export: {failure:?}"))
 }
 
 /// A file of a few rows.

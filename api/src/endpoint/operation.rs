@@ -92,6 +92,13 @@ impl Route {
         self
     }
 
+    /// The route uses the language of its `Context`.
+    pub fn takes_language(&mut self) -> &mut Self {
+        let description = "The person's language for e-mails and tickets, such as `de`. An account \
+                           keeps it. A language without texts gets those of the site.";
+        self.request_header("Boxoffice-Language", false, description)
+    }
+
     /// Adds a request header.
     pub fn request_header(
         &mut self,

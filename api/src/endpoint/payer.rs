@@ -129,6 +129,7 @@ fn look_up(app: &AppState) -> Context {
         from: None,
         request: RequestTag::NONE,
         grant: None,
+        language: None,
     }
 }
 

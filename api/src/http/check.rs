@@ -275,28 +275,6 @@ pub fn timestamp_or_day(text: &str) -> Option<Bound> {
     timestamp(&format!("{}T00:00:00Z", text.parse::<jiff::civil::Date>().ok()?)).map(Bound::Day)
 }
 
-/// Parses a day as people write it: `2027-05-01`, `1.5.2027`, and with slashes if it is clear which
-/// number is the month. Returns its midnight in UTC.
-pub fn written_day(text: &str) -> Option<Timestamp> {
-    if let Some(Bound::Day(midnight)) = timestamp_or_day(text) {
-        return Some(midnight);
-    }
-    let mark = text.chars().find(|letter| !letter.is_ascii_digit())?;
-    let mut parts = text.splitn(3, mark).map(|part| part.parse::<i16>().ok());
-    let one = parts.next()??;
-    let two = parts.next()??;
-    let year = parts.next()??;
-    let (day, month) = match mark {
-        '.' => (one, two),
-        '/' if one > 12 || one == two => (one, two),
-        '/' if two > 12 => (two, one),
-        _ => return None,
-    };
-    let date =
-        jiff::civil::Date::new(year, i8::try_from(month).ok()?, i8::try_from(day).ok()?).ok()?;
-    timestamp(&format!("{date}T00:00:00Z")).filter(|_| year >= 1000)
-}
-
 /// Normalises an e-mail address: trimmed, in lower case. `None` if it cannot be an address.
 pub fn email(text: &str) -> Option<String> {
     let email = text.trim().to_lowercase();
@@ -370,18 +348,6 @@ mod tests {
             ("ven_1", "ven_1"),
         ] {
             assert_eq!(mailbox(email), expected);
-        }
-    }
-
-    #[test]
-    fn unambiguous_days_are_parsed() {
-        let day = timestamp("2027-05-13T00:00:00Z");
-        for text in ["2027-05-13", "13.5.2027", "13.05.2027", "13/5/2027", "05/13/2027"] {
-            assert_eq!(written_day(text), day, "{text}");
-        }
-        for text in ["", "13", "1/5/2027", "13.13.2027", "13.5.27", "13-5-2027", "a.b.c", "1.2.3.4"]
-        {
-            assert_eq!(written_day(text), None, "{text}");
         }
     }
 

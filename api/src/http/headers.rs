@@ -17,6 +17,8 @@ pub const AGE_MS: HeaderName = HeaderName::from_static("boxoffice-age-ms");
 pub const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
 /// Header with the oldest revision that a response may reflect.
 pub const MIN_REVISION: HeaderName = HeaderName::from_static("boxoffice-min-revision");
+/// Header with the language in which the client shows the shop.
+pub const LANGUAGE: HeaderName = HeaderName::from_static("boxoffice-language");
 
 /// The `WWW-Authenticate` challenge of every 401.
 pub const BEARER: HeaderValue = HeaderValue::from_static("Bearer");
@@ -103,6 +105,16 @@ pub fn set_vary(headers: &mut HeaderMap) {
     );
     let names = if headers.get(header::VARY) == Some(&VARY_ACCEPT) { WITH_ACCEPT } else { USUAL };
     headers.insert(header::VARY, names);
+}
+
+/// Whether shared caches may keep the response, because it is the same for everyone.
+pub fn is_public(headers: &HeaderMap) -> bool {
+    headers.get(header::CACHE_CONTROL).is_some_and(|value| value.as_bytes().starts_with(b"public"))
+}
+
+/// Lets even those sites load an image or a script that block all others (COEP).
+pub fn allow_embedding(headers: &mut HeaderMap) {
+    headers.insert("cross-origin-resource-policy", HeaderValue::from_static("cross-origin"));
 }
 
 /// A version for content that has none: the start of its hash.

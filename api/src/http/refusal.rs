@@ -84,6 +84,12 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             "The link is invalid, has expired, or was already used.",
         ),
         Failure::NotAdmitted(reason) => ticket_refused(reason, None),
+        Failure::WrongDate { event, starts_at } => ticket_refused(ScanReason::WrongEvent, None)
+            .with("ticket_event", event.to_string().into())
+            .with("ticket_starts_at", Rfc3339(starts_at).to_string().into()),
+        Failure::WrongGate { section, gates } => ticket_refused(ScanReason::WrongGate, None)
+            .with("section", section.into())
+            .with("gates", gates.into()),
         Failure::Invalid(problems) => HttpProblem::invalid(&problems),
         Failure::NoProvider => HttpProblem::new(
             Code::PaymentsUnavailable,
@@ -393,6 +399,7 @@ fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {
             "The gate was closed, or the account was removed from it, before the scan was uploaded."
         }
         ScanReason::FutureTime => "The scan is dated in the future.",
+        ScanReason::WrongGate => "This ticket is for another gate. It is still valid.",
     };
     let problem =
         HttpProblem::new(Code::TicketRefused, detail).with("reason", reason.into_str().into());

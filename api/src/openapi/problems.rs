@@ -201,6 +201,10 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<Member> {
                 required("reason", reason),
                 optional("used_at", schemas::response::<Rfc3339>(schemas)),
                 optional("used_gate", text()),
+                optional("section", text()),
+                optional("gates", json!({"type": "array", "items": text()})),
+                optional("ticket_event", text()),
+                optional("ticket_starts_at", schemas::response::<Rfc3339>(schemas)),
             ]
         }
         _ => Vec::new(),

@@ -18,12 +18,16 @@ use parking_lot::Mutex;
 use serde_json::json;
 
 use super::Folder;
+use crate::backend::BrandView;
 use crate::endpoint::response::with_media_type;
 use crate::http::headers;
 
 /// The service worker. It is served at the root, because it controls only the pages below its own
 /// path.
 const WORKER: &str = "sw.js";
+/// The script that lists events on other websites. It is served at the root, so that its URL is the
+/// same in every build.
+const PROGRAMME: &str = "programme.js";
 /// How often a debug build looks for changed files.
 const DEBUG_TTL: Duration = Duration::from_secs(1);
 
@@ -120,6 +124,15 @@ impl Assets {
         Self { build: hasher.finalize().to_hex()[..12].to_owned(), files }
     }
 
+    /// Changes with the files, and with the brand.
+    pub fn version(&self, brand: BrandView) -> String {
+        if brand.is_set() {
+            format!("{}.{:x}", self.build, brand.version)
+        } else {
+            self.build.clone()
+        }
+    }
+
     /// The URL of a file.
     pub fn url(&self, path: &str) -> String {
         format!("/static/{}/{path}", self.build)
@@ -149,9 +162,14 @@ impl Assets {
     }
 
     /// The response to a GET of this path, if a file is there.
-    pub fn response(&self, path: &str) -> Option<Response> {
+    pub fn response(&self, path: &str, brand: BrandView) -> Option<Response> {
         let (mut response, caching) = if path.strip_prefix('/') == Some(WORKER) {
-            (self.worker()?, headers::REVALIDATE)
+            (self.worker(brand)?, headers::REVALIDATE)
+        } else if path.strip_prefix('/') == Some(PROGRAMME) {
+            let file = self.files.get(PROGRAMME)?;
+            let mut script = with_media_type(file.media_type, file.bytes.clone());
+            headers::allow_embedding(script.headers_mut());
+            (script, HeaderValue::from_static("public, max-age=600"))
         } else {
             let (build, path) = path.strip_prefix("/static/")?.split_once('/')?;
             let file = self.files.get(path)?;
@@ -163,17 +181,19 @@ impl Assets {
             (with_media_type(file.media_type, file.bytes.clone()), caching)
         };
         response.headers_mut().insert(header::CACHE_CONTROL, caching);
-        headers::set_etag(response.headers_mut(), &self.build);
+        headers::set_etag(response.headers_mut(), self.version(brand));
         Some(response)
     }
 
     /// The service worker, after a line with the files that it caches. So it changes with every
-    /// build, and browsers install it again.
-    fn worker(&self) -> Option<Response> {
+    /// build and brand, and browsers install it again.
+    fn worker(&self, brand: BrandView) -> Option<Response> {
         let script = self.files.get(WORKER)?;
-        let files: Vec<String> =
+        let mut files: Vec<String> =
             self.files.keys().filter(|path| *path != WORKER).map(|path| self.url(path)).collect();
-        let line = format!("self.BUILD = {};\n", json!({"id": self.build, "files": files}));
+        files.extend(brand.offline_files());
+        let build = json!({"version": self.version(brand), "files": files});
+        let line = format!("self.BUILD = {build};\n");
         Some(with_media_type(script.media_type, [line.as_bytes(), &script.bytes].concat()))
     }
 }

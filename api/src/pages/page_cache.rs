@@ -32,8 +32,8 @@ pub enum PageKind {
     LinkedData,
     /// iCalendar.
     Calendar,
-    /// The HTML of this view of the shop.
-    Shop(&'static str),
+    /// The HTML of this view of the shop, with this version of the brand.
+    Shop(&'static str, u64),
     /// The seat map.
     Map,
 }
@@ -43,7 +43,7 @@ impl PageKind {
         HeaderValue::from_static(match self {
             Self::Event(_) | Self::Map => "application/json",
             Self::LinkedData => "application/ld+json",
-            Self::Shop(_) => "text/html; charset=utf-8",
+            Self::Shop(..) => "text/html; charset=utf-8",
             Self::Calendar => "text/calendar; charset=utf-8",
         })
     }

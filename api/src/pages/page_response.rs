@@ -49,7 +49,7 @@ pub async fn cached(
     let respond = |page: &CachedPage| {
         if let Some(from) = cx
             .from
-            .filter(|_| page.public && matches!(kind, PageKind::Event(_) | PageKind::Shop(_)))
+            .filter(|_| page.public && matches!(kind, PageKind::Event(_) | PageKind::Shop(..)))
         {
             page.event.view(app.visitors.of(event, from));
         }
@@ -105,7 +105,7 @@ fn response(
     headers.insert(header::CONTENT_TYPE, kind.media());
     headers.extend(variant.coding.header().map(|coding| (header::CONTENT_ENCODING, coding)));
     headers.insert(header::ETAG, variant.tag.clone());
-    if !matches!(kind, PageKind::Map | PageKind::Shop(_)) {
+    if !matches!(kind, PageKind::Map | PageKind::Shop(..)) {
         headers.insert(header::VARY, headers::VARY_ACCEPT);
     }
     if page.public {

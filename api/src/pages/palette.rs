@@ -1,13 +1,12 @@
 //! The colours of events. Shapes and large titles have a contrast of at least 3:1 to the
 //! background.
 
-use std::fmt;
-
 use boxoffice_ledger::command::{Event, Palette};
 use schemars::JsonSchema;
 use serde::Serialize;
 use strum::VariantArray;
 
+use crate::color::Color;
 use crate::wire::Text;
 
 /// The palette of an event: the organiser's choice, or else one by the hash of its name.
@@ -45,26 +44,8 @@ impl Colors {
             Palette::Cobalt => [0x1E4DD8, 0xFFB39C, 0xF4F1EA],
             Palette::Rose => [0xEBB3CF, 0xC1121F, 0x2B0A18],
         };
-        let [background, shape, text] = colors.map(|rgb| Text(Color(rgb)));
+        let [background, shape, text] = colors.map(|rgb: u32| Text(Color::from(rgb)));
         Self { background, shape, text }
-    }
-}
-
-/// A colour in sRGB. It is displayed as in CSS.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Color(u32);
-
-impl Color {
-    /// Red, green and blue.
-    pub fn channels(self) -> [u8; 3] {
-        let [_, red, green, blue] = self.0.to_be_bytes();
-        [red, green, blue]
-    }
-}
-
-impl fmt::Display for Color {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "#{:06x}", self.0)
     }
 }
 
@@ -72,25 +53,12 @@ impl fmt::Display for Color {
 mod tests {
     use super::*;
 
-    /// As WCAG 2 defines it.
-    fn contrast(one: Color, other: Color) -> f64 {
-        let linear = |channel: u8| match f64::from(channel) / 255.0 {
-            dark if dark <= 0.04045 => dark / 12.92,
-            light => ((light + 0.055) / 1.055).powf(2.4),
-        };
-        let [one, other] = [one, other].map(|color| {
-            let [red, green, blue] = color.channels().map(linear);
-            0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05
-        });
-        one.max(other) / one.min(other)
-    }
-
     #[test]
     fn text_and_shapes_stand_out_in_every_palette() {
         for &palette in Palette::VARIANTS {
             let Colors { background, shape, text } = Colors::of(palette);
             assert!(
-                contrast(background.0, text.0) >= 4.5 && contrast(background.0, shape.0) >= 3.0,
+                background.0.contrast(text.0) >= 4.5 && background.0.contrast(shape.0) >= 3.0,
                 "{palette:?}"
             );
         }

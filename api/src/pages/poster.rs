@@ -12,7 +12,8 @@ use image::codecs::png::PngEncoder;
 use image::{ExtendedColorType, ImageEncoder};
 use strum::VariantArray;
 
-use super::palette::{self, Color, Colors};
+use super::palette::{self, Colors};
+use crate::color::Color;
 
 /// Width and height of the SVG, in its own units.
 const PORTRAIT: (u16, u16) = (800, 1000);
@@ -79,7 +80,7 @@ impl Poster {
     fn draw_png(self) -> Bytes {
         let width = usize::from(PREVIEW.0);
         let height = usize::from(PREVIEW.1);
-        let background = Colors::of(self.palette).background.0.channels();
+        let background = Colors::of(self.palette).background.0.0;
         let mut pixels = background.repeat(width * height);
         for Disc { x, y, radius, color } in self.discs(PREVIEW) {
             let span = |centre: f32, end: usize| {
@@ -91,9 +92,7 @@ impl Poster {
                 // The share of the pixel that the disc covers, for a smooth edge.
                 let cover =
                     (radius + 0.5 - (column as f32 - x).hypot(row as f32 - y)).clamp(0.0, 1.0);
-                for (below, above) in
-                    pixels[(row * width + column) * 3..].iter_mut().zip(color.channels())
-                {
+                for (below, above) in pixels[(row * width + column) * 3..].iter_mut().zip(color.0) {
                     *below = (f32::from(*below) * (1.0 - cover) + f32::from(above) * cover).round()
                         as u8;
                 }
@@ -151,6 +150,6 @@ mod tests {
             .into_rgb8();
         assert_eq!(picture.dimensions(), (1200, 630));
         let seen = [(1199, 0), (240, 600), (456, 629)].map(|(x, y)| picture.get_pixel(x, y).0);
-        assert_eq!(seen, [background, text, shape].map(|color| color.0.channels()));
+        assert_eq!(seen, [background, text, shape].map(|color| color.0.0));
     }
 }

@@ -10,10 +10,11 @@ use boxoffice_ledger::ids::EventId;
 use serde::Serialize;
 
 use super::assets::Assets;
+use super::brand::LogoUrls;
 use super::page_cache::PageKind;
 use super::page_response;
 use super::texts::Texts;
-use crate::backend::{Context, EventView};
+use crate::backend::{BrandView, Context, EventView};
 use crate::endpoint::response::with_media_type;
 use crate::http::compression::Coding;
 use crate::http::headers;
@@ -74,23 +75,25 @@ impl<'a> Page<'a> {
         event: EventId,
         coding: Coding,
     ) -> Response {
+        let brand = app.backend.local_brand();
+        let kind = PageKind::Shop(self.view, brand.version);
         let render = async |cx| {
             let found = app.backend.event(cx, None, event).await?;
-            Ok(rendered(&found, self.html(app, Some(&found.value)).into_bytes()))
+            Ok(rendered(&found, self.html(app, brand, Some(&found.value)).into_bytes()))
         };
-        page_response::cached(app, cx, coding, event, PageKind::Shop(self.view), render)
-            .await
-            .unwrap_or_else(|problem| {
+        page_response::cached(app, cx, coding, event, kind, render).await.unwrap_or_else(
+            |problem| {
                 self.without_event(
                     app,
                     StatusCode::from_u16(problem.code.entry().status)
                         .unwrap_or(StatusCode::INTERNAL_SERVER_ERROR),
                 )
-            })
+            },
+        )
     }
 
     fn without_event(self, app: &AppState, status: StatusCode) -> Response {
-        let html = self.html(app, None);
+        let html = self.html(app, app.backend.local_brand(), None);
         let version = headers::content_version(html.as_bytes());
         let mut response = with_media_type("text/html; charset=utf-8", html);
         *response.status_mut() = status;
@@ -101,18 +104,21 @@ impl<'a> Page<'a> {
         response
     }
 
-    fn html(self, app: &AppState, event: Option<&EventView>) -> String {
+    fn html(self, app: &AppState, brand: BrandView, event: Option<&EventView>) -> String {
         let assets = Assets::current();
         let config = &app.config;
         let expand = Expand { venue: true, performers: true, event: false };
         let folder = if matches!(self.view, "console" | "gate") { self.view } else { "shop" };
         let document = Document {
             site: &config.site.name,
+            brand,
             texts: &app.texts,
             assets: &assets,
             modules: assets.modules(&["app.js", &format!("{folder}/{}.js", self.view)]),
             data: script_json(&FirstData {
                 site: &config.site,
+                version: assets.version(brand),
+                logo: brand.logo(&config.site),
                 event: event.map(|event| EventOut::new(event, expand)),
             }),
             event: event.map(|event| Preview::new(event, &config.public_url, &app.texts)),
@@ -125,6 +131,7 @@ impl<'a> Page<'a> {
 #[template(path = "page.html")]
 struct Document<'a> {
     site: &'a str,
+    brand: BrandView,
     texts: &'a Texts,
     assets: &'a Assets,
     modules: Vec<String>,
@@ -135,6 +142,10 @@ struct Document<'a> {
 #[derive(Serialize)]
 struct FirstData<'a> {
     site: &'a Site,
+    /// The service worker stores only a page of its own version.
+    version: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    logo: Option<LogoUrls>,
     #[serde(skip_serializing_if = "Option::is_none")]
     event: Option<EventOut<'a>>,
 }
@@ -155,7 +166,7 @@ impl<'a> Preview<'a> {
         let start = if event.is_undated {
             texts.get("page-postponed")
         } else {
-            texts.moment(event.starts_at, &venue.time_zone)
+            texts.span(event, &venue.time_zone)
         };
         let place = if venue.city.is_empty() {
             venue.name.clone()

@@ -7,13 +7,14 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, anyhow};
 use boxoffice_cluster_config::site::Site;
+use boxoffice_ledger::command::Event;
 use boxoffice_ledger::money::{Decimal, Money};
 use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
 
 use super::Folder;
-use crate::zones;
+use crate::{days, zones};
 
 /// The files that a node reads.
 const FILES: [&str; 3] = ["mail.ftl", "pages.ftl", "wait.ftl"];
@@ -124,8 +125,7 @@ impl Texts {
 
     /// The date in an IANA time zone, such as `1 July 2027`.
     pub fn day(&self, at: Timestamp, zone: &str) -> String {
-        let local = zones::local(at, zone);
-        self.format("day", &args!(day = local.day(), month = local.month(), year = local.year()))
+        self.date(zones::local(at, zone).date())
     }
 
     /// The same with weekday and time, such as `Thursday, 1 July 2027, 21:30`.
@@ -141,6 +141,31 @@ impl Texts {
                 minute
             ),
         )
+    }
+
+    /// The start of an event, and its last day if it has several:
+    /// `Thursday, 1 July 2027, 14:00 – Sunday, 4 July 2027`. While the event waits for a new date,
+    /// these are the old ones.
+    pub fn span(&self, event: &Event, zone: &str) -> String {
+        self.span_from(self.moment(event.starts_at, zone), event, zone)
+    }
+
+    /// The same with a start that the caller has written.
+    pub fn span_from(&self, start: String, event: &Event, zone: &str) -> String {
+        let Some(last) = days::last_of_several(event, zone) else { return start };
+        let weekday = last.weekday().to_monday_one_offset();
+        self.format("span", &args!(start, weekday, date = self.date(last)))
+    }
+
+    fn date(&self, date: jiff::civil::Date) -> String {
+        self.format("day", &args!(day = date.day(), month = date.month(), year = date.year()))
+    }
+
+    /// The time of day in an IANA time zone, such as `21:30`.
+    pub fn time(&self, at: Timestamp, zone: &str) -> String {
+        let local = zones::local(at, zone);
+        let [hour, minute] = [local.hour(), local.minute()].map(|number| format!("{number:02}"));
+        self.format("time-of-day", &args!(hour, minute))
     }
 
     /// The name of a section or area. Only the default name of a standing area is translated.

@@ -2,7 +2,7 @@
 
 use axum::body::Body;
 use axum::extract::State;
-use axum::http::{HeaderMap, HeaderValue, header};
+use axum::http::{HeaderMap, header};
 use axum::response::Response;
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::{EventId, MediaHash};
@@ -43,6 +43,7 @@ pub fn routes(routes: &mut Routes) {
         .location();
     routes
         .get("/media/{hash}", PUBLIC, NO_SCOPE, show)
+        .any_origin()
         .summary("getMedia", "Retrieve an image")
         .description("An image never changes, so clients can cache it permanently.")
         .response(200, "The image.")
@@ -52,6 +53,7 @@ pub fn routes(routes: &mut Routes) {
         .local();
     routes
         .get("/event/{id}/poster.svg", OPTIONAL, EVENTS, poster)
+        .any_origin()
         .summary("getPoster", "Retrieve the poster of an event")
         .description(
             "A drawing in the event's colours, for events without an image. It has no text, and \
@@ -63,6 +65,7 @@ pub fn routes(routes: &mut Routes) {
         .etag();
     routes
         .get("/event/{id}/poster.png", OPTIONAL, EVENTS, poster_preview)
+        .any_origin()
         .summary("getPosterPreview", "Retrieve the poster of an event for link previews")
         .response(200, "The poster, with 1200 x 630 pixels.")
         .media("image/png", file)
@@ -160,9 +163,7 @@ fn poster_response(found: &Read<EventView>, media_type: &'static str, drawing: B
 fn embeddable(media_type: &'static str, body: impl Into<Body>) -> Response {
     let mut response = with_media_type(media_type, body);
     response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
-    response
-        .headers_mut()
-        .insert("cross-origin-resource-policy", HeaderValue::from_static("cross-origin"));
+    headers::allow_embedding(response.headers_mut());
     response
 }
 

@@ -3,6 +3,7 @@
 mod charges;
 pub mod orders;
 pub mod pay;
+pub mod questions;
 pub mod records;
 pub mod refund;
 pub mod report;

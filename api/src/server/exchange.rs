@@ -12,6 +12,7 @@ use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, Response, header};
 use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
 use boxoffice_cluster_config::trace;
+use boxoffice_ledger::model::language::Language;
 use futures::FutureExt;
 use hyper::body::Body as _;
 use tracing::Span;
@@ -22,7 +23,7 @@ use crate::backend::{Context, Freshness};
 use crate::bugs;
 use crate::endpoint::{Class, Verb};
 use crate::http::error::{Code, HttpProblem};
-use crate::http::headers::set_vary;
+use crate::http::headers::{LANGUAGE, set_vary};
 use crate::outcomes::{self, Action};
 use crate::state::{AppState, REQUEST_ID};
 
@@ -36,6 +37,7 @@ pub struct Exchange {
     id: HeaderValue,
     /// The other site that may read the response.
     origin: Option<HeaderValue>,
+    language: Option<Language>,
     started: Instant,
     method: Verb,
     /// The path with its parameters in braces.
@@ -56,6 +58,7 @@ impl Exchange {
         Self {
             id: app.ids.take(headers),
             origin: cors::allowed(&app.config, headers),
+            language: headers.get(LANGUAGE).and_then(|tag| Language::parse(tag.to_str().ok()?)),
             started: Instant::now(),
             method,
             route,
@@ -94,6 +97,7 @@ impl Exchange {
             from: Some(from),
             request: RequestTag::of(self.id.as_bytes()),
             grant: None,
+            language: self.language,
         }
     }
 
@@ -141,7 +145,7 @@ impl Exchange {
 
     /// Counts and logs the outcome, and returns the complete response.
     pub fn end(self, app: &AppState, path: &dyn Display, outcome: Outcome) -> Response<Body> {
-        let Self { id, origin, started, method, route, class, is_delayed_by_client } = self;
+        let Self { id, origin, started, method, route, class, is_delayed_by_client, .. } = self;
         if let Some(counted) = counted_as(&outcome, is_delayed_by_client.into_inner()) {
             app.outcomes.count(Action { verb: method.name(), object: route }, counted);
         }

@@ -176,11 +176,7 @@ fn cache_key(uri: &Uri, coding: Coding) -> blake3::Hash {
 }
 
 fn is_public(response: &Response<Body>) -> bool {
-    let is_public = response
-        .headers()
-        .get(header::CACHE_CONTROL)
-        .is_some_and(|value| value.as_bytes().starts_with(b"public"));
-    is_public
+    headers::is_public(response.headers())
         && response.status() == StatusCode::OK
         && response.body().size_hint().exact().is_some()
 }

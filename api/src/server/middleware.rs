@@ -21,7 +21,7 @@ use hyper::body::Body as _;
 use tracing::Instrument;
 
 use super::exchange::Exchange;
-use super::forward;
+use super::{cors, forward};
 use crate::backend::Context;
 use crate::endpoint::authenticate::{self, Proof};
 use crate::endpoint::extract::{self, Checked, ClientAddress};
@@ -51,6 +51,7 @@ pub async fn guard(
     let uri = parts.uri.clone();
     let coding = Coding::accepted(&parts.headers);
     let expects_continue = expects_continue(&parts.headers);
+    let is_open = cors::is_open(route, &parts.headers);
     let cx = exchange.context(&app, from.0);
     let span = exchange.span(uri.path(), &parts.headers);
 
@@ -84,6 +85,9 @@ pub async fn guard(
         exchange.catch_panic(responding).instrument(span.clone()).await
     };
     let mut response = app.packed.pack(coding, exchange.end(&app, &uri.path(), result));
+    if is_open {
+        cors::allow_any(&mut response);
+    }
     span.record("http.response.status_code", i64::from(response.status().as_u16()));
     span.record("otel.status_code", response.status().is_server_error().then_some("error"));
     discard(&app, body, expects_continue, &mut response).await;

@@ -15,6 +15,7 @@ use crate::endpoint::{Class, Route, Verb, payer};
 use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::pages::assets::Assets;
+use crate::pages::brand;
 use crate::pages::shop::Page;
 use crate::state::App;
 
@@ -36,6 +37,7 @@ pub fn new(app: &App, routes: impl Iterator<Item = &'static Route>) -> Router {
             methods = match route.method {
                 Verb::Get => methods.get(guarded),
                 Verb::Post => methods.post(guarded),
+                Verb::Put => methods.put(guarded),
                 Verb::Patch => methods.patch(guarded),
                 Verb::Delete => methods.delete(guarded),
             };
@@ -59,6 +61,9 @@ async fn not_found(State(app): State<App>, from: ClientAddress, request: Request
     if let Some(page) = Page::at(request.uri().path()).filter(|_| is_read(&request)) {
         return shop_page(&app, from, page, request.uri(), request.headers()).await;
     }
+    if is_read(&request) && request.uri().path().starts_with(brand::PREFIX) {
+        return brand_file(&app, from, request.uri().path(), request.headers()).await;
+    }
     unrouted(&app, from, &request, HttpProblem::new(Code::NotFound, "This path does not exist."))
 }
 
@@ -80,6 +85,24 @@ async fn shop_page(
     };
     let outcome = exchange.catch_panic(responding).await;
     app.packed.pack(Coding::accepted(headers), exchange.end(app, &uri.path(), outcome))
+}
+
+async fn brand_file(
+    app: &App,
+    ClientAddress(from): ClientAddress,
+    path: &str,
+    headers: &HeaderMap,
+) -> Response {
+    let id = app.ids.take(headers);
+    let responding = async {
+        app.limits.light(from)?;
+        brand::respond(app, path).await
+    };
+    let mut response = responding
+        .await
+        .unwrap_or_else(|problem| problem.response(path, id.to_str().unwrap_or_default()));
+    set_headers(app, response.headers_mut(), id);
+    response
 }
 
 fn is_read(request: &Request) -> bool {
@@ -108,7 +131,8 @@ fn unrouted(
     let id = app.ids.take(request.headers());
     let path = request.uri().path();
     let file = || {
-        let mut file = is_read(request).then(|| Assets::current().response(path))??;
+        let brand = app.backend.local_brand();
+        let mut file = is_read(request).then(|| Assets::current().response(path, brand))??;
         file.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());
         Some(middleware::not_modified(file, request.headers().get(header::IF_NONE_MATCH)))
     };

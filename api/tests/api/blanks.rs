@@ -8,22 +8,24 @@ use serde_json::{Value, json};
 use super::harness::TestApp;
 
 /// The fields whose stored value `null` removes, by operations.
-const CLEARED: [(&str, &str); 2] = [
+const CLEARED: [(&str, &str); 3] = [
     (
         "createEvent changeEvent",
         "/announcement /series /ends_at /tax_ppm /offer_ttl_s /on_sale_at /sales_end_at /organiser \
          /min_age /entry/doors_after_s /entry/transfer_until /refunds/until \
          /refunds/until_hours_before /exchange /exchange/until /exchange/until_hours_before",
     ),
+    ("changeBrand", "/color /logo"),
     ("changePromo", "/uses_max /tickets_max /per_user_max /budget /from /until"),
 ];
 
 /// The lists that mean "none" when they are empty, by operations.
-const NONE: [(&str, &str); 4] = [
-    ("createEvent changeEvent", "/images /performers /pricing /ticket_types"),
+const NONE: [(&str, &str); 5] = [
+    ("createEvent changeEvent", "/images /performers /pricing /ticket_types /questions"),
+    ("setHoldAnswers setOrderAnswers", "/tickets"),
     ("importEvents", "/events/0/performers"),
     ("createHold changeSeats allocate releaseReservation", "/seats /areas"),
-    ("setGate", "/users"),
+    ("setGate setSeriesGate", "/users"),
 ];
 
 /// For each field of a schema: its pointer, and a value in which only that field is `blank`.

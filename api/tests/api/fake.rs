@@ -379,6 +379,8 @@ impl Fake {
             pending: true,
             state: TicketState::Issued,
             code: None,
+            name: None,
+            has_wallet_file: false,
         }]
     }
 

@@ -36,6 +36,7 @@ pub fn path(route: &Route) -> String {
         .replace("/code/{code}", "/code/SUMMER")
         .replace("{code}", "internal")
         .replace("{promo}", "SUMMER")
+        .replace("{key}", "league")
         .replace("{tile}", "0")
         .replace("{number}", "0")
 }
@@ -163,7 +164,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
             assert_eq!(route.key, Key::None, "{}", route.path);
             continue;
         }
-        let optional = matches!(route.method, Verb::Patch | Verb::Delete);
+        let optional = matches!(route.method, Verb::Put | Verb::Patch | Verb::Delete);
         assert_eq!(route.key == Key::Optional, optional, "{} {}", route.method.name(), route.path);
         assert_eq!(route.key == Key::Required, !optional, "{} {}", route.method.name(), route.path);
     }

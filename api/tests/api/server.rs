@@ -2,6 +2,7 @@
 
 mod https;
 mod limits;
+mod origins;
 mod proxies;
 mod router;
 mod shutdown;

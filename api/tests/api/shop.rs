@@ -45,7 +45,11 @@ async fn the_page_of_an_event_has_its_preview_and_its_data() {
     let event = app.get(&format!("/event/{id}?expand=venue,performers")).await.json;
     assert_eq!(
         first_data(&page),
-        json!({"site": {"name": "</script><b>Arena", "language": "en"}, "event": event})
+        json!({
+            "site": {"name": "</script><b>Arena", "language": "en"},
+            "version": between(&page.text, "/static/", "/"),
+            "event": event,
+        })
     );
 
     let browser =
@@ -71,7 +75,9 @@ async fn drafts_and_unknown_events_get_the_page_without_an_event() {
             (404, "private, no-store"),
             "{path}"
         );
-        assert_eq!(first_data(&page), json!({"site": {"name": "boxoffice", "language": "en"}}));
+        let site = json!({"name": "boxoffice", "language": "en"});
+        let version = between(&page.text, "/static/", "/");
+        assert_eq!(first_data(&page), json!({"site": site, "version": version}));
     }
 }
 

@@ -57,8 +57,8 @@ fn holds(event: &EventDoc, field: &str, words: &str) -> bool {
         "city" => has(&event.city),
         "category" => has(&event.category),
         "description" => has(&event.description),
-        "month" => event.day.month.to_string() == words,
-        "weekday" => event.day.weekday.to_string() == words,
+        "month" => event.days.is_some_and(|days| days.first.month().to_string() == words),
+        "weekday" => event.days.is_some_and(|days| days.first.strftime("%u").to_string() == words),
         other => panic!("there is no field {other}"),
     }
 }

@@ -12,7 +12,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use boxoffice_api::client::{IMPORT_BATCH, ImportTerms};
-use boxoffice_import::listings::{self, DateOrder, Listing, Options, Shift, SkipCode};
+use boxoffice_import::listings::{self, Listing, Options, Shift, SkipCode};
+use boxoffice_import::written::DateOrder;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 

@@ -8,6 +8,7 @@ use anyhow::{Context, bail};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::site::Site;
 use boxoffice_cluster_config::tls::Tls;
+use boxoffice_cluster_config::wallet::Wallet;
 use boxoffice_node::process::stderr;
 use boxoffice_raft::disk::RealDisk;
 
@@ -35,6 +36,7 @@ pub fn start(args: &DevArgs, data: &DataDir) -> anyhow::Result<(LocalCluster, Tc
     let name = variable("BOXOFFICE_SITE__NAME").unwrap_or(Site::default().name);
     let language = variable("BOXOFFICE_SITE__LANGUAGE").unwrap_or(Site::default().language);
     boxoffice_node::Texts::of(&language)?;
+    let wallet = wallet()?;
 
     stderr::print(&format!("starting {} nodes in {} ...", plan.shards.len(), dir.display()));
     let cluster = LocalCluster::prepare(dir, plan, |config| {
@@ -54,6 +56,7 @@ pub fn start(args: &DevArgs, data: &DataDir) -> anyhow::Result<(LocalCluster, Tc
         config.public_url = Some(format!("http://{address}"));
         config.site.name.clone_from(&name);
         config.site.language.clone_from(&language);
+        config.wallet.clone_from(&wallet);
     })?;
     data.write_url(&format!("http://{address}"))?;
     cluster.launch()?;
@@ -80,7 +83,16 @@ fn check_data(dir: &Path, plan: &Plan) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The shop's name and language are the only settings that come from the environment.
+fn wallet() -> anyhow::Result<Option<Wallet>> {
+    let names = ["BOXOFFICE_WALLET__CERTIFICATE", "BOXOFFICE_WALLET__KEY"];
+    match names.map(|name| variable(name).map(std::path::absolute)) {
+        [Some(certificate), Some(key)] => Ok(Some(Wallet { certificate: certificate?, key: key? })),
+        [None, None] => Ok(None),
+        _ => bail!("set both {}, or neither", names.join(" and ")),
+    }
+}
+
+/// Only the shop's name, its language and the wallet certificate come from the environment.
 fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }

@@ -80,6 +80,7 @@ impl LocalCluster {
             media: Default::default(),
             tickets: Default::default(),
             alerts: Default::default(),
+            wallet: None,
             archive: Default::default(),
             changes: Default::default(),
             beacon: Default::default(),

@@ -4,10 +4,10 @@
 //! Each error completes a sentence that starts with the text of the cell.
 
 use boxoffice_ledger::money::Currency;
-use jiff::civil::{Date, Time};
-use jiff::tz::{Offset, TimeZone};
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
 
-use super::DateOrder;
+use crate::written::{self, Clock, DateOrder, Written};
 
 /// Signs that stand for one currency only.
 const SIGNS: [(&str, &str); 5] =
@@ -15,114 +15,17 @@ const SIGNS: [(&str, &str); 5] =
 /// Signs that do not decide the currency.
 const SHARED_SIGNS: [&str; 7] = ["", "$", "¥", "￥", "kr", "Fr", "R$"];
 
-/// A time of day, with its offset from UTC if one was written.
-pub type Clock = (Time, Option<Offset>);
-
-/// A date, a time of day, or both.
+/// A date, a time of day, or both. A date needs its year, so "20.10" is a time.
 pub fn date_and_time(
     text: &str,
     order: Option<DateOrder>,
 ) -> Result<(Option<Date>, Option<Clock>), &'static str> {
-    if let Some(clock) = clock(text) {
+    if let Some(clock) = written::clock(text) {
         return Ok((None, Some(clock)));
     }
-    let (day, rest) = date(text, order)?;
-    let rest = rest.trim_start_matches(['.', ',', ' ', 'T']);
-    let clock = if rest.is_empty() {
-        None
-    } else {
-        Some(clock(rest).ok_or("has no valid time of day, such as 19:30")?)
-    };
-    Ok((Some(day), clock))
-}
-
-/// The date at the start of a text, and the rest of the text.
-fn date(text: &str, order: Option<DateOrder>) -> Result<(Date, &str), &'static str> {
-    const INVALID: &str = "is not a date or time, such as 2027-05-01 19:30 or 01.05.2027 19:30";
-    let (first, rest) = digits(text);
-    let mark = rest.chars().next().filter(|mark| "./-".contains(*mark)).ok_or(INVALID)?;
-    let (second, rest) = digits(rest[1..].trim_start());
-    let (third, rest) = digits(rest.strip_prefix(mark).ok_or(INVALID)?.trim_start());
-    let [Ok(one), Ok(two), Ok(three)] = [first, second, third].map(str::parse::<i16>) else {
-        return Err(INVALID);
-    };
-    let (year, month, day) = match (first.len(), third.len()) {
-        (4, 1..=2) => (one, two, three),
-        (1..=2, 2 | 4) => {
-            let year = if third.len() == 2 { 2000 + three } else { three };
-            match order {
-                Some(DateOrder::Dmy) => (year, two, one),
-                Some(DateOrder::Mdy) => (year, one, two),
-                None if mark == '.' => (year, two, one),
-                // With a short year, even the place of the year is open.
-                None if third.len() == 4 && (one > 12 || one == two) => (year, two, one),
-                None if third.len() == 4 && two > 12 => (year, one, two),
-                None => {
-                    return Err(
-                        "is ambiguous: write it as 2027-05-01, or set the date order to dmy or mdy",
-                    );
-                }
-            }
-        }
-        _ => return Err(INVALID),
-    };
-    let date = i8::try_from(month)
-        .ok()
-        .zip(i8::try_from(day).ok())
-        .and_then(|(month, day)| Date::new(year, month, day).ok());
-    Ok((date.ok_or("is not a day of the calendar")?, rest))
-}
-
-/// Parses "19:30", "19:30:00+02:00", "19.30", "19h30", "20 Uhr" and "7:30 PM".
-fn clock(text: &str) -> Option<Clock> {
-    let text = text.to_lowercase();
-    let (hour, rest) = digits(&text);
-    let (minute, rest) = rest.strip_prefix([':', '.', 'h']).map_or(("", rest), digits);
-    let (second, rest) = rest.strip_prefix(':').map_or(("0", rest), digits);
-    let rest = rest.strip_prefix(".000").unwrap_or(rest).trim();
-
-    // A bare number may be anything.
-    if !matches!(minute.len(), 0 | 2)
-        || (minute.is_empty() && rest.is_empty() && !text.ends_with('h'))
-    {
-        return None;
-    }
-
-    let hour: i8 = hour.parse().ok()?;
-    let (hour, offset) = match rest {
-        "" | "h" | "uhr" => (hour, None),
-        "am" | "a.m." if (1..=12).contains(&hour) => (hour % 12, None),
-        "pm" | "p.m." if (1..=12).contains(&hour) => (hour % 12 + 12, None),
-        "z" | "utc" => (hour, Some(Offset::UTC)),
-        // Only after seconds or a plus sign, because "19:30-22:00" is a start and an end.
-        _ if rest.starts_with('+') || second.len() == 2 => (hour, Some(offset(rest)?)),
-        _ => return None,
-    };
-    Some((
-        Time::new(
-            hour,
-            if minute.is_empty() { 0 } else { minute.parse().ok()? },
-            second.parse().ok()?,
-            0,
-        )
-        .ok()?,
-        offset,
-    ))
-}
-
-/// Parses "+02:00" and "-0500".
-fn offset(text: &str) -> Option<Offset> {
-    let number = text.strip_prefix(['+', '-'])?.replace(':', "");
-    let number = i32::from(
-        number
-            .parse::<u16>()
-            .ok()
-            .filter(|&value| number.len() == 4 && value <= 1400 && value % 100 < 60)?,
-    );
-    Offset::from_seconds(
-        (number / 100 * 3600 + number % 100 * 60) * if text.starts_with('-') { -1 } else { 1 },
-    )
-    .ok()
+    let Written { day, clock } = written::read(text, order)?;
+    let date = day.map(|day| day.date().ok_or("has no year: add it, as in 01.05.2027"));
+    Ok((date.transpose()?, clock))
 }
 
 /// The moment of a local time, in microseconds since the Unix epoch.
@@ -212,9 +115,4 @@ pub fn amount(text: &str, decimals: u32) -> Result<u64, &'static str> {
         return Err(INVALID);
     }
     all.parse().map_err(|_out_of_range| "is too large")
-}
-
-/// The digits at the start of a text, and the rest.
-fn digits(text: &str) -> (&str, &str) {
-    text.split_at(text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len()))
 }

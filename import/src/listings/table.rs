@@ -12,10 +12,11 @@ use csv::StringRecord;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 
-use super::cells::{self, Clock};
+use super::cells;
 use super::{
     Listing, ListingError, ListingVenue, Listings, Options, Skip, SkipCode, one_line, places, slug,
 };
+use crate::written::Clock;
 use crate::zones;
 
 /// The end of an event for which only the last day is known.

@@ -85,6 +85,8 @@ fn dates_and_times() {
         "13/05/2031 19h30",
         "13-05-2031 19:30",
         "5/13/2031, 7:30 PM",
+        "May 13, 2031 7:30pm",
+        "Dienstag, 13. Mai 2031, 19:30 Uhr",
     ] {
         assert_eq!(moment(text, None).as_deref(), Ok("2031-05-13T17:30:00Z"), "{text}");
     }
@@ -112,12 +114,25 @@ fn dates_and_times() {
         "30.02.2031 19:30",
         "13.05.2031",
         "13.05.2031 25:00",
+        "13.05. 19:30",
         "47981",
         "é",
         "1.é",
         "",
     ]) {
         assert!(moment(text, None).is_err(), "{text}");
+    }
+}
+
+#[test]
+fn a_date_and_its_time_can_be_in_two_columns() {
+    for (cells, start) in [
+        ("October 25, 2031;8:00pm", "2031-10-25T18:00:00Z"),
+        ("Samstag, 25.10.2031;20:00 Uhr", "2031-10-25T18:00:00Z"),
+        ("25. Okt. 2031;20.10", "2031-10-25T18:10:00Z"),
+    ] {
+        let found = read(GERMAN.replace("01.05.2031;19:30", cells).as_bytes()).unwrap();
+        assert_eq!(at(found.listings[0].starts_at_us), start, "{cells}");
     }
 }
 

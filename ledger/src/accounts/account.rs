@@ -8,6 +8,7 @@ use super::{Erasure, Idle};
 use crate::command::{Role, Scopes, Totp};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, SessionId, UserId};
+use crate::model::language::Language;
 use crate::time::{Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
@@ -85,6 +86,9 @@ pub struct Account {
     /// `None` = it is never forgotten, or is a guest who was last used below feature level 2.
     #[n(24)]
     pub idle: Option<Idle>,
+    /// The language in which its owner last used the shop; `None` = the house's.
+    #[n(25)]
+    pub language: Option<Language>,
 }
 
 /// An address that an account has left. It got a link that undoes the change.

@@ -16,6 +16,7 @@ use crate::ids::SecretHash;
 use crate::ids::{EventId, UserId, text};
 use crate::level::Level;
 use crate::model::change::Change;
+use crate::model::language::Language;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 
@@ -59,10 +60,11 @@ impl AccountLedger {
         changes: &mut Vec<Change>,
     ) -> Reply<AccountOutcome> {
         match command {
-            GuestCommand::Open { email, name, link, session } => {
+            GuestCommand::Open { email, name, link, session, language } => {
                 match (
-                    check::guest(email, name)
-                        .and_then(|()| self.open_guest(user, email, name, *link, changes)),
+                    check::guest(email, name).and_then(|()| {
+                        self.open_guest(user, email, name, *link, *language, changes)
+                    }),
                     session,
                 ) {
                     (Ok(_), Some(session)) => self.session(user, session, changes),
@@ -86,6 +88,7 @@ impl AccountLedger {
         email: &str,
         name: &str,
         link: SecretHash,
+        language: Option<Language>,
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
         if self.level < Level::SECOND {
@@ -103,6 +106,7 @@ impl AccountLedger {
             None => self.store(Account {
                 resets: alloc::vec![Reset { token: link, asked_at: self.now.at }],
                 idle: (self.level >= Level::SECOND).then(|| Idle::new(self.now.steady)),
+                language,
                 ..Account::new(
                     user,
                     email.into(),

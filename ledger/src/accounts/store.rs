@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 use super::erasure::hash_erased;
 use super::notices::offer_key;
 use super::{
-    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, ERASED,
-    EmailStep, FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE,
+    ACCOUNT, ANSWERS, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity,
+    ERASED, EmailStep, FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE,
     Pointer, RESETS_MAX, SESSIONS_MAX, TILL_NAME, hash_account, hash_identity, hash_pointer,
     hash_record, not_found,
 };
@@ -61,6 +61,7 @@ impl Account {
             is_suspended: false,
             demoted_at: Timestamp(0),
             idle: None,
+            language: None,
         }
     }
 
@@ -158,9 +159,10 @@ impl AccountLedger {
         self.schedule_review(user);
     }
 
-    /// Removes an account from the map, all indexes and the digest.
+    /// Removes an account and its answers from the maps, all indexes and the digest.
     pub(super) fn remove_account(&mut self, user: UserId) {
         self.cancel_review(user);
+        self.remove_answers_of(user);
         let Some(old) = self.accounts.remove(&user) else { return };
         self.digest.remove(hash_account(&old));
         if old.has_first_address() {
@@ -209,6 +211,7 @@ impl AccountLedger {
                 new
             }
             PURCHASE => self.read_purchase(bytes)?,
+            ANSWERS => self.store_answers(codec::read_record(bytes)?),
             ERASED => self.mark_erased(codec::read_record(bytes)?),
             TILL_NAME => self.store_till_name(codec::read_record(bytes)?),
             GUESSES => self.guesses.restore(codec::read_record(bytes)?),

@@ -6,6 +6,7 @@ mod forgetting;
 mod guests;
 mod identity;
 mod notices;
+mod questions;
 
 use super::*;
 use crate::codec::VERSION;
@@ -94,6 +95,7 @@ fn command(line: &Line<'_>, step: u64) -> AccountCommand {
             password_hash: line.repeated("password", "$argon2id$hash"),
             role,
             may_be_forgotten: line.text("forgettable").map(|_| true),
+            language: line.text("language").and_then(Language::parse),
         },
         "role" => AccountCommand::SetRole {
             request,
@@ -367,6 +369,7 @@ fn full_request_tables_do_not_refuse_accounts() {
             password_hash,
             role: Role::Customer,
             may_be_forgotten: None,
+            language: None,
         };
         words(&ledger.apply(Timestamp(1), &command, &mut vec![]))
     };

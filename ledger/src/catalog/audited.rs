@@ -58,6 +58,12 @@ fn audit_details(
         CatalogCommand::Exported { event, what, .. } => {
             return Some((AuditAction::DataExported, text(*event), what.clone()));
         }
+        CatalogCommand::ChangeGate { series, gate, change, .. } => {
+            return Some((AuditAction::GateChanged, series.clone(), change.describe(gate)));
+        }
+        CatalogCommand::ChangeBrand { .. } => {
+            return Some((AuditAction::BrandChanged, "brand".into(), String::new()));
+        }
         CatalogCommand::RotateKey { .. } => {
             return Some((AuditAction::KeyRotated, format!("{id}"), String::new()));
         }

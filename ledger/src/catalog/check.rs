@@ -9,6 +9,7 @@ use crate::limits::{
     LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, SERIES_CHARS_MAX,
     STREET_ADDRESS_CHARS_MAX, TIME_ZONE_BYTES_MAX,
 };
+use crate::model::questions::invalid_questions_field;
 use crate::model::visitors::MARKS_MAX;
 use crate::outcome::Rejection;
 use crate::time::Millis;
@@ -99,6 +100,9 @@ pub fn event(event: &Event) -> Check {
     }
     if event.is_undated && event.status == EventStatus::Draft {
         return Err(malformed("/starts_at", "a draft must have a start"));
+    }
+    if let Some(invalid) = invalid_questions_field(event.questions()) {
+        return Err(malformed(&invalid.pointer, &invalid.detail));
     }
     event.terms.check()
 }

@@ -6,11 +6,13 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::overlaps::schedule_key;
+use super::series::series_key;
 use super::{CatalogLedger, check, hash_event, hash_performer, hash_summary, hash_venue};
 use crate::command::{Event, EventStatus, Performer, SaleSummary, SaleTerms, Topics, Venue};
 use crate::ids::{EventId, PlanHash, Request, Slot, VenueId};
 use crate::model::change::{Change, EventChange};
 use crate::model::plan::PlanIndex;
+use crate::model::questions::keeps_questions;
 use crate::outcome::{CatalogOutcome, Rejection};
 use crate::requests::Write;
 use crate::time::Timestamp;
@@ -199,10 +201,16 @@ impl CatalogLedger {
         if let Some(old) = self.events.get(&event.id) {
             self.digest.remove(hash_event(old));
             self.schedule.remove(schedule_key(old));
+            if let Some(key) = series_key(old) {
+                self.series_order.remove(key);
+            }
         }
         self.digest.add(hash_event(&event));
         self.event_order.insert(event.id);
         self.schedule.insert(schedule_key(&event));
+        if let Some(key) = series_key(&event) {
+            self.series_order.insert(key);
+        }
         self.last_receipt_prefix = self.last_receipt_prefix.max(event.terms.receipt_prefix);
         if needs_provisioning(&event) {
             self.unprovisioned.insert(event.id);
@@ -279,6 +287,9 @@ impl CatalogLedger {
         self.digest.remove(hash_event(&old));
         self.events.remove(&event);
         self.schedule.remove(schedule_key(&old));
+        if let Some(key) = series_key(&old) {
+            self.series_order.remove(key);
+        }
         for index in [&mut self.event_order, &mut self.unprovisioned, &mut self.unnotified] {
             index.remove(event);
         }
@@ -393,6 +404,11 @@ fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
                 "/ticket_types",
                 keeps_types,
                 "the types of a published event can only be added or switched off",
+            ),
+            (
+                "/questions",
+                keeps_questions(old.questions(), new.questions()),
+                "the questions of a published event can only be added or switched off",
             ),
             ("/terms", is_same || old.status != EventStatus::Cancelled, "the event is cancelled"),
         ];

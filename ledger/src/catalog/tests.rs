@@ -22,6 +22,7 @@ mod backups;
 mod demand;
 mod events;
 mod members;
+mod series_gates;
 mod webhooks;
 
 fn plan_chunk(hash: u8) -> CatalogCommand {
@@ -120,6 +121,7 @@ fn event(line: &Line<'_>) -> Event {
         is_undated: line.text("undated").is_some(),
         past_zones: Vec::new(),
         planned_local: None,
+        questions: None,
     }
 }
 
@@ -181,10 +183,20 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             terms: line.number("terms", 0) as u32,
             summary: line.text("available").map(|_| summary(id)),
         },
+        "brand" => CatalogCommand::ChangeBrand {
+            request,
+            brand: BrandRecord {
+                color: Some([line.number("grey", 0) as u8; 3]).filter(|color| color[0] > 0),
+                logo: vec![7; line.number("logo", 0) as usize],
+            },
+            sets_color: line.text("grey").is_some(),
+            sets_logo: line.text("logo").is_some(),
+        },
         "rotate-key" => CatalogCommand::RotateKey {
             request,
             overlap: crate::time::Millis::from_secs(line.number("overlap_s", 900)),
         },
+        "gate" => series_gates::command_of(line, request),
         "delete" => CatalogCommand::DeleteEvent { request, event: EventId(id) },
         "export" => {
             CatalogCommand::Exported { request, event: EventId(id), what: "door list".into() }
@@ -221,6 +233,12 @@ fn words(reply: &Reply<CatalogOutcome>) -> String {
 fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> String {
     let id = u128::from(line.number("id", 0));
     match line.verb {
+        "show-brand" => {
+            let loaded = crate::testing::checks::restore(&*ledger);
+            return loaded.brand().map_or("none".into(), |brand| {
+                format!("grey {} logo {}", brand.color.unwrap_or_default()[0], brand.logo.len())
+            });
+        }
         "epochs" => {
             return ledger
                 .signing_epochs(ledger.at())
@@ -249,6 +267,11 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
                 event.known_start.map(|known| format!("{}:{}:{}", event.id.0, event.news, known.0))
             };
             return ledger.unannounced_events().filter_map(news).collect::<Vec<_>>().join(" ");
+        }
+        "show-gates" => return series_gates::show(ledger),
+        "show-date" => {
+            let now = Timestamp(line.number("hour", 0) * 3_600_000_000);
+            return ledger.current_date("league", now).map_or("none".into(), |id| id.0.to_string());
         }
         "show-announcement" => return ledger.event(EventId(id)).unwrap().announcement.clone(),
         "show-first-start" => {

@@ -11,6 +11,8 @@ use super::{AccessCommand, Audited, Delivery, ErasureCommand, Role, Scopes};
 use crate::ids::{EventId, KeyId, OrderId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
 use crate::model::backup::LostOrder;
+use crate::model::language::Language;
+use crate::model::questions::{AnswerSet, AnswersKey};
 use crate::time::{Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
@@ -40,6 +42,8 @@ pub enum AccountCommand {
         /// Whether it is forgotten if it stays unconfirmed and unused; `None` = no.
         #[n(6)]
         may_be_forgotten: Option<bool>,
+        #[n(7)]
+        language: Option<Language>,
     },
     /// Change an account's role. Access tokens that were issued before can no longer write.
     #[n(1)]
@@ -195,6 +199,14 @@ pub enum AccountCommand {
         #[n(2)]
         name: String,
     },
+    /// Change the language of an account's e-mails and tickets.
+    #[n(36)]
+    SetLanguage {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        language: Language,
+    },
     #[n(19)]
     Erasure {
         #[n(0)]
@@ -233,6 +245,26 @@ pub enum AccountCommand {
         #[n(2)]
         needed: Vec<UserId>,
     },
+    /// Set or delete the listed answers of a checkout. Its other answers stay.
+    #[n(37)]
+    SetAnswers {
+        #[n(0)]
+        request: Request,
+        /// With an order, this is a correction after the purchase.
+        #[n(1)]
+        set: AnswerSet,
+    },
+    /// The result of a review of answers. Both lists together have at most
+    /// [`REVIEWS_MAX`](crate::accounts::REVIEWS_MAX) items.
+    #[n(38)]
+    ReviewAnswers {
+        /// Those whose holds became these orders.
+        #[n(0)]
+        ordered: Vec<(AnswersKey, OrderId)>,
+        /// These are deleted.
+        #[n(1)]
+        unneeded: Vec<AnswersKey>,
+    },
 }
 
 impl AccountCommand {
@@ -242,6 +274,7 @@ impl AccountCommand {
             Self::Email { user, command } if !command.is_about_an_address() => Some(*user),
             Self::Register { user, .. }
             | Self::Rename { user, .. }
+            | Self::SetLanguage { user, .. }
             | Self::SetRole { user, .. }
             | Self::Access { user, .. }
             | Self::Session { user, .. }
@@ -249,6 +282,7 @@ impl AccountCommand {
             | Self::MailTickets { user, .. }
             | Self::Guest { user, .. }
             | Self::Key { user, .. } => Some(*user),
+            Self::SetAnswers { set, .. } => Some(set.key.user),
             Self::Email { .. }
             | Self::Deliver { .. }
             | Self::Pulse
@@ -262,6 +296,7 @@ impl AccountCommand {
             | Self::Denied { .. }
             | Self::WebhookDisabled { .. }
             | Self::Erasure { .. }
+            | Self::ReviewAnswers { .. }
             | Self::Forget { .. } => None,
         }
     }
@@ -288,6 +323,8 @@ pub enum GuestCommand {
         /// Opens the guest's first session in the same entry.
         #[n(3)]
         session: Option<SessionCommand>,
+        #[n(4)]
+        language: Option<Language>,
     },
     /// A new link to the guest's tickets is about to be mailed.
     #[n(1)]

@@ -3,6 +3,8 @@
 use super::{Audited, BlobChunk, Event, EventViews, Performer, SaleSummary, Venue};
 use crate::ids::{EventId, Request};
 use crate::level::Level;
+use crate::model::brand::BrandRecord;
+use crate::model::gates::GateChange;
 use crate::model::webhooks::WebhookCommand;
 use crate::time::Millis;
 use alloc::string::String;
@@ -121,6 +123,34 @@ pub enum CatalogCommand {
         /// At least the lifetime of the longest-lived token that the previous key signed.
         #[n(1)]
         overlap: Millis,
+    },
+    /// Create or change a gate of all dates of a series.
+    #[n(17)]
+    ChangeGate {
+        #[n(0)]
+        request: Request,
+        /// See [`Event::series`].
+        #[n(1)]
+        series: String,
+        /// The gate's name.
+        #[n(2)]
+        gate: String,
+        #[n(3)]
+        change: GateChange,
+    },
+    /// Set or remove the house's colour, its logo, or both.
+    #[n(18)]
+    ChangeBrand {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        brand: BrandRecord,
+        /// False = the colour stays as it is.
+        #[n(2)]
+        sets_color: bool,
+        /// False = the logo stays as it is.
+        #[n(3)]
+        sets_logo: bool,
     },
     /// A privileged command, with the account and address that sent it.
     #[n(99)]

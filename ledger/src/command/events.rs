@@ -8,6 +8,7 @@ use super::SaleTerms;
 use crate::cow::CowKey;
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
 use crate::model::promos::Presale;
+use crate::model::questions::{Question, QuestionKind};
 use crate::model::tickets::{DELAY_MAX, Doors, Reentry};
 use crate::states::SaleState;
 use crate::time::{Millis, Timestamp};
@@ -131,6 +132,9 @@ pub struct Event {
     /// `2031-05-01T19:30`; `None` = unknown. Newer rules of the time zone may give another time.
     #[n(30)]
     pub planned_local: Option<String>,
+    /// What the checkout asks; `None` = nothing. Answers refer to positions in this list.
+    #[n(31)]
+    pub questions: Option<Vec<Question>>,
 }
 
 /// What a notice about a changed event reports.
@@ -240,7 +244,24 @@ impl Event {
             topics: Topics::default(),
             series: None,
             planned_local: None,
+            questions: None,
         }
+    }
+
+    /// All questions, including those that are switched off.
+    pub fn questions(&self) -> &[Question] {
+        self.questions.as_deref().unwrap_or_default()
+    }
+
+    /// The position of the question for the name on a ticket, even if it is switched off.
+    pub fn name_question(&self) -> Option<u8> {
+        let at = self.questions().iter().position(|asked| asked.kind == QuestionKind::Name)?;
+        u8::try_from(at).ok()
+    }
+
+    /// Whether online buyers must answer something before they pay.
+    pub fn has_required_question(&self) -> bool {
+        self.questions().iter().any(|asked| asked.is_active && asked.is_required)
     }
 
     /// Identifies the text of the announcement; `None` if there is none.
@@ -251,8 +272,12 @@ impl Event {
     /// Whether a new announcement is mailed: from publishing until the event has ended and its
     /// doors have closed.
     pub fn may_mail_announcement(&self, now: Timestamp) -> bool {
-        self.status == EventStatus::Published
-            && (self.doors().close > now || self.ends_at() > Some(now))
+        self.status == EventStatus::Published && !self.is_past(now)
+    }
+
+    /// Whether the event has ended, and its doors have closed.
+    pub fn is_past(&self, now: Timestamp) -> bool {
+        self.doors().close <= now && self.ends_at() <= Some(now)
     }
 
     /// The start from which deadlines count. It is far in the future while the event waits for a
@@ -274,6 +299,11 @@ impl Event {
     /// When the doors open, and when they close.
     pub fn doors(&self) -> Doors {
         self.terms.entry.doors(self.expected_start(), self.duration)
+    }
+
+    /// When the doors close, if the organiser has set that. Fans are not told the default.
+    pub fn chosen_doors_close(&self) -> Option<Timestamp> {
+        self.terms.entry.doors_after.map(|_| self.doors().close)
     }
 
     /// The doors for an uploaded scan. It may be from before a short delay, when they opened
@@ -333,7 +363,7 @@ impl Event {
             .then_some(shared)
     }
 
-    /// When lists and searches treat the event as over: it has started, and its sale has ended.
+    /// The time from which the event has started, and its sale has ended.
     pub fn over_at(&self) -> Timestamp {
         self.sales_end().max(self.expected_start())
     }

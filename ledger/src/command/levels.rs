@@ -3,7 +3,7 @@
 
 use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, CatalogCommand, ClusterCommand,
-    Delivery, EmailCommand, ErasureCommand, GuestCommand, IncidentKind, KeyCommand,
+    Delivery, EmailCommand, ErasureCommand, Event, GuestCommand, IncidentKind, KeyCommand,
     PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction, SaleSummary,
     SaleTerms, SeatCommand, SessionCommand,
 };
@@ -52,9 +52,10 @@ levels!(SeatCommand {
 levels!(AccountCommand {
     1: SetRole Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
        WebhookDisabled Rename OrderLost;
-    2: Forget;
+    2: Forget SetAnswers ReviewAnswers SetLanguage;
 } else {
-    Self::Register { may_be_forgotten, .. } => second_if(may_be_forgotten.is_some()),
+    Self::Register { may_be_forgotten, language, .. } =>
+        second_if(may_be_forgotten.is_some() || language.is_some()),
     Self::Deliver { records, .. } => records.iter().map(Delivery::level).max().unwrap_or_default(),
     Self::Session { command, .. } => command.level(),
     Self::Password { command, .. } => command.level(),
@@ -69,8 +70,9 @@ levels!(AccountCommand {
 levels!(CatalogCommand {
     1: PlanChunk PutVenue PutPerformer DeleteEvent Exported MarkNotified
        Views Pulse Raise PaymentCursor RotateKey;
+    2: ChangeBrand ChangeGate;
 } else {
-    Self::PutEvent { event, .. } => event.terms.level(),
+    Self::PutEvent { event, .. } => event.level(),
     Self::Provisioned { summary, .. } => of_summaries(summary.as_slice()),
     Self::Summaries(summaries) => of_summaries(summaries),
     Self::Webhook(command) => command.level(),
@@ -87,8 +89,10 @@ levels!(PaymentCommand {
 levels!(BlockAction { 1: Block Unblock Kill; });
 levels!(ReservationAction { 1: Create Release; });
 levels!(TicketAction {
-    1: Scan SetGate AddScanner UndoScan Offer Withdraw Claim Reissue Decline EraseReasons;
-    2: ChangeSeats;
+    1: SetGate AddScanner UndoScan Offer Withdraw Claim Reissue Decline EraseReasons;
+    2: ChangeSeats SetGateSections;
+} else {
+    Self::Scan(scan) => second_if(scan.series.is_some()),
 });
 levels!(PromoAction { 1: Allocate; } else {
     Self::Create { terms, .. } => terms.level(),
@@ -106,6 +110,7 @@ levels!(EmailCommand { 1: Ask Confirm Reserve Switch Abandon Release Own Expire 
 levels!(GuestCommand {
     1: Ask Claim;
 } else {
+    Self::Open { language: Some(_), .. } => Level::SECOND,
     Self::Open { session, .. } => session.as_ref().map_or(Level::FIRST, SessionCommand::level),
 });
 levels!(KeyCommand { 1: Create Revoke; });
@@ -120,6 +125,13 @@ levels!(Delivery { 1: Ticket Order SeatsHeld WaitlistEnded; 2: ExchangeRefused; 
     Self::Incident { incident, .. } => incident.kind.level(),
 });
 levels!(IncidentKind { 1: RefundFailed Dispute; 2: ExchangeRefused; });
+
+impl Event {
+    /// The feature level that a command with this event needs.
+    pub fn level(&self) -> Level {
+        self.terms.level().max(second_if(self.questions.is_some()))
+    }
+}
 
 impl SaleTerms {
     /// The feature level that a command with these terms needs.

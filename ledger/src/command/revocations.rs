@@ -4,6 +4,7 @@ use super::{
     AccessCommand, AccountCommand, CatalogCommand, EmailCommand, ErasureCommand, GuestCommand,
     KeyCommand, PasswordCommand, SeatCommand, SessionCommand,
 };
+use crate::model::gates::GateChange;
 use crate::model::tickets::TicketAction;
 
 impl AccountCommand {
@@ -36,6 +37,7 @@ impl CatalogCommand {
     pub(crate) fn is_revocation(&self) -> bool {
         match self {
             Self::Audited(audited) => audited.command.is_revocation(),
+            Self::ChangeGate { change, .. } => !matches!(change, GateChange::AddLink { .. }),
             other => matches!(other, Self::RotateKey { .. }),
         }
     }
@@ -45,7 +47,11 @@ impl SeatCommand {
     pub(crate) fn is_revocation(&self) -> bool {
         match self {
             Self::Audited(audited) => audited.command.is_revocation(),
-            other => matches!(other, Self::Ticket { action: TicketAction::SetGate { .. }, .. }),
+            Self::Ticket { action, .. } => matches!(
+                action,
+                TicketAction::SetGate { .. } | TicketAction::SetGateSections { .. }
+            ),
+            _ => false,
         }
     }
 }

@@ -85,6 +85,12 @@ impl Plan {
         rows.fold(0, |seats: u32, row| seats.saturating_add(row.seats.len() as u32))
     }
 
+    /// Whether a section or an area has this name.
+    pub fn has_section_or_area(&self, name: &str) -> bool {
+        self.sections.iter().any(|section| section.name == name)
+            || self.areas.iter().any(|area| area.name == name)
+    }
+
     /// The number of people that fit in, on seats and in areas.
     pub fn capacity(&self) -> u32 {
         self.areas

@@ -4,6 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::gates::SeriesGrant;
 use super::orders::Actor;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
 use super::ticket_types::TypeNumber;
@@ -206,10 +207,13 @@ pub struct Scan {
     /// When the day of the scan began at the venue, for [`Reentry::Daily`].
     #[n(8)]
     pub day_began: Timestamp,
-    /// Whether an offline gate refused the ticket as used. The scan then only counts as a refusal
-    /// of that gate.
+    /// Whether an offline gate refused the ticket. The scan then only counts as a refusal of that
+    /// gate.
     #[n(9)]
     pub is_refused: bool,
+    /// Present if the event's series has a gate of this name.
+    #[n(10)]
+    pub series: Option<SeriesGrant>,
 }
 
 /// Other seats and places for tickets, at the same price levels.
@@ -261,6 +265,15 @@ pub enum TicketAction {
         /// The coordinator who hands out the link.
         #[n(2)]
         creator: UserId,
+    },
+    /// Choose the sections and areas that a gate admits. Registers the gate, or opens it again.
+    #[n(10)]
+    SetGateSections {
+        #[n(0)]
+        gate: String,
+        /// Their names; `None` removes the list.
+        #[n(1)]
+        sections: Option<Vec<String>>,
     },
     /// Take back the last entry of a ticket, so that it admits again.
     #[n(8)]
@@ -391,6 +404,9 @@ pub enum ScanReason {
     /// The uploaded scan is dated in the future.
     #[n(10)]
     FutureTime = 10,
+    /// The ticket would admit, but this gate is not for its section or area.
+    #[n(11)]
+    WrongGate = 11,
 }
 
 /// The last scan of a ticket.

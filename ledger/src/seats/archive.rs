@@ -62,6 +62,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         SeatCommand::Ticket { action, .. } => match action {
             TicketAction::Scan(_)
             | TicketAction::SetGate { .. }
+            | TicketAction::SetGateSections { .. }
             | TicketAction::AddScanner { .. }
             | TicketAction::UndoScan { .. }
             | TicketAction::Offer { .. }

@@ -14,6 +14,7 @@ use crate::command::{
 };
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
+use crate::model::gates::GateChange;
 use crate::model::orders::{Tender, order_of};
 use crate::model::promos::PromoAction;
 use crate::model::queue::QueueAction;
@@ -169,15 +170,19 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
 }
 
 fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
+    let changed = |gate: &str, change: GateChange| {
+        (AuditAction::GateChanged, text(event), change.describe(gate))
+    };
     Some(match action {
-        TicketAction::SetGate { gate, is_closed: true, .. } => {
-            (AuditAction::GateChanged, text(event), format!("{gate}: closed"))
-        }
+        TicketAction::SetGate { gate, is_closed: true, .. } => changed(gate, GateChange::Close),
         TicketAction::SetGate { gate, users, .. } => {
-            (AuditAction::GateChanged, text(event), format!("{gate}: {} people", users.len()))
+            changed(gate, GateChange::SetUsers(users.clone()))
         }
-        TicketAction::AddScanner { gate, user, .. } => {
-            (AuditAction::GateChanged, text(event), format!("{gate}: added {user}"))
+        TicketAction::SetGateSections { gate, sections } => {
+            changed(gate, GateChange::SetSections(sections.clone()))
+        }
+        TicketAction::AddScanner { gate, user, creator } => {
+            changed(gate, GateChange::AddLink { user: *user, creator: *creator })
         }
         TicketAction::UndoScan { ticket, gate, .. } => {
             (AuditAction::ScanUndone, text(*ticket), gate.clone().unwrap_or_default())

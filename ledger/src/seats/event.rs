@@ -424,7 +424,8 @@ impl EventSale {
         }
     }
 
-    fn labels(&self, place: TicketPlace) -> (String, String, String) {
+    /// The names of the section or area, the row and the seat.
+    pub(crate) fn labels(&self, place: TicketPlace) -> (String, String, String) {
         match place {
             TicketPlace::Area(area) => {
                 let name = self

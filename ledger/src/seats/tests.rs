@@ -418,6 +418,7 @@ fn ticket_scenario() -> Vec<SeatCommand> {
             day_began: Timestamp(0),
             is_by_hand: false,
             is_refused: false,
+            series: None,
         })
     };
     let email = || "b@example.com".to_string();

@@ -22,16 +22,11 @@ use super::event::EventSale;
 use crate::cow::CowMap;
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, TicketId, UserId};
+use crate::model::gates::Gate;
 use crate::model::orders::{Order, Ticket, order_of};
 use crate::model::tickets::{Direction, LastScan, Scan, ScanReason, TicketOffer, TicketState};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
-
-/// Most gates of an event. Unit tests have smaller limits.
-pub(crate) const GATES_MAX: usize = if cfg!(test) { 10 } else { 1000 };
-
-/// The last gate. It counts the scans of all further gates.
-pub(crate) const OTHER_GATES: &str = "other gates";
 
 /// Most conflicts that an event lists. No honest upload has more.
 pub(crate) const CONFLICTS_MAX: usize = if cfg!(test) { 20 } else { 1_000_000 };
@@ -55,76 +50,6 @@ pub(crate) struct TicketBook {
     pub(crate) conflicts: CowMap<u32, Conflict>,
     /// Recorded scans by [`Scan::key`], with the reason if the scan is a conflict.
     pub(crate) scans: CowMap<u64, Option<ScanReason>>,
-}
-
-/// A link with which a steward scans at a gate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct GateLink {
-    #[n(0)]
-    pub user: UserId,
-    #[n(1)]
-    pub creator: UserId,
-    #[n(2)]
-    pub created_at: Timestamp,
-}
-
-/// A gate and its counters.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct Gate {
-    /// Unique within the event.
-    #[cbor(n(0), with = "crate::codec::shared")]
-    pub name: Arc<str>,
-    #[n(1)]
-    pub ins: u32,
-    #[n(2)]
-    pub outs: u32,
-    /// Scans that were refused, and conflicts for which the event's list was full.
-    #[n(3)]
-    pub refused: u32,
-    /// Accounts that may scan here, besides the event's coordinator.
-    #[n(4)]
-    pub users: Vec<UserId>,
-    /// Whether no one may scan here any more.
-    #[n(5)]
-    pub is_closed: bool,
-    /// Accounts that could scan here before. Their devices may still have offline scans to upload.
-    /// At most `GATE_USERS_MAX`.
-    #[n(6)]
-    pub former: Vec<UserId>,
-    /// Entries that staff or a postponement took back, of tickets that were last scanned here.
-    #[n(7)]
-    pub undone: u32,
-    /// Those of `users` that are links.
-    #[n(8)]
-    pub links: Vec<GateLink>,
-}
-
-impl Gate {
-    pub(crate) fn new(name: &str) -> Self {
-        let (users, former, links) = Default::default();
-        Self {
-            name: name.into(),
-            ins: 0,
-            outs: 0,
-            refused: 0,
-            users,
-            is_closed: false,
-            former,
-            undone: 0,
-            links,
-        }
-    }
-
-    /// Whether an account may scan here; `None` = the event's coordinator.
-    pub fn allows_scanner(&self, user: Option<UserId>) -> bool {
-        !self.is_closed && user.is_none_or(|user| self.users.contains(&user))
-    }
-
-    /// Whether offline scans of an account are accepted. Those of former accounts are only listed
-    /// as conflicts.
-    pub fn accepts_offline_scans(&self, user: Option<UserId>) -> bool {
-        user.is_none_or(|user| self.users.contains(&user) || self.former.contains(&user))
-    }
 }
 
 /// The owner of a ticket that was offered or transferred.

@@ -17,6 +17,7 @@ use crate::limits::{
     BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX,
     PERSON_NAME_CHARS_MAX, PRICE_MAX, REASON_CHARS_MAX,
 };
+use crate::model::gates::sections_problem;
 use crate::model::invalid_field::InvalidField;
 use crate::model::orders::order_of;
 use crate::model::plan::{AREA_CAPACITY_MAX, AreaIndex, SeatIndex};
@@ -269,6 +270,12 @@ fn check_ticket(
         }
         TicketAction::EraseReasons { order } => return check_order_slot(event, *order),
         TicketAction::AddScanner { gate, .. } => return check_gate(gate),
+        TicketAction::SetGateSections { gate, sections } => {
+            return match sections.as_deref().and_then(sections_problem) {
+                Some(detail) => Err(malformed("/sections", detail)),
+                None => check_gate(gate),
+            };
+        }
         TicketAction::UndoScan { ticket, .. } => ticket,
         TicketAction::SetGate { gate, users, .. } => {
             check_gate(gate)?;

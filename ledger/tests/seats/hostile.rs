@@ -265,6 +265,7 @@ fn hostile_action(
             day_began: Timestamp(a),
             is_by_hand: a % 2 == 1,
             is_refused: a % 5 == 4,
+            series: None,
         }),
     }
 }

@@ -213,6 +213,7 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             day_began: house::START.plus(Millis::from_secs(u64::from(seat) * 1000)),
             is_by_hand: seat.is_multiple_of(7),
             is_refused: false,
+            series: None,
         }),
         36 | 37 => {
             TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: false }

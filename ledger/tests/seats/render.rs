@@ -3,13 +3,14 @@
 use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::{Change, TicketChange};
+use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, Order, order_of};
 use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, SeatIndex};
 use boxoffice_ledger::model::queue::QueueSession;
 use boxoffice_ledger::model::tickets::TicketOutcome;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::{
-    AllocationView, Counts, DeadCode, EventSale, Gate, OrderView, Promo, Tally, WaitlistView,
+    AllocationView, Counts, DeadCode, EventSale, OrderView, Promo, Tally, WaitlistView,
 };
 use boxoffice_ledger::states::SeatState;
 use boxoffice_ledger::time::Timestamp;

@@ -630,6 +630,7 @@ fn scan(words: &Words<'_>, next_key: u128) -> Scan {
         day_began: words.get("day").map_or(Timestamp(0), moment),
         is_by_hand: words.has("hand"),
         is_refused: words.has("refused"),
+        series: staff::series_grant(words),
     }
 }
 

@@ -2,7 +2,8 @@
 //!
 //! Commands: `correct [v=N] [start=1000s] ...` with the words of `terms.rs` (default: the next
 //! version), `capacity Floor 10`, `types h1 Child full user=1`,
-//! `sell h1 cash user=9 to=1 [order=o1]`, `scanner North user=5`, `undo o1/0 [gate=North] [by=5]`.
+//! `sell h1 cash user=9 to=1 [order=o1]`, `scanner North user=5`, `undo o1/0 [gate=North] [by=5]`,
+//! `admits North [Stalls Floor]`.
 //!
 //! Queries: `audit`, `revenue`, `days` (of 1,000 s), `quotes h1`, `tickets o1`, `takings o1`,
 //! `movements o1`, `lastscan o1/0`, `limits`, `reservations`, `archived` (the reservations in the
@@ -10,6 +11,7 @@
 
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
+use boxoffice_ledger::model::gates::{GateAccess, SeriesGrant};
 use boxoffice_ledger::model::orders::{InPerson, Movement, Takings};
 use boxoffice_ledger::model::ticket_types::{TYPES_MAX, TypeNumber};
 use boxoffice_ledger::model::tickets::TicketAction;
@@ -73,6 +75,12 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
                 creator: user("user"),
             },
         },
+        "admits" => {
+            let sections = names[1..].iter().copied().map(repeated);
+            let sections = (names.len() > 1).then(|| sections.collect());
+            let action = TicketAction::SetGateSections { gate: repeated(names[0]), sections };
+            SeatCommand::Ticket { request, event, action }
+        }
         "undo" => {
             let ticket = ticket_id(names[0]);
             let gate = words.get("gate").map(repeated);
@@ -85,6 +93,16 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
         }
         other => SeatCommand::Payment(money::command(other, names, words, request)),
     }
+}
+
+/// In a scan, `series=scan|upload|denied [admits=Floor]` is what the series' gate allows.
+pub fn series_grant(words: &Words<'_>) -> Option<SeriesGrant> {
+    let access = match words.get("series")? {
+        "scan" => GateAccess::Scan,
+        "upload" => GateAccess::Upload,
+        _ => GateAccess::Denied,
+    };
+    Some(SeriesGrant { access, sections: words.get("admits").map(|name| vec![name.into()]) })
 }
 
 fn corrected(sale: &EventSale, words: &Words<'_>) -> SaleTerms {

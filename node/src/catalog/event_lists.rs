@@ -7,6 +7,7 @@ use std::ops::Bound::{Excluded, Unbounded};
 use std::ops::Deref;
 
 use boxoffice_api::backend::{Bound, EventFilter, Sort};
+use boxoffice_api::days;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
@@ -58,9 +59,14 @@ struct FilterFields {
     series: Option<String>,
     /// The time from which its sale is open; `None` if it has no such time.
     on_sale_from: Option<Timestamp>,
+    sales_end: Timestamp,
     starts_at: Timestamp,
     /// Local time at the venue when it starts, as if that were UTC.
     starts_local: Timestamp,
+    /// The start of its last day, in the same form; `None` while it waits for a new date.
+    last_day: Option<Timestamp>,
+    /// The end of an event of several days.
+    runs_until: Option<Timestamp>,
     over_at: Timestamp,
     available: bool,
     currency: Currency,
@@ -72,7 +78,7 @@ impl FilterFields {
     fn rank(&self, sort: Sort) -> &Rank {
         match sort {
             Sort::Popular => &self.popular,
-            Sort::Start => &self.soonest,
+            Sort::Start | Sort::StartDesc => &self.soonest,
             Sort::Name => &self.named,
         }
     }
@@ -81,9 +87,17 @@ impl FilterFields {
         DateChoice {
             is_over: self.over_at <= now,
             is_sold_out: !self.available,
-            is_off_sale: self.on_sale_from.is_none_or(|from| from > now),
+            is_off_sale: self.on_sale_from.is_none_or(|from| from > now) || self.sales_end <= now,
             starts_at_us: self.starts_at.0,
             id: self.soonest.event.0,
+        }
+    }
+
+    /// Whether it still takes place at this bound.
+    fn lasts_until(&self, bound: Bound) -> bool {
+        match bound {
+            Bound::Moment(at) => self.runs_until > Some(at),
+            Bound::Day(midnight) => self.last_day >= Some(midnight),
         }
     }
 
@@ -152,21 +166,25 @@ impl Popular {
             .map(|key| orders.dates(key).map(|line| line.rank(filter.sort).clone()).collect());
         let order = of_series.as_ref().unwrap_or(match filter.sort {
             Sort::Popular => &orders.popular,
-            Sort::Start => &orders.soonest,
+            Sort::Start | Sort::StartDesc => &orders.soonest,
             Sort::Name => &orders.named,
         });
+        let after = after.map_or(Unbounded, Excluded);
+        let ranks: &mut dyn Iterator<Item = &Rank> = if filter.sort == Sort::StartDesc {
+            &mut order.range((Unbounded, after)).rev()
+        } else {
+            &mut order.range((after, Unbounded))
+        };
         let mut collapsed = HashMap::new();
-        let listed =
-            order.range((after.map_or(Unbounded, Excluded), Unbounded)).filter_map(|rank| {
-                let line = orders.lines.get(&rank.event).filter(|line| wanted.fits(line))?;
-                let Some(key) = line.series.as_deref().filter(|_| filter.collapse) else {
-                    return passes(rank.event).then(|| (rank.clone(), rank.event));
-                };
-                let (ranked, shown) = (*collapsed
-                    .entry(key)
-                    .or_insert_with(|| orders.collapse(key, &wanted, &passes)))?;
-                (ranked == rank.event).then(|| (rank.clone(), shown))
-            });
+        let listed = ranks.filter_map(|rank| {
+            let line = orders.lines.get(&rank.event).filter(|line| wanted.fits(line))?;
+            let Some(key) = line.series.as_deref().filter(|_| filter.collapse) else {
+                return passes(rank.event).then(|| (rank.clone(), rank.event));
+            };
+            let (ranked, shown) =
+                (*collapsed.entry(key).or_insert_with(|| orders.collapse(key, &wanted, &passes)))?;
+            (ranked == rank.event).then(|| (rank.clone(), shown))
+        });
         listed.take(limit + 1).collect()
     }
 
@@ -278,9 +296,12 @@ impl Orders {
                 SaleState::Published => summary.opens_at,
                 _ => None,
             }),
+            sales_end: event.sales_end(),
             starts_at: start,
             starts_local: local_time(start, zone),
-            over_at: event.over_at(),
+            last_day: (!event.is_undated).then(|| days::of(event, zone).last_midnight()),
+            runs_until: days::runs_until(event, zone),
+            over_at: days::listed_until(event, zone),
             // An event without sales figures has sold nothing.
             available: summary.is_none_or(|summary| summary.available > 0),
             currency: event.terms.currency,
@@ -336,7 +357,7 @@ impl<'a> Wanted<'a> {
             && self.category.is_none_or(|category| category == line.category)
             && filter.venue.is_none_or(|venue| venue == line.venue)
             && filter.performer.is_none_or(|performer| line.performers.contains(&performer))
-            && filter.from.is_none_or(|from| line.is_from(from))
+            && filter.from.is_none_or(|from| line.is_from(from) || line.lasts_until(from))
             && filter.to.is_none_or(|to| !line.is_from(to))
             && (filter.from.is_some() || filter.to.is_some() || line.over_at > self.now)
             && (!filter.available || line.available)

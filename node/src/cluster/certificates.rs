@@ -14,6 +14,7 @@ use boxoffice_tls::clients::Clients;
 use boxoffice_tls::files::{KeyFiles, PeerFiles};
 use boxoffice_tls::now_s;
 use boxoffice_tls::peers::Peers;
+use boxoffice_tls::wallet::WalletCertificate;
 
 /// How often the files are checked, so that a replaced certificate is loaded even without a new
 /// connection.
@@ -28,6 +29,8 @@ pub struct Certificates {
     pub peers: Option<Arc<Peers>>,
     /// For connections from clients.
     pub clients: Option<Arc<Clients>>,
+    /// For wallet files.
+    pub wallet: Option<Arc<WalletCertificate>>,
 }
 
 impl Certificates {
@@ -52,7 +55,15 @@ impl Certificates {
             let files = key_files(&files.certificate, &files.key);
             Clients::open(files).map(Arc::new).context("tls.clients")
         });
-        Ok(Self { peers: peers.transpose()?, clients: clients.transpose()? })
+        let wallet = config.wallet.as_ref().map(|files| {
+            let files = key_files(&files.certificate, &files.key);
+            WalletCertificate::open(files).map(Arc::new).context("[wallet], see docs/wallet.md")
+        });
+        Ok(Self {
+            peers: peers.transpose()?,
+            clients: clients.transpose()?,
+            wallet: wallet.transpose()?,
+        })
     }
 
     /// One for each CA that peers may use, in hexadecimal. Empty without TLS between nodes.
@@ -61,7 +72,7 @@ impl Certificates {
         authorities.map(|ca| Hex(&ca.public_key).to_string()).collect()
     }
 
-    /// The certificates as they are now, each with its use.
+    /// The certificates for TLS as they are now, each with its use.
     pub fn current(&self) -> Vec<(&'static str, Certificate)> {
         let mut shown = Vec::new();
         if let Some(peers) = &self.peers {

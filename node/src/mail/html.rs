@@ -2,6 +2,7 @@
 //! loads nothing from the network.
 
 use askama::Template;
+use boxoffice_api::color::{Color, Shades};
 use boxoffice_cluster_config::site::Site;
 
 use super::{Email, MailedTicket};
@@ -12,6 +13,11 @@ use crate::texts::Texts;
 struct Layout<'a> {
     site: &'a Site,
     email: &'a Email,
+    /// The colours of the button.
+    shades: Shades,
+    /// The content id of the logo.
+    logo_id: &'a str,
+    language: String,
     seller: Vec<String>,
     legal_pages: Vec<(String, String)>,
     /// The alternative text of a QR code.
@@ -29,7 +35,7 @@ impl Layout<'_> {
                                     line-height:1";
 }
 
-/// `images` has the content id of each ticket's code.
+/// `images` has the content id of each ticket's code, and then that of the logo.
 pub fn render(texts: &Texts, site: &Site, email: &Email, images: &[String]) -> String {
     let (before, after) = match email
         .button
@@ -50,6 +56,9 @@ pub fn render(texts: &Texts, site: &Site, email: &Email, images: &[String]) -> S
     Layout {
         site,
         email,
+        shades: email.letterhead.color.unwrap_or(Color::TEXT).on(Color::WHITE),
+        logo_id: images.last().map_or("", String::as_str),
+        language: texts.language(),
         seller,
         legal_pages,
         code_label,

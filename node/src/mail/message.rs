@@ -10,7 +10,7 @@ use lettre::message::{Attachment, Body, Mailbox, Message, MultiPart, SinglePart}
 
 use super::{Email, Refusal, SendError, html};
 use crate::new_id;
-use crate::texts::{Texts, args};
+use crate::texts::{Languages, Texts, args};
 
 /// The longest line of a message, in bytes.
 const LINE_BYTES_MAX: usize = 998;
@@ -20,7 +20,7 @@ pub struct Sender {
     from: Mailbox,
     reply_to: Option<Mailbox>,
     site: Site,
-    texts: Texts,
+    languages: Languages,
 }
 
 impl Sender {
@@ -30,7 +30,7 @@ impl Sender {
         let from = mailbox("from", config.from.as_deref().unwrap_or("boxoffice@localhost"))?;
         let reply_to =
             config.reply_to.as_deref().map(|text| mailbox("reply_to", text)).transpose()?;
-        Ok(Self { from, reply_to, site: site.clone(), texts: Texts::of(&site.language)? })
+        Ok(Self { from, reply_to, site: site.clone(), languages: Languages::load(&site.language)? })
     }
 
     pub fn address(&self) -> &Address {
@@ -66,40 +66,53 @@ impl Sender {
             .body(body(&self.text(email), allows_8bit));
         let forms = MultiPart::alternative().singlepart(text).multipart(self.html(email)?);
         Ok(message
-            .multipart(with_attachments(&self.texts, forms, email)?)
+            .multipart(with_attachments(self.languages.of(email.language), forms, email)?)
             .map_err(undeliverable)?
             .formatted())
     }
 
-    /// The plain text, with the seller and the legal pages as its signature.
+    /// The plain text and the names on its tickets. The signature has the seller and legal pages.
     fn text(&self, email: &Email) -> String {
-        let mut lines = self.texts.seller_lines(&self.site);
+        let texts = self.languages.of(email.language);
+        let mut lines = texts.seller_lines(&self.site);
         lines.extend(
-            self.texts.legal_pages(&self.site).iter().map(|(title, url)| format!("{title}: {url}")),
+            texts.legal_pages(&self.site).iter().map(|(title, url)| format!("{title}: {url}")),
         );
+
+        let mut text = email.text.clone();
+        let named = email.tickets.iter().filter_map(|ticket| {
+            let name = ticket.name.as_ref()?;
+            Some(format!("{}: {name}\n", ticket.place))
+        });
+        let names: String = named.collect();
+        if !names.is_empty() {
+            text = format!("{}\n\n{names}", text.trim_end());
+        }
         if lines.is_empty() {
-            email.text.clone()
+            text
         } else {
-            format!("{}\n\n-- \n{}\n", email.text.trim_end(), lines.join("\n"))
+            format!("{}\n\n-- \n{}\n", text.trim_end(), lines.join("\n"))
         }
     }
 
-    /// The HTML form, with the codes of its tickets as inline images.
+    /// The HTML form, with the codes of its tickets and the logo as inline images.
     fn html(&self, email: &Email) -> Result<MultiPart, SendError> {
-        let ids: Vec<String> = email
-            .tickets
+        let codes = email.tickets.iter().map(|ticket| &ticket.png[..]);
+        let logo = email.letterhead.logo.as_ref().map(|logo| &logo.png[..]);
+        let images: Vec<&[u8]> = codes.chain(logo).collect();
+        let ids: Vec<String> = images
             .iter()
             .map(|_| format!("{:032x}@{}", new_id::entropy(), self.address().domain()))
             .collect();
         let html = SinglePart::builder().header(ContentType::TEXT_HTML);
-        let mut parts = MultiPart::related().singlepart(
-            html.body(base64(html::render(&self.texts, &self.site, email, &ids).as_bytes())),
-        );
-        for (ticket, id) in email.tickets.iter().zip(ids) {
-            parts = parts.singlepart(Attachment::new_inline(id).body(
-                base64(&ticket.png),
-                ContentType::parse("image/png").map_err(undeliverable)?,
-            ));
+        let mut parts = MultiPart::related().singlepart(html.body(base64(
+            html::render(self.languages.of(email.language), &self.site, email, &ids).as_bytes(),
+        )));
+        for (png, id) in images.into_iter().zip(ids) {
+            parts = parts.singlepart(
+                Attachment::new_inline(id)
+                    .body(base64(png), ContentType::parse("image/png").map_err(undeliverable)?),
+            );
         }
         Ok(parts)
     }
@@ -206,7 +219,7 @@ mod tests {
             let sender =
                 Sender::new(&Mail::default(), &Site { language: language.into(), ..site.clone() })
                     .unwrap();
-            let html = html::render(&sender.texts, &sender.site, &email, &[]);
+            let html = html::render(sender.languages.house(), &sender.site, &email, &[]);
             assert!(html.contains(&format!("<html lang=\"{language}\">")));
             for form in [sender.text(&email), html] {
                 assert!(form.contains(seller) && form.contains("https://x/legal"), "{form}");

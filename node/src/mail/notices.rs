@@ -17,6 +17,7 @@ use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::FluentArgs;
 
 use super::{Button, Compose, Email, MailedTicket, exchanges};
+use crate::brand::Brand;
 use crate::texts::{Texts, args};
 use crate::tickets::{Printed, Symbol, pdf, png, type_name};
 
@@ -257,7 +258,7 @@ fn details(texts: &Texts, view: &EventView) -> String {
     let lines = [
         (!with.is_empty()).then(|| texts.format("performers", &args!(names = with.join(", ")))),
         Some(dated("doors-open", event.doors().open)),
-        entry.doors_after.map(|_| dated("doors-close", event.doors().close)),
+        event.chosen_doors_close().map(|at| dated("doors-close", at)),
         event.min_age.map(|age| texts.format("min-age", &args!(age))),
         Some(texts.format("entry", &args!(admits, transfer))),
     ];
@@ -404,14 +405,21 @@ pub fn receiver(texts: &Texts, account: &Account, to: &str) -> String {
 
 /// A ticket for an e-mail; `None` if it has no code. Drawing takes a while, so call this in the
 /// background.
-pub fn mailed(texts: &Texts, view: TicketView, plan: &Plan, site: &Site) -> Option<MailedTicket> {
+pub fn mailed(
+    texts: &Texts,
+    view: TicketView,
+    plan: &Plan,
+    site: &Site,
+    brand: &Brand,
+) -> Option<MailedTicket> {
     let symbol = &Symbol::of(view.code.as_ref()?)?;
-    let page = pdf::draw(&[Printed::of(texts, &view, plan, symbol)?], site)?;
+    let page = pdf::draw(&[Printed::of(texts, &view, plan, symbol)?], site, brand)?;
     let event = view.event?;
     Some(MailedTicket {
         event: event.event.name.clone(),
         when_and_where: format!("{}, {}", start(texts, &event), event.venue.name),
         place: place(texts, &event, &view.ticket),
+        name: view.name,
         colors: Colors::of(palette::of(&event.event)),
         png: png::draw(symbol)?,
         pdf: page,
@@ -424,17 +432,22 @@ fn facts(texts: &Texts, event: &EventView) -> String {
     let city = if venue.city.is_empty() { String::new() } else { format!(", {}", venue.city) };
     let address = venue.address.as_ref().map(|address| format!("\n{address}")).unwrap_or_default();
     let end = event.event.ends_at().filter(|_| !event.event.is_undated);
-    let end = end.map(|end| texts.format("ends", &args!(at = date(texts, event, end))) + "\n");
-    let end = end.unwrap_or_default();
-    format!("{}\n{}\n{end}{}{city}{address}", event.event.name, start(texts, event), venue.name)
+    let when = match end {
+        Some(end) => {
+            let ends = texts.format("ends", &args!(at = date(texts, event, end)));
+            format!("{}\n{ends}", date(texts, event, event.event.starts_at))
+        }
+        None => start(texts, event),
+    };
+    format!("{}\n{when}\n{}{city}{address}", event.event.name, venue.name)
 }
 
-/// When an event starts. A cancelled one gets no new date, so people recognise it by its old one.
+/// When an event is. A cancelled one gets no new date, so people recognise it by its old one.
 pub(super) fn start(texts: &Texts, event: &EventView) -> String {
     if event.event.is_undated && !is_cancelled(event) {
         texts.get("no-date")
     } else {
-        date(texts, event, event.event.starts_at)
+        texts.span(&event.event, &event.venue.time_zone)
     }
 }
 

@@ -49,7 +49,7 @@ pub struct Picture {
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Fault {
     /// It is not a JPEG, PNG or WebP.
-    #[error("is not a JPEG, PNG or WebP image")]
+    #[error("is not a JPEG, PNG or WebP image: export it as one of these")]
     NotAnImage,
     #[error(
         "is too large an image: scale it down to at most {PIXELS_MAX} pixels, and \

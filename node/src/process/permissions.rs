@@ -37,6 +37,7 @@ pub fn exposed(config: &Config) -> Vec<String> {
             .flatten(),
     );
     paths.extend(&payment.webhook_secret_files);
+    paths.extend(config.wallet.as_ref().map(|wallet| &wallet.key));
     paths.extend(backup.s3.iter().chain(&media.s3).map(|bucket| &bucket.secret_key_file));
     paths.extend(
         tls.peers

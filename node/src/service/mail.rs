@@ -17,7 +17,9 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::GroupId;
 use parking_lot::Mutex;
 
-use crate::mail::{Email, MailStats, Mailer, SendError};
+use super::Service;
+use crate::mail::{Email, Letterhead, MailStats, Mailer, SendError};
+use crate::process::blocking::compute;
 use crate::standby::Standby;
 
 pub struct State {
@@ -63,5 +65,18 @@ impl State {
     /// The limits of mailboxes for the whole cluster, while this node leads the catalog.
     pub fn mailboxes(&self) -> &Mailboxes {
         &self.mailboxes
+    }
+}
+
+impl Service {
+    /// Like [`State::send`], with the logo and the colour of the house.
+    async fn send_with_letterhead(&self, email: Option<Email>) -> Result<bool, SendError> {
+        let Some(email) = email else { return Ok(false) };
+        let brand = self.brand();
+        let mut letterhead = Letterhead { color: brand.view().color, logo: None };
+        if brand.view().has_logo {
+            letterhead.logo = compute(move || brand.paper_logo().cloned()).await?;
+        }
+        self.mail.send(Some(Email { letterhead, ..email })).await
     }
 }

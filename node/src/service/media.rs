@@ -1,5 +1,6 @@
 //! Images: uploads, and the check that those of an event exist.
 
+mod brand;
 pub mod fetch_worker;
 
 use std::collections::BTreeSet;

@@ -11,6 +11,7 @@ mod outcomes;
 mod pay;
 pub mod provider_reports;
 pub mod provider_reports_worker;
+mod questions;
 pub mod reachability_worker;
 pub mod reconcile;
 pub mod reconcile_worker;

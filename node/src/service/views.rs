@@ -1,9 +1,11 @@
 //! The second layer: events, sales, orders and tickets as several areas read them. It writes no
 //! command, and uses only `base`.
 
+mod brand;
 pub mod calendar;
 pub mod events;
 pub mod payable;
+mod questions;
 pub mod records;
 pub mod sale_dates;
 pub mod sales;
@@ -11,15 +13,18 @@ pub mod tickets;
 
 use std::sync::Arc;
 
+use parking_lot::RwLock;
+
 use crate::payments::PaymentProvider;
 
 pub struct State {
     /// Only for the amounts that it accepts. Calls to it belong to `payments`.
     provider: Arc<dyn PaymentProvider>,
+    brand: RwLock<brand::CachedBrand>,
 }
 
 impl State {
     pub fn new(provider: Arc<dyn PaymentProvider>) -> Self {
-        Self { provider }
+        Self { provider, brand: RwLock::default() }
     }
 }

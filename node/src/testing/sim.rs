@@ -100,7 +100,7 @@ impl Node {
             index: idle.index.clone(),
             passwords: Arc::clone(&idle.passwords),
             webhook_sender: Arc::clone(&idle.webhook_sender),
-            certificates: Arc::new(Certificates { peers: None, clients: None }),
+            certificates: Arc::new(Certificates { peers: None, clients: None, wallet: None }),
             archive_files,
             order_cache: OrderCache::new(&config.data_dir, 0),
         };

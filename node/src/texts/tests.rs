@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use boxoffice_api::pages::texts::translations;
 use fluent_bundle::FluentArgs;
 
-use super::Texts;
+use super::{Language, Languages, Texts};
 
 const FILE: &str = "mail.ftl";
 
 /// Words of both languages.
 const SHARED: &str = "a admin an api app april august authenticator bank code codes e in link \
                       links mail mails november pdf pdfs person qr september shop text ticket \
-                      tickets url webhook";
+                      tickets url wallet webhook";
 
 pub fn english() -> Texts {
     Texts::of("en").unwrap()
@@ -126,4 +126,12 @@ fn an_unknown_language_is_refused_with_the_known_ones() {
         error.starts_with("site.language = \"german\": write one of ") && error.contains("de, "),
         "{error}"
     );
+}
+
+#[test]
+fn a_person_without_a_known_language_gets_that_of_the_house() {
+    let languages = Languages::load("de").unwrap();
+    let chosen = |tag: &str| languages.of(Language::parse(tag)).language();
+    assert_eq!(["en", "EN-us"].map(chosen), ["en"; 2]);
+    assert_eq!(["de", "xx", "", "english", "\u{e9}"].map(chosen), ["de"; 5]);
 }

@@ -8,15 +8,30 @@ use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
 use pdf_writer::{Finish, Name, Pdf, Rect, Ref, Str};
 use subsetter::GlyphRemapper;
 
+/// The typeface of the shop. It has only Latin letters.
+pub static TEXT: Font = Font {
+    name: "Archivo",
+    file: include_bytes!("../../fonts/Archivo.ttf"),
+    glyphs: include_bytes!("../../fonts/Archivo.glyphs"),
+    fallback: Some(&PLAIN),
+};
+pub static HEADLINE: Font = Font {
+    name: "Archivo-Headline",
+    file: include_bytes!("../../fonts/Archivo-Headline.ttf"),
+    glyphs: include_bytes!("../../fonts/Archivo-Headline.glyphs"),
+    fallback: Some(&BOLD),
+};
 pub static PLAIN: Font = Font {
     name: "DejaVuSansCondensed",
     file: include_bytes!("../../fonts/DejaVuSansCondensed.ttf"),
     glyphs: include_bytes!("../../fonts/DejaVuSansCondensed.glyphs"),
+    fallback: None,
 };
 pub static BOLD: Font = Font {
     name: "DejaVuSansCondensed-Bold",
     file: include_bytes!("../../fonts/DejaVuSansCondensed-Bold.ttf"),
     glyphs: include_bytes!("../../fonts/DejaVuSansCondensed-Bold.glyphs"),
+    fallback: None,
 };
 
 /// Texts name glyphs by their numbers in the embedded font.
@@ -29,6 +44,7 @@ pub struct Font {
     /// The fields of a [`Glyph`] for each letter, ascending, as three big-endian numbers of 16
     /// bits.
     glyphs: &'static [u8],
+    fallback: Option<&'static Font>,
 }
 
 #[derive(Default, Hash)]
@@ -40,6 +56,12 @@ struct Glyph {
 }
 
 impl Font {
+    /// This font, or its fallback if it lacks a letter of the text.
+    pub fn for_text(&'static self, text: &str) -> &'static Self {
+        let lacks = |letter: char| !letter.is_whitespace() && self.find(letter).is_none();
+        self.fallback.filter(|_| text.chars().any(lacks)).unwrap_or(self)
+    }
+
     /// The width of a text at a font size of 1.
     pub fn width(&self, text: &str) -> f32 {
         text.chars().map(|letter| f32::from(self.glyph(letter).width)).sum::<f32>() / 1000.0

@@ -19,14 +19,10 @@ pub struct Excerpt {
     pub towards: Option<(f32, f32)>,
 }
 
-/// The excerpt around a ticket's place; `None` if the plan does not have the place.
+/// The excerpt around a ticket's seat; `None` for standing room, or if the plan lacks the seat.
 pub fn around(plan: &Plan, ticket: &TicketRecord) -> Option<Excerpt> {
     let mut rows: Vec<&Row> = plan.sections.iter().flat_map(|section| &section.rows).collect();
-    let at = match (ticket.seat, ticket.area) {
-        (Some(seat), _) => rows.iter().flat_map(|row| &row.seats).nth(seat.0 as usize)?.at,
-        (None, Some(area)) => plan.areas.get(usize::from(area.0))?.at,
-        (None, None) => return None,
-    };
+    let at = rows.iter().flat_map(|row| &row.seats).nth(ticket.seat?.0 as usize)?.at;
     let far = |point: Point| offset(point, at).map(i64::abs).into_iter().max().unwrap_or(0);
 
     // Reading every seat of a stadium would take longer than all the rest of the page.

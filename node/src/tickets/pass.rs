@@ -9,7 +9,9 @@
 //! created. A gate that knows the event's current times uses those; one that only knows the keys
 //! uses the times in the code. The highest bit of the place distinguishes an area from a seat.
 
+use boxoffice_api::backend::GateSection;
 use boxoffice_ledger::ids::{EventId, TicketId};
+use boxoffice_ledger::model::plan::{PlanIndex, SectionIndex};
 use boxoffice_ledger::model::tickets::{Doors, TicketRecord};
 use boxoffice_ledger::time::Timestamp;
 
@@ -85,6 +87,22 @@ impl Pass {
         };
         (body[0] == VERSION).then_some((number(1)?.to_be_bytes(), pass))
     }
+}
+
+/// The values of [`Pass::place`] in each section and area of a plan.
+pub fn places_by_section(index: &PlanIndex) -> Vec<GateSection> {
+    let plan = index.plan();
+    let sections = plan.sections.iter().zip(0..).map(|(section, number)| {
+        let seats = index.section_seats(SectionIndex(number)).unwrap_or_default();
+        let places = seats.end - seats.start;
+        GateSection { name: section.name.clone(), first_place: seats.start, places }
+    });
+    let areas = plan.areas.iter().zip(IN_AREA..).map(|(area, first_place)| GateSection {
+        name: area.name.clone(),
+        first_place,
+        places: 1,
+    });
+    sections.chain(areas).collect()
 }
 
 /// Whole seconds, limited to 32 bits (the year 2106).

@@ -1,325 +1,254 @@
-//! A ticket as an A4 page for printers. It has no images: the code is drawn as shapes, so that it
-//! is sharp at any size. It states no tax, because the e-mail about the order is the receipt.
+//! A ticket as an A4 page for printers: the ticket itself at the top, with its code on a stub, and
+//! notes below it. All text is black or grey on white, and the colour carries no information. The
+//! page states no tax, because the e-mail about the order is the receipt.
+//!
+//! Each text has limited room and shrinks to fit, so a ticket never needs a second page.
 
-use std::collections::BTreeMap;
-use std::io::Write as _;
+mod canvas;
 
+use boxoffice_api::color::Color;
 use boxoffice_cluster_config::site::Site;
-use boxoffice_ledger::model::tickets::Doors;
 use boxoffice_ledger::money::Money;
-use flate2::Compression;
-use flate2::write::ZlibEncoder;
-use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
+use boxoffice_ledger::time::Timestamp;
 
-use super::font::{BOLD, Font, PLAIN, Subset};
+use super::font::{HEADLINE, TEXT};
 use super::map::{Excerpt, around};
-use super::qr::Symbol;
 use super::{Printed, type_name};
+use crate::brand::Brand;
 use crate::texts::{Texts, args};
+use canvas::{Canvas, Column, Style};
 
-const PAGE: (f32, f32) = (595.0, 842.0);
-const LEFT: f32 = 56.0;
-const RIGHT: f32 = PAGE.0 - LEFT;
+/// The edges of the ticket.
+const LEFT: f32 = 40.0;
+const RIGHT: f32 = 555.0;
+const TOP: f32 = 40.0;
+const MAIN: Column = Column { x: 62.0, y: 66.0, width: 280.0 };
+const PERFORATION: f32 = 362.0;
+const STUB: Column = Column { x: 382.0, y: 66.0, width: 153.0 };
+
+const TITLE: Style = Style { font: &HEADLINE, size: 38.0, leading: 1.06, grey: 0.0, lines: 2 };
+const PLACE: Style = Style { size: 30.0, lines: 1, ..TITLE };
+const HEADING: Style = Style { size: 14.0, leading: 1.25, ..TITLE };
+const BODY: Style = Style { font: &TEXT, size: 9.5, leading: 1.38, grey: 0.0, lines: 2 };
+const LABEL: Style = Style { size: 9.0, grey: 0.35, lines: 1, ..BODY };
+const SMALL: Style = Style { size: 7.5, ..LABEL };
+const RULE: Color = Color([160; 3]);
 
 /// One PDF with a page for each ticket; `None` without tickets. No text makes it fail.
-pub fn draw(tickets: &[Printed<'_>], site: &Site) -> Option<Vec<u8>> {
-    let mut document = Document { content: Content::new(), fonts: BTreeMap::new() };
-    let pages: Vec<Content> = tickets.iter().map(|ticket| document.page(ticket, site)).collect();
-    document.finish(tickets.first()?, pages)
-}
-
-/// A PDF while it is drawn.
-struct Document {
-    /// The current page.
-    content: Content,
-    /// The letters so far, by the name of their font.
-    fonts: BTreeMap<&'static str, Subset>,
-}
-
-impl Document {
-    fn page(&mut self, printed: &Printed<'_>, site: &Site) -> Content {
-        // A long announcement makes the code and the map smaller.
-        let side = (self.header(printed, &site.name) - 350.0).min(230.0);
-        self.symbol(printed.symbol, LEFT, 350.0, side);
-        if let Some(excerpt) = around(printed.plan, printed.ticket) {
-            self.map(printed.texts, &excerpt, RIGHT - 210.0, 360.0, side - 20.0);
-        }
-        self.footer(printed, &printed.texts.seller_lines(site));
-        std::mem::replace(&mut self.content, Content::new())
-    }
-
-    /// Returns the position below it.
-    fn header(&mut self, printed: &Printed<'_>, house: &str) -> f32 {
-        self.content.set_fill_gray(0.1);
-        self.line(&BOLD, fit(house, 13.0, RIGHT - LEFT), LEFT, 804.0, house);
-        let y = self.paragraph(&BOLD, 24.0, 772.0, &printed.event.name);
-        let y = self.paragraph(&PLAIN, 13.0, y + 4.0, &printed.starts());
-        let venue = printed.venue;
-        let place: Vec<&str> = [&*venue.name, &venue.city, &venue.country]
-            .into_iter()
-            .filter(|part| !part.is_empty())
-            .collect();
-        let y = self.paragraph(&PLAIN, 13.0, y, &place.join(", "));
-        let y =
-            venue.address.as_ref().map_or(y, |address| self.paragraph(&PLAIN, 10.0, y, address));
-        self.rule(y);
-        self.place(printed, y - 26.0);
-        let mut y = y - 76.0;
-        if !printed.event.announcement.is_empty() {
-            let text =
-                format!("{} {}", printed.texts.get("from-organiser"), printed.event.announcement);
-            for line in wrap(&BOLD, &text, 10.0, RIGHT - LEFT, 8) {
-                self.line(&BOLD, 10.0, LEFT, y, &line);
-                y -= 13.0;
-            }
-        }
-        y
-    }
-
-    /// Section, row and seat, large.
-    fn place(&mut self, printed: &Printed<'_>, y: f32) {
-        let ticket = printed.ticket;
-        let section = printed.texts.section(&ticket.section);
-        let fields = if ticket.seat.is_some() {
-            vec![
-                ("ticket-section", section.as_str()),
-                ("ticket-row", ticket.row.as_str()),
-                ("ticket-seat", ticket.seat_name.as_str()),
-            ]
+pub fn draw(tickets: &[Printed<'_>], site: &Site, brand: &Brand) -> Option<Vec<u8>> {
+    let first = tickets.first()?;
+    let mut canvas = Canvas::new(brand.paper_logo().cloned());
+    for printed in tickets {
+        let mut main = MAIN;
+        if brand.paper_logo().is_some() {
+            canvas.logo(&mut main);
         } else {
-            vec![("ticket-area", section.as_str())]
-        };
-        let column = (RIGHT - LEFT) / fields.len() as f32;
-        for (number, (label, value)) in fields.into_iter().enumerate() {
-            let x = LEFT + column * number as f32;
-            self.content.set_fill_gray(0.4);
-            self.line(&PLAIN, 10.0, x, y, &printed.texts.get(label));
-            self.content.set_fill_gray(0.0);
-            let size = fit(value, 22.0, column - 12.0);
-            self.line(&BOLD, size, x, y - 25.0, value);
+            canvas.text(&mut main, Style { size: 16.0, lines: 1, ..HEADING }, &site.name);
         }
+        event(&mut canvas, &mut main, printed);
+        let stub_end = stub(&mut canvas, printed);
+        let end = place(&mut canvas, (main.y + 16.0).max(stub_end - 40.0).max(232.0), printed);
+        let accent = brand.accent(printed.event);
+        let bottom = frame(&mut canvas, end, accent);
+        notes(&mut canvas, bottom + 26.0, printed, site, accent);
+        canvas.end_page();
     }
-
-    fn symbol(&mut self, symbol: &Symbol, x: f32, y: f32, side: f32) {
-        // The quiet zone has two modules within the square. The rest is outside, where the page is
-        // empty.
-        let unit = side / (symbol.width + 4) as f32;
-        // Whole numbers are short, and quick to write.
-        self.content.save_state().set_fill_gray(0.0).transform([
-            unit,
-            0.0,
-            0.0,
-            -unit,
-            x + 2.0 * unit,
-            y + side - 2.0 * unit,
-        ]);
-        symbol.runs().for_each(|run| {
-            _ = self.content.rect(run.x as f32, run.y as f32, run.length as f32, 1.0)
-        });
-        self.content.fill_nonzero().restore_state();
-    }
-
-    /// The surrounding seats, the ticket's own place, and the direction of the stage. The page has
-    /// the same orientation as the plan.
-    fn map(&mut self, texts: &Texts, excerpt: &Excerpt, x: f32, y: f32, side: f32) {
-        self.content.set_stroke_gray(0.75).set_line_width(0.8).rect(x, y, side, side).stroke();
-        let on_page = |(right, down): (f32, f32)| (x + right * side, y + (1.0 - down) * side);
-        self.content.set_fill_gray(0.72);
-        let radius = excerpt.radius * side;
-        let whole = |share: f32| (share * 1000.0).round();
-        self.content.save_state().transform([
-            side / 1000.0,
-            0.0,
-            0.0,
-            -side / 1000.0,
-            x - radius,
-            y + side + radius,
-        ]);
-        let size = whole(2.0 * excerpt.radius);
-        excerpt.seats.iter().for_each(|&(right, down)| {
-            _ = self.content.rect(whole(right), whole(down), size, size)
-        });
-        self.content.fill_nonzero().restore_state();
-        let (cx, cy) = on_page(excerpt.place);
-        self.content.set_fill_rgb(0.8, 0.05, 0.15);
-        circle(&mut self.content, cx, cy, (radius * 1.9).max(3.5));
-        self.content.fill_nonzero();
-        self.content.set_stroke_rgb(0.8, 0.05, 0.15).set_line_width(1.4);
-        circle(&mut self.content, cx, cy, (radius * 3.2).max(7.0));
-        self.content.stroke();
-        if let Some((right, down)) = excerpt.towards {
-            let far = side * 0.42;
-            let from = (cx + right * (radius * 3.2).max(7.0), cy - down * (radius * 3.2).max(7.0));
-            let to = (cx + right * far, cy - down * far);
-            arrow(&mut self.content, from, to);
-        }
-        self.content.set_fill_gray(0.4);
-        let caption = if excerpt.towards.is_some() { "ticket-map-arrow" } else { "ticket-map" };
-        self.line(&PLAIN, 8.5, x, y - 12.0, &texts.get(caption));
-    }
-
-    fn footer(&mut self, printed: &Printed<'_>, seller: &[String]) {
-        self.rule(326.0);
-        self.content.set_fill_gray(0.1);
-        let mut y = 304.0;
-        for text in details(printed).iter().chain(seller) {
-            y = self.paragraph(&PLAIN, 10.0, y, text);
-        }
-        self.rule(y);
-        self.line(&BOLD, 10.5, LEFT, y - 20.0, &printed.texts.get("ticket-terms-title"));
-        y -= 37.0;
-        for text in printed.texts.get("ticket-terms").lines() {
-            y = self.paragraph(&PLAIN, 9.5, y, text);
-        }
-        if self.fonts.values().any(Subset::has_replacements) {
-            self.content.set_fill_gray(0.4);
-            self.paragraph(&PLAIN, 8.5, y - 6.0, &printed.texts.get("ticket-replacement"));
-        }
-    }
-
-    /// Draws a text in one or two lines, and returns the position of the next line.
-    fn paragraph(&mut self, font: &'static Font, size: f32, mut y: f32, text: &str) -> f32 {
-        for line in wrap(font, text, size, RIGHT - LEFT, 2) {
-            self.line(font, size, LEFT, y, &line);
-            y -= size + 4.0;
-        }
-        y
-    }
-
-    fn line(&mut self, font: &'static Font, size: f32, x: f32, y: f32, text: &str) {
-        let bytes = self.fonts.entry(font.name).or_insert_with(|| Subset::new(font)).encode(text);
-        self.content
-            .begin_text()
-            .set_font(Name(font.name.as_bytes()), size)
-            .next_line(x, y)
-            .show(Str(&bytes))
-            .end_text();
-    }
-
-    fn rule(&mut self, y: f32) {
-        self.content
-            .set_stroke_gray(0.8)
-            .set_line_width(0.8)
-            .move_to(LEFT, y)
-            .line_to(RIGHT, y)
-            .stroke();
-    }
-
-    /// Writes the PDF file, with the language and the title of one ticket.
-    fn finish(self, printed: &Printed<'_>, contents: Vec<Content>) -> Option<Vec<u8>> {
-        let mut pdf = Pdf::new();
-        let mut next = Ref::new(1);
-        let [catalog, pages, info] = [(); 3].map(|()| next.bump());
-        let fonts = self.fonts.iter().map(|(name, subset)| {
-            Some((Name(name.as_bytes()), subset.embed(&mut pdf, &mut next)?))
-        });
-        let fonts: Vec<_> = fonts.collect::<Option<_>>()?;
-        let mut root = pdf.catalog(catalog);
-        root.pages(pages).lang(TextStr(&printed.texts.language()));
-        root.viewer_preferences().display_doc_title(true);
-        root.finish();
-        let kids: Vec<Ref> = contents.iter().map(|_| next.bump()).collect();
-        pdf.pages(pages).kids(kids.iter().copied()).count(kids.len() as i32);
-        for (page, content) in kids.into_iter().zip(contents) {
-            let stream = next.bump();
-            let mut leaf = pdf.page(page);
-            leaf.media_box(Rect::new(0.0, 0.0, PAGE.0, PAGE.1)).parent(pages).contents(stream);
-            leaf.resources().fonts().pairs(fonts.iter().copied());
-            leaf.finish();
-            let mut encoder = ZlibEncoder::new(Vec::new(), Compression::fast());
-            encoder.write_all(&content.finish()).ok()?;
-            pdf.stream(stream, &encoder.finish().ok()?).filter(Filter::FlateDecode);
-        }
-        let title = printed
-            .texts
-            .format("ticket-title", &args!(name = &printed.event.name, place = printed.place()));
-        pdf.document_info(info).title(TextStr(&title)).creator(TextStr("boxoffice"));
-        Some(pdf.finish())
-    }
+    let texts = first.texts;
+    let title =
+        texts.format("ticket-title", &args!(name = &first.event.name, place = first.place()));
+    canvas.finish(&title, &texts.language())
 }
 
-/// The lines below the code.
-pub(super) fn details(printed: &Printed<'_>) -> Vec<String> {
+/// What, when and where.
+fn event(canvas: &mut Canvas, column: &mut Column, printed: &Printed<'_>) {
+    column.y = (column.y + 16.0).max(112.0);
+    canvas.text(column, TITLE, &printed.event.name);
+    column.y += 7.0;
+    // The last day of a festival gets its own line.
+    for line in printed.starts().split_inclusive('–') {
+        canvas.text(column, HEADING, line.trim());
+    }
+    column.y += 2.0;
+    for line in doors(printed) {
+        canvas.text(column, Style { lines: 1, ..BODY }, &line);
+    }
+
+    let venue = printed.venue;
+    let address = venue.address.as_deref().unwrap_or_default();
+    let city = if address.contains(venue.city.as_str()) { "" } else { venue.city.as_str() };
+    let parts = [venue.name.as_str(), address, city].into_iter().filter(|part| !part.is_empty());
+    canvas.text(column, BODY, &Vec::from_iter(parts).join(", "));
+}
+
+/// When the doors open. When they close is shown only if the organiser has chosen that.
+pub(super) fn doors(printed: &Printed<'_>) -> Vec<String> {
+    let Printed { texts, event, venue, .. } = *printed;
+    if event.is_undated {
+        return Vec::new();
+    }
+    let zone = &venue.time_zone;
+    let line = |id: &str, at: Timestamp| {
+        let is_first_day = texts.day(at, zone) == texts.day(event.starts_at, zone);
+        let at = if is_first_day { texts.time(at, zone) } else { texts.moment(at, zone) };
+        texts.format(id, &args!(at))
+    };
+    let mut lines = vec![line("doors-open", event.doors().open)];
+    lines.extend(event.chosen_doors_close().map(|at| line("doors-close", at)));
+    lines
+}
+
+/// Section, row and seat, side by side. Returns the position below them.
+fn place(canvas: &mut Canvas, y: f32, printed: &Printed<'_>) -> f32 {
+    const GAP: f32 = 22.0;
+    let Printed { texts, ticket, .. } = *printed;
+    let section = texts.section(&ticket.section);
+    let seated = [
+        ("ticket-section", section.as_str()),
+        ("ticket-row", ticket.row.as_str()),
+        ("ticket-seat", ticket.seat_name.as_str()),
+    ];
+    let standing = [("ticket-area", section.as_str())];
+    let fields = if ticket.seat.is_some() { &seated[..] } else { &standing[..] };
+
+    // Row and seat get the room that they need, and the section at most the rest.
+    let needed = |value: &str, most: f32| (PLACE.width(value) + 1.0).max(32.0).min(most);
+    let others: f32 = fields[1..].iter().map(|(_, value)| needed(value, 66.0) + GAP).sum();
+    let mut x = MAIN.x;
+    for (at, (label, value)) in fields.iter().enumerate() {
+        let width = needed(value, if at == 0 { MAIN.width - others } else { 66.0 });
+        let mut column = Column { x, y, width };
+        canvas.text(&mut column, LABEL, &texts.get(label));
+        // A smaller text in one line keeps the baseline of its neighbours.
+        let scale = ((width - 0.5) / PLACE.width(value)).min(1.0);
+        let size = if scale > 0.5 { PLACE.size * scale } else { PLACE.size };
+        column.y += 0.85 * (PLACE.size - size);
+        canvas.text(&mut column, Style { size, ..PLACE }, value);
+        x += width + GAP;
+    }
+    y + 44.0
+}
+
+/// What a steward checks: the code, the name, the type and the price. Returns the position below.
+fn stub(canvas: &mut Canvas, printed: &Printed<'_>) -> f32 {
+    let mut column = STUB;
+    canvas.symbol(&mut column, printed.symbol);
+    if let Some(name) = printed.name {
+        canvas.text(&mut column, Style { size: 17.0, leading: 1.15, ..HEADING }, name);
+        column.y += 2.0;
+    }
+    for line in type_and_price(printed) {
+        canvas.text(&mut column, BODY, &line);
+    }
+    column.y
+}
+
+pub(super) fn type_and_price(printed: &Printed<'_>) -> Vec<String> {
     let Printed { texts, ticket, event, .. } = *printed;
-    let mut lines = Vec::new();
-    if !event.is_undated {
-        let Doors { open, close } = event.doors();
-        lines.push(texts.format("doors-open", &args!(at = printed.moment(open))));
-        lines.push(texts.format("doors-close", &args!(at = printed.moment(close))));
-    }
-    lines.extend(type_name(ticket, event).map(|name| texts.format("ticket-type", &args!(name))));
+    let kind = type_name(ticket, event).map(|name| texts.format("ticket-type", &args!(name)));
     let price = texts.money(Money { amount: ticket.price, currency: ticket.currency });
-    lines.push(
-        texts.format(if ticket.price == 0 { "ticket-free" } else { "ticket-price" }, &args!(price)),
-    );
-    lines.push(texts.format("ticket-id", &args!(id = ticket.id.to_string(), issue = ticket.epoch)));
-    lines.push(texts.format("ticket-order", &args!(id = ticket.order.to_string())));
-    lines.extend(
-        event
-            .organiser
-            .as_ref()
-            .map(|who| texts.format("organiser", &args!(name = &*who.name, email = &*who.email))),
-    );
-    lines
+    let id = if ticket.price == 0 { "ticket-free" } else { "ticket-price" };
+    kind.into_iter().chain([texts.format(id, &args!(price))]).collect()
 }
 
-/// Approximates a circle with four Bezier curves.
-fn circle(content: &mut Content, x: f32, y: f32, radius: f32) {
-    let bend = radius * 0.552_284_8;
-    content.move_to(x + radius, y);
-    content.cubic_to(x + radius, y + bend, x + bend, y + radius, x, y + radius);
-    content.cubic_to(x - bend, y + radius, x - radius, y + bend, x - radius, y);
-    content.cubic_to(x - radius, y - bend, x - bend, y - radius, x, y - radius);
-    content.cubic_to(x + bend, y - radius, x + radius, y - bend, x + radius, y);
-    content.close_path();
-}
+/// The ticket's outline, perforation and colour, around texts that reach down to `end`. Returns the
+/// position of its lower edge.
+fn frame(canvas: &mut Canvas, end: f32, accent: Color) -> f32 {
+    let bottom = end + 44.0;
+    let corners = [(LEFT, TOP), (LEFT, bottom), (RIGHT, bottom), (RIGHT, TOP), (LEFT, TOP)];
+    canvas.line(RULE, 0.6, &corners);
+    let holes = (3_u8..=u8::MAX).map(|hole| (PERFORATION, TOP + 5.0 * f32::from(hole)));
+    canvas.dots(RULE, 1.3, &Vec::from_iter(holes.take_while(|hole| hole.1 < end + 10.0)));
 
-fn arrow(content: &mut Content, from: (f32, f32), to: (f32, f32)) {
-    let dx = to.0 - from.0;
-    let dy = to.1 - from.1;
-    let length = dx.hypot(dy).max(0.01);
-    let ux = dx / length * 6.0;
-    let uy = dy / length * 6.0;
-    content.move_to(from.0, from.1).line_to(to.0, to.1).stroke();
-    content.move_to(to.0 - ux - uy * 0.6, to.1 - uy + ux * 0.6).line_to(to.0, to.1);
-    content.line_to(to.0 - ux + uy * 0.6, to.1 - uy - ux * 0.6).stroke();
-}
-
-/// The largest font size up to `size` at which a bold text is at most `room` wide.
-fn fit(text: &str, size: f32, room: f32) -> f32 {
-    let needed = BOLD.width(text) * size;
-    if needed > room { size * room / needed } else { size }
-}
-
-/// Breaks a text between words into lines of at most `room`. If it needs more than `most` lines,
-/// the last one ends with an ellipsis.
-fn wrap(font: &Font, text: &str, size: f32, room: f32, most: usize) -> Vec<String> {
-    let fits = |line: &str| font.width(line) * size <= room;
-    let mut lines: Vec<String> = vec![String::new()];
-    let mut width = 0.0;
-    for word in text.split_whitespace() {
-        let last = lines.last_mut().expect("there is always a line");
-        let space = if last.is_empty() { "" } else { " " };
-        width += font.width(space) + font.width(word);
-        if width * size <= room || last.is_empty() {
-            last.extend([space, word]);
-        } else {
-            lines.push(word.to_owned());
-            width = font.width(word);
-        }
+    // A colour that is nearly white would leave the ticket without its upper edge.
+    let is_pale = accent.contrast(Color::WHITE) < 1.15;
+    let accent = if is_pale { accent.on(Color::WHITE).line } else { accent };
+    canvas.line(accent, 6.0, &[(LEFT - 0.3, TOP + 2.5), (RIGHT + 0.3, TOP + 2.5)]);
+    // Rows of seats, as on the posters.
+    let pitch = (RIGHT - LEFT) / 102.0;
+    for (first, above, diameter) in [(2_u8, 25.0, 2.2), (3, 17.5, 3.6), (2, 9.0, 5.2)] {
+        let seat = |at: u8| (LEFT + pitch * f32::from(at), bottom - above);
+        canvas.dots(accent, diameter, &Vec::from_iter((first..=100).step_by(2).map(seat)));
     }
+    bottom
+}
 
-    let cut = lines.len() > most;
-    lines.truncate(most);
-    let count = lines.len();
-    for (number, line) in lines.iter_mut().enumerate() {
-        let more = cut && number + 1 == count;
-        if more || !fits(line) {
-            while !line.is_empty() && !fits(&format!("{line}\u{2026}")) {
-                line.pop();
-            }
-            line.push('\u{2026}');
-        }
+/// Everything below the ticket.
+fn notes(canvas: &mut Canvas, y: f32, printed: &Printed<'_>, site: &Site, accent: Color) {
+    let Printed { texts, ticket, event, .. } = *printed;
+    let full = Column { y, width: STUB.x + STUB.width - MAIN.x, ..MAIN };
+    let excerpt = around(printed.plan, ticket);
+    let mut column = if excerpt.is_some() { Column { y, ..MAIN } } else { full };
+    if !event.announcement.is_empty() {
+        heading(canvas, &mut column, texts.get("from-organiser").trim_end_matches(':'));
+        canvas.text(&mut column, Style { lines: 8, ..BODY }, &event.announcement);
+        column.y += 14.0;
     }
-    lines
+    heading(canvas, &mut column, &texts.get("ticket-terms-title"));
+    for text in texts.get("ticket-terms").lines() {
+        canvas.text(&mut column, Style { size: 9.0, ..BODY }, text);
+        column.y += 3.0;
+    }
+    let mut beside = Column { y, ..STUB };
+    if let Some(excerpt) = excerpt {
+        map(canvas, &mut beside, texts, &excerpt, accent);
+    }
+    small_print(canvas, Column { y: column.y.max(beside.y) + 12.0, ..full }, printed, site);
+}
+
+fn heading(canvas: &mut Canvas, column: &mut Column, text: &str) {
+    canvas.text(column, HEADING, text);
+    column.y += 3.0;
+}
+
+/// The surrounding seats, the ticket's own, and the direction of the stage. The page has the same
+/// orientation as the plan.
+fn map(canvas: &mut Canvas, column: &mut Column, texts: &Texts, excerpt: &Excerpt, accent: Color) {
+    heading(canvas, column, &texts.get("ticket-map"));
+    // At the edge of a hall, a part of the excerpt's square is empty.
+    let tip = excerpt.towards.map(|(right, down)| (0.5 + 0.3 * right, 0.5 + 0.3 * down));
+    let points = || excerpt.seats.iter().chain(&tip).chain([&excerpt.place]);
+    let left = points().map(|point| point.0).fold(1.0, f32::min) - 0.03;
+    let top = points().map(|point| point.1).fold(1.0, f32::min) - 0.04;
+    let bottom = points().map(|point| point.1).fold(0.0, f32::max) + 0.08;
+    let Column { x, y, width: side } = *column;
+    let on_page = |(right, down): (f32, f32)| (x + (right - left) * side, y + (down - top) * side);
+    let seats = Vec::from_iter(excerpt.seats.iter().copied().map(on_page));
+    canvas.dots(Color([200; 3]), 2.0 * excerpt.radius * side, &seats);
+    column.y += (bottom - top) * side;
+
+    let own = on_page(excerpt.place);
+    if let Some(((right, down), tip)) = excerpt.towards.zip(tip.map(on_page)) {
+        let barb =
+            |turn: f32| (tip.0 - 5.0 * right - turn * down, tip.1 - 5.0 * down + turn * right);
+        canvas.line(Color::BLACK, 1.1, &[own, tip]);
+        canvas.line(Color::BLACK, 1.1, &[barb(3.5), tip, barb(-3.5)]);
+        canvas.text(column, SMALL, &texts.get("ticket-map-arrow"));
+    }
+    let mark = accent.on(Color::WHITE).line;
+    for (color, diameter) in [(Color::BLACK, 12.0), (Color::WHITE, 9.8), (mark, 7.0)] {
+        canvas.dots(color, diameter, &[own]);
+    }
+}
+
+/// The ids, the organiser and the seller.
+fn small_print(canvas: &mut Canvas, mut column: Column, printed: &Printed<'_>, site: &Site) {
+    const SEPARATOR: &str = " \u{b7} ";
+    let Printed { texts, ticket, event, .. } = *printed;
+    canvas.line(RULE, 0.4, &[(column.x, column.y), (column.x + column.width, column.y)]);
+    column.y += 8.0;
+    let ids = [
+        site.name.clone(),
+        texts.format("ticket-id", &args!(id = ticket.id.to_string(), issue = ticket.epoch)),
+        texts.format("ticket-order", &args!(id = ticket.order.to_string())),
+    ];
+    canvas.text(&mut column, Style { lines: 2, ..SMALL }, &ids.join(SEPARATOR));
+    let organiser = event
+        .organiser
+        .iter()
+        .map(|who| texts.format("organiser", &args!(name = &*who.name, email = &*who.email)));
+    let parties = Vec::from_iter(organiser.chain(texts.seller_lines(site)));
+    canvas.text(&mut column, Style { lines: 5, ..SMALL }, &parties.join(SEPARATOR));
+    if canvas.has_replacements() {
+        canvas.text(&mut column, SMALL, &texts.get("ticket-replacement"));
+    }
 }

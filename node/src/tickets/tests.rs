@@ -93,6 +93,7 @@ fn event() -> Event {
         is_undated: false,
         past_zones: Vec::new(),
         planned_local: None,
+        questions: None,
     }
 }
 
@@ -260,6 +261,7 @@ fn an_independent_reader_reads_the_drawing() {
     let plan = plan();
     let code = keyring(1, 1).sign(&pass());
     let printed = Printed {
+        name: None,
         texts: &english(),
         ticket: &ticket,
         event: &event,
@@ -303,6 +305,19 @@ fn the_fonts_have_latin_greek_and_cyrillic_and_replace_other_letters() {
 }
 
 #[test]
+fn a_text_keeps_the_typeface_of_the_shop_unless_that_lacks_a_letter() {
+    assert_eq!(font::TEXT.for_text("Dvo\u{159}\u{e1}k\n5 \u{20ac}").name, font::TEXT.name);
+    assert_eq!(font::TEXT.for_text("Sonata in E\u{266d}").name, font::PLAIN.name);
+}
+
+#[test]
+fn only_a_seat_has_a_map() {
+    let standing = TicketRecord { seat: None, area: Some(AreaIndex(0)), ..ticket() };
+    assert!(super::map::around(&plan(), &ticket()).is_some());
+    assert!(super::map::around(&plan(), &standing).is_none());
+}
+
+#[test]
 fn any_name_and_any_place_give_a_small_page() {
     let venue = &venue();
     let plan = &plan();
@@ -315,6 +330,7 @@ fn any_name_and_any_place_give_a_small_page() {
     ] {
         let page = pdf::draw(
             &[Printed {
+                name: None,
                 texts: &english(),
                 ticket,
                 event: &Event { name, ..event() },
@@ -323,10 +339,11 @@ fn any_name_and_any_place_give_a_small_page() {
                 symbol,
             }],
             &boxoffice_cluster_config::site::Site::default(),
+            &crate::brand::Brand::default(),
         )
         .unwrap();
         assert!(
-            page.starts_with(b"%PDF-1.7") && page.ends_with(b"%%EOF") && page.len() < 24_000,
+            page.starts_with(b"%PDF-1.7") && page.ends_with(b"%%EOF") && page.len() < 40_000,
             "{}",
             page.len()
         );
@@ -340,6 +357,7 @@ fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
     let plan = plan();
     let page = |texts: &Texts, event: &Event| {
         let printed = Printed {
+            name: None,
             texts,
             ticket: &ticket,
             event,
@@ -347,12 +365,19 @@ fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
             plan: &plan,
             symbol: &Symbol::of("code").unwrap(),
         };
-        printed.starts() + &pdf::details(&printed).join("\n")
+        [vec![printed.starts()], pdf::type_and_price(&printed), pdf::doors(&printed)]
+            .concat()
+            .join("\n")
     };
     let dated = page(&english(), &event);
-    for words in ["Ticket type: Child", "Price: 11.90 EUR\n", "Doors open", "July 2027"] {
+    for words in ["Ticket type: Child", "Price: 11.90 EUR\n", "Doors open: 20:30", "July 2027"] {
         assert!(dated.contains(words), "{words} is missing");
     }
+
+    assert!(!dated.contains("Doors close"), "{dated}");
+    let mut closing = event.clone();
+    closing.terms.entry.doors_after = Some(boxoffice_ledger::time::Millis::from_mins(180));
+    assert!(page(&english(), &closing).contains("Doors close: Friday, 2 July 2027, 00:30"));
 
     let german = page(&Texts::of("de").unwrap(), &event);
     assert!(

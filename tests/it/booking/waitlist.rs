@@ -40,11 +40,11 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let refund = json!({"reason": "The buyer is ill."});
     let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &refund).await.expect(201);
     let message = cluster()
-        .email_with(&email, "Seats for Turandot are held for you")
+        .email_with(&email, "Tickets for Turandot are held for you")
         .await
         .expect("an e-mail about the offer");
     for words in
-        ["One seat is held for you", "Test Hall, Testville", "Total: 25.50 EUR", "/tickets"]
+        ["One ticket is held for you", "Test Hall, Testville", "Total: 25.50 EUR", "/tickets"]
     {
         assert!(message.contains(words), "{words:?} is missing in {message}");
     }
@@ -130,7 +130,7 @@ async fn an_offer_ends_with_the_sale_and_its_revocation_is_mailed() {
 
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
     let message = cluster()
-        .email_with(&email, "Seats for Otello are no longer held")
+        .email_with(&email, "Tickets for Otello are no longer held")
         .await
         .expect("an e-mail");
     assert!(message.contains("The event is cancelled."), "{message}");

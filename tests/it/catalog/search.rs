@@ -98,6 +98,49 @@ async fn days_are_in_the_time_zone_of_the_event() {
 }
 
 #[tokio::test]
+async fn a_festival_is_listed_on_each_of_its_days_and_until_it_ends() {
+    let staff = coordinator();
+    let put = async |start: &str, end: &str| {
+        let more = json!({"series": "marram", "starts_at": dated(start), "ends_at": dated(end)});
+        shop::put_on_sale(&staff, &Terms { name: "Marram".into(), more, ..Terms::free(2) }).await
+    };
+    let festival = put("YYYY-07-30T12:00:00Z", "YYYY-08-03T01:00:00Z").await;
+    let concert = put("YYYY-07-30T19:00:00Z", "YYYY-07-31T01:00:00Z").await;
+    let client = Client::at(&cluster().url(2));
+    let found = async |path: &str| {
+        let page = client.get(dated(path)).await.expect(200);
+        page["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>()
+    };
+    let paths = ["/event?series=marram", "/event/search?q=marram&series=marram"];
+    for path in paths {
+        shop::eventually("both", TIMEOUT, async || (found(path).await.len() == 2).then_some(()))
+            .await;
+        for range in ["YYYY-07-31&to=YYYY-08-01", "YYYY-08-02", "YYYY-08-01T12:00:00Z"] {
+            assert_eq!(found(&format!("{path}&from={range}")).await, [festival.as_str()]);
+        }
+        assert!(found(&format!("{path}&from=YYYY-08-03")).await.is_empty(), "{path}");
+    }
+    assert_eq!(found("/event/search?q=marram+31.7.").await, [festival.as_str()]);
+
+    let latest = "/event?series=marram&sort=start_desc&limit=1";
+    let first = client.get(latest).await.expect(200);
+    assert_eq!(first["data"][0]["id"], concert.as_str());
+    assert!(first["data"][0]["last_day"].is_null());
+    let cursor = first["next_cursor"].as_str().expect("a cursor");
+    let second = client.get(&format!("{latest}&cursor={cursor}")).await.expect(200);
+    assert_eq!(second["data"][0]["last_day"], dated("YYYY-08-02"));
+
+    shop::start_soon(&staff, &festival).await;
+    shop::start_soon(&staff, &concert).await;
+    for path in paths {
+        shop::eventually("only the festival to stay", TIMEOUT, async || {
+            (found(path).await == [festival.as_str()]).then_some(())
+        })
+        .await;
+    }
+}
+
+#[tokio::test]
 async fn searches_distinguish_events_on_sale() {
     let staff = coordinator();
     let put = async |name: &str, more: serde_json::Value| {

@@ -171,12 +171,22 @@ impl Script<'_, '_> {
     pub async fn bookings(&mut self, venue: &str) {
         let staff = self.coordinator.clone();
         let buyer = self.buyer.clone();
-        let more = json!({"refunds": {"who": "buyer", "keep_bps": 1000}});
+        let more = json!({
+            "refunds": {"who": "buyer", "keep_bps": 1000},
+            "questions": [
+                {"label": "Name", "kind": "name"},
+                {"label": "Meal", "kind": "choice", "choices": ["Fish", "Vegan"]},
+                {"label": "Parking", "kind": "checkbox"},
+            ],
+        });
+        let answers = json!({"order": {"Parking": true}, "tickets": [{"Name": "Ada"}, {}]});
         let event = id(&self.event(venue, Terms { more, ..Terms::free(SEATS).priced(4500) }).await);
         let best = json!({"best": {"quantity": 2}});
         let hold = id(&self.call(&buyer, "createHold", &[("id", &event)], best.clone()).await);
         let path = [("id", event.as_str()), ("hold", hold.as_str())];
         self.call(&buyer, "getHold", &path, Value::Null).await;
+        self.call(&buyer, "setHoldAnswers", &path, answers.clone()).await;
+        self.call(&buyer, "getHoldAnswers", &path, Value::Null).await;
         self.call(&buyer, "extendHold", &path, Value::Null).await;
         self.call(&buyer, "releaseHold", &path, Value::Null).await;
         let mut orders = Vec::new();
@@ -190,6 +200,8 @@ impl Script<'_, '_> {
         let order = [("id", orders[0]["id"].as_str().expect("an id"))];
         self.call(&buyer, "getOrder", &order, Value::Null).await;
         self.call(&staff, "getOrder", &order, Value::Null).await;
+        self.call(&buyer, "setOrderAnswers", &order, answers).await;
+        self.call(&staff, "getOrderAnswers", &order, Value::Null).await;
         self.call(&buyer, "listOrders", &[("limit", "1")], Value::Null).await;
         let change = json!({"tickets": [orders[0]["tickets"][0]], "seats": [SEATS - 1]});
         self.call(&staff, "changeSeats", &order, change).await;

@@ -21,6 +21,7 @@ impl Script<'_, '_> {
             "plan": layout["id"],
             "venue": {"name": "Cellar", "city": "Bern", "time_zone": "Europe/Zurich"},
             "draft": true,
+            "series": "club",
             "tax_ppm": 190_000,
             "ticket_types": [{"name": "Child", "percent_bps": 5000, "gate_note": "Under 14"}],
         });
@@ -88,5 +89,14 @@ impl Script<'_, '_> {
             self.call(&staff, read, &path, Value::Null).await;
         }
         self.call(&steward, "undoScan", &path, json!({"ticket": ticket, "gate": "North"})).await;
+
+        let gate = [("key", "club"), ("name", "South")];
+        let known = self.call(&steward, "getGate", &path, Value::Null).await;
+        let body = json!({"name": "South", "sections": [known["sections"][0]["name"]]});
+        self.call(&staff, "setSeriesGate", &gate[..1], body).await;
+        self.call(&staff, "createSeriesGateToken", &gate, Value::Null).await;
+        self.call(&staff, "getSeriesGate", &gate[..1], Value::Null).await;
+        self.call(&staff, "getScanReport", &path, Value::Null).await;
+        self.call(&staff, "closeSeriesGate", &gate, Value::Null).await;
     }
 }

@@ -130,7 +130,9 @@ impl Generator<'_> {
             }
             (_, "expand") => &["venue", "performers", "event", "venue,performers,event"],
             (_, "Idempotency-Key") => &["one key", "~"],
+            (_, "color") => &["#c8102e", "#FFFFFF"],
             (_, "currency") => &["EUR", "USD", "XXX"],
+            (_, "key") => &["club", "other"],
             (_, "country") => &["DE", ""],
             (_, "seats") => &["A-1-1", "A-1-2", "Z-9-9"],
             _ => {

@@ -3,6 +3,7 @@
 
 use std::io::Cursor;
 
+use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::Client;
 use boxoffice_tests::shop::{self, Terms, id};
 use serde_json::{Value, json};
@@ -19,6 +20,11 @@ impl Script<'_, '_> {
             self.call(&visitor, "getMedia", &[("hash", &image), ("width", width)], Value::Null)
                 .await;
         }
+
+        let admin = self.cluster.client(1, Role::Admin);
+        self.call(&admin, "changeBrand", &[], json!({"color": "#c8102e", "logo": image})).await;
+        self.call(&visitor, "getBrand", &[], Value::Null).await;
+        self.call(&admin, "changeBrand", &[], json!({"color": null, "logo": null})).await;
 
         let terms = Terms { more: json!({"images": [image]}), ..Terms::free(40) };
         let event =

@@ -368,8 +368,9 @@ impl<'r> Probes<'_, 'r> {
         response: &ActualResponse,
     ) {
         // Some refunds are for staff only: those with certain fields, and those of other people's
-        // orders.
-        let may_need_staff = ["refundOrder", "refundTicket"].contains(&operation.id.as_str())
+        // orders. So are payments in person.
+        let may_need_staff = ["refundOrder", "refundTicket", "payHold"]
+            .contains(&operation.id.as_str())
             && role < Some(Role::Coordinator)
             && response.json()["detail"].to_string().contains("this requires the role");
         let is_refused =

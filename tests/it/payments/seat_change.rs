@@ -48,7 +48,7 @@ async fn a_guest_keeps_the_discount_and_gets_a_new_code() {
     assert_eq!(shop::seat_states(&staff, &event, 9).await[..3], [0, 2, 1]);
     let gate = staff.get(&format!("/event/{event}/gate")).await.expect(200);
     assert_eq!(gate["revoked"], json!([[order["tickets"][0], 2]]));
-    let mail = cluster.email_with(&email, "Your new seats").await.expect("the holder is told");
+    let mail = cluster.email_with(&email, "Your new places").await.expect("the holder is told");
     assert!(mail.contains("seat 2") && mail.contains("application/pdf"), "{mail}");
 }
 

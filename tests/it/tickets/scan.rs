@@ -51,7 +51,7 @@ async fn bought(buyer: &Client, event: &str, seat: u32) -> String {
     shop::buy(buyer, event, seat).await["tickets"][0].as_str().expect("a ticket").to_owned()
 }
 
-async fn code(owner: &Client, ticket: &str) -> String {
+pub(super) async fn code(owner: &Client, ticket: &str) -> String {
     let shown = owner.get(&format!("/user/ticket/{ticket}")).await.expect(200);
     shown["code"].as_str().unwrap_or_else(|| panic!("no code: {shown}")).to_owned()
 }
@@ -60,7 +60,7 @@ async fn scan(gate: &Client, event: &str, name: &str, nonce: &str, code: &str) -
     scan_body(gate, &json!({"code": code, "gate": name, "nonce": nonce, "event": event})).await
 }
 
-async fn scan_body(gate: &Client, body: &Value) -> Reply {
+pub(super) async fn scan_body(gate: &Client, body: &Value) -> Reply {
     gate.send(gate.request("POST", "/scan").json(body)).await.expect("a response")
 }
 
@@ -71,7 +71,7 @@ async fn register(staff: &Client, event: &str, name: &str, user: &str) {
 }
 
 #[track_caller]
-fn refused(reply: Reply, reason: &str) -> Value {
+pub(super) fn refused(reply: Reply, reason: &str) -> Value {
     let problem = reply.problem(409, "ticket_refused");
     assert_eq!(problem["reason"], reason, "{problem}");
     problem

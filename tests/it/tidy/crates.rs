@@ -12,7 +12,7 @@ const EDGES: &[(&str, &[&str])] = &[
     ("tls", &[]),
     ("macros", &[]),
     ("raft", &["macros", "cluster-config", "tls"]),
-    ("search", &["ledger"]),
+    ("search", &["import"]),
     ("import", &["ledger"]),
     ("api", &["macros", "ledger", "cluster-config", "tls", "import"]),
     ("node", &["macros", "ledger", "cluster-config", "tls", "raft", "search", "api"]),

@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use super::source::{files, none, production_code};
 
 const API: &str = "
+    color
     wire beacon backend bugs outcomes config cache layout http metrics limits auth changes pages \
         live state endpoint
-    pages::assets pages::page_response route pages::shop client openapi server fuzz
+    pages::brand pages::assets pages::page_response route pages::shop client openapi server fuzz
 ";
 
 const LEDGER: &str = "
@@ -19,8 +20,8 @@ const LEDGER: &str = "
 ";
 
 const NODE: &str = "
-    process problems standby new_id download api_config texts accounts booking payments tickets \
-        mail alerts media archive queue changes
+    process problems standby new_id download api_config texts accounts booking payments brand \
+        tickets mail alerts media archive queue changes
     catalog feed replica cluster backup service start
 ";
 

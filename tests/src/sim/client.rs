@@ -63,6 +63,7 @@ pub fn context(rng: &Rng, freshness: Freshness) -> Context {
         from: None,
         request: RequestTag::NONE,
         grant: None,
+        language: None,
     }
 }
 

@@ -1,11 +1,13 @@
 // The console, in which organisers run their events: its header, and the page that the
 // rest of the path names.
 
+import { QUESTION_ASSETS } from "../shared/questions/form.js";
 import { loginUrl } from "../shared/router.js";
 import { session, site, useUser } from "../shared/shop.js";
 import { chooseLanguage, language, LANGUAGES, t } from "../shared/texts.js";
 import { Lazy } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
+import { Brand } from "./brand.js";
 import { Cluster } from "./cluster.js";
 import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
@@ -19,6 +21,7 @@ import { Venues } from "./venues.js";
 import { WarningsBanner } from "./warnings.js";
 
 export const assets = [
+  ...QUESTION_ASSETS,
   ...["shared/sale/buy.css", "console/console.css", "vendor/uplot.css"],
   ...[
     "buy.ftl",
@@ -37,6 +40,7 @@ const PAGES = /** @type {const} */ ({
   takings: "coordinator",
   venues: "coordinator",
   team: "coordinator",
+  brand: "admin",
   cluster: "operator",
 });
 
@@ -56,6 +60,7 @@ export default function Console({ params }) {
     if (page === "cluster") return html`<${Cluster} isOperator=${allowed.includes("cluster")} />`;
     if (!session.isStaff) return html`<${StaffOnly} />`;
     if (needsFactor) return html`<${FactorFirst} />`;
+    if (current === "brand") return html`<${Brand} />`;
     if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
     if (!session.hasRole("coordinator")) return html`<${Events} />`;
     return html`

@@ -34,26 +34,35 @@ export const Duplicate = (props) => html`
 /**
  * Returns an error for each failed date.
  * @param {Props} props
- * @param {{dates: string[], publish: boolean, isSeries: boolean}} form
+ * @param {{
+ *   dates: string[],
+ *   names: string[],
+ *   hasNames: boolean,
+ *   publish: boolean,
+ *   isSeries: boolean,
+ * }} form a date without a name gets that of the original
  */
-async function addDates({ id, draft }, { dates, publish, isSeries }) {
+async function addDates({ id, draft }, { dates, names, hasNames, publish, isSeries }) {
   const event = await read(`/event/${id}`);
   const series = isSeries ? (event.series ?? id) : null;
   if (series && !event.series)
     await (draft?.send({ series }) ??
       write("PATCH", `/event/${id}`, { series }, { version: event.version }));
-  const isCopy = (/** @type {FullEvent} */ one) =>
-    (series ? one.series === series : one.name === event.name) && one.venue.id === event.venue;
-  const copies = (await readAll("/user/event?when=upcoming")).filter(isCopy);
+  const atVenue = (await readAll("/user/event?when=upcoming")).filter(
+    ({ venue }) => venue.id === event.venue,
+  );
   const errors = /** @type {Record<string, string>} */ ({});
   for (const [at, start] of dates.entries()) {
-    const known = copies.find((date) => startOf(date) === start);
+    const name = (hasNames && names[at]?.trim()) || event.name;
+    const known = atVenue.find(
+      (date) => startOf(date) === start && (series ? date.series === series : date.name === name),
+    );
     try {
       if (!known)
         await schedule(
           "POST",
           "/event",
-          { copy_of: id, series, starts_local: start, draft: !publish },
+          { copy_of: id, name, series, starts_local: start, draft: !publish },
           QUIET,
         );
       else if (publish && known.state === "draft" && known.id !== id)
@@ -69,6 +78,8 @@ async function addDates({ id, draft }, { dates, publish, isSeries }) {
 function Dates({ id, draft, publish }) {
   const { form, set, field, refuse, root, unplaced } = useBinding(() => ({
     dates: [""],
+    names: [""],
+    hasNames: false,
     publish: false,
     isSeries: true,
   }));
@@ -92,8 +103,13 @@ function Dates({ id, draft, publish }) {
   };
   const typed = dates.filter(Boolean);
   const all = [...existing, ...typed].filter(Boolean).sort();
-  const link = (/** @type {string} */ text, /** @type {string[]} */ next) => html`
-    <button type="button" class="link" onClick=${() => isBusy || set("dates", next)}>
+  const names = dates.map((_, at) => form.names[at] ?? "");
+  const add = (/** @type {string[]} */ more) =>
+    set("", { ...form, dates: [...typed, ...more], names: names.filter((_, at) => dates[at]) });
+  const remove = (/** @type {number} */ at) =>
+    set("", { ...form, dates: dates.toSpliced(at, 1), names: names.toSpliced(at, 1) });
+  const link = (/** @type {string} */ text, /** @type {() => void} */ change) => html`
+    <button type="button" class="link" onClick=${() => isBusy || change()}>
       ${t(text)}
     </button>
   `;
@@ -109,7 +125,13 @@ function Dates({ id, draft, publish }) {
           unit,
           hint: start && existing.includes(start) && t("c-date-exists"),
         })}
-        ${dates.length > 1 && link("c-remove-date", dates.toSpliced(at, 1))}
+        ${dates.length > 1 && link("c-remove-date", () => remove(at))}
+        ${form.hasNames &&
+          field(`names/${at}`, "field-name", {
+            unit: at + 1,
+            placeholder: event?.name,
+            wide: true,
+          })}
       </div>
     `;
   };
@@ -122,12 +144,13 @@ function Dates({ id, draft, publish }) {
       <p>${t("c-duplicate-text")}</p>
       ${dates.map(line)}
       <p class="actions">
-        ${link("c-add-date", [...typed, shifted(typed.at(-1) ?? all.at(-1) ?? "", DAY)])}
+        ${link("c-add-date", () => add([shifted(typed.at(-1) ?? all.at(-1) ?? "", DAY)]))}
         ${event &&
           series.isFresh &&
           all.length > 0 &&
-          link("c-add-week", [...typed, ...nextWeek(all)])}
+          link("c-add-week", () => add(nextWeek(all)))}
       </p>
+      ${field("hasNames", "c-name-dates", { type: "checkbox", hint: t("c-name-dates-text") })}
       ${field("isSeries", "c-as-series", { type: "checkbox", hint: t("c-as-series-text") })}
       ${field("publish", "c-publish-copies", {
         type: "checkbox",

@@ -15,14 +15,13 @@ import {
   bodyOf,
   fieldFor,
   formOf,
-  levelsOf,
   PALETTES,
   storedPlan,
   usedLevels,
   withPricesMoved,
   withTiersMoved,
 } from "./editor/form.js";
-import { lookOf, PlanFields, takeVenuePlan } from "./editor/plan.js";
+import { lookOfForm, PlanFields, takeVenuePlan } from "./editor/plan.js";
 import { withoutDemand } from "./editor/policy.js";
 import { DemandWarning, PolicyChart, PolicyFields, TierList } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
@@ -328,7 +327,7 @@ export function VenueFields({ binding, venues, mustExist = false }) {
 /** @param {{binding: Binding}} props */
 function PriceFields({ binding: { form, field, set } }) {
   const levels = usedLevels(form.plan);
-  const { colors } = lookOf(levelsOf(form.plan).map((_, at) => -at));
+  const { colors } = lookOfForm(form);
   const input = { inputmode: "decimal", required: true, unit: form.currency };
   const named = (/** @type {(typeof levels)[0]} */ { name, at, places }) => ({
     ...input,

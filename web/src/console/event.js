@@ -1,7 +1,7 @@
 // One event: its heading and its tabs. A draft is shown in the editor instead.
 
 import { ApiError } from "../shared/api.js";
-import { shortDate, venueText } from "../shared/format.js";
+import { startText, venueText } from "../shared/format.js";
 import { Poster } from "../shared/poster.js";
 import { session, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
@@ -98,7 +98,9 @@ export function OneEvent({ id, tab = "", item }) {
 
 /** @param {{event: FullEvent, names: string[], current: string}} props */
 function EventHead({ event, names, current }) {
-  useTitle(`${t(`c-tab-${current}`)}: ${event.name}`);
+  const label = (/** @type {string} */ name) =>
+    t(name === "seats" && event.sale?.seats === 0 ? "c-places" : `c-tab-${name}`);
+  useTitle(`${label(current)}: ${event.name}`);
   const tabs = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(
     () =>
@@ -109,10 +111,10 @@ function EventHead({ event, names, current }) {
   );
   const link = (/** @type {string} */ name) => html`
     <a href="/console/e/${event.id}/${name}" aria-current=${name === current ? "page" : undefined}>
-      ${t(`c-tab-${name}`)}
+      ${label(name)}
     </a>
   `;
-  const date = event.date_unknown ? t("c-no-date") : shortDate(event.starts_at, event.time_zone);
+  const date = event.date_unknown ? t("c-no-date") : startText(event);
   return html`
     <div class="head of-event">
       <${Poster} event=${event} width=${320} />

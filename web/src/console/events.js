@@ -1,7 +1,7 @@
 // The events, what needs a person, and the import of a list of events.
 
 import { ApiError } from "../shared/api.js";
-import { count, money, shortDate, startText, venueText } from "../shared/format.js";
+import { count, money, startText, venueText } from "../shared/format.js";
 import { colorsOf } from "../shared/poster.js";
 import { session } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
@@ -140,7 +140,7 @@ function cellsOf(event, more) {
       </i>
     `;
   return [
-    [event.date_unknown ? t("c-no-date") : shortDate(event.starts_at, event.time_zone), more],
+    [event.date_unknown ? t("c-no-date") : startText(event), more],
     html`
       <a class="row-link" href="/console/e/${event.id}">
         <i class="swatch" style=${colorsOf(event)} />

@@ -2,6 +2,7 @@
 
 import { ApiError } from "../shared/api.js";
 import { isOver, money, saleState } from "../shared/format.js";
+import { Input } from "../shared/input.js";
 import { api, useTitle } from "../shared/shop.js";
 import { hasText, t } from "../shared/texts.js";
 import { announce, Dialog, Failure, messageOf, useAction } from "../shared/ui.js";
@@ -11,16 +12,10 @@ import { timeZones } from "./standards.js";
 
 /** @import { Schema } from "../types.js" */
 /** @import { ComponentChildren } from "../vendor/preact.js" */
-/**
- * @typedef {{
- *   name: string,
- *   label: string,
- *   hint?: string,
- *   options?: string[][],
- *   wide?: boolean,
- * } & Record<string, unknown>} FieldSpec
- */
+/** @typedef {import("../shared/input.js").FieldSpec} FieldSpec */
 /** @typedef {Record<string, string>} Values */
+
+export { Input };
 
 /**
  * An amount with all its decimals.
@@ -135,49 +130,6 @@ export function stateOf(event) {
 export const State = ({ event }) => html`
   <span class="state is-${stateOf(event)}">${t(`c-state-${stateOf(event)}`)}</span>
 `;
-
-/**
- * A labelled input, text area, select or checkbox, with its error. Other
- * properties go to the control.
- * @param {FieldSpec} props
- */
-export function Input({ label, hint, error, options, wide, unit, ...input }) {
-  const id = useId();
-  const described =
-    [error && `${id}-error`, hint && `${id}-hint`].filter(Boolean).join(" ") || undefined;
-  const own = {
-    id,
-    "aria-invalid": error ? "true" : undefined,
-    "aria-describedby": described,
-    autocomplete: "off",
-    ...input,
-  };
-  const notes = html`
-    ${error && html`<p class="hint signal" id="${id}-error">${error}</p>`}
-    ${hint && html`<p class="hint" id="${id}-hint">${hint}</p>`}
-  `;
-  if (input.type === "checkbox") {
-    return html`
-      <div class="check is-wide">
-        <input ...${own} />
-        <div><label for=${id}>${label}</label>${notes}</div>
-      </div>
-    `;
-  }
-  const option = (/** @type {string[]} */ [value, text]) => html`
-    <option value=${value} selected=${value === (input.value ?? input.defaultValue)}>
-      ${text ?? value}
-    </option>
-  `;
-  let control = input.rows ? html`<textarea ...${own} />` : html`<input ...${own} />`;
-  if (options) control = html`<select ...${own}>${options.map(option)}</select>`;
-  return html`
-    <div class=${wide ? "field is-wide" : "field"}>
-      <label for=${id}>${label}${unit && html` <span class="soft">${unit}</span>`}</label>
-      ${control}${notes}
-    </div>
-  `;
-}
 
 /**
  * One of a few choices, side by side.
@@ -421,3 +373,22 @@ export const zoneOptions = (current) =>
   [...new Set([current, ...timeZones()])].sort().map((zone) => [zone]);
 
 export const ownZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/**
+ * A read-only field with a button that copies it.
+ * @param {{field: object, value: string, submit: string, done: string}} props
+ */
+export function Copy({ field, value, submit, done }) {
+  const copy = async () => {
+    try {
+      await navigator.clipboard.writeText(value);
+    } catch {
+      throw new Error(t("c-link-not-copied"));
+    }
+    return done;
+  };
+  const onFocus = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) =>
+    currentTarget.select();
+  const fields = [{ ...field, value, onFocus, readonly: true, wide: true }];
+  return html`<${Fields} look="button" submit=${submit} fields=${fields} send=${copy} />`;
+}

@@ -1,6 +1,6 @@
 // The answer to a scan, on the whole screen.
 
-import { isoDay, shortDate, timeOf } from "../shared/format.js";
+import { areaText, isoDay, shortDate, timeOf } from "../shared/format.js";
 import { hasText, t } from "../shared/texts.js";
 import { html } from "../vendor/preact.js";
 
@@ -12,6 +12,7 @@ const TICK = "M10 54 38 82 90 20";
 const CROSS = "M18 18 82 82M82 18 18 82";
 /** A second scan within this many milliseconds may be a slip of the steward. */
 const JUST_NOW = 10_000;
+const GATES_NAMED_MAX = 4;
 
 /**
  * A name without the word that the texts put before it, so that none says "gate Gate 2".
@@ -24,7 +25,7 @@ export const gateName = (name) => name.replace(/^(gate|eingang)\s+/i, "");
  * @param {Line["place"]} place
  */
 export const seatText = (place) =>
-  place?.seat ? t("gate-seat", place) : place?.section || t("gate-valid");
+  place?.seat ? t("gate-seat", place) : areaText(place?.section) || t("gate-valid");
 
 /**
  * `Row 7, seat 12, Stalls`.
@@ -38,8 +39,8 @@ export const placeText = (place) =>
  * @param {Scanner} scanner
  * @param {string | number} at
  */
-export function whenText({ terms, api }, at) {
-  const zone = terms?.time_zone;
+export function whenText({ date, api }, at) {
+  const zone = date.terms?.time_zone;
   return isoDay(at, zone) === isoDay(api.now(), zone) ? timeOf(at, zone) : shortDate(at, zone);
 }
 
@@ -48,9 +49,10 @@ export function whenText({ terms, api }, at) {
  * @param {Scanner} scanner
  */
 export function doorsText(scanner) {
-  if (scanner.terms?.isCancelled) return t("gate-cancelled");
-  const opens = scanner.terms?.entry.doors_open_at;
-  if (scanner.terms && !opens) return t("gate-doors-undated");
+  if (scanner.schedule?.dates.length === 0) return t("gate-do-no_date");
+  if (scanner.date.terms?.isCancelled) return t("gate-cancelled");
+  const opens = scanner.date.terms?.entry.doors_open_at;
+  if (scanner.date.terms && !opens) return t("gate-doors-undated");
   if (opens && Date.parse(opens) > scanner.api.now())
     return t("gate-doors-open", { time: whenText(scanner, opens) });
   return scanner.hasClosed() ? t("gate-doors-closed") : null;
@@ -62,8 +64,17 @@ export function doorsText(scanner) {
  * @param {Refusal} refusal
  * @returns {string[]}
  */
-export function refusalTexts(scanner, { reason, used }) {
-  const times = scanner.terms?.entry.times;
+export function refusalTexts(scanner, { reason, used, gates = [], date }) {
+  if (gates.length > 0) {
+    const [gate, ...others] = gates.slice(0, GATES_NAMED_MAX).map(gateName);
+    const also = others.length > 0 ? t("gate-also", { gates: others.join(", ") }) : "";
+    return [t("gate-go-to", { gate }), `${t("gate-stays-valid")} ${also}`];
+  }
+  if (date) {
+    const zone = date.time_zone ?? scanner.date.terms?.time_zone;
+    return [t("gate-for-date", { date: shortDate(date.starts_at, zone) }), date.name ?? ""];
+  }
+  const times = scanner.date.terms?.entry.times;
   const last = used && { time: whenText(scanner, used.at), gate: gateName(used.gate) };
   if (reason === "already_used" && last) {
     const isJustNow = used.gate === scanner.access?.gate && scanner.api.now() - used.at < JUST_NOW;
@@ -78,30 +89,33 @@ export function refusalTexts(scanner, { reason, used }) {
   return [t(`gate-no-${known}`), last ? t("gate-last-scan", last) : t(`gate-do-${known}`)];
 }
 
+/** @param {Answer} answer */
+function wordOf(answer) {
+  if ("line" in answer) return t(answer.line.kind === "in" ? "gate-admitted" : "gate-left");
+  if (answer.gates?.length) return t("gate-no-wrong_gate");
+  return t(answer.date ? "gate-wrong-date" : "gate-refused");
+}
+
 /**
  * @param {{scanner: Scanner, answer: Answer, close: () => void, undo: (line: Line) => void}} props
  */
 export function Verdict({ scanner, answer, close, undo }) {
-  const { ticket = "", place, type, note } = answer;
+  const { name, place, type, note } = answer;
   const line = "line" in answer ? answer.line : null;
-  const [title, advice] =
-    "reason" in answer
-      ? refusalTexts(scanner, answer)
-      : [seatText(place), place?.seat && place.section];
-  const facts = [
-    scanner.tickets.get(ticket)?.name,
-    !line && place && placeText(place),
-    !line && type,
-  ];
+  const refusal = "reason" in answer ? answer : null;
+  const [title, advice] = refusal
+    ? refusalTexts(scanner, refusal)
+    : [seatText(place), place?.seat && place.section];
+  const facts = refusal ? [name, place ? placeText(place) : refusal.section, type] : [];
+  const look = refusal?.reason === "wrong_gate" ? "is-elsewhere" : line ? "is-yes" : "is-no";
   return html`
-    <section class="gate-answer ${line ? "is-yes" : "is-no"}">
+    <section class="gate-answer ${look}">
       <div role="alert">
         <svg viewBox="0 0 100 100" aria-hidden="true"><path d=${line ? TICK : CROSS} /></svg>
-        <p class="gate-word">
-          ${t(!line ? "gate-refused" : line.kind === "in" ? "gate-admitted" : "gate-left")}
-        </p>
+        <p class="gate-word">${wordOf(answer)}</p>
         <h2>${title}${line && type && html`<br />${type}`}</h2>
         ${advice && html`<p class="gate-advice">${advice}</p>`}
+        ${line && name && html`<p class="gate-holder">${name}</p>`}
         ${line?.kind === "in" && note && html`<p class="gate-note">${note}</p>`}
         <p>${facts.filter(Boolean).join(" · ")}</p>
         ${answer.isOffline && html`

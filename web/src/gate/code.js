@@ -6,6 +6,7 @@
  *   event: string,
  *   ticket: string,
  *   epoch: number,
+ *   place: number,
  *   key: string,
  *   signed: Uint8Array,
  *   signature: Uint8Array,
@@ -48,6 +49,7 @@ export function readCode(code) {
     event: `evt_${id(5)}`,
     ticket: `tkt_${id(21)}`,
     epoch: view.getUint32(37),
+    place: view.getUint32(41),
     signed: Uint8Array.of(...DOMAIN, ...bytes.subarray(0, BODY_BYTES)),
     signature: bytes.subarray(BODY_BYTES),
   };

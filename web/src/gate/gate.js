@@ -1,7 +1,7 @@
 // The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link
 // from the console, or a seller's session.
 
-import { count, shortDate } from "../shared/format.js";
+import { count } from "../shared/format.js";
 import { loginUrl } from "../shared/router.js";
 import { session, useInterval, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
@@ -12,8 +12,8 @@ import { Camera } from "./camera.js";
 import { findCode } from "./code.js";
 import { signal, useHandScanner, useListener, useOfflineFiles, useWakefulness } from "./device.js";
 import { DoorList, Recent } from "./lists.js";
-import { isSamePost } from "./log.js";
 import { Scanner } from "./scanner.js";
+import { Dates, Scope } from "./scope.js";
 import { Store } from "./store.js";
 
 /** @import { Line } from "./log.js" */
@@ -38,10 +38,12 @@ const focusPage = () => document.getElementById("main")?.focus({ preventScroll: 
  * @returns {Access | undefined}
  */
 function linkInAddress() {
-  const { event, gate, token } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  if (!/^\w+$/.test(event ?? "") || !gate) return undefined;
-  if (token) return /^[\w.~-]+$/.test(token) ? { event, gate, token } : undefined;
-  return session.isStaff ? { event, gate, user: session.user?.id } : undefined;
+  const fields = new URLSearchParams(location.hash.slice(1));
+  const { event, series, gate, token } = Object.fromEntries(fields);
+  if (!(series || /^\w+$/.test(event ?? "")) || !gate) return undefined;
+  const post = series ? { series, gate } : { event, gate };
+  if (token) return /^[\w.~-]+$/.test(token) ? { ...post, token } : undefined;
+  return session.isStaff ? { ...post, user: session.user?.id } : undefined;
 }
 
 function useScanner() {
@@ -110,7 +112,7 @@ function useScans(scanner, direction) {
       const shown =
         "ticket" in input
           ? input
-          : { code: await findCode(input.readings, scanner.terms?.keys ?? []) };
+          : { code: await findCode(input.readings, scanner.date.terms?.keys ?? []) };
       const next = await scanner
         .scan(shown, direction)
         .catch(() => /** @type {Answer} */ ({ reason: "failed" }));
@@ -136,7 +138,7 @@ function useScans(scanner, direction) {
 
 /** @param {{scanner: Scanner, gate: string}} props */
 function Door({ scanner, gate }) {
-  const { terms } = scanner;
+  const { terms } = scanner.date;
   const hasExit = Boolean(terms) && terms?.entry.reentry !== "none";
   const [chosen, setDirection] = useState(/** @type {"in" | "out"} */ ("in"));
   const direction = hasExit ? chosen : "in";
@@ -152,6 +154,8 @@ function Door({ scanner, gate }) {
       () => (close(), setAnswer({ reason: "not_stored" })),
     );
   useLayoutEffect(() => void (isChecking && setUndone(null)), [isChecking]);
+  // A phone that let the last audience out must let the next one in.
+  useLayoutEffect(() => setDirection("in"), [scanner.date.event]);
   useHandScanner((readings) => submit({ readings }));
   useWakefulness();
   const isStored = useOfflineFiles();
@@ -172,8 +176,7 @@ function Door({ scanner, gate }) {
       <header>
         <div>
           <h1>${t("gate-name", { gate })}</h1>
-          <p class="soft">${terms?.name}</p>
-          ${terms?.starts_at && html`<p><b>${shortDate(terms.starts_at, terms.time_zone)}</b></p>`}
+          <${Scope} scanner=${scanner} choose=${() => setOpen("dates")} />
         </div>
         ${terms && !terms.isCancelled && html`
           <p class="gate-count figures">
@@ -211,6 +214,7 @@ function Door({ scanner, gate }) {
       ${open === "find" && html`
         <${DoorList} scanner=${scanner} direction=${direction} admit=${admit} close=${close} />
       `}
+      ${open === "dates" && html`<${Dates} scanner=${scanner} close=${close} />`}
       ${open === "recent" && html`<${Recent} scanner=${scanner} undo=${undo} close=${close} />`}
     </main>
   `;
@@ -225,19 +229,21 @@ function Undone({ scanner, line }) {
 
 /** @param {{scanner: Scanner, isStored: boolean, isChecking: boolean}} props */
 function Status({ scanner, isStored, isChecking }) {
-  const { isOffline, terms, mayVerify, readAt } = scanner;
+  const { isOffline, mayVerify, schedule } = scanner;
+  const { terms } = scanner.date;
   const doors = doorsText(scanner);
-  const isReady = isStored && mayVerify && readAt.list > 0;
+  const isReady = isStored && scanner.isPrepared();
   const state = isOffline
     ? terms
       ? "offline"
       : "unprepared"
-    : !terms
+    : !terms && schedule?.dates.length !== 0
       ? "connecting"
       : isReady
         ? "ready"
         : "online";
   return html`
+    ${scanner.chosen() && html`<p class="notice">${t("gate-chosen")}</p>`}
     ${doors && html`<p class="notice ${terms?.isCancelled ? "error" : ""}">${doors}</p>`}
     ${!mayVerify && html`<p class="notice error">${t("gate-cannot-verify")}</p>`}
     <p class="gate-state ${isOffline ? "signal" : terms ? "good" : "soft"}" role="status">
@@ -250,9 +256,9 @@ function Status({ scanner, isStored, isChecking }) {
 /** @param {{scanner: Scanner}} props */
 function Uploads({ scanner: { log, stuck } }) {
   const unsent = log.unsent();
-  const refused = stuck.map((post) => ({
-    gate: gateName(post.gate),
-    count: unsent.filter((line) => isSamePost(line, post)).length,
+  const refused = [...new Set(stuck.map(({ gate }) => gate))].map((gate) => ({
+    gate: gateName(gate),
+    count: stuck.filter((line) => line.gate === gate).length,
   }));
   return html`
     ${unsent.length > 0 && html`<p><b>${t("gate-to-upload", { count: unsent.length })}</b></p>`}

@@ -5,7 +5,6 @@ import { t } from "../shared/texts.js";
 import { Dialog, Field } from "../shared/ui.js";
 import { html, useMemo, useState } from "../vendor/preact.js";
 import { placeText, refusalTexts, whenText } from "./answer.js";
-import { isSamePost } from "./log.js";
 import { search } from "./names.js";
 import { decide } from "./rules.js";
 
@@ -25,7 +24,7 @@ const SHOWN_MAX = 30;
  */
 export function DoorList({ scanner, direction, admit, close }) {
   const [query, setQuery] = useState("");
-  const { tickets, terms, readAt } = scanner;
+  const { tickets, terms, readAt } = scanner.date;
   const found = useMemo(
     () => search(tickets.values(), query, t("gate-search-labels")),
     [tickets, query],
@@ -41,7 +40,7 @@ export function DoorList({ scanner, direction, admit, close }) {
         ticket: id,
         direction,
         at: scanner.api.now(),
-        gate: "",
+        gate: scanner.access?.gate ?? "",
       });
     const refusal = result && "reason" in result ? refusalTexts(scanner, result)[0] : null;
     return html`
@@ -113,9 +112,11 @@ function stateOf({ log }, line) {
 
 /** @param {{scanner: Scanner, undo: (line: Line) => void, close: () => void}} props */
 export function Recent({ scanner, undo, close }) {
-  const { log, access, tickets } = scanner;
+  const { log, access } = scanner;
+  const { event, tickets } = scanner.date;
   const lines = log.lines.filter(
-    (line) => access && isSamePost(line, access) && ["in", "out"].includes(line.kind),
+    (line) =>
+      line.event === event && line.gate === access?.gate && ["in", "out"].includes(line.kind),
   );
   const item = (/** @type {Line} */ line) => html`
     <li key=${line.nonce}>

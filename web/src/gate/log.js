@@ -5,14 +5,15 @@ import { ApiError } from "../shared/api.js";
 
 /** @import { Schema } from "../types.js" */
 /** @import { Entry } from "./rules.js" */
-/** @typedef {{event: string, gate: string}} Post one gate of one event */
+/** @typedef {{event?: string, series?: string, gate: string}} Post a gate of an event or series */
 /**
  * A line has no name, because it may stay longer than the door list.
  * @typedef {object} Line
  * @property {number} [number] set by the store
  * @property {"in" | "out" | "undo" | "seen" | "refused"} kind `seen` is an earlier use that a node
- *   named in a refusal. `refused` is a second use that this phone refused offline
+ *   named in a refusal. `refused` is a second use or a wrong gate, refused offline
  * @property {string} event
+ * @property {string} [series] set if the gate's link is for a series
  * @property {string} gate
  * @property {string} ticket
  * @property {string} nonce of a scan; the idempotency key of an undo
@@ -35,7 +36,8 @@ const BATCH = 100;
  * @param {Post} a
  * @param {Post} b
  */
-export const isSamePost = (a, b) => a.event === b.event && a.gate === b.gate;
+export const isSamePost = (a, b) =>
+  a.gate === b.gate && a.series === b.series && (Boolean(a.series) || a.event === b.event);
 
 /**
  * Whether a node has answered, and will give the same answer again.
@@ -125,20 +127,39 @@ export class Log {
   }
 
   /**
-   * Sends the lines of one gate, in order. Fails at the first that must be sent again.
+   * Sends lines of one gate, each to its own date. A date that a node refuses does not hold back
+   * the others. Fails at the first line that must be sent again.
    * @param {import("../shared/api.js").Api} api
-   * @param {Post} post
+   * @param {(line: Line) => boolean} isOwn
+   * @returns {Promise<Line[]>} the refused lines
    */
-  async upload(api, post) {
+  async upload(api, isOwn) {
+    const refused = [];
+    const own = () => this.unsent().filter(isOwn);
+    for (const event of new Set(own().map((line) => line.event))) {
+      const unsent = () => own().filter((line) => line.event === event);
+      try {
+        await this.sendInOrder(api, unsent);
+      } catch (error) {
+        if (!isRefusal(error)) throw error;
+        refused.push(...unsent());
+      }
+    }
+    return refused;
+  }
+
+  /**
+   * @param {import("../shared/api.js").Api} api
+   * @param {() => Line[]} unsent of one gate and one date
+   */
+  async sendInOrder(api, unsent) {
     for (;;) {
-      const lines = this.unsent()
-        .filter((line) => isSamePost(line, post))
-        .slice(0, BATCH);
+      const lines = unsent().slice(0, BATCH);
       if (lines.length === 0) return;
       const undo = lines.findIndex(({ kind }) => kind === "undo");
       const batch = undo < 0 ? lines : lines.slice(0, Math.max(1, undo));
       const conflicts =
-        undo === 0 ? [await this.sendUndo(api, batch[0])] : await sendScans(api, post, batch);
+        undo === 0 ? [await this.sendUndo(api, batch[0])] : await sendScans(api, batch);
       for (const [index, line] of batch.entries())
         Object.assign(line, { sentAt: Date.now(), conflict: conflicts[index] });
       // If this fails, the lines are sent again after a reload, and count once.
@@ -166,10 +187,10 @@ export class Log {
 
 /**
  * @param {import("../shared/api.js").Api} api
- * @param {Post} post
- * @param {Line[]} lines
+ * @param {Line[]} lines of one gate and one date
  */
-async function sendScans(api, { event, gate }, lines) {
+async function sendScans(api, lines) {
+  const [{ event, gate }] = lines;
   const scans = lines.map((line) => ({
     ...shownIn(line),
     nonce: line.nonce,

@@ -13,12 +13,19 @@ import { orderedAt } from "./code.js";
  * @typedef {{
  *   ticket: string,
  *   epoch?: number,
+ *   place?: number,
  *   direction: "in" | "out",
  *   at: number,
  *   gate: string,
  *   listedAt?: number,
- * }} Attempt without an epoch, it is by hand. `listedAt` is when the door list was read
- * @typedef {{reason: string, used?: Entry}} Refusal
+ * }} Attempt `epoch` and `place` are from a code. `listedAt` is when the door list was read
+ * @typedef {{
+ *   reason: string,
+ *   used?: Entry,
+ *   section?: string,
+ *   gates?: string[],
+ *   date?: {starts_at: string, name?: string, time_zone?: string},
+ * }} Refusal `gates` admit the ticket's `section`. `date` is the ticket's, in the same series
  */
 
 /** When a new day of an event begins at its venue. Concerts end after midnight. */
@@ -47,7 +54,34 @@ export function decide(terms, listed, used, attempt) {
   if (direction === "out") return { reason: "not_inside", used };
   if (!opens || at < Date.parse(opens) || hasClosed) return { reason: "outside_doors" };
   const reason = used && whyUsedUp(terms, used, at);
-  return reason ? { reason, used } : { isInside: true, entries: entries + 1, at, gate };
+  if (reason) return { reason, used };
+  return wrongGate(terms, listed, attempt) ?? { isInside: true, entries: entries + 1, at, gate };
+}
+
+/**
+ * The sections and areas that a gate admits; undefined if it admits all.
+ * @param {Terms} terms
+ * @param {string} gate
+ */
+export const sectionsOf = ({ gates }, gate) => gates?.find(({ name }) => name === gate)?.sections;
+
+/**
+ * Null at the right gate. A code tells the section, also if it is newer than the door list.
+ * @param {Terms} terms
+ * @param {Listed | undefined} listed
+ * @param {Pick<Attempt, "gate" | "place">} attempt
+ * @returns {Refusal | null}
+ */
+export function wrongGate(terms, listed, { gate, place = -1 }) {
+  const { gates = [], sections = [] } = terms;
+  const coded = sections.find(
+    ({ first_place: first, places }) => first <= place && place < first + places,
+  );
+  const section = coded?.name ?? listed?.section ?? "";
+  if (sectionsOf(terms, gate)?.includes(section) ?? true) return null;
+  const listing = gates.filter((one) => one.sections?.includes(section));
+  const right = listing.length > 0 ? listing : gates.filter((one) => !one.sections);
+  return { reason: "wrong_gate", section, gates: right.map(({ name }) => name) };
 }
 
 /**

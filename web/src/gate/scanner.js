@@ -3,13 +3,16 @@
 
 import { Api, newKey } from "../shared/api.js";
 import { isSigned, mayVerify, readCode } from "./code.js";
+import { StoredDate } from "./date.js";
 import { isRefusal, isSamePost, Log, shownIn } from "./log.js";
-import { decide, isForOldDate, listedUse, undone } from "./rules.js";
+import { decide, isForOldDate, listedUse, undone, wrongGate } from "./rules.js";
+import { chosenDate, currentDate, datesToPrepare } from "./schedule.js";
 
-/** @import { List, Schema } from "../types.js" */
+/** @import { Schema } from "../types.js" */
 /** @import { Pass } from "./code.js" */
 /** @import { Line, Post } from "./log.js" */
-/** @import { Entry, Listed, Refusal, Terms } from "./rules.js" */
+/** @import { Entry, Refusal } from "./rules.js" */
+/** @import { Choice, GateDate } from "./schedule.js" */
 /**
  * @typedef {Post & {
  *   token?: string,
@@ -17,7 +20,7 @@ import { decide, isForOldDate, listedUse, undone } from "./rules.js";
  *   ended?: "expired" | "closed" | "logged_out",
  * }} Access by a token, or by a user's session
  * @typedef {{
- *   ticket?: string,
+ *   name?: string,
  *   place?: Line["place"],
  *   type?: string,
  *   note?: string,
@@ -35,6 +38,8 @@ const TERMS_EVERY = 30_000;
 const LIST_EVERY = 60_000;
 /** A long list gets this much time for each 1,000 tickets: 20 minutes in a stadium. */
 const LIST_EVERY_PER_PAGE = 15_000;
+/** The dates that a gate does not admit now are read this many times less often. */
+const OTHER_DATES_SLOWER = 10;
 /** A node's list may lack a scan that another node confirmed this recently. */
 const LAG = 10_000;
 
@@ -45,30 +50,27 @@ export class Scanner {
    * @type {Access[]}
    */
   links = [];
-  /** @type {Terms | undefined} */
-  terms;
   /**
-   * The door list.
-   * @type {Map<string, Listed>}
+   * The dates of the link's series.
+   * @type {{series: string, dates: GateDate[], clockAhead: number} | undefined}
    */
-  tickets = new Map();
-  /** When the reads began, by the phone's clock; 0 if there is none. */
-  readAt = { terms: 0, list: 0 };
+  schedule;
+  /** @type {Choice | undefined} */
+  choice;
+  /** @type {Map<string, StoredDate>} */
+  dates = new Map();
+  /** When a node last answered a read of the terms, by the phone's clock. */
+  askedAt = 0;
   /**
-   * The door list while it is read.
-   * @type {{event: string, at: number, tickets: Listed[], cursor: string} | null}
-   */
-  partial = null;
-  /**
-   * Gates whose uploads a node has refused.
-   * @type {Post[]}
+   * Lines whose upload a node has refused.
+   * @type {Line[]}
    */
   stuck = [];
   isOffline = false;
   mayVerify = true;
   /** @type {Promise<void> | null} */
   syncing = null;
-  isListing = false;
+  isPreparing = false;
   /** Keeps the phones of a venue from reading at the same moment. */
   spread = 1 + Math.random() / 4;
   /**
@@ -87,6 +89,8 @@ export class Scanner {
     this.send = send;
     this.log = new Log(store);
     this.api = this.client();
+    /** The date that the gate admits now. */
+    this.date = new StoredDate(store, "");
   }
 
   /** @returns {Access | undefined} */
@@ -117,9 +121,10 @@ export class Scanner {
    * @param {Access} [link] one that was just opened
    */
   async load(link) {
-    const names = ["links", "terms", "list"];
-    const [[stored = [], terms, list]] = await Promise.all([
+    const names = ["links", "schedule", "choice"];
+    const [[stored = [], schedule, choice], dates] = await Promise.all([
       Promise.all(names.map((name) => this.store.get(name))),
+      StoredDate.loadAll(this.store),
       this.log.load(),
     ]);
     const isNeeded = (/** @type {Access} */ old) =>
@@ -131,20 +136,86 @@ export class Scanner {
         ]
       : stored;
     if (link) await this.store.set("links", this.links);
-    const event = this.access?.event;
     this.api = this.client(this.access);
     this.stuck = [];
-    const own = event && terms?.event === event ? terms : { at: 0, clockAhead: 0 };
-    this.terms = own.terms;
-    this.readAt.terms = own.at;
-    this.api.clockAhead = own.clockAhead;
-    if (list && list.event !== event) await this.dropList();
-    else this.takeList(list?.tickets ?? [], list?.at ?? 0);
-    await this.log.prune((line) => line.event !== event);
+    this.schedule = schedule?.series === this.access?.series ? schedule : undefined;
+    this.choice = choice;
+    for (const [event, date] of dates) date.partial = this.dates.get(event)?.partial ?? null;
+    this.dates = dates;
+    this.api.clockAhead = (this.schedule ?? dates.get(this.access?.event ?? ""))?.clockAhead ?? 0;
+    this.followClock();
+    // Until the dates of a series are known, any stored date may be one of them.
+    if (this.schedule || !this.access?.series) await this.keepOnly((event) => this.covers(event));
     await this.followLogOut();
     await this.forgetNames();
-    this.mayVerify = await mayVerify(this.terms?.keys ?? []);
+    this.mayVerify = await mayVerify([...dates.values()].flatMap(({ terms }) => terms?.keys ?? []));
     this.changed();
+  }
+
+  /**
+   * A date of the link's series.
+   * @param {string | undefined} event
+   */
+  scheduled(event) {
+    return this.schedule?.dates.find((date) => date.event === event);
+  }
+
+  /**
+   * Whether the current link works for an event.
+   * @param {string} event
+   */
+  covers(event) {
+    return event === this.access?.event || Boolean(this.scheduled(event));
+  }
+
+  /** The date that the steward chose, while that choice lasts. */
+  chosen() {
+    return chosenDate(this.schedule?.dates ?? [], this.choice, this.api.now());
+  }
+
+  /** @param {string | undefined} event without one, the gate follows the doors again */
+  async choose(event) {
+    this.choice = event ? { event, at: this.api.now() } : undefined;
+    this.sync();
+    await this.store.set("choice", this.choice).catch(() => {});
+  }
+
+  /** Moves on to the date that the gate admits now. */
+  followClock() {
+    const due = this.chosen() ?? currentDate(this.schedule?.dates ?? [], this.api.now());
+    const date = this.dateOf(due?.event ?? this.access?.event ?? "");
+    if (date === this.date) return;
+    this.date = date;
+    this.askedAt = date.readAt.terms;
+    this.changed();
+  }
+
+  /** @param {string} event */
+  dateOf(event) {
+    const date = this.dates.get(event) ?? new StoredDate(this.store, event);
+    this.dates.set(event, date);
+    return date;
+  }
+
+  /** The dates that must work offline, the gate's own first. */
+  wantedDates() {
+    const others = datesToPrepare(this.schedule?.dates ?? [], this.api.now());
+    return [...new Set([this.date, ...others.map(({ event }) => this.dateOf(event))])];
+  }
+
+  /**
+   * Deletes other dates, but none of their scans that must still be uploaded.
+   * @param {(event: string) => boolean} isKept
+   */
+  async keepOnly(isKept) {
+    const old = [...this.dates.values()].filter(
+      (date) => date !== this.date && !isKept(date.event),
+    );
+    for (const { event } of old) this.dates.delete(event);
+    await Promise.all([
+      this.log.prune(({ event }) => !isKept(event)),
+      ...old.map((date) => date.drop()),
+    ]);
   }
 
   /**
@@ -154,15 +225,18 @@ export class Scanner {
    * @returns {Promise<Answer>}
    */
   async scan(shown, direction) {
-    const { access } = this;
+    this.followClock();
+    const { access, date } = this;
     if (!access || access.ended) return { reason: access?.ended ?? "expired" };
+    if (!date.event) return { reason: this.schedule ? "no_date" : "no_data" };
     const pass = "code" in shown ? readCode(shown.code) : null;
     const ticket = "code" in shown ? pass?.ticket : shown.ticket;
     if (!ticket) return { reason: "bad_code" };
     /** @type {Line} */
     const line = {
       kind: direction,
-      event: access.event,
+      event: date.event,
+      series: access.series,
       gate: access.gate,
       ticket,
       ...shown,
@@ -182,7 +256,7 @@ export class Scanner {
       asked?.then((late) => this.takeBack(line, late)).catch(() => {});
     if (!reply) this.sync();
     const isGenuine = !("reason" in answer && ["bad_code", "unverified"].includes(answer.reason));
-    return { ...(isGenuine && this.detailsOf(ticket)), ...answer, isOffline: !reply };
+    return { ...(isGenuine && this.detailsOf(ticket, date)), ...answer, isOffline: !reply };
   }
 
   /**
@@ -209,8 +283,9 @@ export class Scanner {
    * @returns {Promise<Answer>}
    */
   async follow(line, reply) {
+    const date = this.dateOf(line.event);
     if ("scan" in reply) {
-      const { seat, area, entries, ticket_type: type, gate_note: note } = reply.scan;
+      const { seat, area, entries, name, ticket_type: type, gate_note: note } = reply.scan;
       const place = {
         section: seat?.section ?? area?.area ?? "",
         row: seat?.row ?? "",
@@ -219,20 +294,43 @@ export class Scanner {
       const after = { isInside: line.kind === "in", entries, at: line.at, gate: line.gate };
       const sent = { ...line, code: undefined, place, after, sentAt: Date.now() };
       await this.log.add(sent);
-      return { line: sent, place, type, note };
+      return { line: sent, place, type, note, ...(name && { name }) };
     }
     const { code, problem } = reply.error;
     if (code === "event_archived") return { reason: "outside_doors" };
-    if (code !== "ticket_refused") return { reason: (await this.end(reply.error)) ?? "failed" };
-    if (!problem.used_at) return { reason: problem.reason };
+    if (code !== "ticket_refused") {
+      // Only the series tells whether the link has ended, or just this date is gone.
+      await (line.series ? within(PATIENCE, this.sync(true)) : this.end(reply.error));
+      return { reason: this.access?.ended ?? "failed" };
+    }
+    if (!problem.used_at) return this.refusalOf(line, problem);
     const isInside = problem.reason === "already_used";
     const entries = Math.max(
-      this.useOf(line.ticket)?.entries ?? 1,
-      (isInside && this.terms?.entry.times) || 1,
+      this.useOf(line.ticket, date)?.entries ?? 1,
+      (isInside && date.terms?.entry.times) || 1,
     );
     const used = { isInside, entries, at: Date.parse(problem.used_at), gate: problem.used_gate };
     await this.log.add({ ...line, kind: "seen", code: undefined, after: used, sentAt: Date.now() });
     return { reason: problem.reason, used };
+  }
+
+  /**
+   * A node's refusal of an unused ticket, with where the ticket belongs. The phone adds what the
+   * node could not read in time.
+   * @param {Line} line
+   * @param {import("../shared/api.js").ApiError["problem"]} problem
+   * @returns {Refusal}
+   */
+  refusalOf({ event, gate, ticket, code = "" }, { reason, section, gates, ticket_starts_at }) {
+    const { terms, tickets } = this.dateOf(event);
+    const pass = readCode(code);
+    if (reason === "wrong_event") {
+      const named = ticket_starts_at && { starts_at: ticket_starts_at };
+      return { reason, date: this.scheduled(pass?.event) ?? named };
+    }
+    if (reason === "wrong_gate" && !gates && terms)
+      return wrongGate(terms, tickets.get(ticket), { gate, place: pass?.place }) ?? { reason };
+    return { reason, section, gates };
   }
 
   /**
@@ -241,28 +339,31 @@ export class Scanner {
    * @returns {Promise<Answer>}
    */
   async decideAlone(line, pass) {
-    const { terms } = this;
+    const date = this.dateOf(line.event);
+    const { terms, tickets, readAt } = date;
     const { ticket, at, gate } = line;
     if (!terms) return { reason: "no_data" };
     if (pass && !this.mayVerify) return { reason: "unverified" };
     if (pass && !(await isSigned(pass, terms.keys))) return { reason: "bad_code" };
-    if (pass && pass.event !== line.event) return { reason: "wrong_event" };
+    if (pass && pass.event !== line.event)
+      return { reason: "wrong_event", date: this.scheduled(pass.event) };
     const direction = line.kind === "out" ? "out" : "in";
-    const listedAt = this.readAt.list && this.readAt.list + this.api.clockAhead;
-    const after = decide(terms, this.tickets.get(ticket), this.useOf(ticket), {
+    const listedAt = readAt.list && readAt.list + this.api.clockAhead;
+    const after = decide(terms, tickets.get(ticket), this.useOf(ticket, date), {
       ticket,
       epoch: pass?.epoch,
+      place: pass?.place,
       direction,
       at,
       gate,
       listedAt,
     });
     if ("reason" in after) {
-      if (after.used && direction === "in")
+      if ((after.used || after.reason === "wrong_gate") && direction === "in")
         await this.log.add({ ...line, kind: "refused" }).catch(() => {});
       return after;
     }
-    const made = { ...line, after, place: this.detailsOf(ticket).place };
+    const made = { ...line, after, place: this.detailsOf(ticket, date).place };
     return this.log.add(made).then(
       () => ({ line: made }),
       () => ({ reason: "not_stored" }),
@@ -289,10 +390,11 @@ export class Scanner {
    */
   async undo(scan) {
     if (!this.log.mayUndo(scan)) return;
-    const { event, gate, ticket, nonce: undoes } = scan;
+    const { event, series, gate, ticket, nonce: undoes } = scan;
     await this.log.add({
       kind: "undo",
       event,
+      series,
       gate,
       ticket,
       undoes,
@@ -309,49 +411,47 @@ export class Scanner {
    * @param {string} ticket
    * @returns {Entry | undefined}
    */
-  useOf(ticket) {
+  useOf(ticket, { terms, tickets, readAt } = this.date) {
     const own = this.log.last(ticket);
     const used =
-      own && (own.sentAt ?? Infinity) > this.readAt.list - LAG
+      own && (own.sentAt ?? Infinity) > readAt.list - LAG
         ? own.after
-        : listedUse(this.tickets.get(ticket));
-    return used && isForOldDate(this.terms, used, this.api.now()) ? undefined : used;
+        : listedUse(tickets.get(ticket));
+    return used && isForOldDate(terms, used, this.api.now()) ? undefined : used;
   }
 
   /**
    * @param {string} ticket
+   * @param {StoredDate} date
    * @returns {Details}
    */
-  detailsOf(ticket) {
-    const listed = this.tickets.get(ticket);
+  detailsOf(ticket, { terms, tickets }) {
+    const listed = tickets.get(ticket);
     if (!listed) return {};
     const { section, row, seat, ticket_type: type } = listed;
     return {
-      ticket,
+      name: listed.name,
       place: { section, row, seat },
       type,
-      note: this.terms?.ticket_types.find(({ name }) => name === type)?.gate_note,
+      note: terms?.ticket_types.find(({ name }) => name === type)?.gate_note,
     };
   }
 
   /** How many tickets have admitted, at all gates. */
   admitted() {
+    const { terms, readAt } = this.date;
     const isNew = (/** @type {Line} */ line) =>
-      line.event === this.terms?.event &&
-      !line.conflict &&
-      (line.sentAt ?? Infinity) > this.readAt.terms;
+      line.event === terms?.event && !line.conflict && (line.sentAt ?? Infinity) > readAt.terms;
     const step = (/** @type {Line} */ { kind, after }) =>
       Number(kind === "in" && after?.entries === 1) - Number(kind === "undo" && !after);
     return Math.max(
       0,
-      this.log.lines
-        .filter(isNew)
-        .reduce((sum, line) => sum + step(line), this.terms?.admitted ?? 0),
+      this.log.lines.filter(isNew).reduce((sum, line) => sum + step(line), terms?.admitted ?? 0),
     );
   }
 
   hasClosed() {
-    return Date.parse(this.terms?.entry.doors_close_at ?? "") <= this.api.now();
+    return this.date.hasClosed(this.api.now());
   }
 
   /**
@@ -359,6 +459,7 @@ export class Scanner {
    * @param {boolean} [isUrgent] reads the terms in any case
    */
   sync(isUrgent = false) {
+    this.followClock();
     const run = async () => {
       await this.followLogOut();
       await this.forgetNames();
@@ -367,11 +468,11 @@ export class Scanner {
         isUrgent ||
         hadUploads ||
         this.isOffline ||
-        Date.now() - this.readAt.terms > TERMS_EVERY * this.spread
+        Date.now() - this.askedAt > TERMS_EVERY * this.spread
       )
         await this.readTerms();
       this.isOffline = false;
-      this.readList();
+      this.prepare();
     };
     const failed = () => void (this.isOffline = true);
     return (this.syncing ??= run()
@@ -382,103 +483,101 @@ export class Scanner {
   /** Returns whether it has sent anything. */
   async upload() {
     const before = this.log.unsent();
-    /** @type {Post[]} */
-    const stuck = [];
+    /** @type {Set<Line>} */
+    const stuck = new Set();
     for (const link of this.links) {
-      await this.log
-        .upload(this.client(link), link)
-        .catch((error) => (isRefusal(error) ? stuck.push(link) : Promise.reject(error)));
+      // A link for a series can replace an expired one for a date, and the other way round.
+      const isInherited = (/** @type {Line} */ line) =>
+        link === this.access && line.gate === link.gate && this.covers(line.event);
+      const isOwn = (/** @type {Line} */ line) => isSamePost(line, link) || isInherited(line);
+      for (const line of await this.log.upload(this.client(link), isOwn)) stuck.add(line);
     }
-    this.stuck = stuck;
+    this.stuck = [...stuck].filter(({ sentAt }) => !sentAt);
     return before.some(({ sentAt }) => sentAt);
   }
 
+  /** Reads the terms of the gate's date, and learns whether the link still works. */
   async readTerms() {
     const { access, api } = this;
-    const at = Date.now();
     if (!access) return;
+    let { date } = this;
     try {
-      /** @type {Terms} */
-      const terms = await api.get(`/event/${access.event}/gate`);
-      // Cancelling leaves no unused ticket. Only the event says that this was the reason.
-      if (terms.issued === terms.admitted)
-        terms.isCancelled =
-          (await api.get(`/event/${access.event}`).catch(() => null))?.state === "cancelled";
+      if (access.series) await this.readSchedule(access.series);
       if (api !== this.api) return;
-      this.terms = terms;
-      this.readAt.terms = at;
-      this.mayVerify = await mayVerify(terms.keys);
-      await this.store
-        .set("terms", { event: access.event, terms, at, clockAhead: api.clockAhead })
-        .catch(() => {});
-      await this.log.prune((line) => isForOldDate(terms, line, api.now())).catch(() => {});
+      date = this.date;
+      await this.readDate(date).catch((error) => {
+        if (!access.series || !isRefusal(error)) throw error;
+      });
+      if (api !== this.api) return;
       // Staff can read the terms also while their gate is closed.
       if (access.token || (access.ended === "logged_out" && this.sessionOf(access)))
         await this.setEnded(undefined);
     } catch (error) {
       if (!isRefusal(error)) throw error;
-      if (api !== this.api) return;
-      this.readAt.terms = at;
-      await this.end(error);
+      if (api === this.api) await this.end(error);
     }
+    if (date === this.date) this.askedAt = Date.now();
   }
 
-  /**
-   * Reads the door list if it is due. After a failure, the next call continues with the same page.
-   */
-  async readList() {
-    const { access, api } = this;
-    const every =
-      Math.max(LIST_EVERY, (this.tickets.size / 1000) * LIST_EVERY_PER_PAGE) * this.spread;
-    const isWanted = () => api === this.api && this.terms && !access?.ended && !this.hasClosed();
-    if (!access || this.isListing || !isWanted() || Date.now() - this.readAt.list < every) return;
-    const { event } = access;
-    const list = (this.partial =
-      this.partial?.event === event
-        ? this.partial
-        : { event, at: Date.now(), tickets: [], cursor: "" });
-    this.isListing = true;
-    try {
-      do {
-        /** @type {List<Listed>} */
-        const page = await api.get(
-          `/event/${event}/gate/ticket` +
-            (list.cursor && `?cursor=${encodeURIComponent(list.cursor)}`),
-        );
-        if (!isWanted()) return;
-        list.tickets.push(...page.data);
-        list.cursor = page.next_cursor ?? "";
-      } while (list.cursor);
-      this.partial = null;
-      this.takeList(list.tickets, list.at);
-      await this.store.set("list", list);
-    } catch {
-      // The list from before stays, and the page shows its age.
-    } finally {
-      this.isListing = false;
+  /** @param {string} series */
+  async readSchedule(series) {
+    const { api } = this;
+    /** @type {Schema<"SeriesGate">} */
+    const { dates } = await api.get(`/series/${encodeURIComponent(series)}/gate`);
+    if (api !== this.api) return;
+    this.schedule = { series, dates, clockAhead: api.clockAhead };
+    this.followClock();
+    const wanted = this.wantedDates().map(({ event }) => event);
+    await Promise.allSettled([
+      this.store.set("schedule", this.schedule),
+      this.keepOnly((event) => wanted.includes(event)),
+    ]);
+  }
+
+  /** @param {StoredDate} date */
+  async readDate(date) {
+    const { api } = this;
+    if (!date.event) return;
+    await date.readTerms(api);
+    this.mayVerify = await mayVerify(date.terms?.keys ?? []);
+    await this.log
+      .prune((line) => line.event === date.event && isForOldDate(date.terms, line, api.now()))
+      .catch(() => {});
+  }
+
+  /** Reads the door lists, and the terms of the other dates, if they are due. Never fails. */
+  async prepare() {
+    if (this.isPreparing) return;
+    this.isPreparing = true;
+    const { access, api, date: own } = this;
+    for (const date of this.wantedDates()) {
+      const slower = this.spread * (date === own ? 1 : OTHER_DATES_SLOWER);
+      const isDue = (/** @type {number} */ at, /** @type {number} */ every) =>
+        Date.now() - at >= every * slower;
+      const isWanted = () => api === this.api && own === this.date && !access?.ended;
+      const needsList = () => isWanted() && Boolean(date.terms) && !date.hasClosed(api.now());
+      const listEvery = Math.max(LIST_EVERY, (date.tickets.size / 1000) * LIST_EVERY_PER_PAGE);
+      try {
+        if (date !== own && isWanted() && isDue(date.readAt.terms, TERMS_EVERY))
+          await this.readDate(date);
+        if (needsList() && isDue(date.readAt.list, listEvery)) await date.readList(api, needsList);
+      } catch {
+        // The list from before stays, and the page shows its age.
+      }
       this.changed();
     }
+    this.isPreparing = false;
   }
 
-  /**
-   * @param {Listed[]} tickets
-   * @param {number} at
-   */
-  takeList(tickets, at) {
-    this.tickets = new Map(tickets.map((ticket) => [ticket.id, ticket]));
-    this.readAt.list = at;
+  /** Whether the phone has all that it needs without a network, also for the next date. */
+  isPrepared() {
+    return this.mayVerify && this.wantedDates().every(({ readAt }) => readAt.list > 0);
   }
 
-  async dropList() {
-    this.partial = null;
-    this.takeList([], 0);
-    await this.store.set("list", undefined);
-  }
-
-  /** Deletes the door list once the steward no longer needs it. */
+  /** Deletes the door lists that the steward no longer needs. */
   async forgetNames() {
-    if ((this.readAt.list || this.partial) && (this.hasClosed() || this.access?.ended))
-      await this.dropList();
+    for (const date of this.dates.values())
+      if (date.hasClosed(this.api.now()) || this.access?.ended) await date.dropList();
   }
 
   /** Stops admitting, also offline, if the user who scans has logged out. */
@@ -499,7 +598,6 @@ export class Scanner {
           ? "closed"
           : undefined;
     if (ended) await this.setEnded(ended);
-    return ended;
   }
 
   /** @param {Access["ended"]} ended */

@@ -22,6 +22,15 @@ export class Store {
     await this.run("values", "readwrite", (values) => values.put(value, name));
   }
 
+  /** @param {string} name */
+  async delete(name) {
+    await this.run("values", "readwrite", (values) => values.delete(name));
+  }
+
+  async names() {
+    return (await this.run("values", "readonly", (values) => values.getAllKeys())).map(String);
+  }
+
   /**
    * Oldest first.
    * @returns {Promise<Line[]>}

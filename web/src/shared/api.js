@@ -1,7 +1,7 @@
 // The API client: safe retries, the server's clock, and readable error messages.
 
 import { backoff } from "./backoff.js";
-import { hasText, t } from "./texts.js";
+import { hasText, language, t } from "./texts.js";
 
 /** @import { Schema } from "../types.js" */
 
@@ -347,6 +347,7 @@ export class Api {
     if (options.version) headers["If-Match"] = `"${options.version}"`;
     if (options.key) headers["Idempotency-Key"] = options.key;
     if (options.pass) headers["Boxoffice-Pass"] = options.pass;
+    if (method === "POST") headers["Boxoffice-Language"] = language;
     if (this.member) headers["Boxoffice-Member"] = this.member;
     const isPublic = this.isCustomer && method === "GET" && isPublicRead(path);
     if (this.token && !isPublic && !options.isAnonymous)

@@ -2,7 +2,7 @@
 
 import {
   isoDay,
-  isUndated,
+  isOnToday,
   listingNote,
   money,
   movedText,
@@ -90,10 +90,10 @@ export function priceText({ sale, prices }) {
 function Card({ event, heading }) {
   const note = listingNote(event, api.now());
   const { starts_at: start, time_zone: zone } = event;
-  const isToday = !isUndated(event) && isoDay(start, zone) === isoDay(api.now(), zone);
-  const date = isToday
-    ? html`<b>${t("today-at", { time: timeOf(start, zone) })}</b>`
-    : startText(event);
+  const isToday = isOnToday(event, api.now());
+  const text =
+    isToday && !event.last_day ? t("today-at", { time: timeOf(start, zone) }) : startText(event);
+  const date = isToday ? html`<b>${text}</b>` : text;
   const open = (/** @type {Event & {currentTarget: HTMLElement}} */ { currentTarget }) => {
     rememberEvent(event);
     document.querySelector(".is-opening")?.classList.remove("is-opening");

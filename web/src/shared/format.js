@@ -100,24 +100,28 @@ export const isoDay = (at, zone) => datePart(at, zone, { dateStyle: "short" }, "
 
 /**
  * @param {"short" | "long"} width
+ * @param {string | number} at
+ * @param {string | undefined} zone
+ * @param {number} now
+ */
+function dayParts(width, at, zone, now) {
+  // Without a year, a date is taken to be recent or within the next ten months.
+  const days = (new Date(at).getTime() - now) / 86_400_000;
+  const year = days > 300 || days < -60 ? "numeric" : undefined;
+  return {
+    weekday: datePart(at, zone, { weekday: width }),
+    day: datePart(at, zone, { day: "numeric", month: width, year }),
+  };
+}
+
+/**
+ * @param {"short" | "long"} width
  * @returns {(at: string | number, zone?: string, now?: number) => string}
  */
 const dateAndTime =
   (width) =>
-  (at, zone, now = Date.now()) => {
-    // Without a year, a date is taken to be recent or within the next ten months.
-    const days = (new Date(at).getTime() - now) / 86_400_000;
-    const day = datePart(at, zone, {
-      day: "numeric",
-      month: width,
-      year: days > 300 || days < -60 ? "numeric" : undefined,
-    });
-    return t("date-time", {
-      weekday: datePart(at, zone, { weekday: width }),
-      day,
-      time: timeOf(at, zone),
-    });
-  };
+  (at, zone, now = Date.now()) =>
+    t("date-time", { ...dayParts(width, at, zone, now), time: timeOf(at, zone) });
 
 /** `Sat 14 Mar, 20:00`. */
 export const shortDate = dateAndTime("short");
@@ -133,11 +137,51 @@ export const isUndated = ({ date_unknown, state }) =>
   Boolean(date_unknown) && state !== "cancelled";
 
 /**
- * The start of an event.
- * @param {Pick<Schema<"Event">, "starts_at" | "time_zone" | "date_unknown" | "state">} event
+ * @typedef {Pick<
+ *   Schema<"Event">,
+ *   "starts_at" | "last_day" | "time_zone" | "date_unknown" | "state"
+ * >} Dated
  */
-export const startText = (event, format = shortDate) =>
-  isUndated(event) ? t("date-unknown") : format(event.starts_at, event.time_zone);
+
+/**
+ * The start of an event, and its last day if it has several: `Fri 14 Mar, 14:00 – Sun 16 Mar`.
+ * @param {Dated} event
+ */
+export function startText(event, format = shortDate) {
+  if (isUndated(event)) return t("date-unknown");
+  const start = format(event.starts_at, event.time_zone);
+  if (!event.last_day) return start;
+  const width = format === longDate ? "long" : "short";
+  const last = t("date-day", dayParts(width, event.last_day, "UTC", Date.now()));
+  // A line breaks between the two days, and not within the last one.
+  return `${start} – ${last.replaceAll(" ", "\u00a0")}`;
+}
+
+/**
+ * Whether today is one of an event's days at its venue.
+ * @param {Dated} event
+ * @param {number} now
+ */
+export function isOnToday(event, now) {
+  const [first, today] = [event.starts_at, now].map((at) => isoDay(at, event.time_zone));
+  return !isUndated(event) && first <= today && today <= (event.last_day ?? first);
+}
+
+/**
+ * The name of a date, such as that of a match; empty if most dates of its series have that name.
+ * @param {{name: string}} date
+ * @param {{name: string}[]} dates
+ */
+export const ownName = ({ name }, dates) =>
+  dates.filter((other) => other.name === name).length > dates.length / 2 ? "" : name;
+
+/**
+ * A date in a list of the dates of its series: `Sat 14 Mar, 15:30 · City v United`.
+ * @param {Dated & {name: string}} date
+ * @param {{name: string}[]} dates
+ */
+export const dateLabel = (date, dates) =>
+  [startText(date), ownName(date, dates)].filter(Boolean).join(" · ");
 
 /**
  * `, rescheduled`, to follow the start of an event that has a new one.
@@ -327,14 +371,22 @@ export const exchangeRefusalText = (reason) =>
 
 /**
  * The terms of exchange; empty if there is none, or no longer.
- * @param {Pick<Schema<"Event">, "exchange" | "time_zone">} event
+ * @param {Pick<Schema<"Event">, "exchange" | "sale" | "time_zone">} event
  * @param {number} now
  */
-export function exchangeText({ exchange, time_zone: zone }, now) {
+export function exchangeText({ exchange, sale, time_zone: zone }, now) {
   if (!exchange || Date.parse(exchange.until ?? "") <= now) return "";
   const { until, keep_fixed: fee } = exchange;
+  const text = sale?.seats === 0 ? "exchange-standing" : "exchange";
   const when = until
-    ? t("exchange-until", { date: shortDate(until, zone, now) })
-    : t("exchange-open");
+    ? t(`${text}-until`, { date: shortDate(until, zone, now) })
+    : t(`${text}-open`);
   return fee.amount > 0 ? `${when} ${t("exchange-fee", { fee: money(fee) })}` : when;
 }
+
+/**
+ * The name of a standing area. Only that of a plan with nothing but a capacity is translated: the
+ * organiser chose all others.
+ * @param {string} [name]
+ */
+export const areaText = (name = "") => (name === "Standing" ? t("standing") : name);

@@ -41,7 +41,10 @@ export function mailedLink(hash) {
   const [, kind, token] = /^#\/(\w+)\/?(.*)$/.exec(hash) ?? [];
   if (!kind) return null;
   if (kind === "event") return `/e/${token}`;
-  if (kind === "tickets") return token ? `/tickets#offer/${token}` : "/tickets";
+  if (kind === "tickets") {
+    const [offer, event] = token.split("/");
+    return `/tickets${event ? `?event=${event}` : ""}${offer && `#offer/${offer}`}`;
+  }
   return token ? `/account#${kind}/${token}` : "/account";
 }
 

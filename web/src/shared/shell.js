@@ -2,7 +2,7 @@
 
 import { holdCountdown } from "./format.js";
 import { loginUrl, navigate } from "./router.js";
-import { sellerText, session, site, useGet, useNow, useUser } from "./shop.js";
+import { logo, sellerText, session, site, useGet, useNow, useUser } from "./shop.js";
 import { deviceStore, stored } from "./storage.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
 import {
@@ -65,6 +65,17 @@ export function Unavailable() {
   `;
 }
 
+/** The logo of the house, or else its name. It belongs on the page's own background. */
+export const Logo = () =>
+  logo
+    ? html`
+        <picture class="logo">
+          <source srcset=${logo.dark} media="screen and (prefers-color-scheme: dark)" />
+          <img src=${logo.light} alt=${site.name} />
+        </picture>
+      `
+    : site.name;
+
 /** @param {{name: string, text: string}} props */
 function Header({ name, text }) {
   const user = useUser();
@@ -72,9 +83,7 @@ function Header({ name, text }) {
   const login = ["login", "account", "home"].includes(name) ? "/login" : loginUrl();
   return html`
     <header class="top ${name === "search" ? "is-searching" : ""}">
-      <a class="brand" href="/">
-        ${site.logo_url ? html`<img src=${site.logo_url} alt=${site.name} />` : site.name}
-      </a>
+      <a class="brand" href="/"><${Logo} /></a>
       <${SearchField} text=${text} isWanted=${name === "search" && !location.search} />
       <nav aria-label=${t("nav-main")}>
         <a class="to-search" href="/search">${t("nav-search")}</a>

@@ -11,12 +11,18 @@ import { useEffect, useLayoutEffect, useReducer, useState } from "../vendor/prea
 
 /**
  * @typedef {"seller_name" | "seller_address" | "tax_id" | "tax_note" | "contact_email"
- *   | `${"logo" | "legal_notice" | "terms" | "privacy"}_url`} Setting
+ *   | `${"legal_notice" | "terms" | "privacy"}_url`} Setting
  */
-/** @type {{site: {name: string} & Partial<Record<Setting, string>>, event?: FullEvent}} */
+/**
+ * @type {{
+ *   site: {name: string} & Partial<Record<Setting, string>>,
+ *   logo?: {light: string, dark: string},
+ *   event?: FullEvent,
+ * }}
+ */
 const first = JSON.parse(document.getElementById("data")?.textContent ?? "");
 
-export const { site } = first;
+export const { site, logo } = first;
 export const api = new Api();
 api.member = tabStore.getItem(MEMBER) ?? "";
 export const session = new Session(api, deviceStore);

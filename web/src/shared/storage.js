@@ -7,7 +7,7 @@ export const USER = "boxoffice.user";
 /** The token of the personal link with which this tab buys. */
 export const MEMBER = "boxoffice.member";
 
-/** The place in a store of an event's hold, as `{hold, intent, name}`. */
+/** The place in a store of an event's hold, as `{hold, intent, name, answers}`. */
 export const holdPlace = (/** @type {string} */ event) => `boxoffice.hold.${event}`;
 
 /** Where the waiting page keeps a person's `pass`, `place` and `session`. */

@@ -5,6 +5,7 @@ import { ApiError } from "../shared/api.js";
 import { Checkout, surplusOf } from "../shared/sale/checkout.js";
 import { withExchange } from "../shared/exchange.js";
 import {
+  areaText,
   announcement,
   exchangeText,
   holdCountdown,
@@ -31,7 +32,7 @@ import {
 } from "../shared/shop.js";
 import { deviceStore, selectionPlace, tabStore } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
-import { announce, Dialog, Failure, Field, Form, useAction } from "../shared/ui.js";
+import { announce, Dialog, Failure, Field, Form, Lazy, useAction } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
 import { StripeCard, TestCards } from "./buy/methods.js";
 import { Message, placesText, rowsOf, useRedraw } from "../shared/sale/parts.js";
@@ -132,7 +133,7 @@ export default function Pay({ params }) {
   } else if (!hold && checkout.notice) {
     content = html`
       <p role="alert">${t("hold-unknown")}</p>
-      <a class="button" href=${seats}>${t("seats-title")}</a>
+      <a class="button" href=${seats}>${t(event?.sale?.seats ? "seats-title" : "choose-tickets")}</a>
     `;
   }
   return html`
@@ -184,7 +185,9 @@ function Summary({ event, hold }) {
         <p>${startText(event)}<span class="venue">, ${venueText(event.venue)}</span></p>
         <ul>
           ${rowsOf(placesOf(hold)).map(({ section, text }) => html`<li>${text}, ${section}</li>`)}
-          ${hold.areas?.map(({ area, quantity }) => html`<li>${quantity} × ${area}</li>`)}
+          ${hold.areas?.map(({ area, quantity }) => html`
+            <li>${quantity} × ${areaText(area)}</li>
+          `)}
         </ul>
         ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
         <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
@@ -215,6 +218,23 @@ function useBank(checkout) {
 }
 
 /**
+ * The fields for the event's questions, if it has any, and their `form` once they are loaded.
+ * @param {FullEvent} event
+ * @param {Hold} hold
+ * @param {Checkout} checkout
+ */
+function useQuestions(event, hold, checkout) {
+  const [form, onReady] = useState(
+    /** @type {import("./buy/questions.js").QuestionForm | null} */ (null),
+  );
+  const questions = checkout.questions ?? event.questions;
+  if (!questions?.some(({ active }) => active)) return { isReady: true };
+  const load = () => import("./buy/questions.js");
+  const props = { load, questions, hold, checkout, onReady };
+  return { isReady: Boolean(form), form, fields: html`<${Lazy} name="Questions" ...${props} />` };
+}
+
+/**
  * @param {{
  *   event: FullEvent,
  *   hold: Hold,
@@ -230,6 +250,7 @@ function Payment({ event, hold, checkout, provider }) {
   const [asksAddress, setAsksAddress] = useState(false);
   const [typedName, setTypedName] = useState("");
   const bank = useBank(checkout);
+  const questions = useQuestions(event, hold, checkout);
   const user = useUser();
   // A queue asks only for an address. The gate finds people by their names.
   const needsName = user && !user.name;
@@ -239,13 +260,18 @@ function Payment({ event, hold, checkout, provider }) {
   if (!isFree) payable.current = hold.total;
   const isOff =
     isBusy ||
+    !questions.isReady ||
     Boolean(checkout.wanted) ||
     !(checkout.phase === "held" || bank.link) ||
     (!isFree && !method);
   const pay = async () => {
+    const answers = questions.form?.read();
+    if (answers === null) return;
+    // Apple Pay and Google Pay open only directly after the click, so no request comes first.
     const token = isFree ? undefined : await method?.getToken(checkout.intent !== null);
     if (token === "") return checkout.tell({ id: "card-incomplete" });
     if (needsName) await session.rename(typedName.trim());
+    if (answers && !(await checkout.saveAnswers(answers))) return;
     bank.expect();
     await checkout.pay(token);
   };
@@ -289,6 +315,7 @@ function Payment({ event, hold, checkout, provider }) {
       ${!checkout.ended && html`
         <${TicketTypes} event=${event} hold=${hold} checkout=${checkout} isPaying=${isBusy} />
       `}
+      ${questions.fields}
       <div hidden=${isFree}>
         ${payable.current.amount > 0 && name === "stripe" && html`
           <${StripeCard}
@@ -317,14 +344,7 @@ function Payment({ event, hold, checkout, provider }) {
                 <a class="button wide" href=${bank.link}>${t("bank-open")}</a>
               `}
               <${Exchange} hold=${hold} />
-            ${site.terms_url && html`
-                <p class="hint">
-                  ${t("pay-accept")}${" "}
-                  <a class="link" href=${site.terms_url} target="_blank" rel="noopener">
-                    ${t("pay-terms")}
-                  </a>.
-                </p>
-              `}
+              <${Acceptance} />
               <button
                 class=${bank.link ? "button outline wide" : "button wide"}
                 aria-disabled=${isOff}
@@ -346,6 +366,15 @@ function Payment({ event, hold, checkout, provider }) {
     `}
   `;
 }
+
+const Acceptance = () =>
+  site.terms_url &&
+  html`
+    <p class="hint">
+      ${t("pay-accept")}${" "}
+      <a class="link" href=${site.terms_url} target="_blank" rel="noopener">${t("pay-terms")}</a>.
+    </p>
+  `;
 
 /**
  * Both amounts of an exchange.

@@ -241,7 +241,7 @@ function Facts({ event }) {
         `,
       ),
     doors: entry.doors_open_at && time(entry.doors_open_at),
-    starts: html`${startText(event)} ${calendar}`,
+    starts: html`${startText({ ...event, last_day: undefined })} ${calendar}`,
     ends: hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),
     reentry: isComing && reentryText(entry),
     venue: html`${venue.name}<br />${venue.address ?? venue.city}`,

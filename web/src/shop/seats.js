@@ -3,7 +3,7 @@
 
 import { exchangedTickets, withExchange } from "../shared/exchange.js";
 import { startText, venueText } from "../shared/format.js";
-import { INKS, levelColors } from "../shared/map/paint.js";
+import { darkMode, lookOf, ownColors } from "../shared/map/colors.js";
 import { useEvent, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
@@ -21,7 +21,7 @@ import { useRedraw } from "../shared/sale/parts.js";
 export const assets = ["shared/sale/buy.css", "buy.ftl"];
 export const isBare = () => true;
 
-const DARK = matchMedia("(prefers-color-scheme: dark)");
+const DARK = darkMode();
 
 /** @param {import("../types.js").ViewProps} props */
 export default function Seats({ params }) {
@@ -54,12 +54,13 @@ export default function Seats({ params }) {
 function Page({ id, found: { data: event, error, reload }, code, old, instead }) {
   const { sale, error: saleError, load } = useSale(instead ? undefined : event, code, old);
   const [isList, setIsList] = useState(false);
-  useTitle(event && `${t("seats-title")}: ${event.name}`);
+  const title = t(event?.sale?.seats ? "seats-title" : "choose-tickets");
+  useTitle(event && `${title}: ${event.name}`);
   const hasMap = sale !== undefined && sale.model.count > 0;
   return html`
     <div class="picker">
       <header class="buy-top">
-        <h1>${event?.name ?? t("seats-title")}</h1>
+        <h1>${event?.name ?? title}</h1>
         <p class="soft">${event && `${startText(event)}, ${venueText(event.venue)}`}</p>
         ${hasMap && html`
           <button type="button" class="plain" onClick=${() => setIsList(!isList)}>
@@ -105,11 +106,9 @@ function useLook(sale, { maxPrice }) {
     DARK.addEventListener("change", redraw);
     return () => DARK.removeEventListener("change", redraw);
   }, []);
-  const ink = DARK.matches ? INKS.dark : INKS.light;
   const amounts = sale.amounts();
   return {
-    ink,
-    colors: levelColors(amounts, ink.ramp),
+    ...lookOf(amounts, ownColors(sale.model.levels)),
     dimmed: amounts.map((amount) => amount > maxPrice),
   };
 }

@@ -1,21 +1,21 @@
 // The user's tickets: a list by event at /tickets, and one ticket on the whole
 // screen at /tickets/{id}.
 
-import { longDate, money, movedText, startText, venueText } from "../shared/format.js";
+import { areaText, longDate, money, movedText, startText, venueText } from "../shared/format.js";
 import { Poster } from "../shared/poster.js";
 import { Announcement } from "../shared/prose.js";
 import { loginUrl, mailedToken } from "../shared/router.js";
 import { Unavailable } from "../shared/shell.js";
-import { api, session, useTitle, useUser } from "../shared/shop.js";
+import { api, session, useGet, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useTickets } from "./tickets/load.js";
-import { byEvent, isOwned } from "./tickets/wallet.js";
+import { byEvent, isOwned } from "./tickets/stored.js";
 
 /** @import { Schema, ViewProps } from "../types.js" */
-/** @import { Wallet } from "./tickets/load.js" */
-/** @import { Group, Ticket } from "./tickets/wallet.js" */
+/** @import { MyTickets } from "./tickets/load.js" */
+/** @import { Group, Ticket } from "./tickets/stored.js" */
 
 export const assets = ["shop/tickets/tickets.css", "tickets.ftl"];
 
@@ -43,6 +43,7 @@ function LoggedOut({ query, hasOffer }) {
   return html`
     <div class="page empty">
       <h1>${t(`visitor-${state}`)}</h1>
+      ${state === "offered" && html`<${OfferedEvent} query=${query} />`}
       <p>${t(`visitor-${state}-text`)}</p>
       ${!afterBank && html`<p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>`}
       ${!hasOffer && !afterBank && html`<${GuestHint} />`}
@@ -50,14 +51,41 @@ function LoggedOut({ query, hasOffer }) {
   `;
 }
 
+/**
+ * The event that the link of an offer names. The seat and the sender are private, so only the
+ * recipient's account and e-mail have them.
+ * @param {{query: URLSearchParams}} props
+ */
+function OfferedEvent({ query }) {
+  const id = query.get("event") ?? "";
+  /** @type {ReturnType<typeof useGet<import("../types.js").FullEvent>>} */
+  const { data: event } = useGet(/^evt_\w+$/.test(id) ? `/event/${id}?expand=venue` : null);
+  if (!event) return null;
+  return html`
+    <section class="stub offered"><${StubHead} event=${event} venue=${event.venue} /></section>
+  `;
+}
+
+/** @param {{event: Schema<"Event">, venue?: {name: string, city: string}}} props */
+const StubHead = ({ event, venue }) => html`
+  <${Poster} event=${event} width=${640} />
+  <div class="stub-head">
+    <h2><a href="/e/${event.id}">${event.name}</a></h2>
+    <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
+    ${venue && html`<p class="soft">${venueText(venue)}</p>`}
+    ${event.state === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
+    <${Announcement} text=${event.announcement} />
+  </div>
+`;
+
 const GuestHint = () => html`
   <p>${t("bought-as-guest")} <a class="link" href="/account#forgot">${t("send-link-again")}</a></p>
 `;
 
 /** @param {ViewProps & {user: Schema<"Account">, offer: string}} props */
 function Own({ user, offer, params, query }) {
-  const wallet = useTickets(user.id);
-  const groups = byEvent(wallet.tickets ?? [], api.now());
+  const mine = useTickets(user.id);
+  const groups = byEvent(mine.tickets ?? [], api.now());
   if (params.id) {
     const group = groups.find(({ tickets }) => tickets.some(({ id }) => id === params.id));
     if (group)
@@ -67,14 +95,14 @@ function Own({ user, offer, params, query }) {
           name="Passes"
           group=${group}
           first=${params.id}
-          wallet=${wallet}
+          mine=${mine}
         />
       `;
     return html`
       <main id="main" tabindex="-1" class="page empty">
-        ${(wallet.isFresh || wallet.error) && html`
+        ${(mine.isFresh || mine.error) && html`
           <h1>${t("no-such-ticket")}</h1>
-          <${Failure} error=${wallet.error} retry=${wallet.reload} />
+          <${Failure} error=${mine.error} retry=${mine.reload} />
         `}
         <p><a class="button" href="/tickets">${t("show-tickets")}</a></p>
       </main>
@@ -82,7 +110,7 @@ function Own({ user, offer, params, query }) {
   }
   const order = query.get("order");
   const moved = Number(query.get("moved"));
-  const isEmpty = wallet.isFresh && wallet.isComplete && groups.length === 0 && !order;
+  const isEmpty = mine.isFresh && mine.isComplete && groups.length === 0 && !order;
   const title = t(isEmpty ? "no-tickets" : "your-tickets");
   const coming = groups.filter(({ isPast }) => !isPast);
   const past = groups.filter(({ isPast }) => isPast);
@@ -93,24 +121,25 @@ function Own({ user, offer, params, query }) {
         name="Order"
         id=${order}
         event=${query.get("event")}
-        wallet=${wallet}
+        mine=${mine}
       />
     `}
-    <div class="page wallet">
-      <div class="wallet-head">
+    <div class="page my-tickets">
+      <div class="my-tickets-head">
         <${order ? "h2" : "h1"}>${title}<//>
         ${moved > 0 && html`<p class="notice good">${t("seats-changed", { count: moved })}</p>`}
-        <${Status} wallet=${wallet} />
+        <${Status} mine=${mine} />
         ${isEmpty && html`<${GuestHint} />`}
         ${user.role === "guest" && html`<${LogOut} />`}
       </div>
+      ${user.role === "guest" && offer && !order && html`<${OfferedEvent} query=${query} />`}
       ${(user.role !== "guest" || offer) && html`
         <${Lazy}
           load=${() => import("./tickets/inbox.js")}
           name="Inbox"
           user=${user}
           token=${offer}
-          wallet=${wallet}
+          mine=${mine}
         />
       `}
       ${coming.map((group, index) => html`
@@ -138,9 +167,9 @@ function LogOut() {
   `;
 }
 
-/** @param {{wallet: Wallet}} props */
-function Status({ wallet }) {
-  const { tickets, error, reload, isComplete, isStale } = wallet;
+/** @param {{mine: MyTickets}} props */
+function Status({ mine }) {
+  const { tickets, error, reload, isComplete, isStale } = mine;
   if (error && !tickets?.length) return html`<${Failure} error=${error} retry=${reload} />`;
   const trouble =
     error || isStale
@@ -150,17 +179,25 @@ function Status({ wallet }) {
       : !isComplete && "maybe-missing";
   return html`
     ${trouble && html`<p role="status" class="notice">${t(trouble)}</p>`}
-    ${Boolean(tickets?.length) && html`<${Saved} wallet=${wallet} />`}
+    ${Boolean(tickets?.length) && html`<${Saved} mine=${mine} />`}
   `;
 }
 
 /**
  * Says whether the tickets open without a network.
- * @param {{wallet: Wallet}} props
+ * @param {{mine: MyTickets}} props
  */
-export const Saved = ({ wallet: { offline } }) => html`
+export const Saved = ({ mine: { offline } }) => html`
   <p role="status" class=${offline === "unsaved" ? "notice" : "saved"}>${t(`device-${offline}`)}</p>
 `;
+
+/**
+ * The link that corrects the names and answers of a ticket's order, if its event asks for any.
+ * @param {{ticket: Ticket, mine: MyTickets}} props
+ */
+export const EditAnswers = (props) =>
+  props.ticket.event.questions?.some(({ active }) => active) &&
+  html`<${Lazy} load=${() => import("./tickets/answers.js")} name="OwnAnswers" ...${props} />`;
 
 /**
  * `Stalls, row 6, seat 14`.
@@ -169,7 +206,7 @@ export const Saved = ({ wallet: { offline } }) => html`
 export const placeOf = ({ seat, area }) =>
   seat
     ? t("place-seat", { section: seat.section ?? "", row: seat.row ?? "", seat: seat.name ?? "" })
-    : (area?.area ?? t("general-admission"));
+    : areaText(area?.area) || t("general-admission");
 
 /** @param {Ticket} ticket */
 export const stateOf = ({ pending, state, offer, code }) =>
@@ -184,6 +221,7 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
     <li key=${ticket.id}>
       <a href="/tickets/${ticket.id}">
         <b>${ticket.awaitedUntil ? t("place-awaited") : placeOf(ticket)}</b>${" "}
+        ${ticket.name && html`<span>${ticket.name}</span>`}
         ${ticket.ticket_type && html`<span>${ticket.ticket_type}</span>`}
         <span class="soft figures">${money(ticket.price)}</span>
         <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>
@@ -194,16 +232,7 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
   `;
   return html`
     <section class="stub">
-      <${Poster} event=${event} width=${640} />
-      <div class="stub-head">
-        <h2><a href="/e/${event.id}">${event.name}</a></h2>
-        <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
-        ${summary && html`
-          <p class="soft">${venueText({ name: summary.venue, city: summary.city })}</p>
-        `}
-        ${event.state === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
-        <${Announcement} text=${event.announcement} />
-      </div>
+      <${StubHead} event=${event} venue=${summary && { name: summary.venue, city: summary.city }} />
       <ul>${tickets.map(line)}</ul>
       ${owned.length > 0 && !isPast && html`
         <a class=${isNext ? "button" : "button outline"} href="/tickets/${owned[0].id}">

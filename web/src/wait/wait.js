@@ -134,7 +134,7 @@ async function start() {
       let after = 0;
       try {
         const headers = {
-          ...(body && { "Content-Type": "application/json" }),
+          ...(body && { "Content-Type": "application/json", "Boxoffice-Language": language }),
           ...(pass && { "Boxoffice-Pass": pass }),
         };
         const response = await fetch(to, {
@@ -448,10 +448,17 @@ async function start() {
     minute: "2-digit",
     timeZone: "UTC",
   };
+  const last =
+    event.last_day &&
+    new Date(event.last_day).toLocaleDateString(DATE_LOCALE, {
+      dateStyle: "full",
+      timeZone: "UTC",
+    });
   const start = event.date_unknown
     ? t("wait-postponed")
     : new Date(`${event.starts_local.slice(0, 16)}Z`).toLocaleString(DATE_LOCALE, day);
-  $("when").textContent = [start, name, city].filter(Boolean).join(", ");
+  const when = last && !event.date_unknown ? `${start} – ${last}` : start;
+  $("when").textContent = [when, name, city].filter(Boolean).join(", ");
   // A link from an e-mail or a partner has a proof of identity behind the #, which is not sent to
   // servers. The person must confirm it, because somebody else could have sent the link.
   const {

@@ -2,13 +2,17 @@
 
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::OrderRecord;
+use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use crate::backend::{
     Account, BackendResult, Caller, Context, KeyView, Read, RefundView, SessionView, TicketView,
     WriteContext, Written,
 };
+use crate::wire::Text;
 
 /// The data of an account.
 #[derive(Clone, Debug)]
@@ -23,8 +27,23 @@ pub struct Export {
     pub orders: Vec<OrderRecord>,
     pub refunds: Vec<RefundView>,
     pub tickets: Vec<TicketView>,
+    pub answers: Vec<ExportedAnswer>,
     /// What the audit trails of the account's group have recorded of its owner.
     pub audit: Vec<AuditEntry>,
+}
+
+/// An answer that the account gave at a checkout.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct ExportedAnswer {
+    pub event: Text<EventId>,
+    pub hold: Text<HoldId>,
+    /// The position of its ticket in the hold, from 0. Absent for a question per order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<u16>,
+    /// The label of the question.
+    pub question: String,
+    /// `yes` for a ticked checkbox.
+    pub answer: String,
 }
 
 #[async_trait]

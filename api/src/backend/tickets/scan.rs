@@ -1,23 +1,31 @@
 //! Gates and scans.
 
-use boxoffice_ledger::ids::{EventId, TicketId, UserId};
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::ids::{EventId, TicketId};
+use boxoffice_ledger::model::gates::GateChange;
 use boxoffice_macros::async_trait;
 
 use crate::backend::{
-    BackendResult, Caller, Context, Found, GateInput, GateView, OfflineScan, Read, ScanInput,
-    ScanReport, ScanView, TicketKey, Uploaded, WriteContext, Written,
+    BackendResult, Caller, Context, Found, GateOwner, GateView, OfflineScan, Read, ScanInput,
+    ScanReport, ScanView, Scanner, SeriesGateView, TicketKey, Uploaded, WriteContext, Written,
 };
 
 #[async_trait]
 pub trait Gates: Send + Sync + 'static {
-    /// Creates a gate of an event, changes who may scan there, or closes the gate.
+    /// Creates, changes or closes a gate. Each change is one command, and a retry completes them.
     async fn set_gate(
         &self,
         write: WriteContext,
-        event: EventId,
-        gate: GateInput,
+        owner: GateOwner,
+        gate: String,
+        changes: Vec<GateChange>,
     ) -> BackendResult<Written<()>>;
+    /// The dates of a series, for everyone who may scan at one of its gates.
+    async fn series_gate(
+        &self,
+        cx: Context,
+        caller: Caller,
+        series: &str,
+    ) -> BackendResult<Read<SeriesGateView>>;
     /// Scans a ticket at a gate.
     async fn scan(
         &self,
@@ -62,13 +70,13 @@ pub trait Gates: Send + Sync + 'static {
         after: Option<TicketId>,
         limit: usize,
     ) -> BackendResult<Read<Found<TicketId>>>;
-    /// Registers a new user id at a gate. Returns it with the time at which the doors close.
+    /// Registers a new user id at a gate.
     async fn add_scanner(
         &self,
         write: WriteContext,
-        event: EventId,
+        owner: GateOwner,
         gate: String,
-    ) -> BackendResult<Written<(UserId, Timestamp)>>;
+    ) -> BackendResult<Written<Scanner>>;
     /// Takes back the last entry of a ticket. With a gate, only if the ticket was last scanned
     /// there.
     async fn undo_scan(

@@ -5,23 +5,22 @@ use std::sync::Arc;
 
 use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::model::gates::{DateGate, Gate};
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{Direction, ScanReason, TicketRecord};
-use boxoffice_ledger::seats::{Conflict, DeadCode, Gate};
+use boxoffice_ledger::seats::{Conflict, DeadCode};
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
 use serde::Serialize;
 use strum::{EnumString, VariantNames};
 
-use crate::wire::{Named, Text};
+use crate::wire::{Named, Rfc3339, Text};
 
-/// Whether an event is over, that is, whether its doors have closed for good.
+/// Whether an event is over, that is, whether it has ended and its doors have closed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, VariantNames)]
 #[strum(serialize_all = "snake_case")]
 pub enum When {
-    /// The doors have not closed yet.
     Upcoming,
-    /// The doors have closed.
     Past,
 }
 
@@ -41,6 +40,8 @@ pub enum TicketFormat {
     Svg,
     /// A page, for a printer.
     Pdf,
+    /// A signed `.pkpass` file, for a phone's wallet.
+    Wallet,
 }
 
 /// An offer of a ticket to another account.
@@ -53,14 +54,52 @@ pub struct Transfer {
     pub until: Timestamp,
 }
 
-/// The input for a gate.
+/// What a gate belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GateInput {
+pub enum GateOwner {
+    Event(EventId),
+    /// All dates of the series with this key.
+    Series(String),
+}
+
+/// The account of a new gate link.
+#[derive(Clone, Copy, Debug)]
+pub struct Scanner {
+    pub user: UserId,
+    /// `None` for a series, which can get further dates.
+    pub doors_close: Option<Timestamp>,
+}
+
+/// The gates of a series, and the dates that they can admit.
+#[derive(Clone, Debug)]
+pub struct SeriesGateView {
+    pub gates: Arc<[Gate]>,
+    /// In the order in which their doors open.
+    pub dates: Vec<GateDate>,
+    /// The date that they admit now; `None` if there are no dates.
+    pub current: Option<EventId>,
+}
+
+/// A date that the gates of a series can admit.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct GateDate {
+    pub event: Text<EventId>,
     pub name: String,
-    /// The accounts that may scan there, besides the coordinator.
-    pub users: Vec<UserId>,
-    /// Whether the gate is closed to all scans.
-    pub is_closed: bool,
+    pub starts_at: Rfc3339,
+    /// The IANA time zone of the venue.
+    pub time_zone: String,
+    pub doors_open_at: Rfc3339,
+    pub doors_close_at: Rfc3339,
+}
+
+/// A section or standing area, with the places that the codes of its tickets have.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct GateSection {
+    pub name: String,
+    /// The lowest place. That of a code is in its bytes 41 to 44, big-endian.
+    pub first_place: u32,
+    /// The number of consecutive places; 1 for an area.
+    pub places: u32,
 }
 
 /// How a ticket was identified at a gate.
@@ -80,7 +119,8 @@ pub struct ScanInput {
     /// A random number from the device that identifies this scan.
     pub nonce: String,
     pub direction: Direction,
-    /// The event that the gate admits to; `None` = the one that the code names.
+    /// The event that the gate admits to; `None` = the current date at the gate of a series, and
+    /// otherwise the one that the code names.
     pub event: Option<EventId>,
 }
 
@@ -91,6 +131,8 @@ pub struct ScanView {
     pub ticket_type: Option<TicketType>,
     /// The initials of its owner, for the staff at the gate; empty if this node does not know them.
     pub initials: String,
+    /// The name on the ticket, if it has one and its holder's group responds in time.
+    pub name: Option<String>,
     pub direction: Direction,
     /// How often the ticket has admitted so far.
     pub entries: u32,
@@ -106,7 +148,7 @@ pub struct OfflineScan {
     /// Time of the scan, by the device's clock.
     pub at: Timestamp,
     pub direction: Direction,
-    /// Whether the gate refused the ticket as used.
+    /// Whether the gate refused the ticket.
     pub is_refused: bool,
 }
 
@@ -144,6 +186,8 @@ pub struct GateView {
     pub dead: Vec<DeadCode>,
     /// A restore may have lost tickets that were ordered before this time.
     pub restored_at: Option<Timestamp>,
+    pub gates: Vec<DateGate>,
+    pub sections: Vec<GateSection>,
 }
 
 /// Statistics of an event's gates.
@@ -155,7 +199,9 @@ pub struct ScanReport {
     pub admitted: u32,
     /// Tickets whose bearer is inside.
     pub inside: u32,
-    pub gates: Vec<Gate>,
+    pub gates: Vec<DateGate>,
+    /// The key of the event's series.
+    pub series: Option<String>,
     /// Number of scans that offline gates accepted and should have refused.
     pub conflict_count: u32,
     /// A page of these scans with their numbers, oldest first.

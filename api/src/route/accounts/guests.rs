@@ -32,6 +32,7 @@ pub fn routes(routes: &mut Routes) {
         .post("/user/guest", PUBLIC, NO_SCOPE, open)
         .no_idempotency_key()
         .summary("openGuest", "Open a guest session")
+        .takes_language()
         .description(
             "Guests can hold seats, pay, and see their orders and tickets. The response is the \
              same whether or not the e-mail address has an account.",
@@ -44,6 +45,7 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .charges(&[])
         .summary("openGuestLink", "Open a guest session with a mailed link")
+        .takes_language()
         .request(json!({"token": "from-the-link"}))
         .response(201, "The guest session.")
         .header("Set-Cookie", true)

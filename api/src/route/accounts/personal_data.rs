@@ -11,7 +11,9 @@ use serde_json::json;
 use super::admin::AuditEntryOut;
 use super::sessions::clear_cookies;
 use super::users::AccountOut;
-use crate::backend::{Caller, Context, Export, KeyView, RefundView, SessionView, WriteContext};
+use crate::backend::{
+    Caller, Context, Export, ExportedAnswer, KeyView, RefundView, SessionView, WriteContext,
+};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{GUEST, NO_SCOPE, Routes, USER};
@@ -127,6 +129,7 @@ struct ExportOut<'a> {
     orders: Vec<OrderOut>,
     refunds: &'a [RefundView],
     tickets: Vec<TicketOut<'a>>,
+    answers: &'a [ExportedAnswer],
     waitlists: Vec<WaitlistEntryOut<'a>>,
     /// Changes of the password, the address and keys, and denied requests, as long as the audit
     /// trail keeps them.
@@ -146,6 +149,7 @@ impl<'a> ExportOut<'a> {
             orders: export.orders.iter().map(OrderOut::new).collect(),
             refunds: &export.refunds,
             tickets: export.tickets.iter().map(|ticket| TicketOut::new(ticket, false)).collect(),
+            answers: &export.answers,
             waitlists: waitlists
                 .iter()
                 .map(|(event, entry)| WaitlistEntryOut::new(app, *event, entry, None))

@@ -49,6 +49,7 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .charges_in_handler(&[Charge::Record, Charge::Hashing, Charge::Login])
         .summary("logIn", "Log in")
+        .takes_language()
         .description(
             "The refresh token is set as a cookie that scripts cannot read. With `refresh: true`, \
              it is in the response instead.",
@@ -85,6 +86,7 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .charges(&[])
         .summary("refreshSession", "Refresh the access token")
+        .takes_language()
         .description(
             "A refresh token works once, and the response contains the next one. If a token is \
              used twice, its session ends.",

@@ -34,6 +34,7 @@ pub fn routes(routes: &mut Routes) {
         .post("/user", PUBLIC, NO_SCOPE, register)
         .charges(&[Charge::Registration, Charge::Hashing])
         .summary("register", "Create an account")
+        .takes_language()
         .description(
             "Common passwords and their variants are refused with the field error `too_common`.",
         )
@@ -404,6 +405,9 @@ pub struct AccountOut<'a> {
     /// While it is `required`, the account has only the rights of a customer.
     second_factor: Named<SecondFactor>,
     suspended: bool,
+    /// The language of its e-mails and tickets, such as `de`. If absent, that of the site.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    language: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
 }
@@ -418,6 +422,7 @@ impl<'a> AccountOut<'a> {
             role: Named(account.role),
             second_factor: Named(account.second_factor),
             suspended: account.is_suspended,
+            language: account.language.map(|language| language.to_string()),
             revision: revision.map(Text),
         }
     }

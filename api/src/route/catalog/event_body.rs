@@ -3,6 +3,7 @@
 
 mod deadlines;
 mod place;
+mod questions;
 mod terms;
 
 use std::collections::BTreeMap;
@@ -18,6 +19,7 @@ use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::model::plan::{Plan, encode_plan};
 use boxoffice_ledger::model::pricing::invalid_policies_field;
+use boxoffice_ledger::model::questions::QUESTIONS_MAX;
 use boxoffice_ledger::model::ticket_types::TYPES_MAX;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -97,6 +99,10 @@ pub struct EventBody {
     /// publishing, types that are left out are switched off.
     #[schemars(length(max = TYPES_MAX))]
     ticket_types: Option<Vec<TicketTypeBody>>,
+    /// What the checkout asks. A question is identified by its label, and the `name` by its kind.
+    /// After publishing, questions that are left out are switched off.
+    #[schemars(length(max = QUESTIONS_MAX))]
+    questions: Option<Vec<questions::QuestionBody>>,
     /// The rate of the tax that the prices include, in parts per million: 190000 is 19 %. 0 = no
     /// tax. Earlier orders keep theirs.
     #[serde(default, deserialize_with = "nullable")]
@@ -198,6 +204,9 @@ impl EventBody {
             event.terms.blocked.clear();
         }
         self.apply_display(&mut check, &mut event);
+        if let Some(bodies) = &self.questions {
+            questions::apply(bodies, &mut check, &mut event);
+        }
         let read = event.clone();
         self.apply_times(app, &mut check, &mut event, venue, place.zone.as_ref());
         let moved = event.clone();

@@ -23,6 +23,7 @@ const AVAILABILITY_MAX: usize = 1_000;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/event", PUBLIC, NO_SCOPE, list)
+        .any_origin()
         .summary("listEvents", "List events")
         .description(
             "Lists published events by demand, start or name. Price filters apply to the lowest \
@@ -48,7 +49,7 @@ pub fn routes(routes: &mut Routes) {
 
 #[derive(Deserialize, JsonSchema)]
 struct ListQuery {
-    /// Sort by demand (the default), start or name.
+    /// Sort by demand (the default), start or name. `start_desc` has the latest start first.
     sort: Option<Variant<Sort>>,
     /// `true` only returns events whose sale opens later, at their `on_sale_at`.
     sale_soon: Option<Variant<Flag>>,
@@ -73,6 +74,7 @@ async fn list(
     let name = match filter.sort {
         Sort::Popular => "events by demand",
         Sort::Start => "events by start",
+        Sort::StartDesc => "events by start, descending",
         Sort::Name => "events by name",
     };
     let position = paging.position(|cursor| app.cursors.open(name, cursor))?;
@@ -105,7 +107,8 @@ pub struct FilterQuery {
     /// `series` returns one event for each series, across all pages: the next matching date,
     /// preferably one with tickets on sale.
     collapse: Option<Variant<Collapse>>,
-    /// Only return events that start at this time or later. A date is local to the event's city.
+    /// Only return events that start at this time or later, or that have several days and still run
+    /// then. A date is local to the event's city.
     #[schemars(schema_with = "time_or_date")]
     from: Option<String>,
     /// Only return events that start before this time.

@@ -1,6 +1,7 @@
-//! The terms of an event in responses: entry, refunds and ticket types.
+//! The terms of an event in responses: entry, refunds, ticket types and questions.
 
 use boxoffice_ledger::command::{Deadline, Due, Event, RefundWho, SaleTerms};
+use boxoffice_ledger::model::questions::{Per, Question, QuestionKind};
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
 use boxoffice_ledger::model::tickets::{Doors, Reentry};
 use schemars::JsonSchema;
@@ -139,4 +140,30 @@ impl<'a> TicketTypeOut<'a> {
 /// The name of a ticket's type; `None` for the full price.
 pub fn type_name(terms: &SaleTerms, number: Option<TypeNumber>) -> Option<&str> {
     terms.ticket_type(number?).map(|known| known.name.as_str())
+}
+
+/// A question at the checkout, with the fields with which it was created.
+#[derive(Serialize, JsonSchema)]
+pub struct QuestionOut<'a> {
+    label: &'a str,
+    kind: Named<QuestionKind>,
+    per: Named<Per>,
+    /// Only for the kind `choice`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    choices: Option<&'a [String]>,
+    required: bool,
+    active: bool,
+}
+
+impl<'a> QuestionOut<'a> {
+    pub fn new(asked: &'a Question) -> Self {
+        Self {
+            label: &asked.label,
+            kind: Named(asked.kind),
+            per: Named(asked.per),
+            choices: (!asked.choices.is_empty()).then_some(&asked.choices[..]),
+            required: asked.is_required,
+            active: asked.is_active,
+        }
+    }
 }

@@ -15,7 +15,9 @@ use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantNames};
 
 use super::event_body::OrganiserJson;
-use super::event_terms::{EntryTermsOut, ExchangeTermsOut, RefundPolicyOut, TicketTypeOut};
+use super::event_terms::{
+    EntryTermsOut, ExchangeTermsOut, QuestionOut, RefundPolicyOut, TicketTypeOut,
+};
 use super::linked_data;
 use super::performers::PerformerOut;
 use super::venues::VenueOut;
@@ -44,6 +46,7 @@ pub fn routes(routes: &mut Routes) {
     };
     routes
         .get("/event/{id}", OPTIONAL, EVENTS, show)
+        .any_origin()
         .summary("getEvent", "Retrieve an event")
         .description(
             "Only those who manage it can see a draft. Add `.jsonld` to the id, or send `Accept: \
@@ -170,6 +173,10 @@ pub struct EventOut<'a> {
     /// When the event ends, if that is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     ends_at: Option<Rfc3339>,
+    /// The last day at the venue, such as `2031-05-04`, if the event has several days. A night
+    /// belongs to the evening before, so a concert that ends at 01:00 has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_day: Option<String>,
     /// The start before the event was postponed.
     #[serde(skip_serializing_if = "Option::is_none")]
     previous_start: Option<Rfc3339>,
@@ -192,6 +199,9 @@ pub struct EventOut<'a> {
     /// What buyers can choose at checkout, besides the full price.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     ticket_types: Vec<TicketTypeOut<'a>>,
+    /// What the checkout asks. Send the answers with PUT /event/{id}/hold/{hold}/answers.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    questions: Vec<QuestionOut<'a>>,
     /// The rate of the tax that the prices include, in parts per million.
     #[serde(skip_serializing_if = "Option::is_none")]
     tax_ppm: Option<u32>,
@@ -347,6 +357,7 @@ impl<'a> EventOut<'a> {
             starts_local: LocalTime::new(event.starts_at, &view.venue.time_zone),
             planned_local: crate::zones::shifted_from(event, &view.venue.time_zone),
             ends_at: event.ends_at().map(Rfc3339),
+            last_day: last_day(view),
             previous_start: event.previous_start.map(Rfc3339),
             date_unknown: event.is_undated,
             venue: if expand.venue {
@@ -373,6 +384,7 @@ impl<'a> EventOut<'a> {
                 .map(PricePolicyOut::new)
                 .collect(),
             ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
+            questions: event.questions().iter().map(QuestionOut::new).collect(),
             tax_ppm: event.terms.tax.ppm(),
             open_sale: !event.terms.opens_by_hand,
             per_user_limit: event.terms.per_user_limit,
@@ -416,6 +428,11 @@ impl<'a> EventOut<'a> {
         self.revision = Some(Text(revision));
         self
     }
+}
+
+/// The field `last_day` of an event.
+pub fn last_day(view: &EventView) -> Option<String> {
+    crate::days::last_of_several(&view.event, &view.venue.time_zone).map(|day| day.to_string())
 }
 
 /// The present prices of an event, as far as this node knows its sale.

@@ -28,7 +28,7 @@ pub fn routes(routes: &mut Routes) {
 
 #[derive(Deserialize, JsonSchema)]
 struct ManagedQuery {
-    /// An event is past when its doors have closed. Drafts are always upcoming.
+    /// An event is past when it has ended and its doors have closed. Drafts are always upcoming.
     when: Option<Variant<When>>,
     /// Only return the dates of this series.
     #[schemars(pattern(SERIES))]

@@ -1,7 +1,6 @@
 //! Event search and suggestions.
 
 use axum::extract::State;
-use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -9,20 +8,16 @@ use serde_json::{Value, json};
 use super::event_list::FilterQuery;
 use super::events::EventOut;
 use crate::backend::{
-    Availability, Bound, Context, Facet, FacetCounts, FoundEvent, SearchQuery, SearchResults,
-    Suggestion,
+    Availability, Context, Facet, FacetCounts, FoundEvent, SearchQuery, SearchResults, Suggestion,
 };
 use crate::endpoint::extract::{self, Paging, Path, PathParam, Query};
 use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{Charge, NO_SCOPE, PUBLIC, Routes};
-use crate::http::check::written_day;
 use crate::http::error::HttpProblem;
 use crate::http::json::{Expand, ListOut, Named};
 use crate::state::App;
 
-/// One calendar day, as the distance between two values of [`Bound::Day`].
-const DAY: Millis = Millis::from_mins(24 * 60);
 /// Default number of suggestions.
 const SUGGESTIONS: usize = 8;
 /// Most suggestions in one response.
@@ -35,11 +30,13 @@ pub fn routes(routes: &mut Routes) {
                  relevance, popularity and time until the start.";
     routes
         .get("/event/search", PUBLIC, NO_SCOPE, search)
+        .any_origin()
         .charges_in_handler(&[Charge::Search])
         .summary("searchEvents", "Search events")
         .description(
-            "Searches names, performers, venues, cities, and dates in English such as \"june\" or \
-             \"saturday\". The parameter `q` is required, except with `facets`. Works without a \
+            "Searches names, performers, venues, cities, and dates in English or German, such as \
+             \"saturday\", \"25 Oct\" or \"31.12.\". \
+             The parameter `q` is required, except with `facets`. Works without a \
              quorum. The revision is that of this node's search index. `facets` counts all hits, \
              not only this page.",
         )
@@ -48,6 +45,7 @@ pub fn routes(routes: &mut Routes) {
         .paged();
     routes
         .get("/event/search/{query}", PUBLIC, NO_SCOPE, search_by_path)
+        .any_origin()
         .charges_in_handler(&[Charge::Search])
         .summary("searchEventsByPath", "Search events, with the query in the path")
         .response(200, found)
@@ -144,10 +142,7 @@ async fn find(
     options: Options,
 ) -> JsonResult<SearchOut<'static>> {
     let (paging, Query(filter), Query(facets), expand) = options;
-    let mut query = SearchQuery { text, filter: filter.parse(None)?, facets: facets.parse()? };
-    if query.filter.from.is_none() && query.filter.to.is_none() {
-        take_day(&mut query);
-    }
+    let query = SearchQuery { text, filter: filter.parse(None)?, facets: facets.parse()? };
     charge_if_long(app, payer, &query.text).await?;
     let found = app.backend.search_events(cx, &query, paging.limit, paging.cursor()).await?;
     let out = SearchOut::new(app, &found.value, expand, query.filter.collapse);
@@ -179,19 +174,6 @@ async fn suggest(
         .suggest(cx, typed, extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?)
         .await?;
     Ok(JsonResponse::list(&found, Suggestion::clone).cacheable())
-}
-
-/// Turns a date among the words, as in `jazz 2027-05-01`, into a filter for that day in the city of
-/// each event.
-fn take_day(query: &mut SearchQuery) {
-    let found =
-        query.text.split_whitespace().find_map(|word| Some((word.to_owned(), written_day(word)?)));
-    let Some((word, midnight)) = found else { return };
-    let others =
-        query.text.split_whitespace().filter(|other| *other != word).collect::<Vec<_>>().join(" ");
-    query.text = others;
-    query.filter.from = Some(Bound::Day(midnight));
-    query.filter.to = Some(Bound::Day(midnight.plus(DAY)));
 }
 
 /// The text to search for, trimmed.

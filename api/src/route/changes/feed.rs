@@ -302,6 +302,7 @@ impl Reader {
             from: None,
             request: RequestTag::NONE,
             grant: None,
+            language: None,
         };
         if !is_still_valid(&self.app, self.caller, &self.headers, cx).await {
             return None;

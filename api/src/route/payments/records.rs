@@ -6,6 +6,7 @@ use axum::response::IntoResponse;
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::limits::EMAIL_BYTES_MAX;
 use boxoffice_ledger::model::orders::{Order, Tender};
+use boxoffice_ledger::model::questions::Per;
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -61,9 +62,9 @@ pub fn routes(routes: &mut Routes) {
 
 #[derive(Deserialize, JsonSchema)]
 struct OrderQuery {
-    /// A part of the name or e-mail address of the buyer or of a ticket's holder, without case and
-    /// accents. Or a receipt number (`#12` finds nothing else), the id of an order, ticket or
-    /// payment, or a seat such as `B 12`.
+    /// A part of the name or e-mail address of the buyer or of a ticket's holder, or of the name on
+    /// a ticket, without case and accents. Or a receipt number (`#12` finds nothing else), the id
+    /// of an order, ticket or payment, or a seat such as `B 12`.
     q: Option<String>,
     /// By default, all orders that got a receipt.
     state: Option<Variant<OrderState>>,
@@ -186,6 +187,9 @@ static ORDERS: Table<OrderId> = Table {
     ],
     user: |found, id| found.sale.order_ref(id).map(|order| order.user),
     row,
+    per: Per::Order,
+    order: |id| id,
+    answer: |answers, id, question, _| answers.of_order(id, question),
 };
 
 fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Row> {

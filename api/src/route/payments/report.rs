@@ -21,7 +21,7 @@ use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::error::HttpProblem;
 use crate::http::json::{Named, Rfc3339, Text};
 use crate::route::catalog::event_terms::type_name;
-use crate::route::catalog::events::PublicStatus;
+use crate::route::catalog::events::{PublicStatus, last_day};
 use crate::state::App;
 use crate::wire::{CurrencyCode, decimals};
 use crate::zones;
@@ -104,6 +104,7 @@ async fn of_month(
                 series: event.series.as_deref(),
                 state: Named(PublicStatus::of(event)),
                 starts_at: Rfc3339(event.starts_at),
+                last_day: last_day(&line.event),
                 date_unknown: event.is_undated,
                 time_zone: &line.event.venue.time_zone,
             },
@@ -292,6 +293,9 @@ struct MonthEventOut<'a> {
     series: Option<&'a str>,
     state: Named<PublicStatus>,
     starts_at: Rfc3339,
+    /// The last day at the venue, such as `2031-05-04`, if the event has several days.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_day: Option<String>,
     date_unknown: bool,
     time_zone: &'a str,
 }

@@ -309,7 +309,7 @@ async fn bypass(
     let action = QueueAction::Bypass(app.passes.person(event, Subject::Email(&email)));
     let done = app.backend.control_queue(write, event, action, reason).await?;
     let code = app.passes.code(event, &email);
-    app.backend.mail_queue_code(event, email, code, None)?;
+    app.backend.mail_queue_code(event, email, code, None, None)?;
     Ok(NoContent::written(&done))
 }
 

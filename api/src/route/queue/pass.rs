@@ -39,6 +39,7 @@ pub fn routes(routes: &mut Routes) {
         .no_idempotency_key()
         .charges_in_handler(&[Charge::Email])
         .summary("createQueuePass", "Prove who you are")
+        .takes_language()
         .description(
             "Returns a pass, which the client keeps. The proof is one of these, if the queue \
              accepts it: the caller's account (without a body), `email`, `work` or `partner`. With \
@@ -84,7 +85,9 @@ pub async fn prove(
 ) -> HttpResult<Option<(PersonId, Pass)>> {
     let terms = app.backend.queue_terms(cx, event).await?;
     let pass = match proof_of(body)? {
-        Identity::Mail => prove_by_mail(app, payer, event, &terms, body).await?.map(Pass::Email),
+        Identity::Mail => {
+            prove_by_mail(app, cx, payer, event, &terms, body).await?.map(Pass::Email)
+        }
         Identity::Account => {
             Some(Pass::Account(prove_by_account(app, cx, caller, event, &terms).await?))
         }
@@ -131,6 +134,7 @@ fn check_accepted(terms: &QueueTerms, identity: Identity, pointer: &'static str)
 /// The person whose e-mail address the body has. `None` if the code for it was mailed.
 async fn prove_by_mail(
     app: &AppState,
+    cx: Context,
     payer: Payer,
     event: EventId,
     terms: &QueueTerms,
@@ -156,7 +160,7 @@ async fn prove_by_mail(
     // Requests that are refused during a backlog must not use up the limits.
     app.backend.check_mail_capacity(app.limits.stranger(payer.from))?;
     let charged = payer.charge(app, &[Charge::Email]).await?;
-    let mailed = mail_code(app, payer.from, event, &email);
+    let mailed = mail_code(app, cx, payer.from, event, &email);
     if matches!(mailed, Ok(true)) {
         charged.keep();
         app.limits.proofs.mailed(&email, payer.from);
@@ -168,14 +172,21 @@ async fn prove_by_mail(
 
 /// Returns false if others have just requested codes for this mailbox. The code in those e-mails is
 /// the same.
-fn mail_code(app: &AppState, from: IpAddr, event: EventId, email: &str) -> HttpResult<bool> {
+fn mail_code(
+    app: &AppState,
+    cx: Context,
+    from: IpAddr,
+    event: EventId,
+    email: &str,
+) -> HttpResult<bool> {
     app.limits.mail_for("queue", email, from)?;
     let content = format!("queue {event} {}", mailbox(email));
     if app.limits.mail(&content).is_err() {
         return Ok(false);
     }
     let claim = MailClaim::new("queue", email, app.limits.stranger(from)).with_content(&content);
-    app.backend.mail_queue_code(event, email.into(), app.passes.code(event, email), Some(claim))?;
+    let code = app.passes.code(event, email);
+    app.backend.mail_queue_code(event, email.into(), code, cx.language, Some(claim))?;
     Ok(true)
 }
 

@@ -20,7 +20,7 @@ use serde_json::json;
 use super::pass::{QueuePassBody, prove};
 use crate::args;
 use crate::auth::pass::Pass;
-use crate::backend::{Context, DrawView, PriceBounds, QueuePlace, QueueView, SaleStage};
+use crate::backend::{BrandView, Context, DrawView, PriceBounds, QueuePlace, QueueView, SaleStage};
 use crate::endpoint::authenticate::{cookie, cross_site};
 use crate::endpoint::extract::{Path, RawBody, number};
 use crate::endpoint::payer::Payer;
@@ -31,12 +31,13 @@ use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::text;
 use crate::pages::assets::Assets;
+use crate::pages::brand::LogoUrls;
 use crate::pages::page_cache::Variants;
 use crate::pages::texts::Texts;
 use crate::route::accounts::sessions;
 use crate::state::{App, AppState};
 
-/// After an upgrade, caches serve the previous document for some minutes.
+/// After an upgrade or a new brand, caches serve the previous document for some minutes.
 const CACHED: HeaderValue =
     HeaderValue::from_static("public, max-age=300, stale-while-revalidate=3600");
 
@@ -91,6 +92,8 @@ pub fn routes(routes: &mut Routes) {
 #[template(path = "wait/page.html")]
 struct Document<'a> {
     site: &'a Site,
+    brand: BrandView,
+    logo: Option<LogoUrls>,
     texts: &'a Texts,
     assets: &'a Assets,
     modules: Vec<String>,
@@ -100,6 +103,8 @@ struct Document<'a> {
 #[template(path = "wait/plain.html")]
 struct PlainDocument<'a> {
     site: &'a Site,
+    brand: BrandView,
+    logo: Option<LogoUrls>,
     texts: &'a Texts,
     assets: &'a Assets,
     event: EventId,
@@ -115,10 +120,13 @@ fn html_response(app: &AppState, html: Bytes) -> Response {
 
 async fn show(State(app): State<App>, _: Path<EventId>, coding: Coding) -> Response {
     let assets = &Assets::current();
-    let build = blake3::hash(assets.url("").as_bytes());
+    let brand = app.backend.local_brand();
+    let build = blake3::hash(assets.version(brand).as_bytes());
     let page = app.waiting_page.get(&build).unwrap_or_else(|| {
         let modules = assets.modules(&["wait/wait.js"]);
-        let document = Document { site: &app.config.site, texts: &app.texts, assets, modules };
+        let site = &app.config.site;
+        let logo = brand.logo(site);
+        let document = Document { site, brand, logo, texts: &app.texts, assets, modules };
         let page = Arc::new(Variants::new(document.to_string().into_bytes(), None));
         app.waiting_page.put(build, Arc::clone(&page));
         page
@@ -328,7 +336,10 @@ async fn page_response(
     let name =
         found.map_or_else(|_| texts.get("wait-queue"), |found| found.value.event.name.clone());
     let assets = &Assets::current();
-    let document = PlainDocument { site: &app.config.site, texts, assets, event, name, page };
+    let site = &app.config.site;
+    let brand = app.backend.local_brand();
+    let logo = brand.logo(site);
+    let document = PlainDocument { site, brand, logo, texts, assets, event, name, page };
     Ok(html_response(app, document.to_string().into()))
 }
 

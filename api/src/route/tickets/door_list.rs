@@ -9,7 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::my_tickets::LastScanOut;
-use super::records::StaffTicket;
+use super::records::{StaffTicket, StaffTickets};
 use crate::backend::{Caller, Context};
 use crate::endpoint::extract::{Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
@@ -59,22 +59,26 @@ async fn list(
     let after = query.cursor.map(|text| TicketId::parse(&text).map_err(invalid)).transpose()?;
     let read = app.backend.door_list(cx, caller, event, after, PAGE).await?;
     let sale = &*read.value.sale;
-    let tickets = StaffTicket::all(&read.value);
-    let people =
-        app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
-    let data = tickets.iter().map(|StaffTicket { record, state, last_scan }| DoorListEntryOut {
-        id: Text(record.id),
-        epoch: record.epoch,
-        state: Named(*state),
-        name: people.get(&record.user).map_or("", |person| &person.name),
-        receipt: Text(sale.order_ref(record.order).map(|order| order.receipt).unwrap_or_default()),
-        section: &record.section,
-        row: &record.row,
-        seat: &record.seat_name,
-        ticket_type: type_name(sale.terms(), record.ticket_type),
-        entries: sale.entries(record.id),
-        last_scan: last_scan.as_ref().map(LastScanOut::new),
-    });
+    let StaffTickets { tickets, people } = StaffTickets::load(&app, cx, &read.value).await?;
+    let data =
+        tickets.iter().map(|StaffTicket { record, state, last_scan, name }| DoorListEntryOut {
+            id: Text(record.id),
+            epoch: record.epoch,
+            state: Named(*state),
+            name: name
+                .as_ref()
+                .or(people.get(&record.user).map(|holder| &holder.name))
+                .map_or("", String::as_str),
+            receipt: Text(
+                sale.order_ref(record.order).map(|order| order.receipt).unwrap_or_default(),
+            ),
+            section: &record.section,
+            row: &record.row,
+            seat: &record.seat_name,
+            ticket_type: type_name(sale.terms(), record.ticket_type),
+            entries: sale.entries(record.id),
+            last_scan: last_scan.as_ref().map(LastScanOut::new),
+        });
     Ok(JsonResponse::read(&read, json::list(data.collect(), read.value.next_cursor())))
 }
 
@@ -85,7 +89,7 @@ struct DoorListEntryOut<'a> {
     /// Codes with another epoch are not valid.
     epoch: u32,
     state: Named<TicketState>,
-    /// The name of its holder; empty if it is unknown.
+    /// The name on the ticket, or else that of its holder; empty if it is unknown.
     name: &'a str,
     /// The receipt number of its order.
     receipt: Text<Receipt>,

@@ -1,10 +1,16 @@
-//! The gates of an event: who may scan there, and the data for offline scans.
+//! The gates of events and series: who may scan there, what they admit, and
+//! the data for offline scans.
 
 use std::time::Duration;
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use boxoffice_ledger::catalog::series_problem;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::limits::SERIES_CHARS_MAX;
+use boxoffice_ledger::model::gates::{
+    GATE_LINK_TTL, GATE_SECTIONS_MAX, Gate, GateChange, sections_problem,
+};
 use boxoffice_ledger::model::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX};
 use boxoffice_ledger::seats::DeadCode;
 use boxoffice_ledger::time::Millis;
@@ -14,14 +20,16 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::my_tickets::{JwkOut, key_list};
-use crate::auth::TTL_MAX;
-use crate::backend::{Caller, Context, GateInput, GateView, TicketKey, WriteContext};
+use crate::backend::{
+    Caller, Context, GateDate, GateOwner, GateSection, GateView, Scanner, SeriesGateView,
+    TicketKey, WriteContext,
+};
 use crate::bugs;
 use crate::endpoint::extract::{Json, Path, PathParam};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::step_up::{Inspected, StepUp};
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
-use crate::http::check::Check;
+use crate::http::check::{Check, SERIES};
 use crate::http::error::Code::WrongState;
 use crate::http::headers;
 use crate::http::json::{self, Rfc3339, Text};
@@ -39,19 +47,20 @@ pub fn routes(routes: &mut Routes) {
         .read()
         .etag();
     routes
-        .post("/event/{id}/gate", COORDINATOR, EVENTS, set)
-        .step_up(StepUp::Unless(adds_nobody))
+        .post("/event/{id}/gate", COORDINATOR, EVENTS, set::<EventId>)
+        .step_up(StepUp::Unless(adds_nobody::<EventId>))
         .summary("setGate", "Create or update a gate")
         .description(
             "Accounts with the role `gate` can scan only at the gates that list them. Sellers and \
-             higher roles can scan at any gate, also without creating it.",
+             higher roles can scan at any gate, also without creating it. Its `sections` bind \
+             everybody.",
         )
         .request(json!({"name": "North 2", "users": ["usr_01jz3p7kq8v2c4m6n8r0t2w4y6"]}))
         .response(204, "The gate is saved.")
         .header("Boxoffice-Revision", true)
         .problems(&[WrongState]);
     routes
-        .post("/event/{id}/gate/{name}/token", COORDINATOR, EVENTS, create_token)
+        .post("/event/{id}/gate/{name}/token", COORDINATOR, EVENTS, create_token::<EventId>)
         .step_up(StepUp::Always)
         .summary("createGateToken", "Let a steward without an account scan at a gate")
         .description(
@@ -64,11 +73,94 @@ pub fn routes(routes: &mut Routes) {
         .written()
         .problems(&[WrongState]);
     routes
-        .delete("/event/{id}/gate/{name}", COORDINATOR, EVENTS, close)
+        .delete("/event/{id}/gate/{name}", COORDINATOR, EVENTS, close::<EventId>)
         .summary("closeGate", "Close a gate")
         .response(204, "The gate is closed. Its earlier scans are kept.")
         .header("Boxoffice-Revision", true)
         .problems(&[WrongState]);
+    series_routes(routes);
+}
+
+fn series_routes(routes: &mut Routes) {
+    routes
+        .get("/series/{key}/gate", GATE, SCAN, show_series)
+        .summary("getSeriesGate", "Retrieve the dates that the gates of a series admit")
+        .response(200, "The dates, and the current one.")
+        .read()
+        .etag();
+    routes
+        .post("/series/{key}/gate", COORDINATOR, EVENTS, set::<SeriesKey>)
+        .step_up(StepUp::Unless(adds_nobody::<SeriesKey>))
+        .summary("setSeriesGate", "Create or update a gate for all dates of a series")
+        .description(
+            "It also holds on dates that are added later. If a date has its own gate of this name, \
+             the scanners of both work there, and its own `sections` replace those of the series.",
+        )
+        .request(json!({"name": "Away", "sections": ["Block G", "Away terrace"]}))
+        .response(204, "The gate is saved.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
+    routes
+        .post("/series/{key}/gate/{name}/token", COORDINATOR, EVENTS, create_token::<SeriesKey>)
+        .step_up(StepUp::Always)
+        .summary("createSeriesGateToken", "Let a steward scan on all dates of a series")
+        .description(
+            "Creates or opens the gate, and keeps its sections. The token can do nothing but scan. \
+             It lasts 30 days. Closing the gate ends it.",
+        )
+        .response(201, "The token.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .delete("/series/{key}/gate/{name}", COORDINATOR, EVENTS, close::<SeriesKey>)
+        .summary("closeSeriesGate", "Close a gate of a series")
+        .response(204, "The gate is closed. Its sections and earlier scans are kept.")
+        .header("Boxoffice-Revision", true);
+}
+
+/// A path parameter that names what a gate belongs to.
+trait OwnerParam: PathParam + Send + 'static {
+    fn into_owner(self) -> GateOwner;
+}
+
+impl OwnerParam for EventId {
+    fn into_owner(self) -> GateOwner {
+        GateOwner::Event(self)
+    }
+}
+
+struct SeriesKey(String);
+
+impl PathParam for SeriesKey {
+    const OBJECT: &str = "series";
+
+    fn parse(text: &str) -> Option<Self> {
+        series_problem(text).is_none().then(|| Self(text.to_owned()))
+    }
+
+    fn describe() -> (String, Value) {
+        let schema = json!({"type": "string", "pattern": SERIES, "maxLength": SERIES_CHARS_MAX});
+        ("The `series` of its events.".into(), schema)
+    }
+}
+
+impl OwnerParam for SeriesKey {
+    fn into_owner(self) -> GateOwner {
+        GateOwner::Series(self.0)
+    }
+}
+
+async fn show_series(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(SeriesKey(series)): Path<SeriesKey>,
+) -> JsonResult<SeriesGateOut<'static>> {
+    let found = app.backend.series_gate(cx, caller, &series).await?;
+    let SeriesGateView { dates, current, .. } = &found.value;
+    let out = SeriesGateOut { object: "series_gate", series, current: current.map(Text), dates };
+    let version = headers::content_version(&serde_json::to_vec(&out).unwrap_or_default());
+    Ok(JsonResponse::read(&found, out).etag(version))
 }
 
 async fn show(
@@ -83,14 +175,36 @@ async fn show(
     Ok(JsonResponse::read(&found, out).etag(version))
 }
 
-async fn set(
+async fn set<O: OwnerParam>(
     State(app): State<App>,
     write: WriteContext,
-    Path(event): Path<EventId>,
+    Path(owner): Path<O>,
     Json(body): Json<GateBody>,
 ) -> HttpResult<NoContent> {
     let mut check = Check::default();
-    let users = body.users.unwrap_or_default();
+    let GateBody { name, users, sections, clear_sections } = body;
+    let gate = check.line("/name", &name, GATE_CHARS_MAX);
+    let clears = clear_sections == Some(true);
+    if let Some(detail) = sections.as_deref().and_then(sections_problem) {
+        check.add_problem("/sections", "out_of_range", detail);
+    }
+    if clears && sections.is_some() {
+        check.add_problem("/clear_sections", "conflict", "cannot be combined with sections");
+    }
+
+    // The sections come first, so that no new account scans without them.
+    let mut changes = Vec::new();
+    if clears || sections.is_some() {
+        changes.push(GateChange::SetSections(sections));
+    }
+    if users.is_some() || changes.is_empty() {
+        changes.push(GateChange::SetUsers(user_ids(&mut check, &users.unwrap_or_default())));
+    }
+    check.done()?;
+    Ok(NoContent::written(&app.backend.set_gate(write, owner.into_owner(), gate, changes).await?))
+}
+
+fn user_ids(check: &mut Check, users: &[String]) -> Vec<UserId> {
     if users.len() > GATE_USERS_MAX {
         check.add_problem(
             "/users",
@@ -100,24 +214,24 @@ async fn set(
     }
 
     let ids = users.iter().take(GATE_USERS_MAX).enumerate();
-    let users =
-        ids.filter_map(|(at, text)| check.id::<UserId>(&format!("/users/{at}"), text)).collect();
-    let gate = GateInput {
-        name: check.line("/name", &body.name, GATE_CHARS_MAX),
-        users,
-        is_closed: false,
-    };
-    check.done()?;
-    Ok(NoContent::written(&app.backend.set_gate(write, event, gate).await?))
+    ids.filter_map(|(at, text)| check.id::<UserId>(&format!("/users/{at}"), text)).collect()
 }
 
-fn adds_nobody(request: Inspected<'_>) -> BoxFuture<'_, HttpResult<bool>> {
+fn adds_nobody<O: OwnerParam>(request: Inspected<'_>) -> BoxFuture<'_, HttpResult<bool>> {
     Box::pin(async move {
         let Inspected { app, cx, caller, id, body } = request;
-        let GateBody { name, users } = json::parse(body)?;
-        let Ok(event) = id.parse::<EventId>() else { return Ok(false) };
+        let GateBody { name, users, .. } = json::parse(body)?;
         let name = Check::default().line("/name", &name, GATE_CHARS_MAX);
-        let gates = app.backend.scan_report(cx, caller, event, 0, 0).await?.value.gates;
+        let gates: Vec<Gate> = match O::parse(id).map(O::into_owner) {
+            Some(GateOwner::Event(event)) => {
+                let report = app.backend.scan_report(cx, caller, event, 0, 0).await?.value;
+                report.gates.into_iter().map(|gate| gate.own).collect()
+            }
+            Some(GateOwner::Series(key)) => {
+                app.backend.series_gate(cx, caller, &key).await?.value.gates.to_vec()
+            }
+            None => return Ok(false),
+        };
         let gate = gates.iter().find(|gate| *gate.name == *name);
         let is_listed = |user: UserId| gate.is_some_and(|gate| gate.users.contains(&user));
         Ok(users.iter().flatten().all(|user| UserId::parse(user).is_ok_and(is_listed)))
@@ -139,32 +253,38 @@ impl PathParam for GateName {
     }
 }
 
-async fn close(
+async fn close<O: OwnerParam>(
     State(app): State<App>,
     write: WriteContext,
-    Path((event, name)): Path<(EventId, GateName)>,
+    Path((owner, GateName(gate))): Path<(O, GateName)>,
 ) -> HttpResult<NoContent> {
-    let gate = GateInput { name: name.0, users: Vec::new(), is_closed: true };
-    Ok(NoContent::written(&app.backend.set_gate(write, event, gate).await?))
+    let changes = vec![GateChange::Close];
+    Ok(NoContent::written(&app.backend.set_gate(write, owner.into_owner(), gate, changes).await?))
 }
 
-async fn create_token(
+async fn create_token<O: OwnerParam>(
     State(app): State<App>,
     write: WriteContext,
-    Path((event, GateName(name))): Path<(EventId, GateName)>,
+    Path((owner, GateName(name))): Path<(O, GateName)>,
 ) -> JsonResult<GateTokenOut> {
     let mut check = Check::default();
     let gate = check.line("/name", &name, GATE_CHARS_MAX);
     check.done()?;
-    let done = app.backend.add_scanner(write, event, gate.clone()).await?;
-    let (user, doors_close) = done.value;
+    let owner = owner.into_owner();
+    let done = app.backend.add_scanner(write, owner.clone(), gate.clone()).await?;
+    let Scanner { user, doors_close } = done.value;
     let now = app.now();
-    let ttl = Duration::from_millis(doors_close.plus(UPLOAD_TIME).since(now).0).min(TTL_MAX);
+    let needed = doors_close.map_or(GATE_LINK_TTL, |close| close.plus(UPLOAD_TIME).since(now));
+    let ttl = Duration::from_millis(needed.min(GATE_LINK_TTL).0);
     let token = app
         .tokens
         .issue_for_scans(user, ttl, now.0)
         .map_err(|error| bugs::internal(format_args!("cannot sign a token: {error}")))?;
-    let fields = [("event", event.to_string()), ("gate", gate.clone()), ("token", token.clone())];
+    let owner = match owner {
+        GateOwner::Event(event) => ("event", event.to_string()),
+        GateOwner::Series(key) => ("series", key),
+    };
+    let fields = [owner, ("gate", gate.clone()), ("token", token.clone())];
     let page = format!(
         "/gate#{}",
         form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish()
@@ -189,16 +309,47 @@ struct GateTokenOut {
     expires_at: Rfc3339,
 }
 
-/// Body of `POST /event/{id}/gate`.
+/// Body of `POST /event/{id}/gate` and `POST /series/{key}/gate`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct GateBody {
-    /// The gate's name. If the gate exists, its accounts are replaced.
+    /// The gate's name. A closed gate opens again.
     #[schemars(length(max = GATE_CHARS_MAX))]
     name: String,
-    /// Accounts that may scan there, besides sellers and higher roles.
+    /// Accounts that may scan there, besides sellers and higher roles. They replace the gate's
+    /// accounts and links. Leaving it out removes those, unless the request changes the sections.
     #[schemars(with = "Option<Vec<Text<UserId>>>", length(max = GATE_USERS_MAX))]
     users: Option<Vec<String>>,
+    /// The names of the only sections and standing areas that the gate admits. If it is left out,
+    /// the gate keeps its list.
+    #[schemars(length(min = 1, max = GATE_SECTIONS_MAX))]
+    sections: Option<Vec<String>>,
+    /// Removes the gate's list. It then admits all tickets, unless it belongs to an event whose
+    /// series has a list for a gate of this name.
+    clear_sections: Option<bool>,
+}
+
+/// The dates that the gates of a series admit, one at a time.
+#[derive(Serialize, JsonSchema)]
+struct SeriesGateOut<'a> {
+    #[schemars(extend("const" = "series_gate"))]
+    object: &'static str,
+    series: String,
+    /// The date whose doors opened last. Once they have closed, and before the first date, it is
+    /// the next one. Absent if there are no dates.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    current: Option<Text<EventId>>,
+    /// The published events that have a date, in the order in which their doors open.
+    dates: &'a [GateDate],
+}
+
+/// An open gate, and what it admits.
+#[derive(Serialize, JsonSchema)]
+struct GateScopeOut<'a> {
+    name: &'a str,
+    /// The names of sections and areas. Absent if it admits all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sections: Option<&'a [String]>,
 }
 
 /// The data for offline scans at a gate. Its age is in the header `Boxoffice-Age-Ms`.
@@ -229,10 +380,17 @@ struct GateOut<'a> {
     /// Present after a postponement. Scans before this time no longer count.
     #[serde(skip_serializing_if = "Option::is_none")]
     scans_from: Option<Rfc3339>,
+    /// The open gates of the event and of its series.
+    gates: Vec<GateScopeOut<'a>>,
+    /// All sections and areas of the event's plan.
+    sections: &'a [GateSection],
 }
 
 impl<'a> GateOut<'a> {
     fn new(gate: &'a GateView, keys: &[TicketKey]) -> Self {
+        let open = gate.gates.iter().filter(|gate| gate.is_open());
+        let gates =
+            open.map(|gate| GateScopeOut { name: &gate.own.name, sections: gate.sections() });
         Self {
             object: "gate",
             event: Text(gate.event.id),
@@ -244,6 +402,8 @@ impl<'a> GateOut<'a> {
             issued: gate.issued,
             admitted: gate.admitted,
             keys: key_list(keys),
+            gates: gates.collect(),
+            sections: &gate.sections,
             restored_at: gate.restored_at.map(Rfc3339),
             scans_from: gate.event.terms.entry.scans_from.map(Rfc3339),
             revoked: gate

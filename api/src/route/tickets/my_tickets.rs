@@ -25,9 +25,11 @@ use crate::http::headers;
 use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Rfc3339, Text, money};
 use crate::route::booking::seat_map::{AreaOut, SeatOut};
 use crate::route::catalog::event_terms::type_name;
-use crate::route::catalog::events::EventOut;
+use crate::route::catalog::events::{EventOut, last_day};
 use crate::state::App;
 use crate::wire::TextForm;
+
+const WALLET_FILE: &str = "application/vnd.apple.pkpass";
 
 pub const PDF: SchemaOf = |_| json!({"type": "string", "contentMediaType": "application/pdf"});
 
@@ -48,12 +50,13 @@ pub fn routes(routes: &mut Routes) {
         .summary("getTicket", "Retrieve a ticket")
         .description(
             "Add `.svg` or `.pdf` to the id to get the ticket with its QR code, for a screen \
-             or a printer.",
+             or a printer. Add `.pkpass` to get its wallet file, if it has one.",
         )
         .response(200, "The ticket. It includes the code if the ticket admits.")
         .json::<TicketOut>()
         .media("image/svg+xml", drawing)
         .media("application/pdf", PDF)
+        .media(WALLET_FILE, |_| json!({"type": "string", "contentMediaType": WALLET_FILE}))
         .read()
         .header("Content-Disposition", false)
         .problems(&[WrongState]);
@@ -119,6 +122,7 @@ impl PathParam for TicketFile {
             None => (text, None),
             Some((id, "svg")) => (id, Some(TicketFormat::Svg)),
             Some((id, "pdf")) => (id, Some(TicketFormat::Pdf)),
+            Some((id, "pkpass")) => (id, Some(TicketFormat::Wallet)),
             Some(_) => return None,
         };
         Some(Self(id.parse().ok()?, drawing))
@@ -129,7 +133,7 @@ impl PathParam for TicketFile {
             "Id of the ticket.".into(),
             json!({
                 "type": "string",
-                "pattern": TicketId::pattern().replace('$', r"(\.svg|\.pdf)?$"),
+                "pattern": TicketId::pattern().replace('$', r"(\.svg|\.pdf|\.pkpass)?$"),
             }),
         )
     }
@@ -152,10 +156,14 @@ async fn show(
     let (kind, ending) = match drawing {
         TicketFormat::Svg => ("image/svg+xml", "svg"),
         TicketFormat::Pdf => ("application/pdf", "pdf"),
+        TicketFormat::Wallet => (WALLET_FILE, "pkpass"),
     };
     let mut response = with_media_type(kind, found.value);
     let headers = response.headers_mut();
-    headers.insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
+    // Browsers never show a wallet file, and a sandbox may keep them from downloading it.
+    if drawing != TicketFormat::Wallet {
+        headers.insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
+    }
 
     // The name contains the id only, so no user input gets into the header.
     if let Ok(value) = HeaderValue::try_from(format!("inline; filename=\"{ticket}.{ending}\"")) {
@@ -196,6 +204,10 @@ pub struct TicketOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     area: Option<AreaOut<'a>>,
     level: u16,
+    /// The name on the ticket, if its event asks for names. After a transfer, that of the new
+    /// holder's account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<&'a str>,
     /// The name of its type. Absent for the full price.
     #[serde(skip_serializing_if = "Option::is_none")]
     ticket_type: Option<&'a str>,
@@ -207,6 +219,9 @@ pub struct TicketOut<'a> {
     /// Only for its holder, and for staff who print it.
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<&'a str>,
+    /// Whether its holder can get it as a `.pkpass` file, for a phone's wallet.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    has_wallet_file: bool,
     /// Only for staff.
     #[serde(skip_serializing_if = "Option::is_none")]
     holder: Option<PersonOut>,
@@ -249,6 +264,9 @@ enum EventRef<'a> {
 struct EventSummary<'a> {
     name: &'a str,
     starts_at: Rfc3339,
+    /// The last day at the venue, such as `2031-05-04`, if the event has several days.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_day: Option<String>,
     /// Whether the event is postponed to a date that is not known yet.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     date_unknown: bool,
@@ -271,6 +289,8 @@ impl<'a> TicketOut<'a> {
                 expires_at: Rfc3339(offer.until),
             }),
             code: view.code.as_deref(),
+            name: view.name.as_deref(),
+            has_wallet_file: view.has_wallet_file,
             ..Self::common(&view.ticket, view.state, view.event.as_ref(), expand_event)
         }
     }
@@ -282,8 +302,10 @@ impl<'a> TicketOut<'a> {
         last_scan: Option<&'a LastScan>,
         event: &'a EventView,
         people: &People,
+        name: Option<&'a str>,
     ) -> Self {
         Self {
+            name,
             holder: Some(PersonOut::new(ticket.user, people)),
             last_scan: last_scan.map(LastScanOut::new),
             ..Self::common(ticket, state, Some(event), false)
@@ -299,6 +321,7 @@ impl<'a> TicketOut<'a> {
         let summary = view.map(|found| EventSummary {
             name: &found.event.name,
             starts_at: Rfc3339(found.event.starts_at),
+            last_day: last_day(found),
             date_unknown: found.event.is_undated,
             time_zone: &found.venue.time_zone,
             venue: &found.venue.name,
@@ -322,12 +345,14 @@ impl<'a> TicketOut<'a> {
             seat: SeatOut::of_ticket(ticket),
             area: AreaOut::of_ticket(ticket),
             level: ticket.level.0,
+            name: None,
             ticket_type: view.and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
             price: money(ticket.price, ticket.currency),
             epoch: ticket.epoch,
             issued_at: Rfc3339(ticket.issued_at),
             offer: None,
             code: None,
+            has_wallet_file: false,
             holder: None,
             last_scan: None,
         }

@@ -4,6 +4,7 @@ use axum::extract::State;
 use axum::response::IntoResponse;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::model::orders::order_of;
+use boxoffice_ledger::model::questions::Per;
 use boxoffice_ledger::model::tickets::{LastScan, TicketRecord, TicketState};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::time::Timestamp;
@@ -12,7 +13,9 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use super::my_tickets::TicketOut;
-use crate::backend::{Caller, EventView, Failure, Found, People, PersonOut, RecordQuery};
+use crate::backend::{
+    BackendResult, Caller, Context, EventView, Failure, Found, People, PersonOut, RecordQuery,
+};
 use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
@@ -110,9 +113,7 @@ async fn list(
         limit: paging.limit,
     };
     let read = app.backend.find_tickets(cx, caller, event, query).await?;
-    let tickets = StaffTicket::all(&read.value);
-    let people =
-        app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
+    let StaffTickets { tickets, people } = StaffTickets::load(&app, cx, &read.value).await?;
     let data = tickets.iter().map(|ticket| ticket.out(&read.value.event, &people)).collect();
     let next = read.value.next_cursor();
     Ok(JsonResponse::read(&read, json::list(data, next.clone()))
@@ -127,8 +128,8 @@ async fn show(
     Path(ticket): Path<TicketId>,
 ) -> JsonResult<TicketOut<'static>> {
     let read = app.backend.find_ticket(cx, caller, ticket).await?;
-    let ticket = StaffTicket::all(&read.value).pop().ok_or(Failure::NotFound("ticket"))?;
-    let people = app.backend.people(cx, vec![ticket.record.user]).await?;
+    let StaffTickets { tickets, people } = StaffTickets::load(&app, cx, &read.value).await?;
+    let ticket = tickets.first().ok_or(Failure::NotFound("ticket"))?;
     Ok(JsonResponse::read(&read, ticket.out(&read.value.event, &people)))
 }
 
@@ -159,20 +160,43 @@ async fn waiting(
         .next_page(&paging, next.as_deref()))
 }
 
+/// The tickets that a query found, and their holders.
+pub struct StaffTickets {
+    pub tickets: Vec<StaffTicket>,
+    pub people: People,
+}
+
+impl StaffTickets {
+    /// Gets the holders and the names on the tickets from the user groups.
+    pub async fn load(app: &App, cx: Context, found: &Found<TicketId>) -> BackendResult<Self> {
+        let ticket = |&id: &TicketId| StaffTicket::new(&found.sale, id, found.at);
+        let mut tickets: Vec<StaffTicket> = found.ids.iter().filter_map(ticket).collect();
+        let users = tickets.iter().map(|ticket| ticket.record.user).collect();
+        let people = app.backend.people(cx, users).await?;
+        if found.event.event.name_question().is_some() {
+            let orders = tickets.iter().map(|ticket| ticket.record.order).collect();
+            let answers = found.answers(&*app.backend, cx, orders).await?;
+            for ticket in &mut tickets {
+                ticket.name = answers.name(ticket.record.id, &people).map(String::from);
+            }
+        }
+        Ok(Self { tickets, people })
+    }
+}
+
 /// A ticket with what only its event's group knows.
 pub struct StaffTicket {
     pub record: TicketRecord,
     pub state: TicketState,
     pub last_scan: Option<LastScan>,
+    /// The name on the ticket. Only [`StaffTickets::load`] sets it.
+    pub name: Option<String>,
 }
 
 impl StaffTicket {
-    pub fn all(found: &Found<TicketId>) -> Vec<Self> {
-        found.ids.iter().filter_map(|&id| Self::new(&found.sale, id, found.at)).collect()
-    }
-
     fn out<'a>(&'a self, event: &'a EventView, people: &People) -> TicketOut<'a> {
-        TicketOut::for_staff(&self.record, self.state, self.last_scan.as_ref(), event, people)
+        let Self { record, state, last_scan, name } = self;
+        TicketOut::for_staff(record, *state, last_scan.as_ref(), event, people, name.as_deref())
     }
 
     fn new(sale: &EventSale, id: TicketId, now: Timestamp) -> Option<Self> {
@@ -180,6 +204,7 @@ impl StaffTicket {
             record: sale.ticket(id)?,
             state: sale.ticket_state(id, now)?,
             last_scan: sale.last_scan(id),
+            name: None,
         })
     }
 }
@@ -223,11 +248,14 @@ static TICKETS: Table<TicketId> = Table {
     ],
     user: |found, id| Some(found.sale.holder_of(found.sale.order_ref(order_of(id).0)?, id)),
     row,
+    per: Per::Ticket,
+    order: |id| order_of(id).0,
+    answer: |answers, id, question, people| answers.of_ticket(id, question, people),
 };
 
 fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) -> Option<Row> {
     let sale = &*found.sale;
-    let StaffTicket { record, state, last_scan } = StaffTicket::new(sale, id, found.at)?;
+    let StaffTicket { record, state, last_scan, .. } = StaffTicket::new(sale, id, found.at)?;
     let (scanned_at, gate) =
         last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();
     let holder = people.get(&record.user).cloned().unwrap_or_default();

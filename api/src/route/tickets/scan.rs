@@ -5,6 +5,7 @@
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::model::gates::DateGate;
 use boxoffice_ledger::model::tickets::{Direction, GATE_CHARS_MAX, ScanReason};
 use boxoffice_ledger::seats::Conflict;
 use schemars::JsonSchema;
@@ -203,7 +204,8 @@ struct ScanBody {
     nonce: String,
     /// `in` (the default) or `out`.
     direction: Option<Variant<Direction>>,
-    /// The event that the gate admits to.
+    /// The event that the gate admits to. By default, the gate of a series admits its current date,
+    /// and any other gate the ticket's event.
     #[schemars(with = "Option<Text<EventId>>")]
     event: Option<String>,
 }
@@ -237,8 +239,8 @@ struct OfflineScanBody {
     at: String,
     /// `in` (the default) or `out`.
     direction: Option<Variant<Direction>>,
-    /// Whether the gate refused the ticket as used. The scan then only counts in the gate's
-    /// `refused`.
+    /// Whether the gate refused the ticket as used, or as one for another gate. The scan then only
+    /// counts in the gate's `refused`.
     refused: Option<bool>,
 }
 
@@ -263,6 +265,9 @@ struct ScanOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     gate_note: Option<&'a str>,
     owner_initials: &'a str,
+    /// The name on the ticket, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<&'a str>,
     entries: u32,
     at: Rfc3339,
 }
@@ -284,6 +289,7 @@ impl<'a> ScanOut<'a> {
                 .map(|known| known.gate_note.as_str())
                 .filter(|note| !note.is_empty()),
             owner_initials: &scan.initials,
+            name: scan.name.as_deref(),
             entries: scan.entries,
             at: Rfc3339(scan.at),
         }
@@ -341,6 +347,45 @@ struct GateCountOut<'a> {
     refused: u32,
     /// Entries that were taken back.
     undone: u32,
+    /// The sections and areas that it admits at this event. Absent if it admits all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sections: Option<&'a [String]>,
+    /// Present if the event's series has a gate of this name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    series: Option<GateOfSeriesOut<'a>>,
+}
+
+/// The settings of a gate for all dates of a series.
+#[derive(Serialize, JsonSchema)]
+struct GateOfSeriesOut<'a> {
+    key: &'a str,
+    users: Vec<Text<UserId>>,
+    /// Absent if it admits all sections and areas.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sections: Option<&'a [String]>,
+    is_closed: bool,
+}
+
+impl<'a> GateCountOut<'a> {
+    fn new(gate: &'a DateGate, key: Option<&'a str>) -> Self {
+        let DateGate { own, series } = gate;
+        Self {
+            gate: &own.name,
+            users: own.users.iter().copied().map(Text).collect(),
+            is_closed: !gate.is_open(),
+            ins: own.ins,
+            out: own.outs,
+            refused: own.refused,
+            undone: own.undone,
+            sections: gate.sections(),
+            series: series.as_ref().zip(key).map(|(gate, key)| GateOfSeriesOut {
+                key,
+                users: gate.users.iter().copied().map(Text).collect(),
+                sections: gate.sections.as_deref(),
+                is_closed: gate.is_closed,
+            }),
+        }
+    }
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -358,21 +403,13 @@ struct ConflictOut<'a> {
 impl<'a> ScanReportOut<'a> {
     fn new(event: EventId, report: &'a ScanReport) -> Self {
         let gates = report.gates.iter();
-        let gates = gates.map(|gate| GateCountOut {
-            gate: &gate.name,
-            users: gate.users.iter().copied().map(Text).collect(),
-            is_closed: gate.is_closed,
-            ins: gate.ins,
-            out: gate.outs,
-            refused: gate.refused,
-            undone: gate.undone,
-        });
+        let gates = gates.map(|gate| GateCountOut::new(gate, report.series.as_deref()));
         let conflict = |(number, conflict): &(u32, Conflict)| ConflictOut {
             number: *number,
             ticket: conflict.ticket.map(Text),
             reason: Named(conflict.reason),
             direction: Named(conflict.direction),
-            gate: report.gates.get(usize::from(conflict.gate)).map_or("", |gate| &*gate.name),
+            gate: report.gates.get(usize::from(conflict.gate)).map_or("", |gate| &*gate.own.name),
             at: Rfc3339(conflict.at),
             recorded_at: Rfc3339(conflict.recorded_at),
         };

@@ -414,17 +414,17 @@ async fn other_sites_may_call_only_if_configured_and_never_with_cookies() {
         (405, "")
     );
 
-    let read = app.send("GET", "/event", &["origin: https://shop.example"], "").await;
+    let read = app.send("GET", "/venue", &["origin: https://shop.example"], "").await;
     assert_eq!(read.header("access-control-allow-origin"), "https://shop.example");
     assert!(read.header("vary").contains("origin"));
     assert_eq!(
-        app.send("GET", "/event", &["origin: https://evil.example"], "")
+        app.send("GET", "/venue", &["origin: https://evil.example"], "")
             .await
             .header("access-control-allow-origin"),
         ""
     );
 
-    let none = TestApp::new().send("GET", "/event", &["origin: https://shop.example"], "").await;
+    let none = TestApp::new().send("GET", "/venue", &["origin: https://shop.example"], "").await;
     assert_eq!(
         (none.header("access-control-allow-origin"), none.header("x-frame-options")),
         ("", "DENY")

@@ -76,12 +76,15 @@ async fn a_revocation_needs_no_code() {
     let role = format!("/user/{}/role", UserId(2));
     let webhook = format!("/webhook/{}", webhook_id());
     let gate = format!("/event/{}/gate", event_id());
+    let series = "/series/league/gate".to_owned();
     for (method, path, body, expected) in [
         ("POST", &role, json!({"role": "seller"}), false),
         ("POST", &role, json!({"role": "admin"}), true),
         ("PATCH", &webhook, json!({"active": false}), false),
         ("PATCH", &webhook, json!({"active": true}), true),
         ("PATCH", &webhook, json!({"active": false, "url": "https://thief.example"}), true),
+        ("POST", &series, json!({"name": "North", "users": [UserId(8).to_string()]}), false),
+        ("POST", &series, json!({"name": "South", "users": [UserId(8).to_string()]}), true),
         ("POST", &gate, json!({"name": "North"}), false),
         ("POST", &gate, json!({"name": "North", "users": [UserId(77).to_string()]}), true),
     ] {

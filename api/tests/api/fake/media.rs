@@ -1,6 +1,6 @@
 //! The fake's images. One exists, and uploads that start with `an image` are valid.
 
-use boxoffice_api::backend::ImageType;
+use boxoffice_api::backend::{BrandImage, BrandInput, BrandView, Branding, ImageType};
 use boxoffice_macros::async_trait;
 
 use super::*;
@@ -40,5 +40,28 @@ impl MediaLibrary for Fake {
         self.enter(&format!("media {width:?}"))?;
         let found = MediaFile { media_type: ImageType::Jpeg, bytes: "an image".into() };
         if hash == image_id() { Ok(found) } else { Err(Failure::NotFound("image")) }
+    }
+}
+
+#[async_trait]
+impl Branding for Fake {
+    fn local_brand(&self) -> BrandView {
+        BrandView::default()
+    }
+
+    async fn read_brand(&self, _: Context) -> BackendResult<Read<BrandView>> {
+        self.stub()
+    }
+
+    async fn change_brand(
+        &self,
+        _: WriteContext,
+        _: BrandInput,
+    ) -> BackendResult<Written<BrandView>> {
+        self.stub()
+    }
+
+    async fn brand_image(&self, _: BrandImage) -> BackendResult<bytes::Bytes> {
+        self.stub()
     }
 }

@@ -23,6 +23,7 @@ impl PersonalData for Fake {
             orders: Vec::new(),
             refunds: Vec::new(),
             tickets: self.tickets_of(caller.user),
+            answers: Vec::new(),
             audit: Vec::new(),
         };
         self.read(cx, export)

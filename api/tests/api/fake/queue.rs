@@ -1,6 +1,7 @@
 //! The fake's queue: one person waits, and it is the turn of everyone whose id is even.
 
 use boxoffice_api::backend::{MailClaim, PriceBounds, QueueTile};
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
@@ -205,6 +206,7 @@ impl Queues for Fake {
         _: EventId,
         email: String,
         code: String,
+        _: Option<Language>,
         _: Option<MailClaim>,
     ) -> BackendResult<()> {
         self.enter(&format!("mail_queue_code {email} {code}"))

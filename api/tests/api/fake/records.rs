@@ -1,10 +1,13 @@
 //! The fake has no sale whose records could be read. Tests of real nodes cover these routes.
 
+use std::sync::Arc;
+
 use boxoffice_api::backend::*;
-use boxoffice_ledger::command::ReservationAction;
+use boxoffice_ledger::command::{Event, ReservationAction};
 use boxoffice_ledger::ids::*;
+use boxoffice_ledger::model::questions::Submission;
 use boxoffice_ledger::model::tickets::TicketState;
-use boxoffice_ledger::seats::{Reservation, WaitlistView};
+use boxoffice_ledger::seats::{EventSale, Reservation, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_macros::async_trait;
 
@@ -116,6 +119,37 @@ impl BoxOffice for Fake {
         _: HoldId,
         _: ReservationAction,
     ) -> BackendResult<Written<()>> {
+        self.stub()
+    }
+}
+
+#[async_trait]
+impl Questions for Fake {
+    async fn get_answers(
+        &self,
+        _: Context,
+        _: Caller,
+        _: AnswersOf,
+    ) -> BackendResult<Read<AnswersView>> {
+        self.stub()
+    }
+
+    async fn set_answers(
+        &self,
+        _: WriteContext,
+        _: AnswersOf,
+        _: Submission,
+    ) -> BackendResult<Written<AnswersView>> {
+        self.stub()
+    }
+
+    async fn sale_answers(
+        &self,
+        _: Context,
+        _: Arc<Event>,
+        _: Arc<EventSale>,
+        _: Vec<OrderId>,
+    ) -> BackendResult<SaleAnswers> {
         self.stub()
     }
 }

@@ -2,9 +2,9 @@
 
 use boxoffice_api::backend::*;
 use boxoffice_ledger::ids::*;
+use boxoffice_ledger::model::gates::{DateGate, Gate, GateChange};
 use boxoffice_ledger::model::tickets::{Direction, ScanReason};
-use boxoffice_ledger::seats::{Conflict, Gate};
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::seats::Conflict;
 use boxoffice_macros::async_trait;
 
 use super::{EXPIRES, Fake};
@@ -14,10 +14,22 @@ impl Gates for Fake {
     async fn set_gate(
         &self,
         _: WriteContext,
-        _: EventId,
-        _: GateInput,
+        _: GateOwner,
+        _: String,
+        _: Vec<GateChange>,
     ) -> BackendResult<Written<()>> {
         self.stub()
+    }
+
+    async fn series_gate(
+        &self,
+        cx: Context,
+        _: Caller,
+        _: &str,
+    ) -> BackendResult<Read<SeriesGateView>> {
+        self.enter("series_gate")?;
+        let gates = [Gate { users: vec![UserId(8)], ..Gate::new("North") }].into();
+        self.read(cx, SeriesGateView { gates, dates: Vec::new(), current: None })
     }
 
     async fn scan(
@@ -31,6 +43,7 @@ impl Gates for Fake {
         self.written(ScanView {
             ticket,
             initials: "AL".into(),
+            name: None,
             direction: scan.direction,
             entries: 1,
             at: EXPIRES,
@@ -72,17 +85,9 @@ impl Gates for Fake {
             at: EXPIRES,
             recorded_at: EXPIRES,
         };
-        let gates = vec![Gate {
-            name: "North".into(),
-            ins: 3,
-            outs: 1,
-            refused: 2,
-            users: vec![UserId(8)],
-            is_closed: false,
-            links: Vec::new(),
-            former: vec![],
-            undone: 0,
-        }];
+        let users = vec![UserId(8)];
+        let own = Gate { ins: 3, outs: 1, refused: 2, users, ..Gate::new("North") };
+        let gates = vec![DateGate { own, series: None }];
         let conflicts = vec![(from, conflict)];
         let next = Some(from + 1);
         self.read(
@@ -92,6 +97,7 @@ impl Gates for Fake {
                 admitted: 3,
                 inside: 2,
                 gates,
+                series: None,
                 conflict_count: 9,
                 conflicts,
                 next,
@@ -113,9 +119,9 @@ impl Gates for Fake {
     async fn add_scanner(
         &self,
         _: WriteContext,
-        _: EventId,
+        _: GateOwner,
         _: String,
-    ) -> BackendResult<Written<(UserId, Timestamp)>> {
+    ) -> BackendResult<Written<Scanner>> {
         self.stub()
     }
 

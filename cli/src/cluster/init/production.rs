@@ -197,7 +197,6 @@ impl Production {
             text("seller_address", self.seller_address.as_ref(), "1 Arena Way, London E20 2ST"),
             text("tax_id", self.tax_id.as_ref(), "GB123456789"),
             text("contact_email", self.contact_email.as_ref(), "help@example.net"),
-            text("logo_url", None, "https://example.net/logo.svg"),
             text("legal_notice_url", None, "https://example.net/legal"),
             text("terms_url", self.terms_url.as_ref(), "https://example.net/terms"),
             text("privacy_url", self.privacy_url.as_ref(), "https://example.net/privacy"),

@@ -52,19 +52,18 @@ impl Tour {
             self.command("ledger", down),
             self.command("payments", down)
         );
-        let claim =
-            format!("No seat is in two of the {} acknowledged sales of this run", sales.len());
+        let claim = format!("No seat was sold twice in {} purchases", sales.len());
         let mut findings = vec![finding(&claim, twice)];
         for (node, lost) in (1..).zip(nodes) {
             findings.push(finding(
-                &format!("Node {node} has their {seats} seats as sold or refunded"),
+                &format!("Node {node} has a record of all {seats} seats that were sold"),
                 lost,
             ));
         }
         findings.extend([
-            finding("The provider charged each sale once, with its total", charges),
-            finding("All replicas agree on seats, tickets and money (check ledger)", ledger),
-            finding("All payments match the provider's books (check payments)", payments),
+            finding("Every buyer was charged once, and for the right amount", charges),
+            finding("All nodes agree on seats, tickets and money", ledger),
+            finding("Our books match those of the payment provider", payments),
         ]);
         Ok(findings)
     }
@@ -89,7 +88,8 @@ impl Tour {
                     && !self.is_refunded(earlier).await?
                 {
                     let seat = seat.seat.as_deref().unwrap_or_default();
-                    found.push(format!("{seat} was sold twice: {}, {}", earlier.order, sale.order));
+                    let orders = format!("{} and {}", earlier.order, sale.order);
+                    found.push(format!("Seat {seat} was sold twice, in orders {orders}."));
                 }
             }
         }
@@ -97,7 +97,7 @@ impl Tour {
     }
 
     async fn not_sold(&self, node: &Client, sales: &[Sale], down: usize) -> Violations {
-        let absent = "The node is down, is catching up, or has no quorum.";
+        let absent = "This node is down, still catching up, or cannot reach a majority.";
         ensure!(down < 2 && node.is_ready().await, absent);
         let mut found = Vec::new();
         for event in BTreeSet::from_iter(sales.iter().map(|sale| &sale.event)) {
@@ -115,7 +115,7 @@ impl Tour {
                     .iter()
                     .all(|seat| states.get(seat.index as usize) == Some(&SOLD));
                 if !is_sold && !self.is_refunded(sale).await? {
-                    found.push(format!("{} has lost a seat", sale.order));
+                    found.push(format!("A seat of order {} is not marked as sold.", sale.order));
                 }
             }
         }
@@ -147,7 +147,8 @@ impl Tour {
             let total = sale.hold.total.amount;
             let amount: u64 = charged.remove(&Some(sale.order.as_str())).unwrap_or(0);
             if amount > total || (amount < total && !self.is_refunded(sale).await?) {
-                found.push(format!("{} cost {total} cents, and was charged {amount}", sale.order));
+                let order = &sale.order;
+                found.push(format!("Order {order} cost {total} cents, but {amount} were charged."));
             }
         }
         Ok(found)
@@ -155,7 +156,7 @@ impl Tour {
 
     /// Runs `boxoffice check PART`.
     async fn command(&self, part: &str, down: usize) -> Violations {
-        ensure!(down == 0, "This check needs all nodes.");
+        ensure!(down == 0, "All nodes must be running for this check.");
         let urls: Vec<String> =
             (1..=self.cluster.size()).map(|node| self.cluster.url(node)).collect();
         let mut command = self.cluster.program.command();

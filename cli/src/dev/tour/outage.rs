@@ -56,7 +56,7 @@ impl Tour {
         ensure!(replicas.len() > 1, "Only one node is left. Start the others again.");
         let count = if victims == Victims::Leader { 1 } else { replicas.len() - 1 };
         let (is_follower, _) = replicas[0];
-        ensure!(victims != Victims::Leader || !is_follower, "An election is running. Try again.");
+        ensure!(victims != Victims::Leader || !is_follower, "There is no leader yet. Try again.");
         let killed: Vec<u64> = replicas[..count].iter().map(|(_, node)| *node).collect();
         ensure!(
             killed.iter().all(|node| self.cluster.pid(*node).is_some()),

@@ -34,6 +34,10 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
                 name: line.repeated("name", "Name"),
             });
         }
+        "set-language" => {
+            let language = line.text("language").and_then(Language::parse).unwrap();
+            return Some(AccountCommand::SetLanguage { user, language });
+        }
         "offer" => {
             let Delivery::Ticket(record) = ticket(user.0 as u64, line.number("id", 0), 2, false)
             else {
@@ -65,6 +69,10 @@ fn run(bench: &mut Bench, line: &Line<'_>) -> String {
                 .to_string()
         }
         "name" => ledger.user(user).unwrap().name.clone(),
+        "language" => {
+            let language = restore(ledger).user(user).unwrap().language;
+            language.map_or_else(|| "none".into(), |language| language.to_string())
+        }
         "till-name" => restore(ledger).till_name(user).unwrap_or("none").into(),
         "erasing" => list(ledger.pending_erasures().collect()),
         "all-guests" => list(

@@ -24,6 +24,7 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
             name: line.repeated("name", "Gus"),
             link: hash("first"),
             session: None,
+            language: line.text("language").and_then(Language::parse),
         },
         "guest-ask" => GuestCommand::Ask { token },
         "guest-claim" => {
@@ -51,6 +52,7 @@ fn too_many_idle_guests_are_deleted_after_a_day() {
                 name: "Gus".into(),
                 link: hash("first"),
                 session: None,
+                language: None,
             };
             let command = AccountCommand::Guest { user: UserId(number as u128), command };
             ledger.apply(Timestamp(at), &command, &mut vec![]);
@@ -111,4 +113,17 @@ fn guests_survive_encoding() {
         &[],
         &ledger_after(&commands_of_guests()),
     );
+}
+
+#[test]
+fn only_commands_with_a_language_need_level_2() {
+    let lines = [
+        "guest user=1",
+        "register user=1",
+        "guest user=1 language=de",
+        "register user=1 language=de",
+        "set-language user=1 language=de",
+    ];
+    let commands = tables::commands(&lines, super::identity::parse);
+    assert!(commands.iter().map(|command| command.level().0).eq([1, 1, 2, 2, 2]));
 }

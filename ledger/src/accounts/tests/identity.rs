@@ -100,10 +100,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         "claim" => AccountCommand::Cluster(ClusterCommand::Claim { user }),
         "enrol" => {
             let totp = Totp { seed: line.number("seed", 1), used_step: line.number("step", 0) };
-            AccountCommand::Access {
-                user,
-                command: AccessCommand::EnrolTotp { totp, session: SessionId(id("session")) },
-            }
+            AccountCommand::Access { user, command: AccessCommand::EnrolTotp { totp, session } }
         }
         "use-totp" => AccountCommand::Access {
             user,
@@ -138,6 +135,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         }
         _ => super::guests::parse(line, step)
             .or_else(|| super::forgetting::parse(line))
+            .or_else(|| super::questions::parse(line, step))
             .or_else(|| super::erasure::parse(line, step))
             .unwrap_or_else(|| command(line, step)),
     }
@@ -344,6 +342,7 @@ pub(super) fn with_request(command: &mut AccountCommand, new: Request) {
         AccountCommand::Register { request, .. }
         | AccountCommand::SetRole { request, .. }
         | AccountCommand::Rename { request, .. }
+        | AccountCommand::SetAnswers { request, .. }
         | AccountCommand::Session { command: SessionCommand::EndAll { request }, .. }
         | AccountCommand::Password {
             command: PasswordCommand::Set { request, .. } | PasswordCommand::Reset { request, .. },

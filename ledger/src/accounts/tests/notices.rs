@@ -224,6 +224,7 @@ fn registered() -> AccountLedger {
         password_hash,
         role: Role::Customer,
         may_be_forgotten: None,
+        language: None,
     };
     ledger.apply(Timestamp(1), &command, &mut vec![]);
     let command = EmailCommand::Own { email: "ada@b".to_string() };

@@ -1,8 +1,9 @@
 //! Snapshot records of gates, ticket holders, entries, conflicts and scans.
 
-use super::super::tickets::{Conflict, Entry, Gate, Holder, TicketBook};
+use super::super::tickets::{Conflict, Entry, Holder, TicketBook};
 use crate::codec::{CodecError, read_record};
 use crate::ids::TicketId;
+use crate::model::gates::Gate;
 use crate::model::tickets::ScanReason;
 use crate::snapshot::FrameWriter;
 

@@ -144,6 +144,7 @@ fn doors_open_and_close_by_the_clock() {
             day_began: Timestamp(0),
             is_by_hand: false,
             is_refused: false,
+            series: None,
         };
         SeatCommand::Ticket {
             request: request(300 + u128::from(nonce)),

@@ -75,6 +75,7 @@ fn corrections() -> Vec<SeatCommand> {
             day_began,
             is_by_hand: true,
             is_refused,
+            series: None,
         })
     };
     let promo = |number, action| SeatCommand::Promo { request: request(number), event, action };

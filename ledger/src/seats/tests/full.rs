@@ -8,11 +8,12 @@ use super::{BEFORE_MONEY, EVENT, SLOT, USER, frames, ledger_after_steps, order_i
 use crate::command::{PaymentCommand, SeatCommand};
 use crate::ids::{RefundId, TicketId};
 use crate::machine::Machine;
+use crate::model::gates::{GATES_MAX, OTHER_GATES};
 use crate::model::orders::Actor;
 use crate::model::orders::{DISPUTES_MAX, DisputeState, REFUNDS_MAX};
 use crate::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
 use crate::outcome::{Rejection, SeatOutcome};
-use crate::seats::tickets::{CONFLICTS_MAX, GATES_MAX, OTHER_GATES, SCANS_MAX};
+use crate::seats::tickets::{CONFLICTS_MAX, SCANS_MAX};
 use crate::seats::{EventSale, SeatLedger};
 use crate::time::Timestamp;
 
@@ -41,6 +42,7 @@ fn scan(number: u64, direction: Direction, offline_at: Option<Timestamp>) -> Sea
         day_began: Timestamp(0),
         is_by_hand: false,
         is_refused: false,
+        series: None,
     };
     SeatCommand::Ticket {
         request: request(u128::from(number) + 1000),

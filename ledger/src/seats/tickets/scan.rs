@@ -5,16 +5,15 @@
 //! been refused, it becomes a conflict and does not count as an entry.
 
 use alloc::collections::BTreeMap;
-use alloc::vec::Vec;
 
 use super::{
-    CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, GateLink, OTHER_GATES, SCANS_MAX,
-    hash_conflict, hash_entry, hash_gate, hash_scan,
+    CONFLICTS_MAX, Conflict, Entry, SCANS_MAX, hash_conflict, hash_entry, hash_gate, hash_scan,
 };
 use crate::ids::{TicketId, UserId};
 use crate::model::change::TicketChange;
+use crate::model::gates::{GATES_MAX, Gate, GateAccess, GateChange, OTHER_GATES, is_admitted};
 use crate::model::tickets::{
-    Claim, Direction, Doors, GATE_USERS_MAX, Reentry, Scan, ScanReason, Scanned, TicketOutcome,
+    Claim, Direction, Doors, Reentry, Scan, ScanReason, Scanned, TicketOutcome,
 };
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
@@ -99,20 +98,15 @@ impl Transaction<'_> {
     }
 
     /// The result of a scan, or the first reason to refuse it. Validity is checked first, then the
-    /// doors, then earlier entries.
+    /// doors, then earlier entries. The gate comes last, so that nobody is sent to another in vain.
     fn check_scan(
         &self,
         scan: &Scan,
         gate: u16,
         at: Timestamp,
     ) -> Result<(TicketId, Entry), ScanReason> {
-        if self
-            .sale
-            .book
-            .gates
-            .get(usize::from(gate))
-            .is_some_and(|gate| !gate.allows_scanner(scan.by))
-        {
+        let record = self.sale.book.gates.get(usize::from(gate)).ok_or(ScanReason::GateRemoved)?;
+        if access_of(scan, record) < GateAccess::Scan {
             return Err(ScanReason::GateRemoved);
         }
         if scan.offline_at > Some(self.now.clock.plus(CLOCK_AHEAD_MAX)) {
@@ -161,6 +155,11 @@ impl Transaction<'_> {
             self.sale.terms.entry.reentry,
         )?;
         let inside = scan.direction == Direction::In;
+        let of_series = scan.series.as_ref().and_then(|grant| grant.sections.as_deref());
+        let (section, ..) = self.sale.labels(issued.place);
+        if inside && !is_admitted(record.sections_with(of_series), &section) {
+            return Err(ScanReason::WrongGate);
+        }
         Ok((ticket, Entry { inside, entries, at, gate, is_by_hand: scan.is_by_hand }))
     }
 
@@ -174,9 +173,8 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let book = &self.sale.book;
         let named = gate.and_then(|name| book.gate(name));
-        if by.is_some()
-            && !named.is_some_and(|number| book.gates[usize::from(number)].allows_scanner(by))
-        {
+        let access = named.map(|number| book.gates[usize::from(number)].access(by));
+        if by.is_some() && access != Some(GateAccess::Scan) {
             return Err(not_found("gate"));
         }
 
@@ -221,19 +219,16 @@ impl Transaction<'_> {
     /// The number of a scan's gate, if the account may scan there. The coordinator can scan at
     /// gates that are not registered.
     fn gate_of(&mut self, scan: &Scan) -> Result<u16, Rejection> {
-        match self.sale.book.gate(&scan.gate) {
-            Some(number) if self.sale.book.gates[usize::from(number)].allows_scanner(scan.by) => {
-                Ok(number)
-            }
-            Some(number)
-                if scan.offline_at.is_some()
-                    && self.sale.book.gates[usize::from(number)].accepts_offline_scans(scan.by) =>
-            {
-                Ok(number)
-            }
-            None if scan.by.is_none() => Ok(self.add_gate(&scan.gate)),
-            _ => Err(not_found("gate")),
+        let number = self.sale.book.gate(&scan.gate);
+        let access = match number {
+            Some(number) => access_of(scan, &self.sale.book.gates[usize::from(number)]),
+            None => access_of(scan, &Gate::new(&scan.gate)),
+        };
+        let needed = if scan.offline_at.is_some() { GateAccess::Upload } else { GateAccess::Scan };
+        if access < needed {
+            return Err(not_found("gate"));
         }
+        Ok(number.unwrap_or_else(|| self.add_gate(&scan.gate)))
     }
 
     /// Adds a gate and returns its number. All gates beyond the limit share the last number.
@@ -255,57 +250,36 @@ impl Transaction<'_> {
         users: &[UserId],
         is_closed: bool,
     ) -> Result<SeatOutcome, Rejection> {
-        let number = match self.sale.book.gate(name) {
-            Some(number) => number,
-            None if is_closed => return Err(not_found("gate")),
-            None if self.sale.book.gates.len() + 1 >= GATES_MAX => {
-                return Err(Rejection::WrongState {
-                    detail: alloc::format!("an event has at most {GATES_MAX} gates"),
-                });
-            }
-            None => self.add_gate(name),
-        };
-        self.change_gate(number, |gate| {
-            let before = core::mem::replace(&mut gate.users, users.to_vec());
-            let earlier =
-                core::mem::take(&mut gate.former).into_iter().filter(|user| !before.contains(user));
-            let former = before.iter().copied().chain(earlier).filter(|user| !users.contains(user));
-            gate.former = former.take(GATE_USERS_MAX).collect();
-            gate.links.retain(|link| users.contains(&link.user));
-            gate.is_closed = is_closed;
-        });
+        if is_closed && self.sale.book.gate(name).is_none() {
+            return Err(not_found("gate"));
+        }
+        let number = self.register_gate(name)?;
+        self.change_gate(number, |gate| gate.set_users(users, is_closed));
         Ok(SeatOutcome::Done)
     }
 
-    /// Adds the account of a link to a gate. If the gate was closed, its earlier accounts do not
-    /// get their access back.
-    pub(crate) fn add_scanner(
+    /// Registers a gate or opens it again, with a change.
+    pub(crate) fn open_gate(
         &mut self,
         name: &str,
-        user: UserId,
-        creator: UserId,
+        change: &GateChange,
     ) -> Result<SeatOutcome, Rejection> {
-        let known =
-            self.sale.book.gate(name).map(|number| &self.sale.book.gates[usize::from(number)]);
-        let others = known
-            .iter()
-            .filter(|gate| !gate.is_closed)
-            .flat_map(|gate| &gate.users)
-            .copied()
-            .filter(|other| *other != user);
-        let users: Vec<UserId> = others.chain([user]).collect();
-        if users.len() > GATE_USERS_MAX {
-            return Err(wrong(&alloc::format!(
-                "a gate has at most {GATE_USERS_MAX} scanners: close it to remove them"
-            )));
-        }
+        let number = self.register_gate(name)?;
+        let mut changed = self.sale.book.gates[usize::from(number)].clone();
+        changed.apply(change, self.now.at).map_err(|detail| wrong(&detail))?;
+        self.change_gate(number, |gate| *gate = changed);
+        Ok(SeatOutcome::Done)
+    }
 
-        let done = self.set_gate(name, &users, false)?;
-        let link = GateLink { user, creator, created_at: self.now.at };
-        if let Some(number) = self.sale.book.gate(name) {
-            self.change_gate(number, |gate| gate.links.push(link));
+    /// The number of a gate, which is added if it is new.
+    fn register_gate(&mut self, name: &str) -> Result<u16, Rejection> {
+        match self.sale.book.gate(name) {
+            Some(number) => Ok(number),
+            None if self.sale.book.gates.len() + 1 >= GATES_MAX => {
+                Err(wrong(&alloc::format!("an event has at most {GATES_MAX} gates")))
+            }
+            None => Ok(self.add_gate(name)),
         }
-        Ok(done)
     }
 
     fn change_gate(&mut self, number: u16, change: impl FnOnce(&mut Gate)) {
@@ -352,6 +326,10 @@ impl Transaction<'_> {
         self.digest.add(hash_conflict(self.sale.id, number as u32, &conflict));
         self.sale.book.conflicts.insert(number as u32, conflict);
     }
+}
+
+fn access_of(scan: &Scan, gate: &Gate) -> GateAccess {
+    gate.access_with(scan.by, scan.series.as_ref().map(|grant| grant.access))
 }
 
 /// The number of a ticket's entries after this scan, or the reason to refuse the scan.

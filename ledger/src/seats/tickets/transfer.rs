@@ -13,6 +13,7 @@ use super::{Holder, hash_holder};
 use crate::command::Delivery;
 use crate::ids::{OrderId, TicketId, UserId};
 use crate::model::change::TicketChange;
+use crate::model::gates::GateChange;
 use crate::model::orders::{Order, order_of};
 use crate::model::tickets::{OFFER_TTL, TicketAction, TicketOffer, TicketOutcome, TicketRecord};
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
@@ -62,7 +63,10 @@ impl Transaction<'_> {
                 self.set_gate(gate, users, *is_closed)
             }
             TicketAction::AddScanner { gate, user, creator } => {
-                self.add_scanner(gate, *user, *creator)
+                self.open_gate(gate, &GateChange::AddLink { user: *user, creator: *creator })
+            }
+            TicketAction::SetGateSections { gate, sections } => {
+                self.open_gate(gate, &GateChange::SetSections(sections.clone()))
             }
             TicketAction::UndoScan { ticket, gate, by } => {
                 self.undo_scan(*ticket, gate.as_deref(), *by)

@@ -90,6 +90,9 @@ fn of_catalog(command: &CatalogCommand) -> CommandView {
         | CatalogCommand::Exported { event, .. } => {
             vec![("event", event.to_string())]
         }
+        CatalogCommand::ChangeGate { series, gate, .. } => {
+            vec![("series", series.clone()), ("gate", gate.clone())]
+        }
         CatalogCommand::Summaries(lines) => vec![("events", lines.len().to_string())],
         CatalogCommand::Views(lines) => vec![("events", lines.len().to_string())],
         CatalogCommand::Webhook(command) => return nested("webhook", command, of_webhook(command)),
@@ -278,9 +281,9 @@ fn of_queue(command: &QueueCommand) -> Pairs {
 fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pairs {
     let mut about = vec![("event", event.to_string())];
     match action {
-        TicketAction::SetGate { gate, .. } | TicketAction::AddScanner { gate, .. } => {
-            about.push(("gate", gate.clone()))
-        }
+        TicketAction::SetGate { gate, .. }
+        | TicketAction::SetGateSections { gate, .. }
+        | TicketAction::AddScanner { gate, .. } => about.push(("gate", gate.clone())),
         TicketAction::Scan(scan) => {
             about.extend(scan.claim.map(|claim| ("ticket", claim.ticket.to_string())))
         }
@@ -341,7 +344,17 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
             command,
             vec![("unneeded", unneeded.len().to_string()), ("needed", needed.len().to_string())],
         ),
-        AccountCommand::Rename { user, .. } => named(command, vec![("user", user.to_string())]),
+        AccountCommand::Rename { user, .. } | AccountCommand::SetLanguage { user, .. } => {
+            named(command, vec![("user", user.to_string())])
+        }
+        AccountCommand::SetAnswers { set, .. } => named(
+            command,
+            vec![("user", set.key.user.to_string()), ("hold", set.key.hold.to_string())],
+        ),
+        AccountCommand::ReviewAnswers { ordered, unneeded } => named(
+            command,
+            vec![("ordered", ordered.len().to_string()), ("unneeded", unneeded.len().to_string())],
+        ),
         AccountCommand::Cluster(command) => nested("cluster", command, Vec::new()),
         AccountCommand::Denied { actor, what, times, .. } => named(
             command,
@@ -506,6 +519,7 @@ mod tests {
             password_hash: "$argon2id$secret".into(),
             role: Role::Customer,
             may_be_forgotten: None,
+            language: None,
         };
         assert_eq!(
             view::<AccountLedger>(GroupKind::Users, &register),

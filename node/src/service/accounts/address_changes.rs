@@ -44,7 +44,11 @@ impl Service {
         if *account.email == *email {
             let link = format!("{}/#/email/{}", self.base_url, self.address_token(&email));
             return self.mail_soon(
-                LinkRequest::Written(self.texts.email(email, "confirm-email", &args!(link))),
+                LinkRequest::Written(Box::new(self.languages.of(account.language).email(
+                    email,
+                    "confirm-email",
+                    &args!(link),
+                ))),
                 claim,
             );
         }
@@ -58,7 +62,11 @@ impl Service {
 
         let link = format!("{}/#/email/{token}", self.base_url);
         self.mail_soon(
-            LinkRequest::Written(self.texts.email(email, "confirm-new-email", &args!(link))),
+            LinkRequest::Written(Box::new(self.languages.of(account.language).email(
+                email,
+                "confirm-new-email",
+                &args!(link),
+            ))),
             claim,
         )
     }

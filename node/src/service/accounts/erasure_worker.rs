@@ -1,5 +1,5 @@
-//! Completes erasures that were interrupted, and erases guests after their last event. Runs on the
-//! leader of each user group.
+//! Completes erasures that were interrupted, and erases guests and answers after their events. Runs
+//! on the leader of each user group.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,6 +12,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
 
 use super::erasure::closes_at;
+use super::questions::review_answers;
 use crate::process::blocking::blocking;
 use crate::service::Service;
 use crate::service::base::items::Failed;
@@ -65,6 +66,7 @@ pub async fn erase_guests(service: Arc<Service>, group: GroupId) {
             Ok(due) => erase_all(&service, group, due).await,
             Err(_) => false,
         };
+        let is_done = review_answers(&service, group).await && is_done;
         tokio::time::sleep(if is_done { search_pause } else { search_pause / 60 }).await;
     }
 }
@@ -113,8 +115,8 @@ async fn erase(service: &Service, user: UserId) -> Result<bool, Failed> {
     }
 }
 
-/// Whether all of a guest's events are over for long enough.
-fn is_due(service: &Service, events: &[EventId]) -> bool {
+/// Whether all of these events are over for so long that personal data is erased.
+pub(super) fn is_due(service: &Service, events: &[EventId]) -> bool {
     let catalog = service.replicas.catalog.read();
     let now = service.retention_clock();
     events.iter().all(|&event| {

@@ -7,6 +7,7 @@ use boxoffice_api::backend::{
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 use boxoffice_macros::async_trait;
@@ -19,7 +20,7 @@ use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::replies::AccountState;
 use crate::service::base::writes::refused;
-use crate::texts::args;
+use crate::texts::{Texts, args};
 
 /// Maximum number of a guest's orders in one e-mail.
 const ORDERS_MAX: usize = 100;
@@ -41,11 +42,13 @@ impl Guests for Service {
         visitor: Visitor,
     ) -> BackendResult<OpenedSession> {
         let user = UserId::new(new_id::now_ms(), new_id::slot_of_email(email), new_id::entropy());
-        let account =
+        let language = self.language_to_store(cx);
+        let mut account =
             boxoffice_api::backend::Account::new(user, email.into(), name.clone(), Role::Guest);
+        account.language = language;
         let create = |session| AccountCommand::Guest {
             user,
-            command: self.new_guest(user, email.into(), name, Some(session)),
+            command: self.new_guest(user, email.into(), name, language, Some(session)),
         };
         self.guest_session(cx, account, unproved_session(user), visitor, create).await
     }
@@ -56,7 +59,8 @@ impl Guests for Service {
         // A stranger may have created this guest, so the session does not record where the owner of
         // the address is.
         let open = |command| AccountCommand::Session { user: account.id, command };
-        self.guest_session(cx, self.account_view(&account), session, Visitor::default(), open).await
+        let view = self.follow_language(cx, self.account_view(&account)).await;
+        self.guest_session(cx, view, session, Visitor::default(), open).await
     }
 
     async fn claim_guest(
@@ -114,7 +118,8 @@ impl Service {
     pub async fn recovery_email(&self, cx: Context, email: &str) -> BackendResult<Option<Email>> {
         let guests = self.newest_guests(cx, email).await?;
         if let Some(mut reset) = self.reset_email(cx, email).await? {
-            reset.text += &self.guest_links(cx, "guest-links", &guests).await?;
+            let texts = self.languages.of(reset.language);
+            reset.text += &self.guest_links(cx, texts, "guest-links", &guests).await?;
             return Ok(Some(reset));
         }
         if let Some(guest) = guests.first() {
@@ -129,7 +134,8 @@ impl Service {
         let mut others = self.newest_guests(cx, &guest.email).await?;
         others.retain(|other| other.id != guest.id);
         let mut email = self.guest_email(cx, guest, "guest-asked").await?;
-        email.text += &self.guest_links(cx, "earlier-guest-links", &others).await?;
+        let texts = self.languages.of(email.language);
+        email.text += &self.guest_links(cx, texts, "earlier-guest-links", &others).await?;
         Ok(email)
     }
 
@@ -145,6 +151,7 @@ impl Service {
         user: UserId,
         email: String,
         name: String,
+        language: Option<Language>,
         session: Option<SessionCommand>,
     ) -> GuestCommand {
         GuestCommand::Open {
@@ -152,6 +159,7 @@ impl Service {
             name,
             link: self.credentials.hash(&self.guest_token(user, 0)),
             session,
+            language,
         }
     }
 
@@ -168,10 +176,11 @@ impl Service {
         reason: &str,
     ) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
+        let texts = self.languages.of(guest.language);
         let (text, orders) = self.newest_orders(guest)?;
-        let tickets = self.mailed_orders(cx, guest.id, &orders).await?;
-        let args = args!(reason = self.texts.get(reason), link, orders = text);
-        Ok(Email { tickets, ..self.texts.email(guest.email.to_string(), "guest-tickets", &args) })
+        let tickets = self.mailed_orders(cx, guest, &orders).await?;
+        let args = args!(reason = texts.get(reason), link, orders = text);
+        Ok(Email { tickets, ..texts.email(guest.email.to_string(), "guest-tickets", &args) })
     }
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all
@@ -202,13 +211,15 @@ impl Service {
             });
             holders.take(GUESTS_MAX).cloned().collect()
         };
-        self.guest_links(cx, "other-guest-links", &guests).await
+        self.guest_links(cx, self.languages.of(account.language), "other-guest-links", &guests)
+            .await
     }
 
     /// A paragraph that starts with the text `title`; empty without guests.
     async fn guest_links(
         &self,
         cx: Context,
+        texts: &Texts,
         title: &str,
         guests: &[Account],
     ) -> BackendResult<String> {
@@ -216,7 +227,7 @@ impl Service {
             return Ok(String::new());
         }
 
-        let mut text = format!("\n{}\n", self.texts.get(title));
+        let mut text = format!("\n{}\n", texts.get(title));
         for guest in guests {
             text += &format!("\n{}\n", self.guest_link(cx, guest).await?);
         }
@@ -228,11 +239,11 @@ impl Service {
         let group = self.user_group(guest.id);
         let orders: Vec<_> =
             self.account_ledger(group)?.read().orders_of(guest.id, None).take(ORDERS_MAX).collect();
+        let texts = self.languages.of(guest.language);
         let mut text = String::new();
         for order in &orders {
             let Some(event) = self.event_view(order.event) else { continue };
-            text +=
-                &notices::ordered(&self.texts, &self.account_ledger(group)?.read(), &event, order);
+            text += &notices::ordered(texts, &self.account_ledger(group)?.read(), &event, order);
             text += "\n\n";
         }
         Ok((text, orders.iter().map(|order| order.id).collect()))

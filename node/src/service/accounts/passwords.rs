@@ -104,7 +104,11 @@ impl Service {
             self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
         applied.check()?;
         let link = format!("{}/#/reset/{token}", self.base_url);
-        Ok(Some(self.texts.email(account.email.to_string(), "reset", &args!(link))))
+        Ok(Some(self.languages.of(account.language).email(
+            account.email.to_string(),
+            "reset",
+            &args!(link),
+        )))
     }
 }
 

@@ -2,9 +2,10 @@
 
 use boxoffice_api::backend;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read,
-    RefundView, TicketFilter, Tickets, WriteContext, Written,
+    BackendResult, Caller, Context, Export, ExportedAnswer, Failure, Freshness, Identity,
+    PersonalData, Read, RefundView, TicketFilter, Tickets, WriteContext, Written,
 };
+use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
@@ -83,6 +84,7 @@ impl PersonalData for Service {
             orders,
             refunds,
             tickets: tickets.page.items,
+            answers: self.exported_answers(user)?,
             audit,
         };
         Ok(Read { value, revision, age_ms })
@@ -96,10 +98,13 @@ impl PersonalData for Service {
     ) -> BackendResult<Written<()>> {
         let account = self.own_account(cx, caller, password).await?;
         let revision = self.erase(cx, &account, None).await?;
-        let email =
-            self.texts.email(account.email.to_string(), "account-erased", &Default::default());
+        let email = self.languages.of(account.language).email(
+            account.email.to_string(),
+            "account-erased",
+            &Default::default(),
+        );
         if account.has_trusted_address()
-            && self.mail_soon(LinkRequest::Written(email), None).is_err()
+            && self.mail_soon(LinkRequest::Written(Box::new(email)), None).is_err()
         {
             tracing::warn!(
                 user = %account.id,
@@ -107,6 +112,30 @@ impl PersonalData for Service {
             );
         }
         Ok(Written { value: (), revision, replayed: false })
+    }
+}
+
+impl Service {
+    /// All stored answers of an account, also those for transferred tickets and unpaid holds.
+    fn exported_answers(&self, user: UserId) -> BackendResult<Vec<ExportedAnswer>> {
+        let accounts = self.account_ledger(self.user_group(user))?;
+        let sets = Vec::from_iter(accounts.read().answer_sets_of(user).cloned());
+        let catalog = self.replicas.catalog.read();
+        let mut all = Vec::new();
+        for set in sets {
+            let questions = catalog.event(set.key.event).map_or(&[][..], |event| event.questions());
+            for answer in set.answers {
+                let asked = questions.get(usize::from(answer.field.question));
+                all.push(ExportedAnswer {
+                    event: Text(set.key.event),
+                    hold: Text(set.key.hold),
+                    ticket: answer.field.ticket,
+                    question: asked.map(|asked| asked.label.clone()).unwrap_or_default(),
+                    answer: answer.text,
+                });
+            }
+        }
+        Ok(all)
     }
 }
 

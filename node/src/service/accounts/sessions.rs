@@ -81,7 +81,8 @@ impl Service {
         }
         self.rehash_if_weak(cx, &account, password).await;
         let device = Some(self.new_device(account.id, account.version, device.as_deref()));
-        Ok(OpenedSession { account: self.account_view(&account), session, refresh_token, device })
+        let account = self.follow_language(cx, self.account_view(&account)).await;
+        Ok(OpenedSession { account, session, refresh_token, device })
     }
 
     /// Hashes a password again if its hash has a lower cost than today's. If that fails, the next
@@ -137,6 +138,7 @@ impl Service {
 
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         let account = self.account(fresh, user).await?.value;
+        let account = self.follow_language(cx, account).await;
         Ok(OpenedSession { account, session, refresh_token, device: None })
     }
 

@@ -30,7 +30,7 @@ impl Service {
             }
             None => SecondFactor::None,
         };
-        let Account { id: user, role, version, is_suspended, .. } = *account;
+        let Account { id: user, role, version, is_suspended, language, .. } = *account;
         backend::Account {
             user,
             email: account.email.to_string(),
@@ -39,6 +39,7 @@ impl Service {
             version,
             second_factor,
             is_suspended,
+            language,
         }
     }
 
@@ -59,6 +60,7 @@ impl Service {
         let role = Role::Customer;
         let may_be_forgotten =
             self.accounts.has_mail_server && self.level(CATALOG) >= Level::SECOND;
+        let language = self.language_to_store(cx);
         let command = |request| AccountCommand::Register {
             request,
             user,
@@ -67,6 +69,7 @@ impl Service {
             password_hash: password_hash.clone(),
             role,
             may_be_forgotten: may_be_forgotten.then_some(true),
+            language,
         };
         let mut applied = self.write_account(cx, user, &command(request)).await?;
         let taken = |applied: &Applied<AccountOutcome>| {
@@ -78,7 +81,8 @@ impl Service {
         }
         match &applied.outcome {
             AccountOutcome::Registered { user } => {
-                Ok(applied.written(backend::Account::new(*user, email, name, role)))
+                let account = backend::Account::new(*user, email, name, role);
+                Ok(applied.written(backend::Account { language, ..account }))
             }
             _ => Err(applied.failure()),
         }

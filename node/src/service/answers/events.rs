@@ -8,12 +8,13 @@ use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
+use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::model::orders::{Exchange, Order, order_of};
 use boxoffice_ledger::model::queue::pack;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::{Counts, EventSale, Gate, ListedFile, QueueState, SeatLedger, Stub};
+use boxoffice_ledger::seats::{Counts, EventSale, ListedFile, QueueState, SeatLedger, Stub};
 use minicbor::bytes::ByteVec;
 
 use super::Local;

@@ -13,6 +13,7 @@ pub fn context_of_system() -> Context {
         from: None,
         request: RequestTag::NONE,
         grant: None,
+        language: None,
     }
 }
 

@@ -36,7 +36,7 @@ pub enum LinkRequest {
     /// The links for this address: to set the password of its account, and to its guests' tickets.
     Password(String),
     /// A link that was already written.
-    Written(Email),
+    Written(Box<Email>),
 }
 
 struct Link {

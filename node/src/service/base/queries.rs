@@ -14,12 +14,14 @@ use boxoffice_ledger::ids::{
 };
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
+use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::Tree;
 use boxoffice_ledger::model::orders::{Exchange, Order};
+use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::{Gate, ListedFile};
+use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::peers::calls::Answer;
 use minicbor::bytes::ByteVec;
@@ -27,9 +29,10 @@ use minicbor::bytes::ByteVec;
 use super::ask::Ask;
 use super::replies::{
     AccountState, Activity, AddressChange, AddressOwner, ArchiveCounts, Contact, CurrentTerms,
-    Figures, FoundOrder, Grants, GroupMembers, GroupTakings, JournalRange, KeptList, MapState,
-    OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome, TicketEpoch, TokenState,
-    TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders, WirePlace, WireResponse,
+    EndedHolds, Figures, FoundOrder, Grants, GroupMembers, GroupTakings, JournalRange, KeptList,
+    MapState, OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome, TicketEpoch,
+    TokenState, TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders, WirePlace,
+    WireResponse,
 };
 use super::wire;
 use super::wire::Streamed;
@@ -168,6 +171,12 @@ queries! {
     39 fn count_recipients(event: EventId) -> Read<u64>;
     /// Whether a guest or account is an earlier customer.
     95 fn paid_earlier(user: UserId) -> Read<bool>;
+    /// The answers of those of these checkouts that have any. Needs feature level 2.
+    101 fn stored_answers(keys: Vec<AnswersKey>) -> Read<Vec<AnswerSet>>;
+    /// The answers that are known to belong to an order. Needs feature level 2.
+    102 fn answers_of_order(user: UserId, order: OrderId) -> Read<Option<AnswerSet>>;
+    /// Needs feature level 2.
+    103 fn account_is_erased(user: UserId) -> Read<bool>;
 
     40 fn sale(event: EventId) -> Read<Option<SaleFacts>>;
     41 fn figures(event: EventId) -> Read<Figures>;
@@ -249,4 +258,6 @@ queries! {
     /// Those of these accounts, each with its address, that must not be forgotten. Needs feature
     /// level 2.
     96 fn needed_accounts(accounts: Vec<(UserId, String)>) -> Read<Vec<UserId>>;
+    /// What became of the holds of these checkouts, in memory or archived. Needs feature level 2.
+    104 fn ended_holds(event: EventId, keys: Vec<AnswersKey>) -> Read<EndedHolds>;
 }

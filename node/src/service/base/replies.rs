@@ -6,12 +6,14 @@ use boxoffice_ledger::accounts::{Account, Pointer};
 use boxoffice_ledger::command::{SaleSummary, SaleTerms};
 use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::ChangeId;
+use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::orders::{Order, Takings, TaxRate, Tender};
+use boxoffice_ledger::model::questions::AnswersKey;
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::seats::{Counts, Gate, WaitlistView};
+use boxoffice_ledger::seats::{Counts, WaitlistView};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Now, Steady, Timestamp};
 use boxoffice_raft::log::EntryId;
@@ -33,6 +35,16 @@ pub struct ResponseHead {
     pub headers: WireHeaders,
     #[n(2)]
     pub body: ByteVec,
+}
+
+/// Checkouts whose holds have ended. Those with a live hold are in neither list.
+#[derive(Default, Encode, Decode)]
+pub struct EndedHolds {
+    #[n(0)]
+    pub ordered: Vec<(AnswersKey, OrderId)>,
+    /// Those that did not become an order of this buyer.
+    #[n(1)]
+    pub lapsed: Vec<AnswersKey>,
 }
 
 /// The members of a group.

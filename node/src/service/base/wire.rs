@@ -224,6 +224,7 @@ pub fn open(request: &[u8]) -> Option<Query<'_>> {
         from: None,
         request: RequestTag::from_halves(high, low),
         grant: None,
+        language: None,
     };
     Some(Query { number, cx, arguments: request.get(decoder.position()..)? })
 }

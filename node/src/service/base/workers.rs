@@ -66,6 +66,7 @@ pub fn context() -> Context {
         from: None,
         request: RequestTag::NONE,
         grant: None,
+        language: None,
     }
 }
 

@@ -86,7 +86,7 @@ impl BoxOffice for Service {
             new_id::slot_of_email(&email)
         };
         let buyer = UserId(new_id::in_slot(seed, slot));
-        self.guest_write(cx, buyer, self.new_guest(buyer, email, name, None)).await?;
+        self.guest_write(cx, buyer, self.new_guest(buyer, email, name, None, None)).await?;
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let sale = InPerson { seller: caller.user, tender };
         let command = SeatCommand::Payment(PaymentCommand::SellInPerson {

@@ -96,7 +96,7 @@ impl Events for Service {
         let after = cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?;
         let now = self.clock();
         let rank = |event: &Event| {
-            let is_past = event.status != EventStatus::Draft && event.doors().close <= now;
+            let is_past = event.status != EventStatus::Draft && event.is_past(now);
             let is_visible = event.status != EventStatus::Draft || caller.role >= Role::Coordinator;
             let is_in_series = series.is_none() || series == event.series.as_deref();
             let fits = is_in_series

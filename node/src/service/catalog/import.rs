@@ -103,7 +103,10 @@ impl Import<'_> {
                     city: place.city.clone(),
                     country: place.country.clone(),
                     time_zone: place.time_zone.clone(),
-                    plan: Some(hashed(&general_admission(&self.service.texts, place.capacity)).0),
+                    plan: Some(
+                        hashed(&general_admission(self.service.languages.house(), place.capacity))
+                            .0,
+                    ),
                     capacity: place.capacity,
                     address: None,
                     version: 0,
@@ -207,7 +210,11 @@ impl Import<'_> {
                     );
                     return Err(problem("/venue/capacity", "differs", detail));
                 }
-                _ => (hashed(&general_admission(&self.service.texts, item.place.capacity)).0, 1),
+                _ => (
+                    hashed(&general_admission(self.service.languages.house(), item.place.capacity))
+                        .0,
+                    1,
+                ),
             };
         let mut seen = BTreeSet::new();
         let performers = item
@@ -295,7 +302,7 @@ impl Import<'_> {
 
     /// Stores the seating plan of a venue without numbered seats, unless it exists.
     async fn plan(&mut self, capacity: u32) -> BackendResult<()> {
-        let (hash, bytes) = hashed(&general_admission(&self.service.texts, capacity));
+        let (hash, bytes) = hashed(&general_admission(self.service.languages.house(), capacity));
         if self.service.replicas.catalog.read().plan(hash).is_none() {
             for chunk in chunks(hash, &bytes) {
                 let applied = self

@@ -43,7 +43,7 @@ impl Search for Service {
         let hits = blocking(move || index.search(&query, limit, after)).await?;
         let found = hits.hits.iter().filter_map(|hit| self.found(EventId(hit.id)));
 
-        // The index is not updated when a sale ends by time.
+        // The index may be a moment behind the sale.
         let is_wanted = |found: &FoundEvent| {
             !on_sale || found.view.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::OnSale)
         };

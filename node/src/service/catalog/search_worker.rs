@@ -15,12 +15,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::SaleStage;
-use boxoffice_api::bugs;
+use boxoffice_api::{bugs, days};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
-use boxoffice_search::{Availability, EventDoc, Fingerprints, LocalDay, SearchError};
+use boxoffice_search::{Availability, EventDoc, Fingerprints, SearchError};
 
 use crate::catalog::event_lists::local_time;
 use crate::feed::Unindexed;
@@ -311,6 +311,7 @@ fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
 
     // An event without a date comes last, and is not found under its old one.
     let start = event.expected_start();
+    let zone = venue.map_or("", |venue| &venue.time_zone);
     EventDoc {
         id: event.id.0,
         name: event.name.clone(),
@@ -329,53 +330,17 @@ fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
         category: event.category.clone(),
         series: event.series.clone(),
         starts_at_us: start.0,
-        starts_local_us: venue.map_or(start, |venue| local_time(start, &venue.time_zone)).0,
-        over_at_us: event.over_at().0,
-        day: venue
-            .filter(|_| !event.is_undated)
-            .map_or_else(LocalDay::default, |venue| local_day(start.0, &venue.time_zone)),
+        starts_local_us: local_time(start, zone).0,
+        over_at_us: days::listed_until(event, zone).0,
+        days: (!event.is_undated).then(|| days::of(event, zone)),
+        runs_until_us: days::runs_until(event, zone).map(|end| end.0),
         currency: event.terms.currency.letters(),
         from_price: summary.and_then(|summary| summary.from_price),
         availability: summary.map_or(Availability::SoldOut, |summary| {
             Availability::of(summary.available, venue.map_or(0, |venue| venue.capacity))
         }),
         on_sale_from_us: None,
+        sales_end_us: Some(event.sales_end().0),
         popularity: summary.map_or(0, |summary| u64::from(summary.sold)),
-    }
-}
-
-/// The date at a moment in a time zone. For a zone that this node does not know, it is that in UTC.
-pub fn local_day(at_us: u64, time_zone: &str) -> LocalDay {
-    let at = boxoffice_api::zones::local(boxoffice_ledger::time::Timestamp(at_us), time_zone);
-    let small = |number: i8| u8::try_from(number).unwrap_or(0);
-    LocalDay {
-        year: u16::try_from(at.year()).unwrap_or(0),
-        month: small(at.month()),
-        day: small(at.day()),
-        weekday: small(at.weekday().to_monday_one_offset()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn dates_are_local_to_the_venue() {
-        // Midnight in Berlin on Sunday 2026-06-14 is still Saturday in New York.
-        let at = 1_781_388_000_000_000;
-        assert_eq!(
-            local_day(at, "Europe/Berlin"),
-            LocalDay { year: 2026, month: 6, day: 14, weekday: 7 }
-        );
-        assert_eq!(
-            local_day(at, "America/New_York"),
-            LocalDay { year: 2026, month: 6, day: 13, weekday: 6 }
-        );
-        assert_eq!(
-            local_day(at, "Nowhere/Land"),
-            LocalDay { year: 2026, month: 6, day: 13, weekday: 6 }
-        );
-        assert_eq!(local_day(u64::MAX, "Europe/Berlin").year, 9999);
     }
 }

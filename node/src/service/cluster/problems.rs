@@ -32,6 +32,7 @@ impl Service {
         problems.extend(self.payment_problems());
         problems.extend(self.outcome_problems());
         problems.extend(self.machine_problems());
+        problems.extend(self.wallet_problem());
         problems.extend(self.shifted_starts());
         problems.extend(self.past_failures(now));
         problems.sort_by_key(|problem| problem.kind);
@@ -95,6 +96,18 @@ impl Service {
             }
         }
         problems
+    }
+
+    fn wallet_problem(&self) -> Option<Problem> {
+        let certificate = self.cluster.certificates.wallet.as_ref()?.first_to_expire();
+        let now_s = boxoffice_tls::now_s();
+        let left_s = certificate.not_after_s.saturating_sub(now_s);
+        let state = match certificate.why_invalid(now_s) {
+            Some(why) => format!("is not valid, so tickets have no wallet files: {why}"),
+            None if left_s < EXPIRY_S => format!("expires in {}", format_duration(left_s)),
+            None => return None,
+        };
+        Some(Kind::WalletCertificate.because(format!("wallet.certificate {state}")))
     }
 
     /// The problems, grouped by kind.

@@ -1,5 +1,6 @@
 //! Writes the e-mails of the notification queue from the present state of the ledgers.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{BackendResult, Context, EventView};
@@ -7,7 +8,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, Notice, NoticeKind};
 use boxoffice_ledger::command::{Event, EventStatus, IncidentKind, Role};
-use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::ids::TicketId;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::webhooks::Webhook;
@@ -21,7 +22,7 @@ use crate::service::Service;
 use crate::service::base::context::{context_of_system, linearizable, with_half_the_time};
 use crate::service::base::replies::Grants;
 use crate::service::changes::webhooks::allows_calls;
-use crate::texts::args;
+use crate::texts::{Texts, args};
 
 /// Maximum number of items in an e-mail about what was set up with an account.
 const LISTED_MAX: usize = 30;
@@ -32,14 +33,15 @@ impl Service {
         let Some(notice) = self.account_ledger(group)?.read().notices().get(number).cloned() else {
             return Ok(false);
         };
-        self.mail.send(self.render(group, &notice).await?).await
+        self.send_with_letterhead(self.render(group, &notice).await?).await
     }
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
         if let (NoticeKind::OrderLost(order), Some(to)) = (&notice.news, &notice.to) {
             let event = self.event_view(order.event);
+            let language = Box::pin(self.language_at(context_of_system(), to)).await;
             return Ok(Some(notices::order_lost(
-                &self.texts,
+                self.languages.of(language),
                 to.clone(),
                 order,
                 event.as_ref(),
@@ -52,9 +54,10 @@ impl Service {
                 return Ok(None);
             }
             let event = self.view_of_sale(event)?;
+            let texts = self.languages.house();
             return Ok(Box::pin(self.house_address())
                 .await?
-                .map(|to| incidents::render(&self.texts, to, &event, *incident, &self.base_url)));
+                .map(|to| incidents::render(texts, to, &event, *incident, &self.base_url)));
         }
 
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
@@ -66,7 +69,14 @@ impl Service {
         if Box::pin(self.is_withheld(cx, group, notice, &account)).await? {
             return Ok(None);
         }
-        Box::pin(self.email_to(cx, group, notice, &account)).await
+        let mut email = Box::pin(self.email_to(cx, group, notice, &account)).await?;
+        if let Some(email) = &mut email
+            && outdates_wallet_files(notice)
+            && self.wallet_signer().is_some()
+        {
+            email.add_note(&self.languages.of(email.language).get("wallet-add-again"));
+        }
+        Ok(email)
     }
 
     /// Whether a stranger may have caused the notice without a charge.
@@ -137,6 +147,16 @@ impl Service {
         }
     }
 
+    /// A notice with its own address goes to a friend who was offered a ticket. If we do not know
+    /// their language, the sender's is the best guess.
+    async fn texts_about_event(&self, notice: &Notice, account: &Account) -> &Texts {
+        let of_friend = match &notice.to {
+            Some(to) => Box::pin(self.language_at(context_of_system(), to)).await,
+            None => None,
+        };
+        self.languages.of(of_friend.or(account.language))
+    }
+
     async fn email_about_event(
         &self,
         cx: Context,
@@ -146,7 +166,7 @@ impl Service {
         event: &EventView,
     ) -> BackendResult<Option<Email>> {
         let accounts = self.account_ledger(group)?;
-        let texts = &self.texts;
+        let texts = self.texts_about_event(notice, account).await;
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
             NoticeKind::Offered(ticket) => {
@@ -154,7 +174,9 @@ impl Service {
                     accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
                 let stands =
                     offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
-                let link = format!("{}/#/tickets/{}", self.base_url, self.address_token(&to));
+                // With the event's id, the page can show the event before the recipient logs in.
+                let token = self.address_token(&to);
+                let link = format!("{}/#/tickets/{token}/{}", self.base_url, event.event.id);
                 Ok(stands.then(|| {
                     notices::about_event(
                         texts,
@@ -191,7 +213,7 @@ impl Service {
                 FluentArgs::new(),
             ))),
             NoticeKind::OfferExpired(ticket) => {
-                self.offer_expired(cx, notice, account, ticket, event).await
+                self.offer_expired(cx, texts, notice, account, ticket, event).await
             }
             _ => {
                 let tickets = self.tickets_link(cx, account).await?;
@@ -211,10 +233,10 @@ impl Service {
                 }
                 let tickets = match notice.news {
                     NoticeKind::Ordered(order) | NoticeKind::SeatsChanged(order) => {
-                        self.mailed_orders(cx, notice.user, &[order]).await?
+                        self.mailed_orders(cx, account, &[order]).await?
                     }
                     NoticeKind::Received(ticket) | NoticeKind::NewCode(ticket) => {
-                        self.mailed_ticket(cx, notice.user, ticket).await?
+                        self.mailed_ticket(cx, account, ticket).await?
                     }
                     _ => Vec::new(),
                 };
@@ -275,11 +297,12 @@ impl Service {
     async fn mailed_ticket(
         &self,
         cx: Context,
-        user: UserId,
+        holder: &Account,
         ticket: TicketId,
     ) -> BackendResult<Vec<MailedTicket>> {
+        let user = holder.id;
         let ticket = self.account_ledger(self.user_group(user))?.read().ticket(user, ticket);
-        self.draw_for_mail(cx, Vec::from_iter(ticket)).await
+        self.draw_for_mail(cx, holder, Vec::from_iter(ticket)).await
     }
 
     /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or
@@ -287,6 +310,7 @@ impl Service {
     async fn offer_expired(
         &self,
         cx: Context,
+        texts: &Texts,
         notice: &Notice,
         account: &Account,
         ticket: TicketId,
@@ -309,7 +333,6 @@ impl Service {
         else {
             return Ok(None);
         };
-        let texts = &self.texts;
         Ok(Some(match &notice.to {
             Some(to) => {
                 notices::about_event(texts, to.clone(), event, "offer-expired", FluentArgs::new())
@@ -324,7 +347,7 @@ impl Service {
                     "own-offer-expired",
                     args!(receiver = notices::receiver(texts, account, &offer.to), link),
                 );
-                Email { tickets: self.mailed_ticket(cx, account.id, ticket).await?, ..email }
+                Email { tickets: self.mailed_ticket(cx, account, ticket).await?, ..email }
             }
         }))
     }
@@ -336,7 +359,7 @@ impl Service {
         account: &Account,
     ) -> BackendResult<Option<Email>> {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
-        let texts = &self.texts;
+        let texts = self.languages.of(account.language);
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.
             NoticeKind::AccessEnded(_) if account.role == Role::Guest => {
@@ -394,7 +417,7 @@ impl Service {
         let AccessEnded {
             has_new_password, sessions, keys, email_change, had_reset_links, offers,
         } = ended;
-        let texts = &self.texts;
+        let texts = self.languages.of(account.language);
         let grants = self.grants_of(cx, account).await?;
         let why = texts.get(if *has_new_password { "password-changed" } else { "logged-out" });
         let mut list = Vec::new();
@@ -433,7 +456,7 @@ impl Service {
     /// do not end with its sessions.
     async fn grants_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<String>> {
         let now = self.clock();
-        let texts = &self.texts;
+        let texts = self.languages.of(account.language);
         let (mut found, events) = {
             let catalog = self.replicas.catalog.read();
             let is_to_come = |event: &&Event| {
@@ -441,10 +464,15 @@ impl Service {
                     && event.status == EventStatus::Published
                     && event.over_at() > now
             };
-            let events: Vec<(EventId, String)> = catalog
+            // The gates of a series are listed once, with its first date.
+            let mut seen = BTreeSet::new();
+            let events: Vec<_> = catalog
                 .events()
                 .filter(is_to_come)
-                .map(|event| (event.id, event.name.clone()))
+                .map(|event| {
+                    let series = event.series.as_deref().filter(|key| seen.insert(*key));
+                    (event.id, event.name.clone(), catalog.series_gates(series))
+                })
                 .collect();
             let invited = catalog.members().all().filter(|member| {
                 account.role == Role::Admin && member.state == MemberState::Invited
@@ -456,12 +484,13 @@ impl Service {
                 events,
             )
         };
-        for (id, name) in events {
+        for (id, name, series_gates) in events {
             let Grants { promo_codes, gates } = self.ask_event(cx, id).grants(id).await?.value;
             found.extend(promo_codes.iter().map(|code| {
                 texts.format("active-promo", &args!(code = code.to_string(), name = &name))
             }));
-            let gates = gates.iter().filter(|gate| !gate.is_closed && !gate.users.is_empty());
+            let gates = gates.iter().chain(series_gates.iter());
+            let gates = gates.filter(|gate| !gate.is_closed && !gate.users.is_empty());
             found.extend(gates.map(|gate| {
                 texts.format(
                     "active-gate",
@@ -475,5 +504,15 @@ impl Service {
             }
         }
         Ok(found)
+    }
+}
+
+/// Whether the recipient's wallet files now show an old code, seat or date. Nothing updates them.
+fn outdates_wallet_files(notice: &Notice) -> bool {
+    match notice.news {
+        NoticeKind::NewCode(_) | NoticeKind::SeatsChanged(_) => true,
+        NoticeKind::OfferExpired(_) => notice.to.is_none(),
+        NoticeKind::Changed { is_waiting, topics, .. } => topics.has_details && !is_waiting,
+        _ => false,
     }
 }

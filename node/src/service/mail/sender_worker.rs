@@ -315,10 +315,10 @@ impl Service {
         let link = self.links.requests.lock().get(number).cloned();
         let message = match link {
             Some(LinkRequest::Password(email)) => self.recovery_email(cx, &email).await?,
-            Some(LinkRequest::Written(message)) => Some(message),
+            Some(LinkRequest::Written(message)) => Some(*message),
             None => None,
         };
-        self.mail.send(message).await
+        self.send_with_letterhead(message).await
     }
 }
 

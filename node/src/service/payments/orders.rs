@@ -101,7 +101,7 @@ impl Orders for Service {
 
 impl Service {
     /// An order that the caller may see.
-    async fn order_of(
+    pub(super) async fn order_of(
         &self,
         cx: Context,
         caller: Caller,

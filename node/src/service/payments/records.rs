@@ -166,6 +166,7 @@ impl Records for Service {
             .filter_map(|(id, _)| sale.ticket(id))
             .filter(|ticket| ticket.user == found.order.user);
         let views = self.ticket_views(cx, tickets.collect(), false).await;
+        let views = self.with_names(cx, views).await;
         Ok(views
             .into_iter()
             .map(|view| self.with_code(view))
@@ -174,7 +175,7 @@ impl Records for Service {
     }
 
     async fn draw_pdf(&self, cx: Context, tickets: Vec<TicketView>) -> BackendResult<Bytes> {
-        self.draw(cx, tickets, TicketFormat::Pdf).await
+        self.draw(cx, self.languages.house(), tickets, TicketFormat::Pdf).await
     }
 
     /// The e-mail is queued before the audit entry is written, so that a retry queues it if that
@@ -282,10 +283,21 @@ impl Service {
             }
             None => People::new(),
         };
+        let mut orders = Vec::new();
+        if text.is_some() && event.event.name_question().is_some() {
+            let sale = Arc::clone(&sale);
+            let ids = move || Vec::from_iter(sale.orders().map(|order| order.id));
+            orders = self.scan_sale(cx, ids).await?;
+        }
+        let answers =
+            self.find_answers(cx, Arc::clone(&event.event), Arc::clone(&sale), orders).await;
+
         let at = self.clock();
         let find = move || {
-            let mut ids =
-                select(&sale, text.map(|text| Matcher::new(&text, &sale, people)).as_ref());
+            let mut ids = select(
+                &sale,
+                text.map(|text| Matcher::new(&text, &sale, people, &answers)).as_ref(),
+            );
             let has_more = ids.len() > limit;
             ids.truncate(limit);
             Found { event, sale, at, ids, has_more }

@@ -13,6 +13,7 @@ use boxoffice_api::backend::{
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::command::{QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::merkle::TILE;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::PriceRange;
@@ -319,6 +320,7 @@ impl Queues for Service {
         event: EventId,
         email: String,
         code: String,
+        language: Option<Language>,
         claim: Option<MailClaim>,
     ) -> BackendResult<()> {
         let name = self
@@ -333,8 +335,9 @@ impl Queues for Service {
         let link = format!("{}/event/{event}/wait#email={address}&code={code}", self.base_url);
         let (first, rest) = code.split_at_checked(code.len() / 2).unwrap_or((code.as_str(), ""));
         let code = format!("{first} {rest}");
-        let email = self.texts.email(email, "queue-code", &args!(name, code, link));
-        self.mail_soon(LinkRequest::Written(email), claim)
+        let email =
+            self.languages.of(language).email(email, "address-code", &args!(name, code, link));
+        self.mail_soon(LinkRequest::Written(Box::new(email)), claim)
     }
 
     fn join_queue(&self, cx: Context, event: EventId, person: PersonId) -> Joining<'_> {

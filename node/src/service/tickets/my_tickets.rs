@@ -89,6 +89,7 @@ impl Tickets for Service {
         .await;
         let complete = complete && first.is_none() && second.is_none();
         let items = waiting.into_iter().chain(items).map(|view| self.with_code(view)).collect();
+        let items = self.with_names(Context { freshness: Freshness::Local, ..cx }, items).await;
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
 
@@ -135,7 +136,14 @@ impl Tickets for Service {
             };
             return Err(Failure::Rejected(refusal, revision));
         }
-        Ok(Read { value: self.draw(cx, vec![view], drawing).await?, revision, age_ms })
+        if drawing == TicketFormat::Wallet && !view.has_wallet_file {
+            return Err(Failure::NotFound("wallet file"));
+        }
+
+        let accounts = self.account_ledger(self.user_group(caller.user))?;
+        let language = accounts.read().user(caller.user).and_then(|account| account.language);
+        let texts = self.languages.of(language);
+        Ok(Read { value: self.draw(cx, texts, vec![view], drawing).await?, revision, age_ms })
     }
 }
 
@@ -154,8 +162,7 @@ impl Service {
         let Some(when) = filter.when else { return true };
         let catalog = self.replicas.catalog.read();
         let Some(event) = catalog.event(ticket.event) else { return when == When::Upcoming };
-        let over = event.doors().close <= self.clock();
-        over == (when == When::Past)
+        event.is_past(self.clock()) == (when == When::Past)
     }
 
     /// Reads a ticket from its event's group when the user's group does not have it yet.
@@ -237,7 +244,7 @@ impl Service {
     ) -> BackendResult<TicketView> {
         match self.try_ticket_views(cx, vec![ticket], pending).await {
             (_, Some(failure)) if cx.freshness.is_linearizable() => Err(failure),
-            (mut views, _) => views.pop().ok_or(Failure::NotFound("ticket")),
+            (views, _) => self.with_names(cx, views).await.pop().ok_or(Failure::NotFound("ticket")),
         }
     }
 }

@@ -1,73 +1,76 @@
 //! Gates: online and offline scans, the data that gates need offline, and the coordinator's report.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, GateInput, GateView,
+    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, GateOwner, GateView,
     Gates, OfflineScan, Read, RecordQuery, Revision, ScanInput, ScanMethod, ScanReport, ScanView,
-    TicketKey, Uploaded, WriteContext, Written,
+    Scanner, SeriesGateView, TicketKey, Uploaded, WriteContext, Written,
 };
+use boxoffice_api::days::DAY_BEGINS;
 use boxoffice_api::wire::{Named, Text};
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_ledger::command::{Event, Role, SeatCommand};
+use boxoffice_ledger::command::{Event, SeatCommand};
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
+use boxoffice_ledger::model::gates::{DateGate, GateAccess, GateChange};
 use boxoffice_ledger::model::tickets::{
     Claim, Direction, Doors, Reentry, Scan, ScanReason, Scanned, TicketAction, TicketOutcome,
 };
-use boxoffice_ledger::outcome::StateReason;
-use boxoffice_ledger::seats::Gate;
+use boxoffice_ledger::outcome::{Rejection, StateReason};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
 
+use super::gates::{DoorEvent, in_a_hurry};
 use crate::service::Service;
-use crate::service::base::context::linearizable;
 use crate::service::base::input::{invalid, part_of};
 use crate::service::base::replies::TypedTicket;
 use crate::tickets::keys::from_keyboard_input;
-
-/// When a new day of an event begins at its venue, for daily entry. Concerts end after midnight.
-const DAY_BEGINS: jiff::civil::Time = jiff::civil::time(5, 0, 0, 0);
-/// How long a scan waits for the shard of an account.
-const ACCOUNT_TIME: Duration = Duration::from_millis(300);
+use crate::tickets::pass::places_by_section;
 
 #[async_trait]
 impl Gates for Service {
     async fn set_gate(
         &self,
         write: WriteContext,
-        event: EventId,
-        gate: GateInput,
+        owner: GateOwner,
+        gate: String,
+        changes: Vec<GateChange>,
     ) -> BackendResult<Written<()>> {
-        self.event_to_manage(write.cx, write.caller, event).await?;
-        let action =
-            TicketAction::SetGate { gate: gate.name, users: gate.users, is_closed: gate.is_closed };
-        self.staff_write(
-            write,
-            event,
-            SeatCommand::Ticket { request: write.request, event, action },
-        )
-        .await
+        let mut step = write;
+        let mut last = None;
+        for change in changes {
+            last = Some(self.change_gate(step, &owner, gate.clone(), change).await?);
+            step = part_of(step, "next change");
+        }
+        last.ok_or(Failure::Unknown)
+    }
+
+    async fn series_gate(
+        &self,
+        cx: Context,
+        caller: Caller,
+        series: &str,
+    ) -> BackendResult<Read<SeriesGateView>> {
+        self.door_series(cx, caller, series).await
     }
 
     async fn add_scanner(
         &self,
         write: WriteContext,
-        event: EventId,
+        owner: GateOwner,
         gate: String,
-    ) -> BackendResult<Written<(UserId, Timestamp)>> {
-        let doors_close = self.event_to_manage(write.cx, write.caller, event).await?.doors().close;
-        self.check_doors_not_closed(write.cx, doors_close).await?;
+    ) -> BackendResult<Written<Scanner>> {
+        let mut doors_close = None;
+        if let GateOwner::Event(event) = owner {
+            let close = self.event_to_manage(write.cx, write.caller, event).await?.doors().close;
+            self.check_doors_not_closed(write.cx, close).await?;
+            doors_close = Some(close);
+        }
         let user = UserId(part_of(write, "scanner").request.id.0);
-        let action = TicketAction::AddScanner { gate, user, creator: write.caller.user };
-        let Written { revision, replayed, .. } = self
-            .staff_write(
-                write,
-                event,
-                SeatCommand::Ticket { request: write.request, event, action },
-            )
-            .await?;
-        Ok(Written { value: (user, doors_close), revision, replayed })
+        let change = GateChange::AddLink { user, creator: write.caller.user };
+        let Written { revision, replayed, .. } =
+            self.change_gate(write, &owner, gate, change).await?;
+        Ok(Written { value: Scanner { user, doors_close }, revision, replayed })
     }
 
     async fn undo_scan(
@@ -77,12 +80,13 @@ impl Gates for Service {
         ticket: TicketId,
         gate: Option<String>,
     ) -> BackendResult<Written<()>> {
-        let (known, by) =
-            self.door_event(write.cx, write.caller, event, Gate::allows_scanner).await?;
-        if by.is_some() {
-            self.check_doors_not_closed(write.cx, known.event.doors().close).await?;
+        let door = self.door_event(write.cx, write.caller, event, GateAccess::Scan).await?;
+        if door.by.is_some() {
+            self.check_doors_not_closed(write.cx, door.view.event.doors().close).await?;
             gate.as_ref().ok_or_else(|| invalid("/gate", "missing", "is required for stewards"))?;
         }
+        // The event's group does not know the stewards of a series, so it checks only the gate.
+        let by = door.by.filter(|_| !gate.as_ref().is_some_and(|name| door.may_scan_series(name)));
         let action = TicketAction::UndoScan { ticket, gate, by };
         self.staff_write(
             write,
@@ -99,43 +103,32 @@ impl Gates for Service {
         input: ScanInput,
     ) -> BackendResult<Written<ScanView>> {
         let named = match input.event {
-            Some(event) => Some(self.door_event(cx, caller, event, Gate::allows_scanner).await?),
+            Some(event) => Some(self.door_event(cx, caller, event, GateAccess::Scan).await?),
             None => None,
         };
         let claim = self
             .claim(&input.shown, input.event)
             .ok_or(Failure::NotAdmitted(ScanReason::BadCode))?;
-        let (view, by) = match named {
-            Some(found) if found.0.event.id == claim.event => found,
-            Some(_) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
-            // A scan that names no event counts for the ticket's event, if the caller may scan
-            // there.
-            None => match self.door_event(cx, caller, claim.event, Gate::allows_scanner).await {
-                Err(Failure::NotFound(_)) => {
-                    return Err(Failure::NotAdmitted(ScanReason::WrongEvent));
-                }
-                other => other?,
-            },
+        let door = match named {
+            Some(door) if door.view.event.id == claim.event => door,
+            Some(door) => return Err(self.wrong_event(&door, claim.event)),
+            None => self.door_of_ticket(cx, caller, &input, claim.event).await?,
         };
         let ScanInput { gate, nonce, direction, shown, .. } = input;
         let made = GateScan {
-            view: &view,
+            door: &door,
             gate: &gate,
             nonce: &nonce,
             direction,
             shown: &shown,
             claim: Some(claim),
             offline_at: None,
-            by,
         };
-        let applied = self
-            .ticket_write(
-                cx,
-                claim.event,
-                made.request(),
-                TicketAction::Scan(made.scan(self.clock())),
-            )
-            .await?;
+        let action = TicketAction::Scan(made.scan(self.clock()));
+        let applied = match self.ticket_write(cx, claim.event, made.request(), action).await {
+            Ok(applied) => applied,
+            Err(failure) => return Err(self.with_right_gates(cx, &door, claim, failure).await),
+        };
         let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else {
             return Err(applied.failure());
         };
@@ -148,8 +141,17 @@ impl Gates for Service {
             .await?
             .value
             .ok_or(Failure::Unknown)?;
-        let initials = self.initials(cx, user).await;
-        Ok(applied.written(ScanView { ticket, ticket_type, initials, direction, entries, at }))
+        let name = self.name_on_ticket(in_a_hurry(cx), &door.view.event, &ticket);
+        let (name, initials) = futures::future::join(name, self.initials(cx, user)).await;
+        Ok(applied.written(ScanView {
+            ticket,
+            ticket_type,
+            initials,
+            name,
+            direction,
+            entries,
+            at,
+        }))
     }
 
     /// Scans of the same ticket are written in order; others are written concurrently.
@@ -161,7 +163,7 @@ impl Gates for Service {
         gate: String,
         scans: Vec<OfflineScan>,
     ) -> BackendResult<Written<Vec<Uploaded>>> {
-        let (view, by) = self.door_event(cx, caller, event, Gate::accepts_offline_scans).await?;
+        let door = self.door_event(cx, caller, event, GateAccess::Upload).await?;
         let claims: Vec<Option<Claim>> =
             scans.iter().map(|scan| self.claim(&scan.shown, Some(event))).collect();
         let mut uploaded = Vec::with_capacity(scans.len());
@@ -179,17 +181,16 @@ impl Gates for Service {
                 let offline_at = Some(*scanned_at);
                 let claim = claims[at];
                 let made = GateScan {
-                    view: &view,
+                    door: &door,
                     gate: &gate,
                     nonce,
                     direction: *direction,
                     shown,
                     claim,
                     offline_at,
-                    by,
                 };
                 let scan = Scan {
-                    doors: view.event.doors_before_delay(),
+                    doors: door.view.event.doors_before_delay(),
                     is_refused: *is_refused,
                     ..made.scan(*scanned_at)
                 };
@@ -223,8 +224,8 @@ impl Gates for Service {
         caller: Caller,
         event: EventId,
     ) -> BackendResult<Read<GateView>> {
-        let (EventView { event, venue, .. }, _) =
-            self.door_event(cx, caller, event, Gate::allows_scanner).await?;
+        let DoorEvent { view: EventView { event, venue, .. }, series_gates, .. } =
+            self.door_event(cx, caller, event, GateAccess::Scan).await?;
         let time_zone = venue.time_zone.clone();
         let sale = self.frozen_sale(cx, event.id).await?;
         let restored_at = self
@@ -241,6 +242,8 @@ impl Gates for Service {
             issued: sale.valid_or_admitted(),
             admitted: sale.admitted(),
             dead: sale.dead_codes(),
+            gates: DateGate::all(sale.gates(), &series_gates),
+            sections: places_by_section(sale.plan_index()),
         }))
     }
 
@@ -252,7 +255,8 @@ impl Gates for Service {
         limit: usize,
         from: u32,
     ) -> BackendResult<Read<ScanReport>> {
-        self.event_to_manage(cx, caller, event).await?;
+        let series = self.event_to_manage(cx, caller, event).await?.series;
+        let series_gates = self.replicas.catalog.read().series_gates(series.as_deref());
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         // People leave a festival for the night without a scan.
         let festival = self.event_view(event).filter(|view| has_several_days(&view.event));
@@ -265,7 +269,8 @@ impl Gates for Service {
             issued: sale.valid_or_admitted(),
             admitted: sale.admitted(),
             inside: sale.inside_since(since),
-            gates: sale.gates().to_vec(),
+            gates: DateGate::all(sale.gates(), &series_gates),
+            series,
             conflict_count,
             conflicts: (from..to)
                 .map_while(|number| Some((number, *sale.conflict(number)?)))
@@ -283,7 +288,7 @@ impl Gates for Service {
         after: Option<TicketId>,
         limit: usize,
     ) -> BackendResult<Read<Found<TicketId>>> {
-        let (view, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
+        let DoorEvent { view, .. } = self.door_event(cx, caller, event, GateAccess::Scan).await?;
         self.check_doors_not_closed(cx, view.event.doors().close).await?;
         self.audit_door_list(cx, caller, event).await?;
         self.tickets_of_event(cx, view, RecordQuery { text: None, state: None, after, limit }).await
@@ -307,6 +312,71 @@ impl Service {
         }
     }
 
+    /// A scan that names no event counts for the ticket's event, if the caller may scan there. The
+    /// gate of a series admits only its current date, but lets everybody leave.
+    async fn door_of_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        input: &ScanInput,
+        event: EventId,
+    ) -> BackendResult<DoorEvent> {
+        let door = match self.door_event(cx, caller, event, GateAccess::Scan).await {
+            Err(Failure::NotFound(_)) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
+            other => other?,
+        };
+        if let Some(series) = &door.view.event.series
+            && input.direction == Direction::In
+            && door.may_scan_series(&input.gate)
+        {
+            let now = self.clock();
+            let current = self.replicas.catalog.read().current_date(series, now);
+            if current != Some(event) {
+                return Err(self.wrong_event(&door, event));
+            }
+        }
+        Ok(door)
+    }
+
+    /// The refusal of a ticket for `event`. It has the date, if that is one of the gate's series.
+    fn wrong_event(&self, door: &DoorEvent, event: EventId) -> Failure {
+        let catalog = self.replicas.catalog.read();
+        let series = door.view.event.series.as_deref();
+        let dates = series.map(|key| catalog.series_dates(key)).unwrap_or_default();
+        match dates.iter().find(|date| date.id == event) {
+            Some(date) => Failure::WrongDate { event, starts_at: date.starts_at },
+            None => Failure::NotAdmitted(ScanReason::WrongEvent),
+        }
+    }
+
+    /// Adds the right gates to a refusal `wrong_gate`, if they can be read.
+    async fn with_right_gates(
+        &self,
+        cx: Context,
+        door: &DoorEvent,
+        claim: Claim,
+        failure: Failure,
+    ) -> Failure {
+        let is_replayed = matches!(failure, Failure::Replayed(_));
+        let first = if let Failure::Replayed(first) = &failure { &**first } else { &failure };
+        let Failure::Rejected(
+            Rejection::TicketRefused { reason: ScanReason::WrongGate, .. },
+            revision,
+        ) = first
+        else {
+            return failure;
+        };
+        // The ticket may just have moved to another seat.
+        let cx = Context { freshness: Freshness::AtLeast(*revision), ..cx };
+        let Claim { event, ticket, .. } = claim;
+        let found = self.ask_event(cx, event).ticket(event, ticket).await;
+        let Ok(Read { value: Some(found), .. }) = found else { return failure };
+        let Ok(own) = self.ask_event(cx, event).gates(event).await else { return failure };
+        let section = found.ticket.section;
+        let gates = DateGate::admitting(&DateGate::all(&own.value, &door.series_gates), &section);
+        Failure::WrongGate { section, gates }.replayed(is_replayed)
+    }
+
     async fn check_doors_not_closed(
         &self,
         cx: Context,
@@ -319,51 +389,6 @@ impl Service {
             StateReason::DoorsClosed.refusal("the doors have closed"),
             self.fresh(cx, CATALOG).await?.0,
         ))
-    }
-
-    /// Returns the event if the caller may scan there. Sellers and higher roles may scan at every
-    /// gate. Other accounts need a gate that accepts them, which `lets` checks. Also returns the
-    /// account to check at the gate; `None` for those roles.
-    async fn door_event(
-        &self,
-        cx: Context,
-        caller: Caller,
-        event: EventId,
-        lets: fn(&Gate, Option<UserId>) -> bool,
-    ) -> BackendResult<(EventView, Option<UserId>)> {
-        let view = self
-            .find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, event))
-            .await?
-            .ok_or(Failure::NotFound("event"))?
-            .value;
-        if caller.role >= Role::Seller {
-            return Ok((view, None));
-        }
-
-        // Another node may have just added the gate.
-        for cx in [cx, linearizable(cx)] {
-            let gates = self.ask_event(cx, event).gates(event).await?.value;
-            if gates.iter().any(|gate| lets(gate, Some(caller.user)))
-                && !self.is_orphaned_link(cx, &gates, caller.user).await
-            {
-                return Ok((view, Some(caller.user)));
-            }
-        }
-        Err(Failure::NotFound("event"))
-    }
-
-    /// Whether a scanner is a link whose creator has lost the role. The doors stay open if the
-    /// creator's shard does not respond.
-    async fn is_orphaned_link(&self, cx: Context, gates: &[Gate], scanner: UserId) -> bool {
-        let Some(link) =
-            gates.iter().flat_map(|gate| &gate.links).find(|link| link.user == scanner)
-        else {
-            return false;
-        };
-        self.ask_user(in_a_hurry(cx), link.creator)
-            .demoted_since(link.creator, link.created_at)
-            .await
-            .is_ok_and(|read| read.value)
     }
 
     /// The initials of a user; none if their shard is slow, because people are waiting at the gate.
@@ -384,24 +409,15 @@ impl Service {
     }
 }
 
-fn in_a_hurry(cx: Context) -> Context {
-    Context {
-        freshness: Freshness::Local,
-        deadline: cx.deadline.min(Instant::now() + ACCOUNT_TIME),
-        ..cx
-    }
-}
-
 /// A scan by a gate.
 struct GateScan<'a> {
-    view: &'a EventView,
+    door: &'a DoorEvent,
     gate: &'a str,
     nonce: &'a str,
     direction: Direction,
     shown: &'a ScanMethod,
     claim: Option<Claim>,
     offline_at: Option<Timestamp>,
-    by: Option<UserId>,
 }
 
 impl GateScan<'_> {
@@ -433,11 +449,12 @@ impl GateScan<'_> {
             nonce: self.hash(&[self.gate.as_bytes(), self.nonce.as_bytes()]) as u64,
             direction: self.direction,
             claim: self.claim,
-            doors: self.view.event.doors(),
+            doors: self.door.view.event.doors(),
             offline_at: self.offline_at,
-            by: self.by,
+            by: self.door.by,
+            series: self.door.series_grant(self.gate),
             is_by_hand: matches!(self.shown, ScanMethod::Ticket(_)),
-            day_began: day_began(at, &self.view.venue.time_zone).unwrap_or(Timestamp(0)),
+            day_began: day_began(at, &self.door.view.venue.time_zone).unwrap_or(Timestamp(0)),
             is_refused: false,
         }
     }
@@ -445,7 +462,7 @@ impl GateScan<'_> {
     /// Each part is preceded by its length, so that different lists of parts have different hashes.
     fn hash(&self, parts: &[&[u8]]) -> u128 {
         let mut hasher = blake3::Hasher::new_derive_key("boxoffice 2026 scan");
-        hasher.update(&self.view.event.id.0.to_le_bytes());
+        hasher.update(&self.door.view.event.id.0.to_le_bytes());
         for part in parts {
             hasher.update(&(part.len() as u64).to_le_bytes());
             hasher.update(part);

@@ -7,10 +7,12 @@ use boxoffice_api::backend::{
     BackendResult, Context, EventView, Failure, Freshness, TicketFormat, TicketView,
 };
 use boxoffice_api::bugs;
-use boxoffice_ledger::ids::{OrderId, UserId};
+use boxoffice_ledger::accounts::Account;
+use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
+use boxoffice_tls::wallet::Signer;
 use bytes::Bytes;
 
 use crate::mail::{MailedTicket, notices};
@@ -19,8 +21,9 @@ use crate::service::Service;
 use crate::service::base::context::with_half_the_time;
 use crate::service::base::groups::by_group;
 use crate::service::base::replies::TicketEpoch;
+use crate::texts::Texts;
 use crate::tickets::pass::Pass;
-use crate::tickets::{Printed, Symbol, pdf, svg};
+use crate::tickets::{Printed, Symbol, pdf, svg, wallet};
 
 /// Maximum number of codes in an e-mail: those of the largest order.
 pub const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
@@ -67,7 +70,15 @@ impl Service {
         let view = |ticket: TicketRecord| {
             let state =
                 states.get(&ticket.id).copied().flatten().unwrap_or_else(|| ticket.state(now));
-            TicketView { event: self.event_view(ticket.event), ticket, pending, state, code: None }
+            TicketView {
+                event: self.event_view(ticket.event),
+                ticket,
+                pending,
+                state,
+                code: None,
+                name: None,
+                has_wallet_file: false,
+            }
         };
         (tickets.into_iter().map(view).collect(), failure)
     }
@@ -76,14 +87,21 @@ impl Service {
     pub fn with_code(&self, mut view: TicketView) -> TicketView {
         if let Some(EventView { event, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
             view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.doors())));
+            view.has_wallet_file = self.wallet_signer().is_some();
         }
         view
     }
 
-    /// Draws tickets of one event, which must have their codes. An SVG shows only the first.
+    /// `None` unless this node has a valid certificate for wallet files.
+    pub fn wallet_signer(&self) -> Option<Arc<Signer>> {
+        self.wallet.as_ref()?.signer(boxoffice_tls::now_s())
+    }
+
+    /// Draws tickets of one event, which must have their codes. Only a PDF has more than the first.
     pub async fn draw(
         &self,
         cx: Context,
+        texts: &Texts,
         views: Vec<TicketView>,
         format: TicketFormat,
     ) -> BackendResult<Bytes> {
@@ -92,7 +110,9 @@ impl Service {
         let id = event.id;
         let plan = self.find_layout(cx, event.plan).await?;
         let site = Arc::clone(&self.site);
-        let texts = self.texts.clone();
+        let brand = self.brand();
+        let texts = texts.clone();
+        let signer = self.wallet_signer();
         let drawn = tokio::task::spawn_blocking(move || {
             let symbols = views.iter().map(|view| Symbol::of(view.code.as_ref()?));
             let symbols: Vec<Symbol> = symbols.collect::<Option<_>>()?;
@@ -100,7 +120,12 @@ impl Service {
             let tickets: Vec<_> = views.iter().zip(&symbols).map(print).collect::<Option<_>>()?;
             match format {
                 TicketFormat::Svg => svg::draw(tickets.first()?).map(String::into_bytes),
-                TicketFormat::Pdf => pdf::draw(&tickets, &site),
+                TicketFormat::Wallet => {
+                    let code = views.first()?.code.as_deref()?;
+                    let now_s = boxoffice_tls::now_s();
+                    wallet::write(tickets.first()?, code, &site, &brand, signer.as_deref()?, now_s)
+                }
+                TicketFormat::Pdf => pdf::draw(&tickets, &site, &brand),
             }
         });
         let drawn = bugs::joined(drawn).await?.map(Bytes::from);
@@ -112,28 +137,31 @@ impl Service {
     pub async fn mailed_orders(
         &self,
         cx: Context,
-        user: UserId,
+        holder: &Account,
         orders: &[OrderId],
     ) -> BackendResult<Vec<MailedTicket>> {
         let tickets: Vec<TicketRecord> = {
-            let accounts = self.account_ledger(self.user_group(user))?.read();
-            orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
+            let accounts = self.account_ledger(self.user_group(holder.id))?.read();
+            orders.iter().flat_map(|order| accounts.tickets_in(holder.id, *order)).collect()
         };
-        self.draw_for_mail(cx, tickets).await
+        self.draw_for_mail(cx, holder, tickets).await
     }
 
     pub async fn draw_for_mail(
         &self,
         cx: Context,
+        holder: &Account,
         tickets: Vec<TicketRecord>,
     ) -> BackendResult<Vec<MailedTicket>> {
         let site = Arc::clone(&self.site);
-        let texts = self.texts.clone();
-        let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
+        let brand = self.brand();
+        let texts = self.languages.of(holder.language).clone();
+        let views = self.ticket_views(cx, tickets, false).await;
+        let views = self.views_with_plans(self.with_names(cx, views).await);
         let drawn = in_background(move || {
             views
                 .into_iter()
-                .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &site))
+                .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &site, &brand))
                 .collect()
         });
         drawn.await

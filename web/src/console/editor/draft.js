@@ -26,10 +26,10 @@ const storageKey = (id) => `boxoffice.console.${session.user?.id}.${id ?? "new"}
 export function keptForm(event) {
   const kept = stored(deviceStore, storageKey(event?.id), null);
   if (!kept || kept.version !== event?.version) return null;
-  // A form that 0.1.0 has kept lacks the exchange, and its policies have another shape.
+  // A form that 0.1.0 has kept lacks some fields, and its policies have another shape.
   const exchange = { on: false, hours: "", fixed: "" };
   /** @type {EventForm} */
-  const form = { exchange, removed: [], ...kept.form };
+  const form = { exchange, questions: [], removed: [], ...kept.form };
   return {
     ...form,
     pricing: form.pricing.map((policy, at) => upgradedPolicy(policy, event?.pricing?.[at])),

@@ -1,6 +1,7 @@
 // What an organiser has typed about an event, and how it becomes a request. Pure. Errors are named
 // by the path of their field in the form.
 
+import { ownColors } from "../../shared/map/colors.js";
 import { t } from "../../shared/texts.js";
 import { currencyIn, decimalsOf, localOf, MINUTE, Parser, scaled, unscaled } from "../values.js";
 import { movedTiers, policyBody, policyForm, startingPrice } from "./policy.js";
@@ -9,10 +10,12 @@ import { blankLine, layoutOf } from "./rows.js";
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { PolicyForm } from "./policy.js" */
 /** @typedef {ReturnType<typeof blankForm>} EventForm */
+/** @typedef {ReturnType<typeof questionForm>} QuestionForm */
 /**
  * @typedef {object} StoredPlan
  * @property {string} id
  * @property {string[]} levels
+ * @property {string[]} [colors] the plan's own, by level
  * @property {number[]} [places] by level
  * @property {string} source
  * @property {{pointer: string, detail: string}[]} [warnings]
@@ -91,6 +94,7 @@ export const blankForm = (zone, palette = "petrol") => ({
   /** The prices of levels that have left the plan, in case they come back. */
   removed: /** @type {{name: string, price: string, policy: PolicyForm | null}[]} */ ([]),
   types: /** @type {TypeForm[]} */ ([]),
+  questions: /** @type {QuestionForm[]} */ ([]),
   tax: "",
   sale: {
     opening: "now",
@@ -107,6 +111,39 @@ export const blankForm = (zone, palette = "petrol") => ({
   timed: /** @type {string[]} */ ([]),
   entry: { before: "60", after: "", reentry: "", times: "2", transfer: true },
 });
+
+/**
+ * `choices` has one in each line.
+ * @param {Partial<Schema<"Question">>} question
+ */
+export const questionForm = ({
+  label = "",
+  kind = "text",
+  per = "order",
+  choices = [],
+  required = false,
+  active = true,
+}) => ({ label, kind, per, choices: choices.join("\n"), required, active });
+
+/** @param {string} text */
+const distinctLines = (text) =>
+  [...new Set(text.split("\n").map((line) => line.trim()))].filter(Boolean);
+
+/**
+ * @param {QuestionForm[]} questions
+ * @param {Parser} parse
+ */
+export const questionsBody = (questions, parse = new Parser()) =>
+  questions.map((question, at) => {
+    const path = `questions/${at}`;
+    const label = parse.text(`${path}/label`, question.label) ?? "";
+    if (label && questions.some((other) => other !== question && other.label.trim() === label))
+      parse.errors[`${path}/label`] = t("c-invalid-duplicate");
+    const choices = question.kind === "choice" ? distinctLines(question.choices) : undefined;
+    if (choices && (choices.length < 2 || choices.length > 20))
+      parse.errors[`${path}/choices`] = t("c-invalid-choices");
+    return { ...question, label, choices };
+  });
 
 /**
  * What the API makes a plan from; null if it already has the plan.
@@ -152,7 +189,7 @@ export function levelsOf(plan) {
  *   areas?: {level: number, capacity: number}[],
  * }} layout
  */
-export function placesIn({ levels, sections, areas = [] }) {
+function placesIn({ levels, sections, areas = [] }) {
   const places = levels.map(() => 0);
   for (const { rows } of sections)
     for (const { seats } of rows) for (const [, level] of seats) places[Number(level)]++;
@@ -171,6 +208,31 @@ export function usedLevels(plan) {
     plan.kind === "rows" ? placesIn(layoutOf(plan.lines, {}).layout) : storedPlan(plan)?.places;
   const levels = levelsOf(plan).map((name, at) => ({ name, at, places: places?.[at] }));
   return plan.kind === "rows" ? levels : levels.filter((level) => level.places !== 0);
+}
+
+/**
+ * What a `StoredPlan` knows about the levels of its layout.
+ * @param {import("../../shared/map/model.js").Layout | Schema<"CompactLayout">} layout
+ */
+export const levelsIn = (layout) => ({
+  levels: layout.levels.map(({ name }) => name),
+  colors: ownColors(layout.levels),
+  places: placesIn(layout),
+});
+
+/**
+ * The price of each level, in minor units; null if it is missing or not valid.
+ * @param {EventForm} form
+ * @param {Parser} parse
+ */
+export function levelPrices({ plan, prices }, parse) {
+  const typed = new Map(
+    usedLevels(plan).map(({ at }) => [at, parse.amount(`prices/${at}`, prices[at], true)]),
+  );
+  // The API wants a price for a level without places, too. The highest one leaves the event's
+  // range of prices as it is.
+  const highest = Math.max(...[...typed.values()].map(Number));
+  return levelsOf(plan).map((_, at) => (typed.has(at) ? (typed.get(at) ?? null) : highest));
 }
 
 /**
@@ -298,13 +360,8 @@ export function bodyOf(form) {
       parse.text(`venue/${name}`, venue[name]);
   if (!planSource(plan, parse) && !storedPlan(plan)) parse.errors.plan = t("c-invalid-plan");
   const terms = termsBody(form, parse, start, end);
-  const typed = new Map(
-    usedLevels(plan).map(({ at }) => [at, parse.amount(`prices/${at}`, form.prices[at], true)]),
-  );
-  // The API wants a price for a level without places, too. The highest one leaves the event's
-  // range of prices as it is.
-  const highest = Math.max(...[...typed.values()].map(Number));
-  const prices = levelsOf(plan).map((_, at) => (typed.has(at) ? (typed.get(at) ?? null) : highest));
+  const prices = levelPrices(form, parse);
+  const used = new Set(usedLevels(plan).map(({ at }) => at));
   const hasOrganiser = organiser.name.trim() || organiser.email.trim();
   const body = {
     name: parse.text("name", form.name),
@@ -312,14 +369,7 @@ export function bodyOf(form) {
     ends_at: end,
     description: form.description,
     category: form.category,
-    performers: [
-      ...new Set(
-        form.performers
-          .split("\n")
-          .map((name) => name.trim())
-          .filter(Boolean),
-      ),
-    ],
+    performers: distinctLines(form.performers),
     palette: form.palette,
     min_age: parse.whole("age", form.age) ?? 0,
     images: form.images.map(({ id }) => id),
@@ -332,9 +382,10 @@ export function bodyOf(form) {
     currency: form.currency,
     prices,
     pricing: prices.map((price, at) =>
-      policyBody(typed.has(at) ? form.pricing[at] : null, price, parse, `pricing/${at}`),
+      policyBody(used.has(at) ? form.pricing[at] : null, price, parse, `pricing/${at}`),
     ),
     tax_ppm: parse.percent("tax", form.tax, false, 4) ?? 0,
+    questions: questionsBody(form.questions, parse),
     ...terms,
   };
   return { body, errors: parse.errors };
@@ -372,6 +423,7 @@ export const fieldFor = (path) =>
   FIELDS[path] ??
   path
     .replace(/^performers.*/, "performers")
+    .replace(/choices\/\d+$/, "choices")
     .replace("ticket_types", "types")
     .replace(/(percent_bps|amount)$/, "value")
     .replace("per_order_max", "most")
@@ -391,12 +443,7 @@ export function formOf(event, layout) {
   const isStanding = layout.sections.length === 0 && layout.areas.length === 1;
   const capacity = isStanding ? layout.areas[0].capacity : undefined;
   const source = isStanding ? JSON.stringify({ standing: { capacity } }) : "kept";
-  const stored = {
-    id: event.layout,
-    levels: layout.levels.map(({ name }) => name),
-    places: placesIn(layout),
-    source,
-  };
+  const stored = { id: event.layout, ...levelsIn(layout), source };
   const minutes = (/** @type {number | undefined} */ seconds) =>
     seconds === undefined ? "" : String(Math.round(seconds / 60));
   const before = !entry.doors_open_at
@@ -436,6 +483,7 @@ export function formOf(event, layout) {
       accompanied: type.accompanied,
       active: type.active,
     })),
+    questions: (event.questions ?? []).map(questionForm),
     tax: unscaled(event.tax_ppm, 4).replace(/([.,]\d+?)0+$/, "$1"),
     sale: {
       opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand",

@@ -3,9 +3,9 @@
 
 import { ApiError } from "../../shared/api.js";
 import { count } from "../../shared/format.js";
+import { inkOn, lookOf } from "../../shared/map/colors.js";
 import { MapInput } from "../../shared/map/input.js";
 import { SeatModel } from "../../shared/map/model.js";
-import { inkOn, INKS, levelColors } from "../../shared/map/paint.js";
 import { SeatMap } from "../../shared/map/render.js";
 import { SeatStates } from "../../shared/map/state.js";
 import { View } from "../../shared/map/view.js";
@@ -16,7 +16,7 @@ import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js"
 import { useRead } from "../data.js";
 import { Choices, Drop, Problems } from "../parts.js";
 import { Parser } from "../values.js";
-import { placesIn, planSource, storedPlan } from "./form.js";
+import { levelPrices, levelsIn, planSource, storedPlan } from "./form.js";
 import { tableOf } from "./reopen.js";
 import { AREA, layoutOf, nextLine, OPTIONS, PITCH, ROW_PITCH, SEAT, seatKey } from "./rows.js";
 
@@ -33,17 +33,13 @@ const NEXT_KIND = /** @type {Record<string, string>} */ ({
 });
 
 /**
- * The colours of the map, for prices by level.
- * @param {number[]} amounts
+ * The colours that buyers will see. Until all prices are typed, the first level is the dearest.
+ * @param {Binding["form"]} form
  */
-export function lookOf(amounts) {
-  const ink = matchMedia("(prefers-color-scheme: dark)").matches ? INKS.dark : INKS.light;
-  return {
-    ink,
-    colors: levelColors(amounts, ink.ramp),
-    dimmed: amounts.map(() => false),
-    marksBlocked: true,
-  };
+export function lookOfForm(form) {
+  const amounts = levelPrices(form, new Parser(form.currency));
+  const ranks = amounts.includes(null) ? amounts.map((_, at) => -at) : amounts.map(Number);
+  return lookOf(ranks, storedPlan(form.plan)?.colors ?? []);
 }
 
 /**
@@ -63,7 +59,7 @@ export async function finishPlan({ newest, set }) {
 async function readPlan(id) {
   /** @type {Layout} */
   const layout = await api.get(`/layout/${id}/compact`);
-  return { id, levels: layout.levels.map(({ name }) => name), places: placesIn(layout) };
+  return { id, ...levelsIn(layout) };
 }
 
 /** @param {{binding: Binding, venuePlan?: string}} props */
@@ -155,7 +151,7 @@ function PlanFile({ binding: { set } }) {
 }
 
 /** @param {{id: string, binding: Binding}} props */
-function StoredPlan({ id, binding: { newest, set, root } }) {
+function StoredPlan({ id, binding: { form, newest, set, root } }) {
   const opening = useAction();
   const edit = async () => {
     const table = tableOf(await api.get(`/layout/${id}`));
@@ -169,6 +165,9 @@ function StoredPlan({ id, binding: { newest, set, root } }) {
   const { data: layout, error, reload } = useRead(`/layout/${id}/compact`);
   const canvas = useRef(/** @type {HTMLCanvasElement | null} */ (null));
   const [places, setPlaces] = useState(0);
+  const drawn = useRef(/** @type {SeatMap | null} */ (null));
+  const look = lookOfForm(form);
+  useLayoutEffect(() => drawn.current?.restyle(look), [look.colors.join()]);
   useLayoutEffect(() => {
     if (!layout || !canvas.current) return;
     const model = new SeatModel(layout);
@@ -178,19 +177,13 @@ function StoredPlan({ id, binding: { newest, set, root } }) {
       level,
       text: model.levels[level]?.name ?? "",
     });
-    const map = new SeatMap(
-      canvas.current,
-      model,
-      seats,
-      new View(model.box, model.pitch),
-      lookOf(model.levels.map((_, at) => -at)),
-      {
-        font: "Archivo, system-ui, sans-serif",
-        focal: t("stage"),
-        section: (section) => label(model.level[model.sections[section].first]),
-        area: (area) => label(model.areas[area].level),
-      },
-    );
+    const map = new SeatMap(canvas.current, model, seats, new View(model.box, model.pitch), look, {
+      font: "Archivo, system-ui, sans-serif",
+      focal: t("stage"),
+      section: (section) => label(model.level[model.sections[section].first]),
+      area: (area) => label(model.areas[area].level),
+    });
+    drawn.current = map;
     new MapInput(map, { click() {}, hover() {} });
     setPlaces(model.areas.reduce((sum, { capacity }) => sum + capacity, model.count));
     const observer = new ResizeObserver(() => map.resize());
@@ -317,7 +310,7 @@ function Rows({ binding }) {
 function Drawing({ binding: { form, set } }) {
   const { lines, marks } = form.plan;
   const [active, setActive] = useState(0);
-  const { sections, levels, areas } = layoutOf(lines, marks).layout;
+  const { sections, areas } = layoutOf(lines, marks).layout;
   const rows = sections.flatMap((section) =>
     section.rows.map((row) => ({ ...row, section: section.name })),
   );
@@ -325,7 +318,7 @@ function Drawing({ binding: { form, set } }) {
     row.seats.map(([name, level, x, y, kind = ""]) => ({ row, name, level, x, y, kind })),
   );
   if (seats.length + areas.length === 0) return null;
-  const { colors } = lookOf(levels.map((_, at) => -at));
+  const { colors } = lookOfForm(form);
   const corners = [
     ...seats,
     ...areas.map(({ x, y }) => ({ x: Math.abs(x) + AREA.width / 2, y: y + AREA.depth / 2 })),

@@ -11,6 +11,7 @@ import { html } from "../../vendor/preact.js";
 import { Drop } from "../parts.js";
 import { MINUTE, moneyOf } from "../values.js";
 import { bodyOf, colorsIn, PALETTES, usedLevels } from "./form.js";
+import { Questions, questionsText } from "./questions.js";
 
 /** @import { EventForm, TypeForm } from "./form.js" */
 /** @typedef {import("./binding.js").Binding<EventForm>} Binding */
@@ -186,8 +187,8 @@ function Types({ binding: { form, field, set }, fixed }) {
 const hoursHint = (form, deadline, usual) =>
   t(form.timed?.includes(deadline) ? "c-deadline-timed" : usual);
 
-/** @param {{binding: Binding, fixedTypes?: number, hasOpened?: boolean}} props */
-export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
+/** @param {{binding: Binding, published?: EventForm, hasOpened?: boolean}} props */
+export function Terms({ binding, published, hasOpened = false }) {
   const { form, field } = binding;
   const { sale, refunds, exchange, entry } = form;
   const { body } = bodyOf(form);
@@ -204,7 +205,10 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
       name="types"
       text=${names.length > 0 ? listOf([t("c-full-price"), ...names]) : t("c-no-types")}
     >
-      <${Types} binding=${binding} fixed=${fixedTypes} />
+      <${Types} binding=${binding} fixed=${published?.types.length ?? 0} />
+    <//>
+    <${Fold} name="questions" text=${questionsText(form.questions)}>
+      <${Questions} binding=${binding} fixed=${published?.questions.length ?? 0} />
     <//>
     <${Fold}
       name="tax"

@@ -11,6 +11,7 @@ import { CodeEntry, useCode } from "../../shared/sale/code-entry.js";
 import { Stepper } from "../../shared/sale/parts.js";
 import { read, useRead, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
+import { Answers } from "./answers.js";
 import { Difference, ExchangeNotice, useExchange } from "./exchange.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
 import { placeOf, placesOf, printTickets } from "./print.js";
@@ -220,10 +221,12 @@ function Choice({ sale, held, moved, exchange }) {
       <${Stepper} label=${label} ...${stepper} />
     </div>
   `;
+  const moveText = selection.chosen.size > 0 ? "move-confirm" : "move-area";
+  const choose = model.count > 0 ? "c-exchange-go" : "choose-tickets";
   return html`
     ${selection.chosen.size > 0
       ? html`<${Chosen} sale=${sale} />`
-      : html`<h2>${t(old ? "c-exchange-go" : "c-sell-tickets")}</h2>`}
+      : html`<h2>${t(old ? choose : "c-sell-tickets")}</h2>`}
     ${model.count > 0 && picked === 0 && old && html`
       <div><${Action} look="link" run=${suggest}>${t("c-move-best")}<//></div>
     `}
@@ -239,7 +242,7 @@ function Choice({ sale, held, moved, exchange }) {
       }),
     )}
     <${Action} look="button" run=${isMove ? move : hold}>
-      ${t(isMove ? "move-confirm" : "c-continue", { count: picked || best })}
+      ${t(isMove ? moveText : "c-continue", { count: picked || best })}
     <//>
     ${!isMove && html`<${CodeEntry} code=${code} event=${event} />`}
     ${picked > 0 && html`
@@ -383,6 +386,7 @@ function Receipt({ event, sold: { order, email, isMove }, next }) {
       </a>
       ${email && html`<br />${t("c-mailed-to", { email })}`}
     </p>
+    ${event.questions && html`<${Answers} event=${event} order=${order} isBrief />`}
     <${Action} look="button" run=${() => printTickets(order)}>${t("c-print")}<//>
     <button type="button" class="button outline" onClick=${next}>${t("c-next-sale")}</button>
   `;

@@ -3,7 +3,7 @@
 
 import { ApiError, newKey } from "../../shared/api.js";
 import { exchangedTickets, withExchange } from "../../shared/exchange.js";
-import { money, startText } from "../../shared/format.js";
+import { dateLabel, money } from "../../shared/format.js";
 import { navigate } from "../../shared/router.js";
 import { session } from "../../shared/shop.js";
 import { stored, tabStore } from "../../shared/storage.js";
@@ -40,7 +40,7 @@ export function BeginExchange({ event, order, tickets, options }) {
     ({ id, state, prices }) =>
       id !== event.id && state !== "cancelled" && prices[0].currency === order.total.currency,
   );
-  const dates = [event, ...others].map((date) => [date.id, startText(date)]);
+  const dates = [event, ...others].map((date, _, all) => [date.id, dateLabel(date, all)]);
   const send = async (/** @type {Record<string, string>} */ { date = event.id }) =>
     navigate(`${withExchange(`/console/e/${date}/sell`, tickets)}&order=${order.id}`);
   const fields = [
@@ -49,9 +49,11 @@ export function BeginExchange({ event, order, tickets, options }) {
   const terms = refund
     ? t("c-exchange-text", { count: tickets.length, refund: exact(refund) })
     : t("c-exchange-impossible");
+  const hasSeats = event.sale?.seats !== 0;
+  const submit = t(hasSeats ? "c-exchange-go" : "choose-tickets");
   return html`
-    <${Ask} label=${t("c-exchange")} submit=${t("c-exchange-go")} fields=${fields} send=${send}>
-      ${isMovable && html`<p>${t("c-move-text")}</p>`}
+    <${Ask} label=${t("c-exchange")} submit=${submit} fields=${fields} send=${send}>
+      ${isMovable && hasSeats && html`<p>${t("c-move-text")}</p>`}
       <p>${terms}</p>
       <${RefundWarning} options=${options} />
       <${Failure} error=${list.error} retry=${list.reload} />
@@ -172,7 +174,12 @@ export function ExchangeNotice({ begun, said, error, isSold, finish, end, movabl
   const { order, tickets } = begun;
   const isOpen = Boolean(isSold || error);
   const args = { count: tickets.length, receipt: String(order.receipt) };
-  const usual = movable ? "c-moving" : options?.refund ? "c-exchanging" : "c-exchange-impossible";
+  const isSeated = movable?.tickets.some(({ seat }) => seat);
+  const usual = isSeated
+    ? "c-moving"
+    : movable || options?.refund
+      ? "c-exchanging"
+      : "c-exchange-impossible";
   return html`
     <div class=${isOpen ? "notice error stack" : "notice stack"}>
       <p>${t(isOpen ? "c-exchange-unfinished" : usual, args)} ${error && reasonOf(error)}</p>

@@ -5,7 +5,7 @@ import { download } from "../../shared/ui.js";
 import { html, useMemo, useState } from "../../vendor/preact.js";
 import { write } from "../data.js";
 import { usesSemicolons } from "../export.js";
-import { Drop, Fields, Input } from "../parts.js";
+import { Copy, Drop, Fields, Input } from "../parts.js";
 import { csvOf, decodeText, guessColumn, isHeading, membersOf, parseSheet } from "./members.js";
 
 /** @typedef {{currentTarget: HTMLInputElement}} Typed */
@@ -16,18 +16,10 @@ const BATCH = 5000;
 /** @param {{event: string, code: string}} props */
 export function SharedLink({ event, code }) {
   const value = `${location.origin}/e/${event}#${new URLSearchParams({ code })}`;
-  const copy = async () => {
-    try {
-      await navigator.clipboard.writeText(value);
-    } catch {
-      throw new Error(t("c-link-not-copied"));
-    }
-    return t("c-link-copied");
-  };
-  const onFocus = (/** @type {Typed} */ { currentTarget }) => currentTarget.select();
   const field = { name: "link", label: t("c-code-link"), hint: t("c-code-link-text") };
-  const fields = [{ ...field, value, onFocus, readonly: true, wide: true }];
-  return html`<${Fields} look="button" submit=${t("c-link-copy")} fields=${fields} send=${copy} />`;
+  return html`
+    <${Copy} field=${field} value=${value} submit=${t("c-link-copy")} done=${t("c-link-copied")} />
+  `;
 }
 
 /** @param {{event: string, code: string}} props */

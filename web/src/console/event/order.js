@@ -9,6 +9,7 @@ import { html, useState } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
 import { Action, Ask, Figures, reasonField, Table } from "../parts.js";
 import { Invalid, Parser } from "../values.js";
+import { Answers } from "./answers.js";
 import { BeginExchange, RefundWarning } from "./exchange.js";
 import { placeOf, printTickets } from "./print.js";
 
@@ -85,6 +86,7 @@ export function Order({ event, id }) {
       <${Figures} items=${figures} />
       <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
       ${(order.in_person || session.hasRole("coordinator")) && html`<${RefundAmount} order=${order} />`}
+      ${event.questions && html`<${Answers} event=${event} order=${order} />`}
       <${Movements} order=${order} zone=${event.time_zone} />
     </div>
   `;
@@ -161,6 +163,7 @@ function Tickets({ event, order, tickets }) {
   const immovable = options.data?.seat_change_refusal;
   const subject = { order, tickets: affected.map(({ id }) => id), options: options.data };
   const untick = () => setTicked([]);
+  const hasNames = tickets.some(({ name }) => name);
   const rows = tickets.map((ticket, at) => {
     const { id, state, last_scan: scan } = ticket;
     const toggle = () =>
@@ -178,6 +181,7 @@ function Tickets({ event, order, tickets }) {
         </label>
       `,
       ticket.ticket_type ?? t("c-full-price"),
+      ...(hasNames ? [ticket.name] : []),
       ticket.holder?.name,
       t(`c-ticket-${state}`),
       scan &&
@@ -203,6 +207,7 @@ function Tickets({ event, order, tickets }) {
   const head = [
     t("c-ticket"),
     t("c-type"),
+    ...(hasNames ? [t("c-ticket-name")] : []),
     t("c-holder"),
     t("c-state"),
     t("c-last-scan"),
@@ -211,7 +216,13 @@ function Tickets({ event, order, tickets }) {
   return html`
     <div class="stack">
       ${rows.length > 0 && html`
-        <${Table} label=${t("nav-tickets")} main=${0} head=${head} right=${[5]} rows=${rows} />
+        <${Table}
+          label=${t("nav-tickets")}
+          main=${0}
+          head=${head}
+          right=${[head.length - 1]}
+          rows=${rows}
+        />
       `}
       ${reason && reason !== "void" && html`
         <p class="hint">${t(reason === "disputed" ? "c-refund-disputed" : "c-refund-own")}</p>

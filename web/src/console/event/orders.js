@@ -1,6 +1,6 @@
 // The orders of an event: search and export.
 
-import { money, shortDate, startText } from "../../shared/format.js";
+import { dateLabel, money, shortDate } from "../../shared/format.js";
 import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
@@ -119,7 +119,7 @@ function OtherDates({ event, query }) {
       const search = async (/** @type {FullEvent} */ date) => {
         const list = await read(`/event/${date.id}/order?${query}&limit=20`);
         for (const order of list.data)
-          found.rows.push([html`<b>${startText(date)}</b>`, ...cellsOf(date, order)]);
+          found.rows.push([html`<b>${dateLabel(date, [event])}</b>`, ...cellsOf(date, order)]);
         found.hasMore ||= list.has_more;
       };
       const dates = (await datesOf(event.series)).filter(({ id, sale }) => sale && id !== event.id);

@@ -1,6 +1,7 @@
 // The shop's live map for staff, who can select any seat: by a click, with a rectangle, or
 // by its row and number.
 
+import { lookOf, ownColors } from "../../shared/map/colors.js";
 import { BLOCKED, FREE } from "../../shared/map/state.js";
 import { Sale } from "../../shared/sale/sale.js";
 import { api } from "../../shared/shop.js";
@@ -8,7 +9,6 @@ import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { MapCanvas, MapFoot } from "../../shared/sale/map.js";
 import { rowsOf, useRedraw } from "../../shared/sale/parts.js";
-import { lookOf } from "../editor/plan.js";
 import { Choices, Fields, Input } from "../parts.js";
 import { Invalid, numbersIn } from "../values.js";
 
@@ -107,7 +107,7 @@ export function Chosen({ sale: { model, selection } }) {
 export function Picker({ sale, tool: first = "move" }) {
   const control = useRef(/** @type {MapInput | null} */ (null));
   const [tool, setTool] = useState(matchMedia("(pointer: coarse)").matches ? "move" : first);
-  const look = lookOf(sale.amounts());
+  const look = { ...lookOf(sale.amounts(), ownColors(sale.model.levels)), marksBlocked: true };
   const tools = ["move", "rectangle"].map((name) => [name, t(`c-tool-${name}`)]);
   return html`
     <div class="staff-map">
@@ -183,7 +183,7 @@ function ByNumber({ sale: { model, selection }, control }) {
   const [section, setSection] = useState(0);
   const rows = model.sections[section].rows.map((row) => [String(row), model.rows[row].name]);
   const select = async (/** @type {Record<string, string>} */ values) => {
-    const { first, count } = model.rows[Number(values.row)];
+    const { first, count } = values.row ? model.rows[Number(values.row)] : model.sections[section];
     const names = numbersIn(values.seats)?.map(String) ?? values.seats.split(/[,\s]+/);
     const seats = Array.from({ length: count }, (_, at) => first + at).filter(
       (seat) => !values.seats || names.includes(model.names[seat]),
@@ -194,7 +194,7 @@ function ByNumber({ sale: { model, selection }, control }) {
     control.current?.showSeats(seats);
   };
   const fields = [
-    { name: "row", label: t("c-column-row"), options: rows },
+    { name: "row", label: t("c-column-row"), options: [...rows, ["", t("c-all-rows")]] },
     { name: "seats", label: t("c-tab-seats"), hint: t("c-seats-example") },
   ];
   return html`

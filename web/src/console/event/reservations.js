@@ -2,7 +2,7 @@
 // or release its seats.
 
 import { ApiError } from "../../shared/api.js";
-import { isOver, startText } from "../../shared/format.js";
+import { dateLabel, isOver } from "../../shared/format.js";
 import { rowsOf } from "../../shared/sale/parts.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
@@ -35,9 +35,12 @@ const seatsText = ({ seats, areas }) =>
     .concat(areas.map(({ area, quantity }) => `${quantity} × ${area}`))
     .join("; ");
 
-/** @param {FullEvent} date */
-const dateText = (date) => html`
-  ${startText(date)} ${date.state === "cancelled" && html`<${State} event=${date} />`}
+/**
+ * @param {FullEvent} date
+ * @param {FullEvent} event the one whose page is open
+ */
+const dateText = (date, event = date) => html`
+  ${dateLabel(date, [event])} ${date.state === "cancelled" && html`<${State} event=${date} />`}
 `;
 
 /**
@@ -109,11 +112,11 @@ export function Reservations({ event, own, show }) {
           </button>
         `
       : html`<a class="link" href="/console/e/${date.id}/sell/${one.id}">${one.name}</a>`,
-    dateText(date),
+    dateText(date, event),
     seatsText(one),
     one.note,
   ]);
-  const head = [t("field-name"), t("c-date"), t("c-tab-seats"), t("c-reservation-note")];
+  const head = [t("field-name"), t("c-date"), t("c-places"), t("c-reservation-note")];
   const mustCall = event.state === "cancelled" && own.length > 0;
   return html`
     <details class="fold reservations" open=${mustCall}>

@@ -153,7 +153,7 @@ function Details({ event, layout, hasOpened }) {
         >
           <${About} binding=${binding} />
         <//>
-        <${Terms} binding=${binding} fixedTypes=${base.types.length} hasOpened=${hasOpened} />
+        <${Terms} binding=${binding} published=${base} hasOpened=${hasOpened} />
       </div>
       <div class=${isChanged ? "save-bar" : "actions"}>
         <${Failure} error=${binding.unplaced.join(" ")} />

@@ -1,6 +1,6 @@
 // Carries a change from one date of a series to another. Pure.
 
-import { bodyOf, changesOf, usedLevels } from "../editor/form.js";
+import { bodyOf, changesOf, questionForm, questionsBody, usedLevels } from "../editor/form.js";
 import { blankPolicy, movedTiers } from "../editor/policy.js";
 import { distance, shifted } from "../values.js";
 
@@ -64,6 +64,10 @@ function sharedOf(form) {
     `${form.currency} ${name}`,
     priceOf(form.prices[at], form.pricing[at], form.start),
   ]);
+  const questions = questionsBody(form.questions).map((question) => [
+    question.kind === "name" ? "name" : `label ${question.label}`,
+    questionForm(question),
+  ]);
   return structuredClone({
     about: {
       name,
@@ -79,6 +83,7 @@ function sharedOf(form) {
     },
     times: { end: offset(form.end), ends: offset(ends) },
     types: Object.fromEntries(form.types.map((type) => [type.name.trim(), type])),
+    questions: Object.fromEntries(questions),
     prices: Object.fromEntries(prices),
     ...{ sale, refunds, exchange, entry },
   });
@@ -156,6 +161,7 @@ export function applied(own, changes, mustReplace = false) {
     sale: { ...sale, ends },
   });
   form.types = Object.values(types).filter(Boolean);
+  form.questions = Object.values(shared.questions).filter(Boolean);
   const levels = usedLevels(own.plan).filter(({ name }) =>
     taken.some(({ path }) => path.join() === `prices,${own.currency} ${name}`),
   );

@@ -1,9 +1,9 @@
 // The dates of a series: their list, and work that is done for each of them.
 
-import { count, startText } from "../../shared/format.js";
+import { count, dateLabel, startText } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
-import { html, useState } from "../../vendor/preact.js";
+import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
 import { readAll, refresh, useLoad } from "../data.js";
 import { schedule } from "../overlap.js";
 import { Action, fieldErrors, Opens, reasonOf, State, Table } from "../parts.js";
@@ -77,6 +77,10 @@ export const AllDates = (props) =>
 function Dates({ event, tab = "" }) {
   const { data: dates = [], error, reload } = useDates(event.series);
   const [failed, setFailed] = useState(/** @type {FailedDate[]} */ ([]));
+  const list = useRef(/** @type {HTMLElement | null} */ (null));
+  useEffect(() => {
+    list.current?.querySelector("[aria-current=true]")?.scrollIntoView({ block: "center" });
+  }, [dates.length > 0]);
   // An open draft may have unsaved changes, so only its editor publishes it.
   const drafts = dates.filter(({ id, state }) => state === "draft" && id !== event.id);
   const publish = () =>
@@ -86,7 +90,7 @@ function Dates({ event, tab = "" }) {
   const rows = dates.map((date) => [
     html`
       <a class="row-link" href="/console/e/${date.id}/${tab}" aria-current=${date.id === event.id}>
-        ${startText(date)}
+        ${dateLabel(date, dates)}
       </a>
     `,
     html`<${State} event=${date} />`,
@@ -100,7 +104,7 @@ function Dates({ event, tab = "" }) {
         ${t("c-publish-drafts", { count: drafts.length })}
       <//>
     `}
-    <div>
+    <div class="all-dates" ref=${list}>
       <${Table}
         label=${t("c-all-dates")}
         head=${[t("c-date"), t("c-state"), t("c-sold")]}

@@ -2,7 +2,7 @@
 // until it is done or declined.
 
 import { ApiError } from "../../shared/api.js";
-import { startText } from "../../shared/format.js";
+import { dateLabel, startText } from "../../shared/format.js";
 import { session } from "../../shared/shop.js";
 import { deviceStore, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
@@ -119,7 +119,7 @@ function Apply({ offer, dates, forget, close, isBusy, run }) {
       ${own.length > 0 && html`
         <div class="notice">
           ${t("c-later-own")}
-          <ul>${own.map((date) => html`<li><b>${startText(date)}</b></li>`)}</ul>
+          <ul>${own.map((date) => html`<li><b>${dateLabel(date, dates)}</b></li>`)}</ul>
         </div>
       `}
       <p class="actions">

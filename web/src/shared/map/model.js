@@ -40,7 +40,7 @@ import { KINDS, STANDARD } from "./state.js";
  * @typedef {[name: string, level: number, dx: number, dy: number, kind?: string | number]} Seat
  *   placed relative to the previous seat
  * @typedef {object} Layout
- * @property {{name: string}[]} levels
+ * @property {{name: string, color?: string}[]} levels
  * @property {{name: string, rows: {name: string, seats: Seat[], aisles?: number[]}[]}[]} sections
  * @property {Omit<Area, "width" | "height">[]} areas
  * @property {[number, number]} [focal]

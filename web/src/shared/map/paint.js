@@ -2,43 +2,7 @@
 
 import { BLOCKED, FREE, HELD, isOrdinaryKind, RESTRICTED, SOLD } from "./state.js";
 
-/** The map's colours. `ramp` has those of the prices, from cheap to expensive: one of each hue. */
-export const INKS = {
-  light: {
-    paper: "#ffffff",
-    wash: "#f3f1ec",
-    taken: "#bdb8ad",
-    text: "#15130f",
-    soft: "#6b665c",
-    ramp: ["#15a83a", "#0e9bc1", "#1638e0", "#7e6517", "#ac1e88", "#81060a"],
-  },
-  dark: {
-    paper: "#12110f",
-    wash: "#1d1b18",
-    taken: "#4a463f",
-    text: "#f5f2ea",
-    soft: "#a8a296",
-    ramp: ["#15805c", "#32e1fd", "#4a6cfd", "#ddea1d", "#eb3ab4", "#f77f0f"],
-  },
-};
-
-/**
- * @typedef {typeof INKS.light} Ink
- * @typedef {{ink: Ink, colors: string[], dimmed: boolean[], marksBlocked?: boolean}} Look `colors`
- *   and `dimmed` are by price level
- */
-
-/**
- * The colour of each price level. Levels with the same price have the same colour.
- * @param {number[]} amounts by level
- * @param {string[]} ramp
- */
-export function levelColors(amounts, ramp) {
-  const ranked = [...new Set(amounts)].sort((a, b) => a - b);
-  const share = (/** @type {number} */ amount) =>
-    ranked.length > 1 ? ranked.indexOf(amount) / (ranked.length - 1) : 0.4;
-  return amounts.map((amount) => ramp[Math.round(share(amount) * (ramp.length - 1))]);
-}
+/** @import { Ink, Look } from "./colors.js" */
 
 /**
  * Draws one seat centred at a point: a disc if it is free, a ring if it is held, and a
@@ -112,16 +76,4 @@ function blob(ctx, x, y, r, square) {
   ctx.beginPath();
   ctx.arc(x, y, r, 0, Math.PI * 2);
   ctx.fill();
-}
-
-/**
- * A text colour that is readable on a background.
- * @param {string} color `#rrggbb`
- */
-export function inkOn(color) {
-  const value = Number.parseInt(color.slice(1), 16);
-  const linear = (/** @type {number} */ shift) => (((value >> shift) & 255) / 255) ** 2.2;
-  return 0.2126 * linear(16) + 0.7152 * linear(8) + 0.0722 * linear(0) > 0.2
-    ? INKS.light.text
-    : INKS.light.paper;
 }

@@ -2,7 +2,8 @@
 // the user's selection.
 
 import { boxAround, boxOf, inside } from "./geometry.js";
-import { inkOn, paintChosen, paintCurrent, paintSeat } from "./paint.js";
+import { inkOn } from "./colors.js";
+import { paintChosen, paintCurrent, paintSeat } from "./paint.js";
 import { FREE } from "./state.js";
 import { Tiles, zoomStep } from "./tiles.js";
 import { SEATS_SHOWN } from "./view.js";
@@ -34,7 +35,7 @@ export class SeatMap {
    * @param {import("./model.js").SeatModel} model
    * @param {import("./state.js").SeatStates} seats
    * @param {import("./view.js").View} view
-   * @param {import("./paint.js").Look} look
+   * @param {import("./colors.js").Look} look
    * @param {Labels} labels
    */
   constructor(canvas, model, seats, view, look, labels) {
@@ -80,7 +81,7 @@ export class SeatMap {
 
   /**
    * Changes the colours.
-   * @param {import("./paint.js").Look} look
+   * @param {import("./colors.js").Look} look
    */
   restyle(look) {
     if (JSON.stringify(look) !== JSON.stringify(this.look)) this.tiles.clear();

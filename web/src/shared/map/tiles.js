@@ -48,7 +48,7 @@ export class Tiles {
    * The picture of a section. Draws it if necessary.
    * @param {number} index
    * @param {number} step pixels of the picture per unit of the plan
-   * @param {import("./paint.js").Look} look
+   * @param {import("./colors.js").Look} look
    * @param {boolean} mayDraw whether a missing picture may be drawn now
    * @returns {Tile | null}
    */
@@ -64,7 +64,7 @@ export class Tiles {
   /**
    * @param {number} index
    * @param {number} step
-   * @param {import("./paint.js").Look} look
+   * @param {import("./colors.js").Look} look
    */
   draw(index, step, look) {
     this.drop(index);
@@ -85,7 +85,7 @@ export class Tiles {
   /**
    * Redraws changed seats in the cached pictures.
    * @param {number[]} seats
-   * @param {import("./paint.js").Look} look
+   * @param {import("./colors.js").Look} look
    */
   patch(seats, look) {
     for (const seat of seats) {
@@ -108,7 +108,7 @@ export class Tiles {
    * @param {Tile} tile
    * @param {import("./model.js").Section} section
    * @param {number} seat
-   * @param {import("./paint.js").Look} look
+   * @param {import("./colors.js").Look} look
    */
   paint(tile, section, seat, look) {
     const { model } = this;

@@ -6,6 +6,7 @@ import { holdPlace, queuePlace, stored } from "../storage.js";
 import { hasText } from "../texts.js";
 
 /** @import { Schema } from "../../types.js" */
+/** @import { Problem, Values } from "../questions/answers.js" */
 /**
  * @typedef {Schema<"Hold">} Hold
  * @typedef {"choosing" | "holding" | "held" | "paying" | "pending" | "done"} Phase
@@ -16,6 +17,8 @@ import { hasText } from "../texts.js";
 
 /** States in which a hold can still be paid. */
 const ALIVE = ["active", "paying"];
+
+const CHECK_ANSWERS = { id: "answers-check" };
 
 /**
  * What an exchange carries over beyond today's prices, in minor units.
@@ -44,7 +47,7 @@ export class Checkout {
      * in the event's queue.
      */
     this.queue = queuePlace(event.id);
-    const { hold = null, intent = null } = stored(store, this.place);
+    const { hold = null, intent = null, answers } = stored(store, this.place);
     /** @type {Hold | null} */
     this.hold = hold;
     /**
@@ -80,6 +83,18 @@ export class Checkout {
      * @type {unknown}
      */
     this.typesError = null;
+    /**
+     * What the buyer has typed for the event's questions. It is stored with the hold.
+     * @type {Values | undefined}
+     */
+    this.answers = answers;
+    /** @type {Problem[]} */
+    this.wrongAnswers = [];
+    /**
+     * The event's questions, if they were read again because the server refused the answers.
+     * @type {Schema<"Question">[] | undefined}
+     */
+    this.questions = undefined;
     /** The id of a hold with a declined payment. Its total is fixed. */
     this.declined = "";
     /** The sale round of the seat map; empty if it has none. */
@@ -289,6 +304,60 @@ export class Checkout {
     }
   }
 
+  /** @param {Values} values */
+  typeAnswers(values) {
+    this.answers = values;
+    if (this.hold) this.keep(this.hold);
+    this.tell(this.notice === CHECK_ANSWERS ? null : this.notice);
+  }
+
+  /** @param {Problem[]} problems */
+  markAnswers(problems) {
+    this.wrongAnswers = problems;
+    this.tell(problems.length > 0 ? CHECK_ANSWERS : null);
+  }
+
+  /**
+   * Stores the answers for the hold. If that fails, the notice says why.
+   * @param {Schema<"AnswersBody">} body
+   * @returns {Promise<boolean>} whether the payment can follow
+   */
+  async saveAnswers(body) {
+    if (!this.hold) return false;
+    const path = `/event/${this.event.id}/hold/${this.hold.id}/answers`;
+    const onRetry = () => this.tell({ id: "retrying" });
+    try {
+      await this.api.request("PUT", path, { body, key: newKey(), onRetry });
+      return true;
+    } catch (error) {
+      const notice = await this.noticeOf(error);
+      // The hold has ended, perhaps with a payment whose response was lost.
+      if (error instanceof ApiError && [404, 409, 410].includes(error.status)) await this.look();
+      if (this.mayAct()) this.tell(notice);
+      return false;
+    }
+  }
+
+  /**
+   * What to say about a failure. If it is about answers, this marks them, and reads the questions
+   * again: the organiser may have changed them meanwhile.
+   * @param {unknown} error
+   * @returns {Promise<Notice>}
+   */
+  async noticeOf(error) {
+    /** @type {Problem[]} */
+    const problems = (error instanceof ApiError && error.problem.errors) || [];
+    if (!problems.some(({ pointer }) => /^\/(order|tickets)\b/.test(pointer))) return { error };
+    try {
+      const event = await this.api.get(`/event/${this.event.id}?consistency=linearizable`);
+      this.questions = event.questions;
+      this.wrongAnswers = problems;
+      return CHECK_ANSWERS;
+    } catch (failure) {
+      return { error: failure };
+    }
+  }
+
   /**
    * Joins the event's waiting list, with the user's place in the queue if there was one.
    * @param {Schema<"WaitlistBody">} wanted
@@ -385,7 +454,7 @@ export class Checkout {
       if (after) this.declined = hold.id;
       // The hold may have more time now.
       this.keep({ ...hold, expires_at: after?.expires_at ?? hold.expires_at });
-      this.enter("held", { error });
+      this.enter("held", await this.noticeOf(error));
     }
   }
 
@@ -415,6 +484,7 @@ export class Checkout {
     if (this.hold && this.hold.id !== id) {
       this.hold = null;
       this.intent = null;
+      this.answers = undefined;
       this.phase = "choosing";
     }
   }
@@ -512,7 +582,8 @@ export class Checkout {
   keep(hold) {
     this.hold = hold;
     const { name = stored(this.store, this.place).name } = this.event;
-    this.store.setItem(this.place, JSON.stringify({ hold, intent: this.intent, name }));
+    const { intent, answers } = this;
+    this.store.setItem(this.place, JSON.stringify({ hold, intent, name, answers }));
   }
 
   /**

@@ -12,7 +12,7 @@ import { placesText, sectionText } from "./parts.js";
 
 /** @import { Sale } from "./sale.js" */
 /** @import { Hit } from "../map/input.js" */
-/** @import { Look } from "../map/paint.js" */
+/** @import { Look } from "../map/colors.js" */
 
 const STATES = ["free", "held", "sold", "blocked"];
 
@@ -52,7 +52,8 @@ export function labelsOf(sale) {
     ...new Set(model.level.slice(first, first + count)),
   ]);
   const label = (/** @type {number} */ level, /** @type {number[]} */ others = []) => {
-    if (level < 0) return { level, text: t("map-sold-out") };
+    // Outside the allocation of a code, seats may well be free.
+    if (level < 0) return { level, text: t(sale.allocated ? "map-unavailable" : "map-sold-out") };
     const price = prices.of(level);
     const hasHigher = others.some((other) => prices.of(other).amount > price.amount);
     const key = `${price.amount} ${hasHigher}`;
@@ -174,14 +175,18 @@ function HoverCard({ sale, hit, x, y, width }) {
 /**
  * The prices of the levels that the plan uses, cheapest first, each once.
  * @param {Sale} sale
+ * @param {string[]} [colors] by level. With them, a price is listed once for each of its colours.
  */
-export function usePriceList(sale) {
+export function usePriceList(sale, colors) {
   const levels = useMemo(
     () => [...new Set([...sale.model.level, ...sale.model.areas.map(({ level }) => level)])],
     [sale],
   );
   const byAmount = new Map(
-    levels.map((level) => [sale.prices.of(level).amount, { level, price: sale.prices.of(level) }]),
+    levels.map((level) => {
+      const price = sale.prices.of(level);
+      return [`${price.amount} ${colors?.[level]}`, { level, price }];
+    }),
   );
   return [...byAmount.values()].sort((a, b) => a.price.amount - b.price.amount);
 }
@@ -204,11 +209,11 @@ export function MapFoot({ sale, look, control }) {
         ${Boolean(sale.exchange?.ownSeats.size) && html`
           <li><i class="dot current" />${t("move-current")}</li>
         `}
-        ${usePriceList(sale).map(({ level, price }) => html`
+        ${usePriceList(sale, look.colors).map(({ level, price }) => html`
           <li><i class="dot" style=${{ color: look.colors[level] }} />${money(price)}</li>
         `)}
         <li><i class="dot held" />${t("seat-held")}</li>
-        <li><i class="dot sold" />${t("seat-sold")}</li>
+        <li><i class="dot sold" />${t(sale.allocated ? "map-unavailable" : "seat-sold")}</li>
         ${hasSpaces && html`<li><i class="dot square" />${t("accessible")}</li>`}
       </ul>
       ${zoom(t("zoom-out"), "−", 1 / 2.2)}${zoom(t("zoom-in"), "+", 2.2)}

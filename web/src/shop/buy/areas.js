@@ -1,6 +1,6 @@
 // Tickets for an event without seats: a stepper for each area.
 
-import { money } from "../../shared/format.js";
+import { areaText, money } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { Failure, Lazy } from "../../shared/ui.js";
 import { html, useLayoutEffect } from "../../vendor/preact.js";
@@ -53,10 +53,15 @@ export function Areas({ event, code, old, onPrices }) {
     return html`
       <li class="line">
         <span>
-          <b>${name}</b>
+          <b>${areaText(name)}</b>
           <small class="figures">${money(prices.of(level))}${note && html`, ${note}`}</small>
         </span>
-        <${Stepper} label=${name} value=${value} max=${checkout.hold ? 0 : free} set=${set} />
+        <${Stepper}
+          label=${areaText(name)}
+          value=${value}
+          max=${checkout.hold ? 0 : free}
+          set=${set}
+        />
       </li>
     `;
   };

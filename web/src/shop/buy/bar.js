@@ -200,9 +200,8 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
     return user ? send() : setDialog("details");
   };
   const line = html`<${Total} sale=${sale} askCode=${() => setDialog("code")} />`;
-  const label = t(
-    checkout.phase === "holding" ? "holding" : isEmpty && !isOff ? "find-seats" : "continue",
-  );
+  const find = sale.model.count > 0 ? "find-seats" : "find-tickets";
+  const label = t(checkout.phase === "holding" ? "holding" : isEmpty && !isOff ? find : "continue");
   const title = isEmpty ? t(sale.model.count > 0 ? "none-seats" : "none-tickets") : summary(sale);
   const button = html`
     <button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>

@@ -16,7 +16,7 @@ import {
   isOwned,
   storeTickets,
   storedTickets,
-} from "../tickets/wallet.js";
+} from "../tickets/stored.js";
 
 /** @import { OldTickets } from "../../shared/sale/exchange.js" */
 /** @import { Sale } from "../../shared/sale/sale.js" */
@@ -36,11 +36,11 @@ async function findOldTickets(ids, wanted) {
   const { user } = session;
   if (!user) return { refusal: t("exchange-log-in"), needsLogin: true };
 
-  const wallet = await fetchTickets(api, storedTickets(deviceStore, user.id) ?? []);
-  if (session.user?.id === user.id) storeTickets(deviceStore, user.id, wallet.tickets);
-  const tickets = ids.flatMap((id) => wallet.tickets.find((ticket) => ticket.id === id) ?? []);
+  const mine = await fetchTickets(api, storedTickets(deviceStore, user.id) ?? []);
+  if (session.user?.id === user.id) storeTickets(deviceStore, user.id, mine.tickets);
+  const tickets = ids.flatMap((id) => mine.tickets.find((ticket) => ticket.id === id) ?? []);
   if (tickets.length < ids.length) {
-    if (!wallet.isComplete) throw new Error(t("error-unavailable"));
+    if (!mine.isComplete) throw new Error(t("error-unavailable"));
     return { refusal: t("exchange-other-account", { email: user.email }), needsLogin: true };
   }
   const gone = tickets.find((ticket) => !isOwned(ticket));
@@ -124,8 +124,9 @@ export function ConfirmMove({ sale, close }) {
     announce(t("seats-changed", { count }));
     navigate(`/tickets?moved=${count}`, { replace: true });
   };
+  const isSeated = selection.chosen.size > 0;
   return html`
-    <${Dialog} title=${t("move-title", { count })} close=${close}>
+    <${Dialog} title=${t(isSeated ? "move-title" : "move-area", { count })} close=${close}>
       <dl class="move">
         <dt class="soft">${t("move-from")}</dt>
         <dd>${linesOf(model, exchange.ownSeats, (area) => exchange.ownPlaces(area))}</dd>
@@ -133,7 +134,7 @@ export function ConfirmMove({ sale, close }) {
         <dd><b>${linesOf(model, selection.chosen, (area) => selection.areas.get(area))}</b></dd>
       </dl>
       <p>${t("move-text", { count })}</p>
-      <${Form} submit=${t("move-confirm", { count })} send=${send} />
+      <${Form} submit=${t(isSeated ? "move-confirm" : "move-area", { count })} send=${send} />
     <//>
   `;
 }

@@ -12,7 +12,7 @@ import { sectionText } from "../../shared/sale/parts.js";
 /** @param {{first: number, count: number}} range */
 const seatsIn = ({ first, count }) => Array.from({ length: count }, (_, at) => first + at);
 
-/** @param {{sale: Sale, look: import("../../shared/map/paint.js").Look}} props */
+/** @param {{sale: Sale, look: import("../../shared/map/colors.js").Look}} props */
 export function SeatList({ sale, look }) {
   const { model, seats, prices, selection } = sale;
   const [{ section, row }, go] = useState({ section: -1, row: -1 });

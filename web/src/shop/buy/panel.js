@@ -17,7 +17,7 @@ import {
 
 /** @import { Offer, Wish } from "../../shared/sale/offers.js" */
 /** @import { Sale } from "../../shared/sale/sale.js" */
-/** @import { Look } from "../../shared/map/paint.js" */
+/** @import { Look } from "../../shared/map/colors.js" */
 
 /**
  * The offers for a wish. While seats are sold, those that are still good stay where they are.

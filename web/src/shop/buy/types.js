@@ -1,7 +1,7 @@
 // The choice of a type, such as "Child", for each ticket of a hold.
 
 import { ApiError } from "../../shared/api.js";
-import { money } from "../../shared/format.js";
+import { areaText, money } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
@@ -26,10 +26,12 @@ function refusalOf(error, types) {
  * In the order of the hold's tickets.
  * @param {Hold} hold
  */
-const labelsOf = ({ seats, areas = [] }) => [
+export const labelsOf = ({ seats, areas = [] }) => [
   ...seats.map(({ row = "", name = "" }) => t("row-seats", { row, seats: name, count: 1 })),
-  ...areas.flatMap(({ area = "", quantity = 1 }) =>
-    Array.from({ length: quantity }, (_, at) => t("types-place", { area, number: at + 1 })),
+  ...areas.flatMap(({ area, quantity = 1 }) =>
+    Array.from({ length: quantity }, (_, at) =>
+      t("types-place", { area: areaText(area), number: at + 1 }),
+    ),
   ),
 ];
 

@@ -50,7 +50,9 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
     <p class="hint">${t("about-queue")}</p>
   `;
   const choose = html`
-    <a class="button wide" href=${withExchange(`/e/${id}/seats`)}>${t("choose-seats")}</a>
+    <a class="button wide" href=${withExchange(`/e/${id}/seats`)}>
+      ${t(event.sale?.seats === 0 ? "choose-tickets" : "choose-seats")}
+    </a>
   `;
   const note = saleNote(event, now);
   const entry = html`

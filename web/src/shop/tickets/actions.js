@@ -15,26 +15,26 @@ import { deviceStore, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
-import { placeOf, Saved } from "../tickets.js";
+import { EditAnswers, placeOf, Saved } from "../tickets.js";
 import { Exchange } from "./exchange.js";
-import { isOwned } from "./wallet.js";
+import { isOwned } from "./stored.js";
 
 /** @import { Schema } from "../../types.js" */
-/** @import { Wallet } from "./load.js" */
-/** @import { Ticket } from "./wallet.js" */
+/** @import { MyTickets } from "./load.js" */
+/** @import { Ticket } from "./stored.js" */
 
 /**
  * What the API allows for a ticket now, and what to say about refunds and exchanges.
  * @param {Ticket} ticket
- * @param {Wallet} wallet
+ * @param {MyTickets} mine
  */
-function useOptions({ id, order, event, state, price }, wallet) {
+function useOptions({ id, order, event, state, price }, mine) {
   const isOpen = state === "issued" && !isOver(event, api.now());
   /** @type {ReturnType<typeof useGet<Schema<"OrderOptions">>>} */
   const { data, error, reload } = useGet(isOpen ? `/order/${order}/options?tickets=${id}` : null);
   useInterval(reload, error || data?.refund_refusal === "exchange_pending" ? 5000 : null);
   // The result also depends on the order's other tickets.
-  useEffect(() => data && reload(), [wallet.tickets?.filter(isOwned).length]);
+  useEffect(() => data && reload(), [mine.tickets?.filter(isOwned).length]);
   const { refund, refund_refusal: reason = "policy", transferable = false } = data ?? {};
   const hasTerms =
     data &&
@@ -56,8 +56,8 @@ function useOptions({ id, order, event, state, price }, wallet) {
   return { refund, transferable, exchangeable, terms: [...sentences].filter(Boolean).join(" ") };
 }
 
-/** @param {{ticket: Ticket, wallet: Wallet}} props */
-export function Actions({ ticket, wallet }) {
+/** @param {{ticket: Ticket, mine: MyTickets}} props */
+export function Actions({ ticket, mine }) {
   // A dialog keeps its key, so that a second attempt after a lost response has no second effect.
   const [open, setOpen] = useState(
     /** @type {{name: string, key: string, refund?: Schema<"Money">} | null} */ (null),
@@ -67,7 +67,7 @@ export function Actions({ ticket, wallet }) {
   const { id, state, code, event } = ticket;
   const path = `/user/ticket/${id}`;
   const close = () => setOpen(null);
-  const { refund, transferable, exchangeable, terms } = useOptions(ticket, wallet);
+  const { refund, transferable, exchangeable, terms } = useOptions(ticket, mine);
 
   const [friend, setFriend] = useState("");
   useEffect(() => {
@@ -82,7 +82,7 @@ export function Actions({ ticket, wallet }) {
     close();
     setSaid(text);
     announce(text);
-    wallet.expect(
+    mine.expect(
       (tickets) =>
         !tickets.some((one) => one.id === id && one.state === state && one.code === code),
     );
@@ -97,6 +97,12 @@ export function Actions({ ticket, wallet }) {
     changed(t("withdrawn"))
   );
   const savePdf = async () => download(await api.file(`${path}.pdf`), `${id}.pdf`);
+  // iPhones need a navigation, not a blob. The request before it renews the session's cookie, and
+  // shows a refusal on this page.
+  const addToWallet = async () => {
+    await api.file(`${path}.pkpass`);
+    location.assign(`${path}.pkpass`);
+  };
 
   /** @type {Record<string, (key: string) => unknown>} */
   const dialogs = {
@@ -157,7 +163,7 @@ export function Actions({ ticket, wallet }) {
         />
       `;
     },
-    exchange: () => html`<${Exchange} ticket=${ticket} wallet=${wallet} />`,
+    exchange: () => html`<${Exchange} ticket=${ticket} mine=${mine} />`,
     reissue: (key) => {
       const send = async () => (
         await api.request("POST", `${path}/reissue`, { key }),
@@ -170,7 +176,12 @@ export function Actions({ ticket, wallet }) {
   const admits = isOwned(ticket) && state !== "offered" && code;
   return html`
     <div class="pass-actions">
-      ${admits && html`<${Saved} wallet=${wallet} />`}
+      ${admits && ticket.has_wallet_file && html`
+        <button type="button" class="button" onClick=${() => run(addToWallet)}>
+          ${t("action-wallet")}
+        </button>
+      `}
+      ${admits && html`<${Saved} mine=${mine} />`}
       ${said && html`<p class="notice">${said}</p>`}
       <${Failure} error=${error} />
       <div>
@@ -183,6 +194,7 @@ export function Actions({ ticket, wallet }) {
         `}
         ${admits && button(t("action-pdf"), savePdf)}${" "}
         ${admits && state === "issued" && opener("reissue")}
+        ${admits && html`<${EditAnswers} ticket=${ticket} mine=${mine} />`}
       </div>
       ${terms && html`<p>${terms}</p>`}
       ${open && html`

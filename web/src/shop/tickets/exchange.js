@@ -9,9 +9,9 @@ import { Form } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
 
-/** @param {{ticket: import("./wallet.js").Ticket, wallet: import("./load.js").Wallet}} props */
-export function Exchange({ ticket: { order, event }, wallet }) {
-  const own = wallet.tickets?.filter((one) => one.order === order && one.state === "issued") ?? [];
+/** @param {{ticket: import("./stored.js").Ticket, mine: import("./load.js").MyTickets}} props */
+export function Exchange({ ticket: { order, event }, mine }) {
+  const own = mine.tickets?.filter((one) => one.order === order && one.state === "issued") ?? [];
   own.sort((a, b) => (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id));
   const [unticked, setUnticked] = useState(/** @type {string[]} */ ([]));
   const toggle = (/** @type {string} */ id) =>
@@ -31,9 +31,11 @@ export function Exchange({ ticket: { order, event }, wallet }) {
     const hasDates = event.series && now.exchangeable;
     navigate(withExchange(`/e/${event.id}${hasDates ? "" : "/seats"}`, tickets));
   };
-  const submit = t(event.series && exchangeable ? "exchange-date" : "exchange-seats");
+  const hasSeats = own.some(({ seat }) => seat);
+  const choose = hasSeats ? "exchange-seats" : "choose-tickets";
+  const submit = t(event.series && exchangeable ? "exchange-date" : choose);
   return html`
-    ${isMovable && own.some(({ seat }) => seat) && html`<p><b>${t("about-move")}</b></p>`}
+    ${isMovable && hasSeats && html`<p><b>${t("about-move")}</b></p>`}
     <p>${exchangeable ? t("about-exchange") : exchangeRefusalText(data?.exchange_refusal)}</p>
     <p class="hint">${exchangeText(event, api.now())}</p>
     <${Form} submit=${submit} send=${send}>

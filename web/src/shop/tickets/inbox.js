@@ -11,22 +11,22 @@ import { html, useEffect, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
 
 /** @import { List, Schema } from "../../types.js" */
-/** @import { Wallet } from "./load.js" */
+/** @import { MyTickets } from "./load.js" */
 
 /** How often the lists are read again, in milliseconds. */
 const REFRESH = 15_000;
 
 /**
- * @param {{user: Schema<"Account">, token: string, wallet: Wallet}} props `token` is from the
+ * @param {{user: Schema<"Account">, token: string, mine: MyTickets}} props `token` is from the
  *   e-mail about an offer, and confirms the address
  */
-export function Inbox({ user, token, wallet }) {
+export function Inbox({ user, token, mine }) {
   const isGuest = user.role === "guest";
   const [isConfirming, setConfirming] = useState(Boolean(token));
   /** @type {ReturnType<typeof useGet<List<Schema<"Ticket">>>>} */
-  const offers = useGet(wallet.isFresh && !isGuest && !isConfirming ? "/user/transfer" : null);
+  const offers = useGet(mine.isFresh && !isGuest && !isConfirming ? "/user/transfer" : null);
   /** @type {ReturnType<typeof useGet<List<Schema<"WaitlistEntry">>>>} */
-  const waits = useGet(wallet.isFresh && !isGuest ? "/user/waitlist" : null);
+  const waits = useGet(mine.isFresh && !isGuest ? "/user/waitlist" : null);
   const { error, run } = useAction();
   useInterval(
     () => void (document.hidden || (offers.data && offers.reload(), waits.reload())),
@@ -49,7 +49,7 @@ export function Inbox({ user, token, wallet }) {
   const accept = async (/** @type {string} */ id) => {
     await api.post(`/user/transfer/${id}/accept`, {});
     offers.reload();
-    wallet.expect((tickets) =>
+    mine.expect((tickets) =>
       tickets.some((ticket) => ticket.id === id && ticket.state === "issued"),
     );
   };

@@ -4,10 +4,10 @@ import { api, session, useInterval } from "../../shared/shop.js";
 import { deviceStore } from "../../shared/storage.js";
 import { useOfflinePage } from "../../shared/offline.js";
 import { useEffect, useRef, useState } from "../../vendor/preact.js";
-import { fetchTickets, KEY, PATIENCE, storedTickets, storeTickets } from "./wallet.js";
+import { fetchTickets, KEY, PATIENCE, storedTickets, storeTickets } from "./stored.js";
 
-/** @import { Ticket } from "./wallet.js" */
-/** @typedef {ReturnType<typeof useTickets>} Wallet */
+/** @import { Ticket } from "./stored.js" */
+/** @typedef {ReturnType<typeof useTickets>} MyTickets */
 
 /** The pause between reads, in milliseconds, while something is about to change. */
 const SOON = 1200;

@@ -11,23 +11,24 @@ import { deviceStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
+import { EditAnswers } from "../tickets.js";
 import { AccountOffer } from "./guest.js";
-import { isOwned } from "./wallet.js";
+import { isOwned } from "./stored.js";
 
 /** @import { Schema } from "../../types.js" */
-/** @import { Wallet } from "./load.js" */
-/** @import { Ticket } from "./wallet.js" */
+/** @import { MyTickets } from "./load.js" */
+/** @import { Ticket } from "./stored.js" */
 
 /**
- * @param {{id: string, event: string | null, wallet: Wallet}} props `event` is in the
+ * @param {{id: string, event: string | null, mine: MyTickets}} props `event` is in the
  *   return address of the bank
  */
-export function Order({ id, event, wallet }) {
+export function Order({ id, event, mine }) {
   /** @type {ReturnType<typeof useGet<Schema<"Order">>>} */
   const { data: order, error, reload } = useGet(`/order/${encodeURIComponent(id)}`);
   const isUnknown = error instanceof ApiError && error.status === 404;
   const isUnpaid = order ? ["awaiting_payment", "failed"].includes(order.state) : isUnknown;
-  const tickets = wallet.tickets?.filter((ticket) => ticket.order === id && isOwned(ticket)) ?? [];
+  const tickets = mine.tickets?.filter((ticket) => ticket.order === id && isOwned(ticket)) ?? [];
   useInterval(reload, error || order?.replaces?.state === "pending" ? 3000 : null);
   useEffect(() => {
     const stored = storedHolds().find((one) =>
@@ -41,14 +42,14 @@ export function Order({ id, event, wallet }) {
     if (!order || isUnpaid) return;
     if (stored) deviceStore.removeItem(`boxoffice.hold.${stored.event}`);
     const replaced = order.replaces?.state === "done" ? order.replaces.tickets : [];
-    wallet.expect(
+    mine.expect(
       (all) =>
         order.tickets.every((ticket) => all.some((one) => one.id === ticket)) &&
         !all.some((one) => replaced.includes(one.id) && isOwned(one)),
     );
   }, [order?.state, order?.replaces?.state, isUnpaid]);
 
-  if (tickets.length > 0) return html`<${Going} order=${order} tickets=${tickets} />`;
+  if (tickets.length > 0) return html`<${Going} ...${{ order, tickets, mine }} />`;
   const state = order?.state === "confirmed" ? "paid" : order && !isUnpaid ? "over" : "waiting";
   return html`
     <div class="page empty order-waiting">
@@ -81,8 +82,8 @@ const Exchanged = ({ state, tickets, refund }) => html`
   </p>
 `;
 
-/** @param {{order: Schema<"Order"> | undefined, tickets: Ticket[]}} props */
-function Going({ order, tickets }) {
+/** @param {{order: Schema<"Order"> | undefined, tickets: Ticket[], mine: MyTickets}} props */
+function Going({ order, tickets, mine }) {
   const [open, setOpen] = useState("");
   const [{ id, event }] = tickets;
   const { email = "", role = "" } = session.user ?? {};
@@ -115,6 +116,7 @@ function Going({ order, tickets }) {
       </p>
       ${order && order.total.amount > 0 && html`<${Paid} order=${order} />`}
       ${order?.replaces && html`<${Exchanged} ...${order.replaces} />`}
+      <${EditAnswers} ticket=${tickets[0]} mine=${mine} />
       ${role === "guest" && html`
         <p>
           <button type="button" class="link" onClick=${() => setOpen("account")}>

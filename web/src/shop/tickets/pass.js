@@ -1,27 +1,28 @@
 // The tickets of one event on the whole screen, side by side, for the door.
 
-import { reentryText, startText, timeOf, venueText } from "../../shared/format.js";
+import { areaText, reentryText, startText, timeOf, venueText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
 import { Announcement } from "../../shared/prose.js";
-import { sellerText, site, useTitle } from "../../shared/shop.js";
+import { Logo } from "../../shared/shell.js";
+import { logo, sellerText, useTitle } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
 import { encodeQR } from "../../vendor/qr.js";
 import { placeOf, stateOf } from "../tickets.js";
 import { Actions } from "./actions.js";
-import { isOwned } from "./wallet.js";
+import { isOwned } from "./stored.js";
 
-/** @import { Wallet } from "./load.js" */
-/** @import { Group, Ticket } from "./wallet.js" */
+/** @import { MyTickets } from "./load.js" */
+/** @import { Group, Ticket } from "./stored.js" */
 
 /** The white margin that scanners need around a code, in modules. */
 const QUIET_ZONE = 4;
 
 /**
- * @param {{group: Group, first: string, wallet: Wallet}} props `first` is the id of the
+ * @param {{group: Group, first: string, mine: MyTickets}} props `first` is the id of the
  *   ticket to start with
  */
-export function Passes({ group, first, wallet }) {
+export function Passes({ group, first, mine }) {
   const { event } = group;
   // A ticket that is returned or transferred while it is shown keeps its place.
   const [ids] = useState(() =>
@@ -47,6 +48,7 @@ export function Passes({ group, first, wallet }) {
 
   return html`
     <main id="main" tabindex="-1" class="passes tinted" style=${colorsOf(event)}>
+      <div class="passes-house">${logo && html`<${Logo} />`}</div>
       <div class="passes-front">
         <div class="passes-head">
           <h1>${event.name}</h1>
@@ -81,7 +83,7 @@ export function Passes({ group, first, wallet }) {
         `}
       </div>
       <${Poster} event=${event} width=${1280} />
-      <${Actions} key=${tickets[at].id} ticket=${tickets[at]} wallet=${wallet} />
+      <${Actions} key=${tickets[at].id} ticket=${tickets[at]} mine=${mine} />
     </main>
   `;
 }
@@ -91,13 +93,13 @@ function Pass({ ticket, isShown }) {
   const { event, event_summary: summary, seat, area, code } = ticket;
   const place = seat
     ? { section: seat.section, row: seat.row, seat: seat.name }
-    : { area: area?.area ?? t("general-admission") };
+    : { area: areaText(area?.area) || t("general-admission") };
   const date = startText(event);
   const letters = Object.values(place).join("").length;
   const admits = code && isOwned(ticket) && ticket.state !== "offered";
   return html`
     <div class="pass" aria-hidden=${!isShown} inert=${!isShown}>
-      <p class="printed"><b>${site.name}</b></p>
+      <p class="printed"><b><${Logo} /></b></p>
       <p class="headline printed">${event.name}</p>
       <div class="code">
         ${admits
@@ -109,6 +111,7 @@ function Pass({ ticket, isShown }) {
           <div><dt>${t(`place-label-${name}`)}</dt><dd class="headline">${value}</dd></div>
         `)}
       </dl>
+      ${ticket.name && html`<p class="headline pass-name">${ticket.name}</p>`}
       ${ticket.ticket_type && html`<p class="headline pass-type">${ticket.ticket_type}</p>`}
       <p>
         ${admits && ticket.state !== "issued" && html`<b>${stateOf(ticket)}</b>`}

@@ -23,6 +23,7 @@ free-from = { $amount ->
 
 ## The map and the seat list
 
+map-unavailable = nicht verfügbar
 map-sold-out = ausverkauft
 stage = Bühne
 pitch = Spielfeld
@@ -71,6 +72,7 @@ count-in-row = { $count ->
 }, Reihe { $row }
 continue = Weiter
 find-seats = Plätze finden
+find-tickets = Tickets finden
 holding = Moment …
 queue-first = Mit Warteschlange
 queue-go = Anstellen
@@ -278,6 +280,7 @@ move-title = { $count ->
         [one] Platz wechseln?
        *[other] Plätze wechseln?
     }
+move-area = Bereich wechseln
 move-from = Bisher
 move-to = Neu
 move-text = { $count ->

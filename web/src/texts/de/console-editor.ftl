@@ -144,6 +144,30 @@ c-type-note-example = Etwa „Ausweis prüfen“
 c-type-accompanied = Nur zusammen mit einem anderen Ticket
 c-type-accompanied-text = Die Ermäßigung darf nicht höher sein als dessen Normalpreis. Eine kostenlose Art gibt es einmal pro Kauf, wenn du nicht mehr einträgst.
 c-type-active = Im Shop wählbar
+c-fold-questions = Namen und Fragen
+c-names-on = Auf jedem Ticket steht ein Name
+c-names-hint = Die Namen werden beim Bezahlen abgefragt. Der Einlass sieht sie und kann danach suchen.
+c-names-on-text = Tickets mit Namen.
+c-names-off-text = Tickets ohne Namen.
+c-questions-count = { $count ->
+    [0] Keine Fragen.
+    [one] 1 Frage.
+   *[other] { $count } Fragen.
+  }
+c-questions-text = Bis zu { $most } Fragen, den Namen mitgezählt. Eine veröffentlichte Frage kannst du ausschalten, aber nicht umformulieren.
+c-add-question = Frage hinzufügen
+c-question = Frage
+c-question-kind = Antwort
+c-question-kind-text = Kurzer Text
+c-question-kind-choice = Auswahl
+c-question-kind-checkbox = Häkchen
+c-question-per = Gefragt wird
+c-question-per-order = Pro Bestellung
+c-question-per-ticket = Pro Ticket
+c-question-choices = Mögliche Antworten, eine pro Zeile
+c-question-required = Pflichtfeld
+c-question-active = Beim Bezahlen fragen
+c-invalid-choices = Gib 2 bis 20 verschiedene Antworten ein.
 c-fold-tax = Steuer
 c-no-tax = Es wird keine Steuer ausgewiesen.
 c-tax-included = Die Preise enthalten { NUMBER($percent, maximumFractionDigits: 4) } % Steuer.

@@ -6,7 +6,7 @@ creation-warning = Danach kann nur reservieren, wer an der Reihe war. Du kannst 
 creation-submit = Warteschlange anlegen
 terms-closes_at = Ende der frühen Anmeldung
 terms-closes_at-text = In der Ortszeit, einige Minuten vor dem Verkaufsstart. Wer bis dahin kommt, hat dieselbe Chance. Wer später kommt, steht dahinter.
-terms-active_max = Personen, die gleichzeitig Plätze wählen dürfen
+terms-active_max = Personen, die gleichzeitig Tickets wählen dürfen
 terms-active_max-text = Die anderen warten, bis jemand bezahlt hat oder gegangen ist. War 30 Sekunden lang niemand an der Reihe, zählt nicht mehr mit, wer schon länger wählt. Für ein Stadion sind 5.000 üblich.
 terms-rate_max = Personen, die pro Sekunde hineindürfen
 terms-rate_max-text = Dein Zahlungsanbieter muss das bewältigen können.
@@ -71,7 +71,7 @@ command-pause-text = Niemand kommt hinein, bis du sie fortsetzt. Wer drin ist, k
 command-resume = Warteschlange fortsetzen
 command-resume-text = Der Einlass geht weiter.
 command-bypass = Eine Person ohne Warten hineinlassen
-command-bypass-text = Für Menschen, die nicht warten oder sich nicht beeilen können. Sie bekommen einen Code per E-Mail und dreimal so viel Zeit für die Platzwahl.
+command-bypass-text = Für Menschen, die nicht warten oder sich nicht beeilen können. Sie bekommen einen Code per E-Mail und dreimal so viel Zeit für die Auswahl.
 command-drain = Alle hineinlassen
 command-drain-text = Für den Fall, dass die Plätze für alle reichen.
 choice-sure = Ich weiß, dass das endgültig ist
@@ -87,7 +87,7 @@ input-email = E-Mail-Adresse der Person
 ## The people inside
 
 inside = Wer drin ist
-inside-text = Personen, die gerade Plätze wählen oder reserviert haben, die vollsten Netze zuerst. Viele ähnliche E-Mail-Adressen in einem Netz können auf Bots hindeuten.
+inside-text = Personen, die gerade Tickets wählen oder reserviert haben, die vollsten Netze zuerst. Viele ähnliche E-Mail-Adressen in einem Netz können auf Bots hindeuten.
 inside-nobody = Niemand wählt gerade Plätze oder hat welche reserviert.
 inside-first = Die Liste zeigt nur die ersten { $count } Personen.
 inside-network = Netz { $network }

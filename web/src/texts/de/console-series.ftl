@@ -12,6 +12,8 @@ c-as-series-text = Der Shop zeigt eine Serie einmal, mit allen Terminen. Schalte
 c-publish-original = Dieser Entwurf wird mit ihnen veröffentlicht.
 c-date-exists = Diesen Termin gibt es schon. Er wird nicht noch einmal angelegt.
 c-date-twice = Dieser Termin steht zweimal in der Liste. Ändere oder entferne ihn.
+c-name-dates = Jedem Termin einen eigenen Namen geben
+c-name-dates-text = Zum Beispiel mit dem Gegner eines Spiels.
 c-duplicate-failed = Die markierten Termine sind fehlgeschlagen, alle anderen sind angelegt. Du kannst die Liste noch einmal senden: Kein Termin entsteht doppelt.
 c-publish-drafts = { $count ->
     [one] 1 weiteren Entwurf

@@ -5,6 +5,7 @@
 c-nav-events = Veranstaltungen
 c-nav-venues = Spielstätten
 c-nav-team = Team
+c-nav-brand = Marke
 c-nav-cluster = Cluster
 c-shop = Shop
 c-log-in = Melde dich an, um Veranstaltungen zu verwalten.
@@ -216,3 +217,28 @@ c-incident-exchange_refused = { $count ->
        *[other] { $count } Umtausche sind fehlgeschlagen. Jeweils beide Bestellungen sind bezahlt.
     }
 c-error-upgrading = Das geht erst, wenn das Upgrade mit „boxoffice cluster finalize“ abgeschlossen ist.
+
+## The programme on the house's website
+
+c-website = Deine Website
+c-website-text = Zeige dein Programm auf deiner eigenen Website. Die Liste bleibt von selbst aktuell und führt zum Shop.
+c-website-tag = HTML-Code
+c-website-tag-text = Füge ihn dort ein, wo die Liste erscheinen soll. Sie übernimmt Schrift und Sprache der Seite.
+c-website-copy = Code kopieren
+c-website-copied = Code kopiert.
+
+## The brand
+
+c-logo = Logo
+c-logo-text = Fans sehen es sofort im Shop und als dessen Symbol, auf der Warteseite, in E-Mails und auf Tickets. Am besten wirkt ein transparenter Hintergrund.
+c-logo-drop = Ziehe ein SVG, PNG, JPEG oder WebP hierher.
+c-logo-light = Das Logo im hellen Modus
+c-logo-dark = Das Logo im dunklen Modus
+c-logo-remove = Logo entfernen
+c-logo-unusable = Diese Datei ist leer, zu groß oder kein Bild. Exportiere das Logo als PNG mit transparentem Hintergrund und höchstens 10 MB.
+c-color = Farbe
+c-color-text = Für Schaltflächen und als Akzent auf Seiten, in E-Mails und auf Tickets. Text bleibt bei jeder Farbe lesbar. Veranstaltungen behalten ihre eigenen Farben.
+c-color-code = Farbcode
+c-color-pick = Farbe wählen
+c-color-invalid = Wähle eine Farbe oder gib ihren Code ein, zum Beispiel #c8102e.
+c-color-remove = Farbe entfernen

@@ -21,6 +21,8 @@ manage-event = Veranstaltung verwalten
 ## Facts
 
 choose-date = Termin wählen
+dates-earlier = Frühere Termine
+dates-later = Spätere Termine
 date-available = Tickets verfügbar
 good-to-know = Gut zu wissen
 fact-performers = Mit

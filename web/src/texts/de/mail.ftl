@@ -1,4 +1,4 @@
-### E-mails and printed tickets. The node reads this file at its start, in the language of the setting site.language.
+### E-mails and printed tickets. The node reads this file at its start, and writes to each person in their language.
 ### An e-mail is a text with a .subject. In its HTML form, the .button replaces the line that ends with the link.
 ### The variable "facts" has the event's name, date and venue, on several lines.
 
@@ -10,7 +10,9 @@ money = { $amount } { $currency ->
    *[other] { $currency }
 }
 day = { $day }. { month } { $year }
+span = { $start } – { weekday }, { $date }
 moment = { weekday }, { $date }, { $hour }:{ $minute } Uhr
+time-of-day = { $hour }:{ $minute } Uhr
 moment-with-zone = { $moment } { $zone ->
     [CET] MEZ
     [CEST] MESZ
@@ -98,8 +100,8 @@ ticket-row = Reihe
 ticket-seat = Platz
 ticket-area = Bereich
 ticket-map = Dein Platz
-# At most 60 characters.
-ticket-map-arrow = Dein Platz; der Pfeil zeigt zu Bühne oder Spielfeld
+# At most 45 characters.
+ticket-map-arrow = Der Pfeil zeigt zu Bühne oder Spielfeld.
 ticket-type = Ticketart: { $name }
 ticket-price = Preis: { $price }
 ticket-free = Preis: kostenlos
@@ -109,10 +111,23 @@ ticket-terms-title = Gut zu wissen
 ticket-terms =
     Wer diesen QR-Code zuerst zeigt, wird eingelassen. Teile ihn nicht, und veröffentliche kein Bild davon.
     Wenn du das Ticket weitergibst oder erstattet bekommst, gilt diese Seite nicht mehr.
-    Während des Einlasses kannst du jeden offenen Eingang nutzen. Behalte das Ticket, bis du gehst.
+    Behalte das Ticket, bis du gehst.
     Du kannst den QR-Code auch auf dem Handy zeigen. Stelle den Bildschirm dafür hell.
     Es gelten die AGB des Verkäufers und die Hausordnung der Spielstätte.
 ticket-replacement = { "\uFFFD" } steht für ein Zeichen, das diese Seite nicht darstellen kann. Das Ticket gilt, und der Shop zeigt den ganzen Text.
+
+## Wallet files
+
+wallet-type = Ticketart
+wallet-date = Termin
+wallet-name = Für
+wallet-event = Veranstaltung
+wallet-venue = Ort
+wallet-ticket = Ticket
+wallet-seller = Fragen
+wallet-changes = Änderungen
+    .text = Dieses Ticket aktualisiert sich nicht von selbst. Ändert sich der Termin, der Platz oder der Code, füge es im Shop erneut hinzu.
+wallet-add-again = Tickets im Wallet deines Handys aktualisieren sich nicht von selbst. Wenn du dort welche hast, füge sie erneut hinzu.
 
 ## The link to the tickets. It also ends the e-mails about orders, refunds, tickets and changes.
 
@@ -245,7 +260,7 @@ offered =
 
     { $facts }
 
-    Um es anzunehmen, melde dich mit dieser E-Mail-Adresse an, oder erstelle damit ein Konto. Öffne dann diesen Link:
+    Um es anzunehmen, öffne diesen Link. Melde dich dann mit dieser E-Mail-Adresse an, oder erstelle damit ein Konto:
 
     { $link }
 
@@ -292,8 +307,8 @@ own-offer-expired =
 
 seats-held =
     { $count ->
-        [one] Ein Platz ist
-       *[other] { $count } Plätze sind
+        [one] Ein Ticket ist
+       *[other] { $count } Tickets sind
     } für dich reserviert, weil du auf der Warteliste stehst.
 
     { $facts }
@@ -302,14 +317,14 @@ seats-held =
     Du kannst bis { $until } kaufen. Danach geht das Angebot an die nächste Person auf der Liste:
 
     { $link }
-    .subject = Plätze für { $name } sind für dich reserviert
-    .button = Plätze kaufen
+    .subject = Tickets für { $name } sind für dich reserviert
+    .button = Tickets kaufen
 seats-revoked =
-    Die Plätze, die für dich reserviert waren, sind nicht mehr verfügbar.
+    Die Tickets, die für dich reserviert waren, sind nicht mehr verfügbar.
     { $why }
 
     { $facts }
-    .subject = Plätze für { $name } sind nicht mehr für dich reserviert
+    .subject = Tickets für { $name } sind nicht mehr für dich reserviert
 revoked-cancelled = Die Veranstaltung ist abgesagt.
 revoked-off-sale = Der Veranstalter hat sie aus dem Verkauf genommen.
 waitlist-ended =
@@ -317,8 +332,9 @@ waitlist-ended =
 
     { $facts }
     .subject = { cancelled.subject }
-queue-code =
-    Das ist dein Code für die Warteschlange:
+# The same code joins a queue and proves an address for a presale.
+address-code =
+    Mit diesem Code bestätigst du deine E-Mail-Adresse:
 
     { $code }
 
@@ -328,10 +344,10 @@ queue-code =
 
     { $link }
 
-    Der Code bleibt gleich. Damit findest du deinen Platz auch auf einem anderen Gerät wieder. Gib ihn nicht weiter.
+    Der Code bleibt gleich. Damit kannst du auch auf einem anderen Gerät weitermachen. Gib ihn nicht weiter.
     { not-requested }
-    .subject = Dein Code für die Warteschlange
-    .button = In die Warteschlange
+    .subject = Dein Bestätigungscode
+    .button = Bestätigen und weiter
 
 ## Accounts
 

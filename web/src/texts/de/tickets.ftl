@@ -24,7 +24,7 @@ visitor-offered-text = Um das Ticket anzunehmen, melde dich mit der Adresse an, 
 visitor-by-mail = Sieh in dein Postfach
 visitor-by-mail-text = Deine Tickets kommen per E-Mail, sobald die Zahlung bestätigt ist.
 visitor-unpaid = Die Zahlung hat nicht geklappt.
-visitor-unpaid-text = Es wurde nichts abgebucht. Versuche es noch einmal in dem Browser, in dem du die Plätze gewählt hast.
+visitor-unpaid-text = Es wurde nichts abgebucht. Versuche es noch einmal in dem Browser, in dem du die Tickets gewählt hast.
 
 ## One ticket
 
@@ -55,6 +55,7 @@ action-withdraw = Zurückholen
 action-refund = Zurückgeben
 action-reissue = Neuer Code
 action-pdf = PDF
+action-wallet = Zum Wallet hinzufügen
 about-transfer = { $place }. Wir schicken einen Link per E-Mail. Bis das Ticket angenommen ist, gilt es nicht am Einlass, und du kannst es zurückholen.
 friend-email = E-Mail der anderen Person
 send-ticket = Ticket senden
@@ -67,7 +68,7 @@ refunded = { $amount } gehen zurück an dich. Das kann ein paar Tage dauern.
 returned = Du hast dieses Ticket zurückgegeben.
 error-wrong_state-not_buyer = Dieses Ticket wurde nicht mit deinem Konto gekauft. Wende dich für eine Rückgabe an den Veranstalter.
 error-wrong_state-in_person = An der Kasse gekauft. Dort kannst du das Ticket zurückgeben und bekommst eine Erstattung direkt ausgezahlt.
-about-reissue = Hat jemand deinen Code gesehen? Ersetze ihn. Ausdrucke, E-Mails und Screenshots mit dem alten Code gelten dann nicht mehr.
+about-reissue = Hat jemand deinen Code gesehen? Ersetze ihn. Ausdrucke, E-Mails, Screenshots und Wallet-Tickets mit dem alten Code gelten dann nicht mehr.
 replace-code = Code ersetzen
 reissued = Der alte Code gilt nicht mehr.
 error-wrong_state = Das ist nicht mehr möglich. Lade die Seite neu, um zu sehen, was sich geändert hat.
@@ -115,7 +116,7 @@ paid-paypal = { $total } mit PayPal bezahlt
 action-exchange = Umtauschen
 about-exchange = Für einen anderen Termin oder eine andere Kategorie zahlst du den heutigen Preis, und wir erstatten die alten Tickets. Sind die neuen günstiger, erstatten wir die Differenz nicht.
 exchange-which = Wähle die Tickets für den Umtausch.
-exchange-date = Termin und Plätze wählen
+exchange-date = Termin wählen
 exchange-seats = Andere Plätze wählen
 exchanged-pending = Wir schließen deinen Umtausch ab und schicken dir eine E-Mail.
 exchanged-done = { $count ->

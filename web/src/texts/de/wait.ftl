@@ -4,12 +4,12 @@ wait-queue = Warteschlange
 wait-busy = Einen Moment ...
 wait-postponed = Verschoben
 wait-progress = So weit ist die Warteschlange bis zu deiner Nummer vorgerückt
-wait-free = Freie Plätze
+wait-free = Verfügbare Tickets
 wait-price = Preis
 wait-price-free = Kostenlos
 wait-price-range = { $min } bis { $max }
-wait-price-moves = Die Preise können zwischen { $floor } und { $ceiling } steigen und fallen. Dein Preis steht fest, sobald du Plätze reservierst.
-wait-price-tiers = Die Preise ändern sich in Stufen zwischen { $floor } und { $ceiling }. Dein Preis steht fest, sobald du Plätze reservierst.
+wait-price-moves = Die Preise können zwischen { $floor } und { $ceiling } steigen und fallen. Dein Preis steht fest, sobald du Tickets reservierst.
+wait-price-tiers = Die Preise ändern sich in Stufen zwischen { $floor } und { $ceiling }. Dein Preis steht fest, sobald du Tickets reservierst.
 wait-people = Wartende
 wait-waitlist = Zur Warteliste
 wait-help = Diese Seite aktualisiert sich selbst. Sobald du dich angestellt hast, kannst du sie schließen: Deine Position bleibt. Auf einem anderen Gerät findest du sie wieder, wenn du dich dort genauso anstellst.
@@ -47,12 +47,12 @@ wait-joined = Du bist in der Warteschlange
 wait-joined-early = Es ist egal, wann du dich angestellt hast.
 wait-number = Du bist Nummer { $number }
 wait-seats = { $free } { $free ->
-    [one] Platz ist
-   *[other] Plätze sind
-} noch frei.
-wait-likely = Nummern bis etwa { $last } bekommen meist einen.
-wait-unlikely = Nummern über { $last } bekommen selten einen.
-wait-none-free = Im Moment ist nichts frei, außer vielleicht barrierefreien Plätzen. Sind alle anderen verkauft, gehen zurückgegebene Plätze zuerst an die Warteliste.
+    [one] Ticket ist
+   *[other] Tickets sind
+} noch zu haben.
+wait-likely = Nummern bis etwa { $last } bekommen meist eins.
+wait-unlikely = Nummern über { $last } bekommen selten eins.
+wait-none-free = Im Moment ist nichts frei, außer vielleicht barrierefreien Plätzen. Sind alle anderen verkauft, gehen zurückgegebene Tickets zuerst an die Warteliste.
 wait-ahead = { $ahead } { $ahead ->
     [one] Person ist
    *[other] Personen sind
@@ -72,13 +72,13 @@ wait-closed = Der Verkauf ist beendet
 ## Entering
 
 wait-turn = Du bist dran
-wait-turn-text = Sobald du eintrittst, hast du { $duration }, um Plätze zu reservieren. Du bleibst dran, aber die Plätze können ausgehen.
-wait-enter = Eintreten und Plätze wählen
+wait-turn-text = Sobald du eintrittst, hast du { $duration }, um Tickets zu reservieren. Du bleibst dran, aber die Tickets können ausgehen.
+wait-enter = Eintreten und Tickets wählen
 wait-enter-as = Du trittst als { $email } ein.
 wait-needs-email = Gib deine E-Mail-Adresse ein. Dorthin senden wir deine Tickets.
-wait-entered = Du kannst Plätze wählen
+wait-entered = Du kannst Tickets wählen
 wait-entered-text = Du kannst sie bis { $time } reservieren.
-wait-choose = Plätze wählen
+wait-choose = Tickets wählen
 
 ## The draw
 

@@ -15,7 +15,7 @@ kind-accessible = wheelchair space
 kind-companion = companion seat
 kind-restricted = restricted view
 accessible = accessible
-unreserved = No seat numbers
+unreserved = General admission
 free-from = { $amount ->
     [0] { $count } free
    *[other] { $count } free, from { $price }
@@ -23,6 +23,7 @@ free-from = { $amount ->
 
 ## The map and the seat list
 
+map-unavailable = not available
 map-sold-out = sold out
 stage = Stage
 pitch = Pitch
@@ -71,6 +72,7 @@ count-in-row = { $count ->
 }, row { $row }
 continue = Continue
 find-seats = Find seats
+find-tickets = Find tickets
 holding = Holding …
 queue-first = This sale has a queue
 queue-go = Join the queue
@@ -216,9 +218,9 @@ choose-again = Choose again
 ## Refused holds and payments, by the code of the problem and its reason
 
 error-seat_unavailable = Some of these seats are not available. Choose others.
-error-no_matching_seats = Not enough seats are free. Try fewer people or a higher price.
+error-no_matching_seats = Not enough tickets are left. Try fewer people or a higher price.
 error-orphan_seats = This leaves a single seat alone. Take it too, or move over by one.
-error-sold_out = Nothing is free right now. Seats often come back within minutes, so try again soon.
+error-sold_out = Nothing is free right now. Tickets often come back within minutes, so try again soon.
 error-sale_not_open = Tickets are not on sale right now. Try again later.
 error-price_changed = The price has just changed. Check the new total before you continue.
 error-admission_required = Your time to choose is over. Join the queue again.
@@ -226,7 +228,7 @@ error-address_limit = People in your network have too many unpaid or free ticket
 error-promo_refused-too_many_tickets = This code covers fewer tickets. Choose fewer, or remove the code.
 error-promo_refused-no_discount = This code would save you nothing in this exchange. Remove it, and keep it for another time.
 error-promo_refused-over_budget = What is left of this code does not cover any of these tickets. Remove it, or try another.
-error-promo_refused-not_for_these_seats = This code is for other seats. Choose again, or remove the code.
+error-promo_refused-not_for_these_seats = This code is for other tickets. Choose again, or remove the code.
 error-promo_refused-pass_required = Confirm who you are to buy in this presale.
 error-payment_declined = Your payment was declined. Your tickets are still held. Try another way to pay.
 error-payment_declined-insufficient_funds = Your funds are not sufficient. Your tickets are still held. Try another way to pay.
@@ -270,7 +272,7 @@ exchange-other-account = The tickets of this exchange are not in the account of 
 exchange-buy = Buy new tickets instead
 exchange-over-limit = For another price category, ask the box office. Online, your old and new tickets together would exceed the limit of { $limit } per person.
 exchange-keeps-seat = To keep a seat, start again, and exchange only the other tickets.
-exchange-needs-code = To take these seats in another price category, add your code.
+exchange-needs-code = To take these tickets in another price category, add your code.
 exchange-other-hold = You hold other tickets
 exchange-release = Release them
 exchange-waitlist = The waiting list is only for new purchases. You cannot exchange tickets through it.
@@ -281,6 +283,7 @@ move-title = { $count ->
         [one] Change your seat?
        *[other] Change your seats?
     }
+move-area = Change area
 move-from = Current
 move-to = New
 move-text = { $count ->
@@ -292,6 +295,6 @@ move-confirm = { $count ->
        *[other] Change seats
     }
 move-instead = Still free: { $places }.
-error-wrong_state-other_level = Choose seats in the same price category.
+error-wrong_state-other_level = Choose tickets in the same price category.
 error-wrong_state-other_allocation = These tickets are from a block of seats that was set aside. Choose seats within it.
 error-wrong_state-same_seats = The tickets already have these seats. Choose others.

@@ -80,6 +80,7 @@ c-allocate = Set { $count ->
    *[other] { $count } seats
 } aside
 c-release = Put { $count } from “{ $name }” back on sale
+c-all-rows = All rows
 c-allocation-name = For whom
 c-allocation-text = Such as “Press”. Then create a code that unlocks them, under Codes.
 c-areas = Standing
@@ -130,12 +131,15 @@ c-order-awaiting_payment = Awaiting payment
 c-order-failed = Payment failed
 c-erase-guest = Erase buyer’s data
 c-erase-guest-text = This erases a guest’s name and e-mail address, also from their other completed orders. The amounts stay. It cannot be undone.
-c-erase-guest-erasure_refused = This guest has tickets for a coming event, held seats or an open refund. Try again afterwards.
+c-erase-guest-erasure_refused = This guest has tickets for a coming event, held places or an open refund. Try again afterwards.
 c-erase-guest-wrong_state = This buyer has an account. Ask them to delete it on their account page.
 c-resend = Send the e-mail again
 c-mailed-to = The tickets go to { $email }.
 c-print = Print tickets
 c-nothing-to-print = These tickets were refunded or passed on, so there is nothing to print.
+c-ticket-name = Name on the ticket
+c-answer = Answer
+c-answer-yes = Yes
 c-holder = Holder
 c-ticket-issued = Valid
 c-ticket-offered = Offered to a friend
@@ -164,7 +168,7 @@ c-refund-by-hand = This was sold at the box office, so you must hand back { $amo
     [one] The ticket no longer admits.
    *[other] The { $count } tickets no longer admit.
 }
-c-keep-off-sale = Do not put the seats back on sale
+c-keep-off-sale = Do not put the places back on sale
 c-owed = A refund failed, and the buyer is still owed { $amount }. Try again, or pay it in another way.
 c-refund-part = Refund an amount
 c-refund-part-text = Up to { $amount } can go back the way the buyer paid. This voids no tickets.
@@ -221,16 +225,16 @@ c-take-terminal = Record { $total } by terminal
 c-take-free = Give away for free
 c-reserve-for = Reserve under a name
 c-reserve = Reserve
-c-reserve-text = The seats stay reserved until you sell or release them. Prices and ticket types are set at the sale.
+c-reserve-text = The tickets stay reserved until you sell or release them. Prices and ticket types are set at the sale.
 c-reserved-for = Reserved for { $name }
 c-reservations = Reservations
 c-reservations-count = { $count } for this date
-c-reservations-cancelled = These callers get no e-mail about the cancellation. Tell them, then release their seats.
+c-reservations-cancelled = These callers get no e-mail about the cancellation. Tell them, then release their tickets.
 c-reservation-note = Telephone or note
 c-error-wrong_state-reservation_changed = A colleague has just changed this reservation. Check it, and try again.
 c-find-reservation = Find a reservation
 c-find-reservation-text = Name or telephone
-c-no-reservation = No reservation found. To make one, choose seats and continue.
+c-no-reservation = No reservation found. To make one, choose tickets and continue.
 c-sell-reserved = { $count ->
     [one] Sell 1 ticket
    *[other] Sell { $count } tickets
@@ -243,21 +247,21 @@ c-keep-reserved = Keep the reservation
 c-being-sold = This reservation is being sold.
 c-resume-sale = Continue my sale
 c-colleague-sells = A colleague started this sale. Ask them, or wait until their time is up.
-c-release-hold = Release the seats
+c-release-hold = Release the tickets
 c-sold-for = Sold for { $total }
 c-next-sale = Next sale
 
 ## Codes
 
-c-codes-text = A code gives a discount, opens a presale, or unlocks seats that you have set aside.
+c-codes-text = A code gives a discount, opens a presale, or unlocks places that you have set aside.
 c-create-code = Create a code
 c-code = Code
 c-code-text = Letters and digits, without spaces. Empty limits below mean no limit.
 c-discount = Discount
 c-or-amount = Or an amount
-c-unlocks = Unlocks the seats for
+c-unlocks = Unlocks the places for
 c-gives = Gives
-c-code-gives-nothing = Enter a discount, choose seats to unlock, or make it a presale.
+c-code-gives-nothing = Enter a discount, choose places to unlock, or make it a presale.
 c-code-tickets_max = Most tickets
 c-code-uses_max = Most orders
 c-code-per_user_max = Most orders per buyer
@@ -270,7 +274,7 @@ c-code-off = Switched off
 c-until = Until { $date }
 c-allocations = Set aside
 c-allocations-text = Only people with a code can buy these places.
-c-allocate-on-map = Set seats aside
+c-allocate-on-map = Set places aside
 c-put-on-sale = Put back on sale
 
 ## Queue and door
@@ -285,6 +289,24 @@ c-doors-times = Tickets admit from { $open } until { $close }.
 c-gate = Gate
 c-gate-name = Name of a new gate
 c-gate-example = Such as “Main entrance”
+c-gate-exists = This gate is already in the list. Choose another name.
+c-gate-dates = Dates of the gate
+c-gate-every-date = Every date
+c-gate-this-date = Only this date
+c-gate-admits = What the gate admits
+c-gate-all-tickets = All tickets
+c-gate-some-sections = Only some sections
+c-gate-exception = On this date: { $sections }
+c-sections-filter = Filter sections and areas
+c-sections-chosen = { $count } of { $all } selected
+c-sections-tick = Select these { $count }
+c-sections-untick = Clear these { $count }
+c-sections-none = Select at least one section, or choose “All tickets”.
+c-sections-without-gate = No gate admits tickets for { $sections }.
+c-sections-list = { $more ->
+    [0] { $names }
+   *[other] { $names } and { $more } more
+}
 c-add-gate = Add gate
 c-in = In
 c-out = Out
@@ -293,8 +315,10 @@ c-connect = Connect a phone
 c-reopen-gate = Open again
 c-close-gate = Close gate
 c-close-gate-text = All phones at “{ $gate }” stop working. Let the phones that you trust upload their offline scans first. Later uploads are only listed as conflicts, so those tickets can admit again.
+c-close-gate-series = This closes the gate for the whole series.
 c-gate-closed = closed
 c-access-text = The steward scans this with their phone’s camera, and needs no account. Anyone who has it can admit people and see their names, until you close the gate or lose your role.
+c-access-expires = The code and the link expire on { $date }.
 c-access-code = QR code for the steward’s phone
 c-access-link = Or send this link
 c-needs-https = Phones allow the camera only on pages with HTTPS. Open the console at your public HTTPS address to get a code for them.
@@ -306,6 +330,7 @@ c-conflicts-text = Phones accepted these scans while they were offline. They do 
 c-show-order = Show order
 c-conflict-bad_code = Not a valid code
 c-conflict-wrong_event = For another event
+c-conflict-wrong_gate = At the wrong gate
 c-conflict-unknown_ticket = Unknown ticket
 c-conflict-void = Refunded or cancelled
 c-conflict-transferred = Old code of a ticket that was passed on
@@ -321,7 +346,7 @@ c-conflict-future_time = Dated in the future
 c-sale-published = Fans can see the event, but not buy yet.
 c-sale-scheduled = The sale opens by itself at the time that you set.
 c-sale-on_sale = The sale is open. If you pause or close it, the box office still sells.
-c-sale-paused = The sale is paused. People who hold seats can still pay.
+c-sale-paused = The sale is paused. People who hold tickets can still pay.
 c-sale-closed = The online sale has ended. The box office still sells.
 c-sale-cancelled = This event is cancelled. The overview shows how far the refunds are.
 c-move-open = Open the sale now
@@ -392,7 +417,7 @@ c-back-terminal = { $amount } was paid by terminal. Your staff must refund it th
 c-payment-card = Card, online
 c-payment-paypal = PayPal
 c-presale = Presale
-c-presale-text = People with this code can buy before the sale opens. With a queue, it must unlock seats.
+c-presale-text = People with this code can buy before the sale opens. With a queue, it must unlock places.
 c-presale-unscheduled = Only for a sale that opens at a later, fixed time.
 c-presale-from = Enter when the presale begins.
 c-personal = Personal
@@ -402,7 +427,7 @@ c-code-link = Link
 c-code-link-text = Opens the event with this code, for anybody who has the link.
 c-link-copy = Copy link
 c-link-copied = Copied.
-c-link-not-copied = The browser did not allow this. Select the link and copy it.
+c-link-not-copied = The browser did not allow this. Select the text and copy it.
 c-member-links = Create links
 c-members = Members
 c-members-text = One e-mail address, number or name per line, or rows from a spreadsheet. The list is not stored.
@@ -449,7 +474,7 @@ c-moving = { $count ->
        *[other] Choose { $count } new seats for order { $receipt }. In the same price level, they cost nothing.
     }
 c-move-best = Select the best seats
-c-moved = Seats changed
+c-moved = Tickets changed
 c-moved-text = The old codes no longer work. Holders with an e-mail address get the new ones by e-mail.
 c-error-wrong_state-other_allocation = These tickets are from an allocation. Choose seats within it.
 c-error-wrong_state-same_seats = The tickets already have these seats. Choose others.

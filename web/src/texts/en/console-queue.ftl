@@ -1,12 +1,12 @@
 ## Creating a queue
 
 creation = Create a queue
-creation-text = If far more people want tickets than there are seats, let them join a queue. A draw decides the order, and people enter as fast as seats are sold.
-creation-warning = From then on, only people who have entered can hold seats. You can change the queue’s pace, let everyone enter, or remove it.
+creation-text = If far more people want tickets than you have, let them join a queue. A draw decides the order, and people enter as fast as tickets are sold.
+creation-warning = From then on, only people who have entered can hold tickets. You can change the queue’s pace, let everyone enter, or remove it.
 creation-submit = Create queue
 terms-closes_at = Early joining ends
 terms-closes_at-text = At the venue’s time, some minutes before the sale opens. Everyone who joins by then has the same chance. People who join later are placed behind them.
-terms-active_max = People who may choose seats at a time
+terms-active_max = People who may choose tickets at a time
 terms-active_max-text = Others wait until some of them have paid or left. If nobody’s turn has come for 30 seconds, people who have been inside for longer stop counting. For a stadium, 5,000 is usual.
 terms-rate_max = People who may enter per second
 terms-rate_max-text = Your payment provider must be able to handle it.
@@ -35,9 +35,9 @@ stage-late-text = It needs a public random number ({ $beacon }), which is late. 
 stage-ready = The order is decided
 stage-ready-text = People enter as soon as the sale is open.
 stage-open = People are entering
-stage-open-text = They enter as fast as seats are sold.
+stage-open-text = They enter as fast as tickets are sold.
 stage-paused = The queue is paused
-stage-paused-text = Nobody enters. People who have entered can hold seats and pay. Nobody loses their place.
+stage-paused-text = Nobody enters. People who have entered can hold tickets and pay. Nobody loses their place.
 stage-drained = Everyone can enter
 stage-drained-text = Nobody has to wait any more.
 stage-removed = The queue was removed
@@ -46,8 +46,8 @@ open-waiting-page = Open the waiting page
 number-joined = Joined
 number-entered = Entered
 number-rate = Turns per minute
-number-free = Free seats
-number-holding = People holding seats
+number-free = Tickets left
+number-holding = People holding tickets
 number-voided = Places voided
 keys = For the announcement and for partners
 keys-commitment = Publish this before people join. It proves later that nobody changed the secret of the draw.
@@ -71,9 +71,9 @@ command-pause-text = Nobody enters until you resume it. People who have entered 
 command-resume = Resume the queue
 command-resume-text = People enter again.
 command-bypass = Let a person enter without waiting
-command-bypass-text = For people who cannot wait or be quick. We e-mail them a code, and they have three times as long to choose seats.
+command-bypass-text = For people who cannot wait or be quick. We e-mail them a code, and they have three times as long to choose tickets.
 command-drain = Let everyone enter
-command-drain-text = For the case that there are enough seats for everyone.
+command-drain-text = For the case that there are enough tickets for everyone.
 choice-sure = I know that this cannot be undone
 choice-sure-text = The order of the queue no longer matters.
 command-remove = Remove the queue
@@ -87,8 +87,8 @@ input-email = Their e-mail address
 ## The people inside
 
 inside = Who is inside
-inside-text = People who are choosing or holding seats, the most crowded networks first. Many similar e-mail addresses in one network can be a sign of bots.
-inside-nobody = Nobody is choosing or holding seats.
+inside-text = People who are choosing or holding tickets, the most crowded networks first. Many similar e-mail addresses in one network can be a sign of bots.
+inside-nobody = Nobody is choosing or holding tickets.
 inside-first = Only the first { $count } people are listed.
 inside-network = Network { $network }
 inside-others = From other networks
@@ -100,9 +100,9 @@ inside-summary = { $count ->
    *[other] { $held } seats
 } held
 inside-held = { $count ->
-    [0] no seats
-    [one] 1 seat
-   *[other] { $count } seats
+    [0] no tickets
+    [one] 1 ticket
+   *[other] { $count } tickets
 }
 inside-selected = { $count ->
     [0] Select people or a network first.
@@ -114,7 +114,7 @@ void-title = Void the { $count ->
     [one] place of 1 person
    *[other] places of { $count } people
 }?
-void-text = Their time to choose seats ends, and their unpaid holds are revoked. Tickets stay valid, and payments under way continue. They can join again, at the end of the queue.
+void-text = Their time to choose tickets ends, and their unpaid holds are revoked. Tickets stay valid, and payments under way continue. They can join again, at the end of the queue.
 void-record = You cannot undo this. The queue’s public record shows which places were voided, but no names and not your reason.
 void-carrier = A crowded network may be a mobile carrier, a university or an office, with many honest fans. Check the e-mail addresses first.
 void-submit = Void places

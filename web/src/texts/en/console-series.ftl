@@ -12,6 +12,8 @@ c-as-series-text = The shop shows a series once, with all its dates. Switch this
 c-publish-original = This draft is published with them.
 c-date-exists = This date exists, and is not added again.
 c-date-twice = This date is in the list twice. Change or remove it.
+c-name-dates = Give each date its own name
+c-name-dates-text = For example, with the opponent of a match.
 c-duplicate-failed = The marked dates failed, and any others were added. You can send the list again: no date is added twice.
 c-publish-drafts = Publish { $count ->
     [one] 1 other draft
@@ -68,7 +70,7 @@ c-no-takings = Nothing was sold or refunded in this month.
 
 c-overlap-title = The room is taken
 c-overlap = This overlaps “{ $name }” on { $date }.
-c-overlap-text = Both events would sell the same seats. An event without an end counts as three hours long.
+c-overlap-text = Both events would sell the same places. An event without an end counts as three hours long.
 c-overlap-no = Go back
 c-overlap-yes = Sell both anyway
 c-import-overlaps = Also publish events that overlap another

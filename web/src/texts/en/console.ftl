@@ -5,6 +5,7 @@
 c-nav-events = Events
 c-nav-venues = Venues
 c-nav-team = Team
+c-nav-brand = Brand
 c-nav-cluster = Cluster
 c-shop = Shop
 c-log-in = Log in to manage events.
@@ -61,14 +62,14 @@ c-invalid-duplicate = This is there twice. Change or remove one.
 c-invalid-other-address = This venue exists with another address. Choose it from the list, and correct it under Venues.
 c-invalid-after_doors = Refunds end when the doors open. Choose an earlier deadline, or leave this empty.
 c-invalid-below_type = A ticket type has a fixed amount above this price. Lower it or switch it off first.
-c-invalid-no_reduction = A type can only reduce the price. For tickets that cost more, give their seats a price level of their own, under Seating.
+c-invalid-no_reduction = A type can only reduce the price. For tickets that cost more, give their places a price level of their own, under Placeing.
 c-invalid-no_account = No account has this address. Ask your colleague to create one first.
 c-invalid-guest = This address has only bought as a guest. Ask your colleague to create an account.
 c-invalid-unconfirmed = This address is not confirmed yet. Ask your colleague to confirm it under Account, E-mail.
 c-error-version_mismatch = Someone changed this in the meantime. Reload the page to see their version.
 c-error-payload_too_large = This is too large. Choose a smaller file.
 c-error-seat_unavailable = Some of these places are no longer free. Choose others.
-c-error-hold_expired = The time is up. Release the seats, and choose them again.
+c-error-hold_expired = The time is up. Release the tickets, and choose them again.
 c-error-wrong_state-void = These tickets are already refunded. Reload the page.
 c-error-wrong_state-amount_too_high = This is more than what is left to refund. Enter a lower amount.
 c-error-wrong_state-amount_unpayable = The payment provider does not accept this amount. Enter a rounder one.
@@ -76,7 +77,7 @@ c-error-wrong_state-too_many_refunds = This order has too many partial refunds. 
 c-error-wrong_state-nothing_owed = Nothing is owed for this order any more. Reload the page.
 c-error-wrong_state-no_email = This buyer has no e-mail address. Print the tickets instead.
 c-error-wrong_state-type_not_on_sale = This ticket type is no longer on sale. Choose another.
-c-error-wrong_state-reserved = These seats are already reserved under a name.
+c-error-wrong_state-reserved = These tickets are already reserved under a name.
 c-error-wrong_state-too_many_reservations = This date has too many reservations. Sell or release one first.
 c-error-wrong_state-not_used = This ticket has no scan to undo.
 c-error-wrong_state-doors_closed = The doors of this date have closed.
@@ -216,3 +217,28 @@ c-incident-exchange_refused = { $count ->
        *[other] { $count } exchanges failed. Their buyers have paid for both orders.
     }
 c-error-upgrading = This works once your operator has finalized the upgrade, with “boxoffice cluster finalize”.
+
+## The programme on the house's website
+
+c-website = Your website
+c-website-text = List your programme on your own website. The list keeps itself up to date, and links to the shop.
+c-website-tag = HTML code
+c-website-tag-text = Paste it where the list should appear. It takes the font and language of that page.
+c-website-copy = Copy the code
+c-website-copied = Code copied.
+
+## The brand
+
+c-logo = Logo
+c-logo-text = Fans see it at once in the shop and as its icon, on the waiting page, in e-mails and on tickets. A transparent background looks best.
+c-logo-drop = Drop an SVG, PNG, JPEG or WebP here.
+c-logo-light = The logo in light mode
+c-logo-dark = The logo in dark mode
+c-logo-remove = Remove the logo
+c-logo-unusable = This file is blank, too large or not an image. Export the logo as a PNG of at most 10 MB, with a transparent background.
+c-color = Colour
+c-color-text = For buttons, and as an accent on pages, e-mails and tickets. Text stays readable with any colour. Events keep their own.
+c-color-code = Colour code
+c-color-pick = Choose a colour
+c-color-invalid = Choose a colour, or enter its code, such as #c8102e.
+c-color-remove = Remove the colour

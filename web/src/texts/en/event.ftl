@@ -21,6 +21,8 @@ manage-event = Manage this event
 ## Facts
 
 choose-date = Choose a date
+dates-earlier = Earlier dates
+dates-later = Later dates
 date-available = Tickets available
 good-to-know = Good to know
 fact-performers = With

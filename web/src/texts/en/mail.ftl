@@ -1,4 +1,4 @@
-### E-mails and printed tickets. The node reads this file at its start, in the language of the setting site.language.
+### E-mails and printed tickets. The node reads this file at its start, and writes to each person in their language.
 ### An e-mail is a text with a .subject. In its HTML form, the .button replaces the line that ends with the link.
 ### The variable "facts" has the event's name, date and venue, on several lines.
 
@@ -7,7 +7,9 @@
 decimal-separator = { "." }
 money = { $amount } { $currency }
 day = { $day } { month } { $year }
+span = { $start } – { weekday }, { $date }
 moment = { weekday }, { $date }, { $hour }:{ $minute }
+time-of-day = { $hour }:{ $minute }
 moment-with-zone = { $moment } { $zone }
 weekday = { $weekday ->
     [1] Monday
@@ -84,8 +86,8 @@ ticket-row = Row
 ticket-seat = Seat
 ticket-area = Area
 ticket-map = Your place
-# At most 60 characters.
-ticket-map-arrow = Your place; the arrow points to the stage or pitch
+# At most 45 characters.
+ticket-map-arrow = The arrow points to the stage or pitch.
 ticket-type = Ticket type: { $name }
 ticket-price = Price: { $price }
 ticket-free = Price: free
@@ -95,10 +97,23 @@ ticket-terms-title = Good to know
 ticket-terms =
     The first person to show this QR code can enter. Do not share it or post a picture of it.
     If you transfer the ticket or get a refund for it, this page is no longer valid.
-    Enter through any open gate while the doors are open. Keep the ticket until you leave.
+    Keep the ticket until you leave.
     You can also show the QR code on your phone. Turn up the brightness.
     The seller's terms of sale and the venue's house rules apply.
 ticket-replacement = { "\uFFFD" } stands for a character that this page cannot show. The ticket is valid, and the shop shows its full text.
+
+## Wallet files
+
+wallet-type = Ticket type
+wallet-date = Date
+wallet-name = For
+wallet-event = Event
+wallet-venue = Venue
+wallet-ticket = Ticket
+wallet-seller = Questions
+wallet-changes = Changes
+    .text = This ticket does not update itself. If its date, seat or code changes, add it again from the shop.
+wallet-add-again = Tickets in your phone's wallet do not update themselves. If you have any there, add them again.
 
 ## The link to the tickets. It also ends the e-mails about orders, refunds, tickets and changes.
 
@@ -214,8 +229,8 @@ received = The ticket is now yours. It has a new QR code, and earlier ones are n
     .subject = Your ticket for { $name }
 new-code = Your ticket has a new QR code. Earlier codes, PDFs and printouts of it are no longer valid.
     .subject = New code for your ticket for { $name }
-seats-changed = Your seats have changed. Use the tickets in this e-mail from now on: earlier QR codes, PDFs and printouts of the changed tickets are no longer valid.
-    .subject = Your new seats for { $name }
+seats-changed = Your places have changed. Use the tickets in this e-mail from now on: earlier QR codes, PDFs and printouts of the changed tickets are no longer valid.
+    .subject = Your new places for { $name }
 given = The ticket that you offered was accepted. Your QR code for it is no longer valid.
     .subject = Your ticket for { $name } was transferred
 offer-declined = The ticket that you offered will not be accepted, so it stays yours. Another e-mail has its new QR code.
@@ -231,7 +246,7 @@ offered =
 
     { $facts }
 
-    To accept it, log in with this e-mail address, or create an account with it. Then open this link:
+    To accept it, open this link. Then log in with this e-mail address, or create an account with it:
 
     { $link }
 
@@ -278,8 +293,8 @@ own-offer-expired =
 
 seats-held =
     { $count ->
-        [one] One seat is
-       *[other] { $count } seats are
+        [one] One ticket is
+       *[other] { $count } tickets are
     } held for you, because you are on the waiting list.
 
     { $facts }
@@ -288,14 +303,14 @@ seats-held =
     Buy until { $until }. After that, the next person on the list gets the offer:
 
     { $link }
-    .subject = Seats for { $name } are held for you
-    .button = Buy the seats
+    .subject = Tickets for { $name } are held for you
+    .button = Buy the tickets
 seats-revoked =
-    The seats that were held for you are no longer available.
+    The tickets that were held for you are no longer available.
     { $why }
 
     { $facts }
-    .subject = Seats for { $name } are no longer held for you
+    .subject = Tickets for { $name } are no longer held for you
 revoked-cancelled = The event is cancelled.
 revoked-off-sale = The organiser took them off sale.
 waitlist-ended =
@@ -303,8 +318,9 @@ waitlist-ended =
 
     { $facts }
     .subject = { cancelled.subject }
-queue-code =
-    This is your code for the queue:
+# The same code joins a queue and proves an address for a presale.
+address-code =
+    This code confirms your e-mail address:
 
     { $code }
 
@@ -314,10 +330,10 @@ queue-code =
 
     { $link }
 
-    The code stays the same, so you can find your place again on another device. Do not share it.
+    The code stays the same, so you can continue on another device. Do not share it.
     { not-requested }
-    .subject = Your code for the queue
-    .button = Join the queue
+    .subject = Your confirmation code
+    .button = Confirm and continue
 
 ## Accounts
 
@@ -437,7 +453,7 @@ incident-closed = The bank has closed its inquiry about { $amount }. There is no
     .subject = An inquiry was closed
 incident-disputed = The buyer disputes { $amount }, and their bank has withdrawn it. { incident-respond }
     .subject = A payment is disputed
-incident-lost = The buyer's bank has reversed { $amount }. The order's tickets are void, and its seats are free.
+incident-lost = The buyer's bank has reversed { $amount }. The order's tickets are void, and its places are free.
     .subject = A dispute was lost
 incident-won = You keep { $amount }. If the event was cancelled or a refund failed meanwhile, refund what is owed.
     .subject = A dispute was won

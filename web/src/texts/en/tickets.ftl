@@ -24,7 +24,7 @@ visitor-offered-text = To accept the ticket, log in or create an account with th
 visitor-by-mail = Check your e-mail
 visitor-by-mail-text = Your tickets come by e-mail as soon as the payment is confirmed.
 visitor-unpaid = The payment did not go through.
-visitor-unpaid-text = You were not charged. Go back to the browser in which you chose your seats, and try again.
+visitor-unpaid-text = You were not charged. Go back to the browser in which you chose your tickets, and try again.
 
 ## One ticket
 
@@ -55,6 +55,7 @@ action-withdraw = Take it back
 action-refund = Return ticket
 action-reissue = New code
 action-pdf = PDF
+action-wallet = Add to wallet
 about-transfer = { $place }. We e-mail your friend a link. Until they accept, the ticket does not admit anyone, and you can take it back.
 friend-email = Your friend’s e-mail
 send-ticket = Send ticket
@@ -67,7 +68,7 @@ refunded = { $amount } is on its way back to you. That can take a few days.
 returned = You have returned this ticket.
 error-wrong_state-not_buyer = This ticket was not bought with your account, so you cannot return it here. Ask the organiser.
 error-wrong_state-in_person = Bought at the box office. To return this ticket, go there: refunds are handed back in person.
-about-reissue = Has someone else seen your code? Replace it. Printouts, e-mails and screenshots of the old code stop working.
+about-reissue = Has someone else seen your code? Replace it. The old code stops working everywhere: on printouts and screenshots, in e-mails and wallets.
 replace-code = Replace the code
 reissued = The old code no longer works.
 error-wrong_state = That is no longer possible. Reload the page to see what has changed.
@@ -115,7 +116,7 @@ paid-paypal = Paid { $total } with PayPal
 action-exchange = Exchange
 about-exchange = For another date or category, you pay today’s price, and we refund the old tickets. If the new ones are cheaper, we do not return the difference.
 exchange-which = Choose the tickets to exchange.
-exchange-date = Choose a date and seats
+exchange-date = Choose a date
 exchange-seats = Choose other seats
 exchanged-pending = We are completing your exchange, and will send you an e-mail.
 exchanged-done = { $count ->
@@ -126,7 +127,7 @@ exchanged-refused = We could not take your old tickets back, so you have paid fo
 exchanged-cancelled = Nothing was exchanged, because a date is cancelled. Its tickets are refunded in full.
 about-move = Other seats on the same date and in the same price category cost nothing.
 seats-changed = { $count ->
-        [one] Your seat is changed. Use the new code: the old one no longer works.
-       *[other] Your seats are changed. Use the new codes: the old ones no longer work.
+        [one] Your ticket has changed. Use the new code: the old one no longer works.
+       *[other] Your tickets have changed. Use the new codes: the old ones no longer work.
     }
-place-awaited = Your new seat
+place-awaited = Your new ticket

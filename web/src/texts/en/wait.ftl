@@ -4,12 +4,12 @@ wait-queue = Queue
 wait-busy = One moment ...
 wait-postponed = Postponed
 wait-progress = How far the queue has come to your number
-wait-free = Seats left
+wait-free = Tickets left
 wait-price = Price
 wait-price-free = Free
 wait-price-range = { $min } to { $max }
-wait-price-moves = Prices can rise and fall between { $floor } and { $ceiling }. Your price is fixed once you hold seats.
-wait-price-tiers = Prices change in steps between { $floor } and { $ceiling }. Your price is fixed once you hold seats.
+wait-price-moves = Prices can rise and fall between { $floor } and { $ceiling }. Your price is fixed once you hold tickets.
+wait-price-tiers = Prices change in steps between { $floor } and { $ceiling }. Your price is fixed once you hold tickets.
 wait-people = People in the queue
 wait-waitlist = Go to the waiting list
 wait-help = This page updates by itself. Once you have joined, you can close it: your place is kept. On another device, join in the same way as here to find it again.
@@ -47,12 +47,12 @@ wait-joined = You are in the queue
 wait-joined-early = It does not matter when you joined.
 wait-number = You are number { $number }
 wait-seats = { $free } { $free ->
-    [one] seat is
-   *[other] seats are
+    [one] ticket is
+   *[other] tickets are
 } left.
 wait-likely = Numbers up to about { $last } usually get one.
 wait-unlikely = Numbers above { $last } rarely get one.
-wait-none-free = Nothing is left at the moment, except perhaps accessible seats. Once all other seats are sold, those that come back go to the waiting list first.
+wait-none-free = Nothing is left at the moment, except perhaps accessible places. Once all other tickets are sold, those that come back go to the waiting list first.
 wait-ahead = { $ahead } { $ahead ->
     [one] person is
    *[other] people are
@@ -64,21 +64,21 @@ wait-ahead-for = { $ahead } { $ahead ->
 wait-paused = The queue is paused
 wait-paused-turn = It is your turn when it continues. If you have already entered on another device, you can enter here now.
 wait-sales-paused = Sales are paused. Nobody loses their place.
-wait-opens = Seats go on sale at { $time }.
-wait-not-open = Seats are not on sale yet.
+wait-opens = Tickets go on sale at { $time }.
+wait-not-open = Tickets are not on sale yet.
 wait-cancelled = This event is cancelled
 wait-closed = Sales have ended
 
 ## Entering
 
 wait-turn = It is your turn
-wait-turn-text = You have { $duration } to hold seats once you enter. Your turn does not expire, but seats can run out.
-wait-enter = Enter and choose seats
+wait-turn-text = You have { $duration } to hold tickets once you enter. Your turn does not expire, but tickets can run out.
+wait-enter = Enter and choose tickets
 wait-enter-as = You enter as { $email }.
 wait-needs-email = Enter your e-mail address. Your tickets are sent there.
-wait-entered = You can choose seats
+wait-entered = You can choose tickets
 wait-entered-text = You have until { $time } to hold them.
-wait-choose = Choose seats
+wait-choose = Choose tickets
 
 ## The draw
 

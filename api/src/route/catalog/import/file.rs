@@ -2,7 +2,8 @@
 //! for them.
 
 use axum::http::{HeaderMap, header};
-use boxoffice_import::listings::{self, DateOrder, ListingError, Listings, Options};
+use boxoffice_import::listings::{self, ListingError, Listings, Options};
+use boxoffice_import::written::DateOrder;
 use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

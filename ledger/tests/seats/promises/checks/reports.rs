@@ -79,5 +79,17 @@ fn check_entries(step: &Step<'_>) -> Checked {
         "each entry counts once",
         "it counts {counted}"
     );
+    if let TicketAction::Scan(scan) = action
+        && let Some(gate) = step.before.gates().iter().find(|gate| *gate.name == *scan.gate)
+        && let Some(sections) = &gate.sections
+        && let Some(record) = step.before.ticket(ticket)
+    {
+        let section = &record.section;
+        require!(
+            counted == 0 || sections.contains(section),
+            "a gate admits only its sections",
+            "it admitted {section}"
+        );
+    }
     Ok(())
 }

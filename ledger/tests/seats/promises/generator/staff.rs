@@ -160,6 +160,10 @@ pub(super) fn scan(turn: &mut Turn<'_>) -> Option<()> {
     let ticket = turn.tickets(order).pop()?;
     let epoch = turn.sale().ticket(ticket_id(&ticket))?.epoch;
     let how = turn.pick(["", "hand"]);
+    if turn.one_in(3) {
+        let sections = turn.pick(["S", "Floor", "S Floor", ""]);
+        turn.request(format!("admits North {sections}"));
+    }
     turn.request(format!("scan in {ticket} epoch={epoch} {how}"));
     match turn.rng.u8(..5) {
         0 => turn.request(format!("scan out {ticket} epoch={epoch}")),

@@ -1,8 +1,8 @@
-//! What the text of a search by staff matches: people, a receipt, an id, or seats.
+//! What a search by staff matches: people, names on tickets, a receipt, an id, or seats.
 
 use std::collections::HashSet;
 
-use boxoffice_api::backend::People;
+use boxoffice_api::backend::{People, SaleAnswers};
 use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, Receipt, TicketPlace, order_of};
 use boxoffice_ledger::model::plan::{Plan, SeatIndex};
@@ -18,7 +18,8 @@ pub struct Matcher {
     users: HashSet<UserId>,
     receipt: Option<u64>,
     order: Option<OrderId>,
-    ticket: Option<TicketId>,
+    /// By their id, or by the name on them.
+    tickets: HashSet<TicketId>,
     /// Ascending.
     seats: Vec<SeatIndex>,
 }
@@ -49,9 +50,16 @@ fn receipt_serial(sale: &EventSale, text: &str) -> Option<u64> {
 }
 
 impl Matcher {
-    pub fn new(text: &str, sale: &EventSale, people: People) -> Self {
+    pub fn new(text: &str, sale: &EventSale, people: People, answers: &SaleAnswers) -> Self {
         let text = text.trim();
         let query = NameQuery::new(if text.starts_with('#') { "" } else { text });
+        let mut tickets: HashSet<TicketId> = TicketId::parse(text).into_iter().collect();
+        if !answers.known.is_empty() {
+            let all = sale.orders().flat_map(|order| order.tickets().map(|(id, _)| id));
+            tickets.extend(all.filter(|id| {
+                answers.name(*id, &people).is_some_and(|name| query.matches(&[name]))
+            }));
+        }
         let named = people
             .into_iter()
             .filter(|(_, person)| query.matches(&[&person.name, &person.email]))
@@ -61,7 +69,7 @@ impl Matcher {
             users: named.chain(UserId::parse(text).ok()).collect(),
             receipt: receipt_serial(sale, text.trim_start_matches('#')),
             order: OrderId::parse(text).ok(),
-            ticket: TicketId::parse(text).ok(),
+            tickets,
             seats: seats(sale.plan(), text),
         }
     }
@@ -73,7 +81,7 @@ impl Matcher {
     pub fn is_ticket(&self, sale: &EventSale, order: &Order, id: TicketId) -> bool {
         let place = order.tickets.get(usize::from(order_of(id).1)).map(|ticket| ticket.place);
         self.is_whole_order(order)
-            || self.ticket == Some(id)
+            || self.tickets.contains(&id)
             || self.users.contains(&sale.holder_of(order, id))
             || matches!(
                 place,

@@ -140,7 +140,21 @@ async function readTickets(api, known, query) {
 export const isOwned = ({ state }) => state !== "void" && state !== "transferred";
 
 /**
- * Tickets by event: the next event first, and past events last, newest first.
+ * Whether the ticket is the user's, for an event that is not cancelled.
+ * @param {Ticket} ticket
+ */
+const isValid = (ticket) => isOwned(ticket) && ticket.event.state !== "cancelled";
+
+/**
+ * Tickets that admit come first, then those that are offered to a friend, then all others. A scan
+ * does not move a ticket, because a family swipes through theirs at the door.
+ * @param {Ticket} ticket
+ */
+const rank = (ticket) => (!isOwned(ticket) ? 2 : Number(ticket.state === "offered"));
+
+/**
+ * Tickets by event: coming events with a valid ticket, then those without, each by date. Past
+ * events are last, newest first.
  * @param {Ticket[]} tickets
  * @param {number} now
  * @returns {Group[]}
@@ -150,9 +164,7 @@ export function byEvent(tickets, now) {
   const groups = new Map();
   const inOrder = [...tickets].sort(
     (a, b) =>
-      Number(isOwned(b)) - Number(isOwned(a)) ||
-      (a.seat?.index ?? 0) - (b.seat?.index ?? 0) ||
-      a.id.localeCompare(b.id),
+      rank(a) - rank(b) || (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id),
   );
   for (const ticket of inOrder) {
     const { event, event_summary: summary } = ticket;
@@ -167,7 +179,7 @@ export function byEvent(tickets, now) {
   }
   const start = (/** @type {Group} */ { event, isPast }) =>
     isUndated(event) ? Number.MAX_SAFE_INTEGER : Date.parse(event.starts_at) * (isPast ? -1 : 1);
-  return [...groups.values()].sort(
-    (a, b) => Number(a.isPast) - Number(b.isPast) || start(a) - start(b),
-  );
+  const part = (/** @type {Group} */ { tickets, isPast }) =>
+    isPast ? 2 : Number(!tickets.some(isValid));
+  return [...groups.values()].sort((a, b) => part(a) - part(b) || start(a) - start(b));
 }

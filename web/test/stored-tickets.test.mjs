@@ -11,7 +11,7 @@ import {
   PATIENCE,
   storedTickets,
   storeTickets,
-} from "../src/shop/tickets/wallet.js";
+} from "../src/shop/tickets/stored.js";
 import { Store } from "./store.mjs";
 
 const euros = (amount) => ({ amount, currency: "EUR", decimals: 2 });
@@ -114,5 +114,20 @@ test("the next event comes first, also after its start, and past events last", (
       ["2031-04-20", true],
       ["2031-04-01", true],
     ],
+  );
+});
+
+test("valid tickets come first, also within an event", () => {
+  const late = eventOn("2031-09-01");
+  const tickets = [
+    ticket("refunded", eventOn("2031-05-01"), { state: "void" }),
+    ticket("cancelled", eventOn("2031-06-01", { state: "cancelled" })),
+    ticket("given", late, { state: "transferred" }),
+    ticket("offered", late, { state: "offered" }),
+    ticket("valid", late),
+  ];
+  assert.deepEqual(
+    byEvent(tickets, 0).map((group) => ids(group.tickets)),
+    [["valid", "offered", "given"], ["refunded"], ["cancelled"]],
   );
 });

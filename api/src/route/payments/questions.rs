@@ -1,0 +1,228 @@
+//! Answers to an event's questions: given for a hold, and corrected on its order.
+
+use std::collections::BTreeMap;
+
+use axum::extract::State;
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId};
+use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::model::questions::{
+    ANSWER_CHARS_MAX, Answer, Entry, EntryValue, QUESTIONS_MAX, QuestionKind, Submission,
+    answer_pointer,
+};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::backend::{AnswersOf, AnswersView, Caller, WriteContext};
+use crate::endpoint::extract::{Json, Linearizable, Path};
+use crate::endpoint::payer::Payer;
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::{BOOK, GUEST, Routes, TICKETS};
+use crate::http::check::Check;
+use crate::http::error::Code::{HoldEnded, HoldExpired, WrongState};
+use crate::http::error::HttpProblem;
+use crate::state::App;
+
+/// The memory that one `Charge::Record` pays for.
+const RECORD_BYTES: usize = 1_000;
+
+pub fn routes(routes: &mut Routes) {
+    let example = json!({
+        "order": {"I am over 18": true},
+        "tickets": [{"Name": "Ada Lovelace", "Meal": "Fish"}, {"Name": "Mary Somerville"}],
+    });
+    routes
+        .get("/event/{id}/hold/{hold}/answers", GUEST, BOOK, show_of_hold)
+        .summary("getHoldAnswers", "Retrieve the answers for a hold")
+        .response(200, "The answers.")
+        .read()
+        .problems(&[HoldExpired, HoldEnded]);
+    routes
+        .put("/event/{id}/hold/{hold}/answers", GUEST, BOOK, set_of_hold)
+        .summary("setHoldAnswers", "Answer the event's questions")
+        .description(
+            "Replaces all answers for the hold. It cannot be paid online until every required \
+             question has an answer. At the box office, sell first, and answer on the order.",
+        )
+        .request(example.clone())
+        .response(200, "The answers.")
+        .written()
+        .problems(&[HoldExpired, HoldEnded]);
+    routes
+        .get("/order/{id}/answers", GUEST, TICKETS, show_of_order)
+        .summary("getOrderAnswers", "Retrieve the answers for an order")
+        .description("Available to its buyer and to sellers.")
+        .response(200, "The answers.")
+        .read();
+    routes
+        .put("/order/{id}/answers", GUEST, BOOK, set_of_order)
+        .summary("setOrderAnswers", "Correct the answers for an order")
+        .description(
+            "Replaces all answers that the caller may change. Buyers can do so until the doors \
+             open, and change names only while tickets can be transferred. Sellers can at any \
+             time, and may leave out required answers.",
+        )
+        .request(example)
+        .response(200, "The answers.")
+        .written()
+        .problems(&[WrongState]);
+}
+
+async fn show_of_hold(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+) -> JsonResult<AnswersOut> {
+    let found = app.backend.get_answers(cx, caller, AnswersOf::Hold(event, hold)).await?;
+    Ok(JsonResponse::read(&found, AnswersOut::new(&found.value)))
+}
+
+async fn show_of_order(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(order): Path<OrderId>,
+) -> JsonResult<AnswersOut> {
+    let found = app.backend.get_answers(cx, caller, AnswersOf::Order(order)).await?;
+    Ok(JsonResponse::read(&found, AnswersOut::new(&found.value)))
+}
+
+async fn set_of_hold(
+    State(app): State<App>,
+    write: WriteContext,
+    payer: Payer,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+    Json(body): Json<AnswersBody>,
+) -> JsonResult<AnswersOut> {
+    set(&app, write, payer, AnswersOf::Hold(event, hold), body).await
+}
+
+async fn set_of_order(
+    State(app): State<App>,
+    write: WriteContext,
+    payer: Payer,
+    Path(order): Path<OrderId>,
+    Json(body): Json<AnswersBody>,
+) -> JsonResult<AnswersOut> {
+    set(&app, write, payer, AnswersOf::Order(order), body).await
+}
+
+async fn set(
+    app: &App,
+    write: WriteContext,
+    payer: Payer,
+    of: AnswersOf,
+    body: AnswersBody,
+) -> JsonResult<AnswersOut> {
+    let sent = body.checked()?;
+    // The route has charged the first record. The others are also charged before the work, so that
+    // a client gains nothing by hanging up.
+    let bytes: usize = sent.entries.iter().map(stored_bytes).sum();
+    payer.debit_records(app, bytes / RECORD_BYTES);
+    let done = app.backend.set_answers(write, of, sent).await?;
+    Ok(JsonResponse::written(&done, AnswersOut::new(&done.value)))
+}
+
+fn stored_bytes(entry: &Entry) -> usize {
+    match &entry.value {
+        EntryValue::Text(text) if !text.is_empty() => size_of::<Answer>() + text.len(),
+        EntryValue::Checkbox(true) => size_of::<Answer>(),
+        EntryValue::Text(_) | EntryValue::Checkbox(false) => 0,
+    }
+}
+
+/// Answers by the labels of their questions.
+type ByLabel = BTreeMap<String, AnswerValue>;
+
+/// A boolean for a checkbox, and otherwise one line of at most 200 characters.
+#[derive(Deserialize, Serialize, JsonSchema)]
+#[serde(untagged, expecting = "must be a string, true or false")]
+#[schemars(inline)]
+enum AnswerValue {
+    Text(String),
+    Checkbox(bool),
+}
+
+/// All answers for a hold or an order. An empty string, `false` and a missing label are no answer.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct AnswersBody {
+    /// The answers to questions per order, by label.
+    order: Option<ByLabel>,
+    /// The same for each ticket: first the hold's seats, then the places in its areas. The order's
+    /// `tickets` have the same positions.
+    #[schemars(length(max = HOLD_ITEMS_MAX))]
+    tickets: Option<Vec<ByLabel>>,
+}
+
+impl AnswersBody {
+    fn checked(self) -> HttpResult<Submission> {
+        let tickets = self.tickets.unwrap_or_default();
+        let mut sent = Submission { tickets: tickets.len(), entries: Vec::new() };
+        if sent.tickets > HOLD_ITEMS_MAX as usize {
+            let detail = "must have one object for each ticket";
+            return Err(HttpProblem::field("/tickets", "wrong_length", detail));
+        }
+
+        let mut check = Check::default();
+        let of_order = self.order.map(|answers| (None, answers));
+        for (ticket, answers) in of_order.into_iter().chain((0_u16..).map(Some).zip(tickets)) {
+            // One label too many is enough to be refused, and bounds the list of errors.
+            for (label, value) in answers.into_iter().take(QUESTIONS_MAX + 1) {
+                let value = match value {
+                    AnswerValue::Checkbox(is_ticked) => EntryValue::Checkbox(is_ticked),
+                    AnswerValue::Text(text) => {
+                        let pointer = answer_pointer(ticket, &label);
+                        EntryValue::Text(check.optional_line(&pointer, &text, ANSWER_CHARS_MAX))
+                    }
+                };
+                sent.entries.push(Entry { ticket, label, value });
+            }
+        }
+        check.done()?;
+        Ok(sent)
+    }
+}
+
+/// The answers for a hold or an order. Questions without an answer are absent.
+#[derive(Serialize, JsonSchema)]
+struct AnswersOut {
+    #[schemars(extend("const" = "answers"))]
+    object: &'static str,
+    /// The answers to questions per order, by label.
+    order: ByLabel,
+    /// The same for each ticket. A transferred ticket shows none.
+    tickets: Vec<ByLabel>,
+    /// The positions of void and transferred tickets, from 0. New answers for them are ignored.
+    locked_tickets: Vec<u16>,
+    /// Whether the caller can change answers now.
+    may_change: bool,
+    /// Whether that includes the names on the tickets.
+    may_change_names: bool,
+}
+
+impl AnswersOut {
+    fn new(AnswersView { form, may_change }: &AnswersView) -> Self {
+        let labelled = |answer: &Answer| {
+            let asked = form.questions.get(usize::from(answer.field.question))?;
+            let value = match asked.kind {
+                QuestionKind::Checkbox => AnswerValue::Checkbox(true),
+                _ => AnswerValue::Text(answer.text.clone()),
+            };
+            Some((asked.label.clone(), value))
+        };
+        let of = |ticket: Option<u16>| -> ByLabel {
+            let own = form.answers.iter().filter(|answer| answer.field.ticket == ticket);
+            own.filter_map(labelled).collect()
+        };
+        Self {
+            object: "answers",
+            order: of(None),
+            tickets: (0..form.tickets).map(Some).map(of).collect(),
+            locked_tickets: form.locked_tickets.clone(),
+            may_change: *may_change,
+            may_change_names: *may_change && form.may_change_names,
+        }
+    }
+}

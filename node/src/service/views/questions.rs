@@ -1,0 +1,135 @@
+//! Joins tickets and orders with the answers in their buyers' user groups. Doors, tills and tickets
+//! must work while a shard is down, so nothing here fails.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use boxoffice_api::backend::{Context, Freshness, SaleAnswers, TicketView};
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::command::Event;
+use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::model::orders::{Order, order_of};
+use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey, Field};
+use boxoffice_ledger::model::tickets::TicketRecord;
+use boxoffice_ledger::seats::EventSale;
+use futures::future::join_all;
+
+use crate::service::Service;
+use crate::service::base::context::{linearizable, with_half_the_time};
+use crate::service::base::groups::by_group;
+
+/// Orders per query. The largest answers of so many have about 2 MB.
+const ANSWERS_BATCH: usize = 100;
+
+impl Service {
+    /// Adds the names on tickets. Only their holders and staff may see the result.
+    pub async fn with_names(&self, cx: Context, mut views: Vec<TicketView>) -> Vec<TicketView> {
+        let cx = with_half_the_time(cx);
+        let mut lookups = Vec::new();
+        for TicketView { event, ticket, name, .. } in &mut views {
+            if let Some(view) = event.as_ref().filter(|view| view.event.name_question().is_some()) {
+                lookups.push(async move {
+                    *name = self.name_on_ticket(cx, &view.event, ticket).await;
+                });
+            }
+        }
+        join_all(lookups).await;
+        views
+    }
+
+    /// The buyer's answer, or after a transfer the name of the new holder. `None` if the event asks
+    /// for no names, none was given, or a group does not respond.
+    pub async fn name_on_ticket(
+        &self,
+        cx: Context,
+        event: &Event,
+        ticket: &TicketRecord,
+    ) -> Option<String> {
+        let question = event.name_question().filter(|_| !ticket.moved)?;
+        let user = ticket.user;
+        let local = Context { freshness: Freshness::Local, ..cx };
+        // This read also brings the replica up to date for the next ones.
+        let reviewed =
+            self.ask_user(with_half_the_time(cx), user).answers_of_order(user, ticket.order).await;
+        let set = match reviewed.ok().and_then(|read| read.value) {
+            Some(set) => set,
+            None => {
+                let order = self.order_of_ticket(local, ticket).await?;
+                let holder = self.ask_user(local, user);
+                if order.user != user {
+                    let name = holder.people(vec![user]).await.ok()?.value.pop()?.name;
+                    return (!name.is_empty()).then_some(name);
+                }
+                let key = AnswersKey { user, event: event.id, hold: order.hold };
+                holder.stored_answers(vec![key]).await.ok()?.value.pop()?
+            }
+        };
+        let field = Field { ticket: Some(order_of(ticket.id).1), question };
+        field.text_in(&set.answers).map(String::from)
+    }
+
+    /// Loads no archived event.
+    async fn order_of_ticket(&self, cx: Context, ticket: &TicketRecord) -> Option<Order> {
+        // The ticket may reach its account before this replica has the order.
+        for cx in [cx, linearizable(cx)] {
+            let wanted = vec![(ticket.event, ticket.order)];
+            let mut found = self.ask_event(cx, ticket.event).orders_in_memory(wanted).await.ok()?;
+            if let Some((_, order)) = found.value.pop() {
+                return Some(order);
+            }
+        }
+        None
+    }
+
+    /// The answers for these orders of a sale, with one series of queries for each user group.
+    pub async fn find_answers(
+        &self,
+        cx: Context,
+        event: Arc<Event>,
+        sale: Arc<EventSale>,
+        mut orders: Vec<OrderId>,
+    ) -> SaleAnswers {
+        let mut found =
+            SaleAnswers { event, sale, known: BTreeMap::new(), unreachable: BTreeSet::new() };
+        if found.event.questions().is_empty() {
+            return found;
+        }
+
+        orders.dedup();
+        let keys = orders.into_iter().filter_map(|id| {
+            let order = found.sale.order_ref(id)?;
+            Some(AnswersKey { user: order.user, event: found.event.id, hold: order.hold })
+        });
+        let groups = by_group(keys, |key| self.user_group(key.user));
+        let read =
+            join_all(groups.iter().map(|(group, keys)| self.answers_in(cx, *group, keys))).await;
+        for (keys, sets) in groups.values().zip(read) {
+            match sets {
+                Some(sets) => found.known.extend(
+                    sets.into_iter().map(|set| ((set.key.user, set.key.hold), set.answers)),
+                ),
+                None => found.unreachable.extend(keys.iter().map(|key| key.user)),
+            }
+        }
+        found
+    }
+
+    /// Without a quorum, this takes what any replica has. `None` if no replica responds.
+    async fn answers_in(
+        &self,
+        cx: Context,
+        group: GroupId,
+        keys: &[AnswersKey],
+    ) -> Option<Vec<AnswerSet>> {
+        let cx = with_half_the_time(cx);
+        let position = self.ask(with_half_the_time(cx), group).position().await;
+        let freshness = position.map_or(Freshness::Local, |read| Freshness::AtLeast(read.revision));
+        let mut sets = Vec::new();
+        for batch in keys.chunks(ANSWERS_BATCH) {
+            let asked = self.ask(Context { freshness, ..cx }, group);
+            sets.extend(asked.stored_answers(batch.to_vec()).await.ok()?.value);
+            tokio::task::yield_now().await;
+        }
+        Some(sets)
+    }
+}

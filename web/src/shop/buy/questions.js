@@ -1,0 +1,58 @@
+// The event's questions at the checkout. Only an event with questions loads this module.
+
+import { answersBody, fieldsOf, missingIn, valuesOf } from "../../shared/questions/answers.js";
+import { AnswerFields, QUESTION_ASSETS } from "../../shared/questions/form.js";
+import { session, useGet } from "../../shared/shop.js";
+import { html, useLayoutEffect } from "../../vendor/preact.js";
+import { labelsOf } from "./types.js";
+
+/** @import { Schema } from "../../types.js" */
+/** @import { Values } from "../../shared/questions/answers.js" */
+/** @import { Checkout, Hold } from "../../shared/sale/checkout.js" */
+/**
+ * `read` returns the answers to save, or null if the form now shows what is missing.
+ * @typedef {{read: () => Schema<"AnswersBody"> | null}} QuestionForm
+ */
+
+export const assets = QUESTION_ASSETS;
+
+/**
+ * @param {{
+ *   questions: Schema<"Question">[],
+ *   hold: Hold,
+ *   checkout: Checkout,
+ *   onReady: (form: QuestionForm) => void,
+ * }} props
+ */
+export function Questions({ questions, hold, checkout, onReady }) {
+  // The buyer may have answered on another device, or in a browser that stores nothing.
+  /** @type {ReturnType<typeof useGet<Schema<"Answers">>>} */
+  const { data: saved } = useGet(
+    checkout.answers ? null : `/event/${checkout.event.id}/hold/${hold.id}/answers`,
+  );
+  const types = checkout.typesOf(hold);
+  const places = labelsOf(hold).map((place, at) => (types[at] ? `${place} (${types[at]})` : place));
+  const fields = fieldsOf(questions, places.length);
+  const first = fields.find(({ kind }) => kind === "name");
+  /** @returns {Values} */
+  const values = () => ({
+    ...(first && { [first.pointer]: session.user?.name ?? "" }),
+    ...(checkout.answers ?? (saved && valuesOf(saved))),
+  });
+  const read = () => {
+    const missing = missingIn(fields, values());
+    checkout.markAnswers(missing);
+    return missing.length > 0 ? null : answersBody(fields, values(), places.length);
+  };
+  useLayoutEffect(() => onReady({ read }), [questions, saved]);
+  return html`
+    <${AnswerFields}
+      fields=${fields}
+      places=${places}
+      values=${values()}
+      set=${(/** @type {Values} */ typed) => checkout.typeAnswers(typed)}
+      problems=${checkout.wrongAnswers}
+      isOff=${!checkout.mayAct() && !checkout.ended}
+    />
+  `;
+}
