@@ -3,7 +3,7 @@
 
 use std::fs;
 use std::os::unix::fs::symlink;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use boxoffice_tests::binary::{boxoffice, source_tree};
@@ -109,6 +109,15 @@ async fn a_ticket_is_bought_and_scanned_in_webkit() {
     run_scenarios("browser:webkit").await;
 }
 
+/// Each story starts its own `boxoffice dev`.
+#[test]
+#[ignore = "long campaign"]
+fn a_club_and_a_stadium_sell_and_admit_through_the_pages() {
+    let Some(folder) = browser_tests() else { return };
+    let _permit = permit(Load::Heavy);
+    output_of(&mut npm_run(&folder, "browser:stories"));
+}
+
 /// Runs a script that selects a scenario by the start of its name. Node.js also succeeds if no
 /// scenario has that name.
 async fn run_one_scenario(script: &str, name: &str) {
@@ -127,22 +136,33 @@ async fn run_scenarios(script: &str) -> Option<String> {
     let cluster = Cluster::start(Options::with_catalog_apart()).expect("the cluster starts");
     let (_, staff) = organiser(&cluster, 1).await;
     let others = [2, 3].map(|node| cluster.pid(node).expect("the node runs").to_string());
-    let output = Command::new("npm")
-        .args(["run", script, "--silent"])
-        .current_dir(folder)
+    let mut command = npm_run(&folder, script);
+    command
         .env("BASE_URL", cluster.url(1))
         .env("SANDBOX_URL", cluster.provider().url())
         .env("MAIL_DIR", cluster.mail_folder())
         .env("STAFF_EMAIL", &staff.email)
         .env("STAFF_PASSWORD", PASSWORD)
-        .env("OTHER_NODES", others.join(" "))
+        .env("OTHER_NODES", others.join(" "));
+    Some(output_of(&mut command))
+}
+
+fn npm_run(folder: &Path, script: &str) -> Command {
+    let mut command = Command::new("npm");
+    command
+        .args(["run", script, "--silent"])
+        .current_dir(folder)
         .env("BOXOFFICE", boxoffice())
-        .env("TIMEOUT_MS", "120000")
-        .output()
-        .expect("npm runs");
+        .env("TIMEOUT_MS", "120000");
+    command
+}
+
+/// Runs a script, which must succeed, and returns what it has printed.
+fn output_of(command: &mut Command) -> String {
+    let output = command.output().expect("npm runs");
     let out = String::from_utf8_lossy(&output.stdout);
     let err = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{out}\n{err}");
     println!("{out}");
-    Some(out.into_owned())
+    out.into_owned()
 }
