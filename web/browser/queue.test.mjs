@@ -116,7 +116,7 @@ scenario(
     await other.goto(`${waitingPage}#${new URLSearchParams({ email, code })}`);
     await other.click("#go");
     await heading(other, "Du bist in der Warteschlange");
-    await other.getByText("Freie Plätze").waitFor();
+    await other.getByText("Verfügbare Tickets").waitFor();
     assert.equal(
       await placeOf(other, event),
       await placeOf(fan, event),
