@@ -114,7 +114,7 @@ void-title = Void the { $count ->
     [one] place of 1 person
    *[other] places of { $count } people
 }?
-void-text = Their time to choose tickets ends, and their unpaid holds are revoked. Tickets stay valid, and payments under way continue. They can join again, at the end of the queue.
+void-text = Their time to choose tickets ends, and their unpaid holds are revoked. Tickets that they have bought stay valid, and payments under way continue. They can join again, at the end of the queue.
 void-record = You cannot undo this. The queue’s public record shows which places were voided, but no names and not your reason.
 void-carrier = A crowded network may be a mobile carrier, a university or an office, with many honest fans. Check the e-mail addresses first.
 void-submit = Void places
