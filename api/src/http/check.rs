@@ -384,7 +384,7 @@ mod tests {
         assert_eq!(
             found.collect::<Vec<_>>(),
             [
-                ("?c", "invalid", "must be popular, start or name"),
+                ("?c", "invalid", "must be popular, start, start_desc or name"),
                 ("?d", "invalid", "must be true if present")
             ]
         );
