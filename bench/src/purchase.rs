@@ -2,7 +2,7 @@
 //! e-mail with their tickets. This process is their browsers and the mail server. A run ends when
 //! every payment is captured and every e-mail has arrived.
 
-mod visit;
+pub mod visit;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -27,7 +27,7 @@ use crate::setup::{self, Cluster};
 use visit::Browser;
 
 /// The price of a seat, in cents.
-const PRICE: u64 = 4_500;
+pub const PRICE: u64 = 4_500;
 /// Each buyer takes the event's limit, and a card can pay for two buyers.
 const ORDERS_PER_CARD: usize = 2;
 /// E-mails and captures count as lost if none arrives for this long.
@@ -71,11 +71,12 @@ pub(crate) struct PurchaseArgs {
     output: Output,
 }
 
-struct Sale {
+/// An event whose seats cost [`PRICE`], and where to buy them.
+pub struct Sale {
     /// `host:port` of each node.
-    nodes: Vec<String>,
-    event: String,
-    sandbox: Sandbox,
+    pub nodes: Vec<String>,
+    pub event: String,
+    pub sandbox: Sandbox,
 }
 
 impl Sale {
@@ -273,7 +274,7 @@ async fn mail_codes(
 
 /// Waits until `count` addresses have received an e-mail, and returns the first arrival time for
 /// each.
-async fn arrivals(mail: &MailServer, count: usize) -> BTreeMap<String, Instant> {
+pub async fn arrivals(mail: &MailServer, count: usize) -> BTreeMap<String, Instant> {
     let mut arrivals = BTreeMap::new();
     let mut last = Instant::now();
     while arrivals.len() < count && last.elapsed() < STALLED {
@@ -287,7 +288,7 @@ async fn arrivals(mail: &MailServer, count: usize) -> BTreeMap<String, Instant> 
 
 /// Waits until the provider has captured exactly these cents for the event, and reserves nothing.
 /// Returns the difference that remains.
-async fn settle(provider: &Client, event: &str, expected: u64) -> anyhow::Result<u64> {
+pub async fn settle(provider: &Client, event: &str, expected: u64) -> anyhow::Result<u64> {
     let mut last = (u64::MAX, Instant::now());
     loop {
         let ledger = provider.get_bytes("/sandbox/ledger").await?;

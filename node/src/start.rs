@@ -60,7 +60,15 @@ pub fn run(
     accepts_broken: bool,
     stop: BoxFuture<'static, ()>,
 ) -> BoxFuture<'static, anyhow::Result<()>> {
-    Box::pin(start(config, accepts_broken, stop))
+    Box::pin(start(config, accepts_broken, Env::real(), stop))
+}
+
+/// Like [`run`], for measurements that must be repeatable: Raft, its log and long computations run
+/// on the caller's thread too. The node never stops.
+pub fn run_on_this_thread(config: Config) -> BoxFuture<'static, anyhow::Result<()>> {
+    crate::process::blocking::begin_simulation();
+    let env = Env { inline_blocking: true, ..Env::real() };
+    Box::pin(start(config, false, env, Box::pin(std::future::pending())))
 }
 
 /// Checks the settings, the files that they name, and the data directory. Returns warnings. Every
@@ -88,6 +96,7 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
 async fn start(
     config: Config,
     accepts_broken: bool,
+    env: Env,
     stop: BoxFuture<'static, ()>,
 ) -> anyhow::Result<()> {
     for warning in check(&config)? {
@@ -121,7 +130,7 @@ async fn start(
     let (provider, pacer) = payments::open(&config, replicas.standby())?;
     let machines = replicas.machines(&feed);
     let (machines, provider) = crate::testing::planted::plant(&replicas, machines, provider);
-    let raft = start_raft(raft_options(&config, shard, &certificates)?, machines).await?;
+    let raft = start_raft(raft_options(&config, shard, &certificates)?, env, machines).await?;
     tokio::spawn(critical::task(certificates::watch(Arc::clone(&certificates))));
     let outside = Dependencies {
         provider,
@@ -328,10 +337,18 @@ async fn open_search(config: &Config) -> anyhow::Result<boxoffice_search::Index>
         .context("cannot open the search index")
 }
 
-async fn start_raft(options: RaftOptions, machines: Machines) -> anyhow::Result<Arc<RaftNode>> {
-    let starting =
-        tokio::task::spawn_blocking(move || RaftNode::start(options, Env::real(), machines));
-    Ok(Arc::new(starting.await.context("cannot start Raft")?.context("cannot start Raft")?))
+async fn start_raft(
+    options: RaftOptions,
+    env: Env,
+    machines: Machines,
+) -> anyhow::Result<Arc<RaftNode>> {
+    let started = if env.inline_blocking {
+        RaftNode::open(options, env, machines).await
+    } else {
+        let starting = tokio::task::spawn_blocking(move || RaftNode::start(options, env, machines));
+        starting.await.context("cannot start Raft")?
+    };
+    Ok(Arc::new(started.context("cannot start Raft")?))
 }
 
 /// The founders of the cluster for its registry, by node number. Empty if this node is not one of

@@ -82,10 +82,15 @@ impl Journal {
         Ok(Self { lines, durable })
     }
 
+    /// A journal that keeps nothing, and for which nobody has to wait.
+    pub fn discarding() -> Self {
+        Self { lines: mpsc::channel().0, durable: watch::channel(u64::MAX).1 }
+    }
+
     /// Queues a text with its number. Numbers must rise, so the caller holds the lock that orders
     /// them.
     pub fn append(&self, number: u64, text: &str) {
-        // Sending cannot fail: the thread runs as long as the process.
+        // Sending fails only if the journal discards: the thread runs as long as the process.
         let _ = self.lines.send((number, line_of(text)));
     }
 

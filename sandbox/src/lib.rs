@@ -66,8 +66,8 @@ pub const PUBLISHABLE_KEY: &str = "pk_test_sandbox";
 
 /// The options of a sandbox provider.
 pub struct Options {
-    /// The folder of its journal.
-    pub data: PathBuf,
+    /// The folder of its journal. `None` keeps its state only in memory.
+    pub data: Option<PathBuf>,
     /// The address to listen on, `host:port`.
     pub listen: String,
     /// The URL for clients and buyers. Default: the address it listens on.
@@ -85,9 +85,10 @@ pub struct Options {
 /// # Errors
 /// When its journal cannot be read or written, or its address cannot be bound.
 pub async fn run(options: Options, stop: impl Future<Output = ()>) -> anyhow::Result<()> {
-    std::fs::create_dir_all(&options.data)
-        .with_context(|| format!("cannot create {}", options.data.display()))?;
-    let (books, journal) = open(&options.data)?;
+    let (books, journal) = match &options.data {
+        Some(data) => open(data)?,
+        None => (ProviderState::default(), Journal::discarding()),
+    };
     let listener = TcpListener::bind(&options.listen)
         .await
         .with_context(|| format!("cannot listen on {}", options.listen))?;
@@ -98,13 +99,15 @@ pub async fn run(options: Options, stop: impl Future<Output = ()>) -> anyhow::Re
     let http = webhooks::client(&options.webhooks).context("cannot create an HTTP client")?;
     let sender = WebhookSender { urls: options.webhooks, secret: options.webhook_secret, http };
     tokio::spawn(sender.run(Arc::clone(&provider)));
-    tracing::info!(%address, data = %options.data.display(), "the sandbox provider is serving");
+    let data = options.data.as_deref().and_then(std::path::Path::to_str);
+    tracing::info!(%address, data, "the sandbox provider is serving");
     server::serve(listener, provider, stop).await;
     Ok(())
 }
 
 /// Reads the state from the folder's journal, and replaces the journal by a compact one.
 fn open(data: &std::path::Path) -> anyhow::Result<(ProviderState, Journal)> {
+    std::fs::create_dir_all(data).with_context(|| format!("cannot create {}", data.display()))?;
     let mut books = ProviderState::default();
     for text in journal::read(data)? {
         let records: Vec<Record> =

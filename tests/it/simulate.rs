@@ -31,6 +31,16 @@ fn two_short_seeds_keep_every_promise() {
     assert!(text.contains("2 seeds, 0 broken"), "{text}");
 }
 
+/// The program fails if a sale, a payment or an e-mail is missing.
+#[test]
+#[ignore = "campaign"]
+fn the_workloads_whose_instructions_are_counted_complete() {
+    for workload in ["booking", "purchase"] {
+        let text = simulate(&["--workload", workload, "--count", "2"]);
+        assert!(text.starts_with("2 in ") && !text.starts_with("2 in 0 "), "{text}");
+    }
+}
+
 #[test]
 #[ignore = "long campaign"]
 fn runs_with_shards_keep_every_promise_and_repeat() {

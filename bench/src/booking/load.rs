@@ -208,13 +208,22 @@ fn run_part(
     part: usize,
     parts: usize,
 ) -> std::io::Result<Tally> {
-    let tally = Rc::new(RefCell::new(Tally::new()));
     let mut builder = tokio::runtime::Builder::new_current_thread();
     if let Arrivals::OpenWithoutRetry(_) = workload.arrivals {
         builder.on_thread_park(|| std::thread::sleep(IDLE_PAUSE));
     }
 
-    let runtime = builder.enable_all().build()?;
+    Ok(builder.enable_all().build()?.block_on(run_clients(workload, progress, part, parts)))
+}
+
+/// Runs one of `parts` equal shares of the clients on the caller's runtime. `part` counts from 0.
+pub async fn run_clients(
+    workload: &Workload,
+    progress: &Arc<Progress>,
+    part: usize,
+    parts: usize,
+) -> Tally {
+    let tally = Rc::new(RefCell::new(Tally::new()));
     let clients = LocalSet::new();
     let numbers = (part..workload.buyers.len()).step_by(parts);
     let (idle, returning) = mpsc::unbounded_channel();
@@ -238,11 +247,10 @@ fn run_part(
         );
     }
     drop(idle);
-    runtime.block_on(clients);
-    drop(runtime);
+    clients.await;
     let mut tally = Rc::into_inner(tally).expect("every client has ended").into_inner();
     tally.took = progress.began.elapsed();
-    Ok(tally)
+    tally
 }
 
 /// A definite response.

@@ -56,7 +56,7 @@ fn after_help() -> String {
 pub fn run(args: SandboxArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::process::telemetry::start(None);
     let options = Options {
-        data: args.data_dir,
+        data: Some(args.data_dir),
         listen: args.listen,
         public_url: args.public_url,
         webhooks: args.webhook,

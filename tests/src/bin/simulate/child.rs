@@ -12,7 +12,7 @@ use boxoffice_tests::sim::trace::Violation;
 use super::libc_overrides;
 
 /// The stack size of the simulating thread, in bytes. Unoptimised futures are large.
-const STACK_BYTES: usize = 64 << 20;
+pub const STACK_BYTES: usize = 64 << 20;
 
 /// The messages of all panics. Without this, panics in tasks would go unnoticed.
 static PANICS: Mutex<Vec<String>> = Mutex::new(Vec::new());
@@ -45,7 +45,7 @@ fn in_thread(options: Options, idle: Arc<Idle>, path: &std::path::Path) -> anyho
         tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build()?;
     let outcome = runtime.block_on(async {
         #[cfg(target_os = "linux")]
-        libc_overrides::follow_runtime();
+        let _following = libc_overrides::follow_runtime();
         run(options, idle, path).await
     });
     // Remaining tasks no longer affect the result.

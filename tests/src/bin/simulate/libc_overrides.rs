@@ -25,9 +25,20 @@ pub fn begin(seed: u64) {
     STREAM.set(Some(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1));
 }
 
-/// From now on, the clocks of this thread follow the time of its runtime.
-pub fn follow_runtime() {
+/// The clocks of this thread follow the time of its runtime, until the result is dropped. Drop it
+/// before the thread leaves the runtime: the allocator reads the clock at any time.
+pub fn follow_runtime() -> Following {
     ORIGIN.set(Some(tokio::time::Instant::now()));
+    Following
+}
+
+#[must_use]
+pub struct Following;
+
+impl Drop for Following {
+    fn drop(&mut self) {
+        ORIGIN.set(None);
+    }
 }
 
 /// Fills a buffer with random bytes.

@@ -3,6 +3,7 @@
 
 mod batch;
 mod child;
+mod count;
 #[cfg(target_os = "linux")]
 mod libc_overrides;
 mod planted;
@@ -17,6 +18,11 @@ use boxoffice_tests::sim::fault::Fault;
 use boxoffice_tests::sim::options::Options;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Parser, ValueEnum};
+
+/// The allocator of the server, so that its instructions are counted. Unoptimised, it is slow.
+#[cfg(not(debug_assertions))]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Simulate whole clusters in one thread, with crashes, network faults, disk faults and wrong
 /// clocks, and check all invariants.
@@ -62,6 +68,12 @@ struct Cli {
     /// Print the nodes' logs with this filter. Needs --seed.
     #[arg(long)]
     log: Option<String>,
+    /// Instead, run a fixed workload without faults, for scripts/count-instructions.
+    #[arg(long, requires = "count", conflicts_with_all = ["seed", "seeds", "planted"])]
+    workload: Option<count::Workload>,
+    /// The number of bookings, purchases or seconds of --workload.
+    #[arg(long, requires = "workload", value_parser = clap::value_parser!(u32).range(1..=90_000))]
+    count: Option<u32>,
     #[arg(long, hide = true)]
     child: bool,
 }
@@ -82,6 +94,10 @@ fn run(cli: &Cli) -> anyhow::Result<bool> {
     hooks::enable()?;
     if cli.planted || cli.plant.is_some() {
         hooks::check_available("a planted bug")?;
+    }
+    if let Some((workload, count)) = cli.workload.zip(cli.count) {
+        println!("{count} in {} simulated ms", count::run(workload, count)?.as_millis());
+        return Ok(true);
     }
     match (cli.child, cli.seed) {
         (true, Some(seed)) => child(options(cli, seed)),
