@@ -1,9 +1,8 @@
 //! Counts of all hits by category, city, venue and month.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
-use std::io;
 
-use tantivy::columnar::{Cardinality, Column, StrColumn};
+use tantivy::columnar::{Cardinality, Column};
 use tantivy::{DocId, SegmentReader};
 
 use crate::dates::month_text;
@@ -147,11 +146,4 @@ impl FacetCounter {
         };
         self.facets.into_iter().zip(self.totals).map(counts).collect()
     }
-}
-
-/// The text of an ordinal.
-pub(crate) fn text_of(column: &StrColumn, ordinal: u64) -> io::Result<String> {
-    let mut text = String::new();
-    column.ord_to_str(ordinal, &mut text)?;
-    Ok(text)
 }

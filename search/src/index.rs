@@ -244,7 +244,7 @@ impl Index {
         now_us: u64,
     ) -> Result<(Vec<Suggestion>, Option<u64>), SearchError> {
         let (live, view) = self.view();
-        let found = suggest(&view.searcher, &live.fields, typed, limit, now_us).map_err(failed)?;
+        let found = suggest(&view, &live.fields, typed, limit, now_us).map_err(failed)?;
         Ok((found, view.position))
     }
 }

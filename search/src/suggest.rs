@@ -8,18 +8,17 @@
 
 use std::cmp::Reverse;
 use std::collections::HashMap;
-use std::io;
 
-use tantivy::collector::{Collector, SegmentCollector};
-use tantivy::columnar::{Column, StrColumn};
+use tantivy::SegmentReader;
+use tantivy::query::{EnableScoring, Query, Weight};
 use tantivy::schema::Field;
-use tantivy::{DocId, Score, Searcher, SegmentOrdinal, SegmentReader};
 
-use crate::facets::text_of;
+use crate::generation::View;
 use crate::names::spellings;
 use crate::query::{first_words, prefix_query};
 use crate::rank::{Ranking, score};
-use crate::schema::{CITY_SHOWN, Fields, NAME_SHOWN, OVER_AT, PERFORMER_SHOWN, RANK, VENUE_SHOWN};
+use crate::schema::{CITY_SHOWN, Fields, NAME_SHOWN, OVER_AT, PERFORMER_SHOWN, VENUE_SHOWN};
+use crate::tables::Tables;
 use crate::text;
 use crate::weights::EMPTY_QUERY;
 
@@ -56,7 +55,7 @@ pub struct Suggestion {
 
 /// The best suggestions for a text, best first.
 pub(crate) fn suggest(
-    searcher: &Searcher,
+    view: &View,
     fields: &Fields,
     typed: &str,
     limit: usize,
@@ -65,10 +64,10 @@ pub(crate) fn suggest(
     let Some(words) = first_words(typed).filter(|words| !words.is_empty()) else {
         return Ok(Vec::new());
     };
-    let exact = all_kinds(searcher, fields, &words, false, now_us)?;
+    let exact = all_kinds(view, fields, &words, false, now_us)?;
     let may_err = words.last().is_some_and(|last| last.chars().count() >= TYPO_LETTERS);
     let mut found = if exact.is_empty() && may_err {
-        all_kinds(searcher, fields, &words, true, now_us)?
+        all_kinds(view, fields, &words, true, now_us)?
     } else {
         exact
     };
@@ -80,7 +79,7 @@ pub(crate) fn suggest(
 }
 
 fn all_kinds(
-    searcher: &Searcher,
+    view: &View,
     fields: &Fields,
     words: &[String],
     typo: bool,
@@ -94,9 +93,7 @@ fn all_kinds(
     ];
     let mut found = Vec::new();
     for (kind, field, column) in kinds {
-        let groups =
-            searcher.search(&*prefix_query(field, words, typo), &Groups { column, now_us })?;
-        for (text, group) in groups {
+        for (text, group) in groups(view, &*prefix_query(field, words, typo), column, now_us)? {
             // An event can have several performers, of which only some match.
             let own = spellings(&text)
                 .filter_map(|text| text::words(&text))
@@ -144,62 +141,11 @@ fn begins_nearly(word: &str, typed: &str) -> bool {
         || (swapped && rest(&word, 2).starts_with(&rest(&typed, 2)))
 }
 
-/// Groups the events that are not over by a text.
-struct Groups {
-    column: &'static str,
-    now_us: u64,
-}
-
+/// The matching events that have one text.
 #[derive(Clone, Copy, Default)]
 struct Group {
     score: u64,
     events: u64,
-}
-
-struct SegmentGroups {
-    column: Option<StrColumn>,
-    packed: Column<u64>,
-    over_at: Column<u64>,
-    now_us: u64,
-    ranking: Ranking,
-    groups: HashMap<u64, Group>,
-}
-
-type Found = Vec<(String, Group)>;
-
-impl Collector for Groups {
-    type Fruit = Found;
-    type Child = SegmentGroups;
-
-    fn for_segment(
-        &self,
-        _: SegmentOrdinal,
-        segment: &SegmentReader,
-    ) -> tantivy::Result<SegmentGroups> {
-        let columns = segment.fast_fields();
-        Ok(SegmentGroups {
-            column: columns.str(self.column)?,
-            packed: columns.u64(RANK)?,
-            over_at: columns.u64(OVER_AT)?,
-            now_us: self.now_us,
-            ranking: Ranking::at(self.now_us),
-            groups: HashMap::new(),
-        })
-    }
-
-    fn requires_scoring(&self) -> bool {
-        false
-    }
-
-    fn merge_fruits(&self, segments: Vec<io::Result<Found>>) -> tantivy::Result<Found> {
-        let mut total: HashMap<String, Group> = HashMap::new();
-        for segment in segments {
-            for (text, group) in segment? {
-                total.entry(text).or_default().add(group);
-            }
-        }
-        Ok(total.into_iter().collect())
-    }
 }
 
 impl Group {
@@ -209,32 +155,63 @@ impl Group {
     }
 }
 
-impl SegmentCollector for SegmentGroups {
-    type Fruit = io::Result<Found>;
-
-    fn collect(&mut self, doc: DocId, _: Score) {
-        let Some(column) = &self.column else { return };
-        if self.over_at.first(doc).is_some_and(|at| at <= self.now_us) {
-            return;
+/// Groups the events that match and are not over by their texts in a column.
+fn groups(
+    view: &View,
+    query: &dyn Query,
+    column: &str,
+    now_us: u64,
+) -> tantivy::Result<HashMap<String, Group>> {
+    let weight = query.weight(EnableScoring::disabled_from_searcher(&view.searcher))?;
+    let mut total: HashMap<String, Group> = HashMap::new();
+    for (segment, tables) in view.searcher.segment_readers().iter().zip(view.tables.iter()) {
+        for (text, group) in best_groups(segment, tables, &*weight, column, now_us)? {
+            total.entry(text).or_default().add(group);
         }
-        let hit = Group {
-            score: score(EMPTY_QUERY, self.ranking.factor(self.packed.first(doc).unwrap_or(0))),
-            events: 1,
-        };
+    }
+    Ok(total)
+}
+
+/// At most [`GROUPS_MAX`] groups of one segment.
+fn best_groups(
+    segment: &SegmentReader,
+    tables: &Tables,
+    weight: &dyn Weight,
+    column: &str,
+    now_us: u64,
+) -> tantivy::Result<Vec<(String, Group)>> {
+    let over_at = tables.numbers(OVER_AT, segment)?;
+    let mut docs = Vec::new();
+    weight.for_each_no_score(segment, &mut |found| docs.extend_from_slice(found))?;
+    docs.retain(|&doc| {
+        !segment.is_deleted(doc) && over_at[doc as usize].is_none_or(|at| at > now_us)
+    });
+    if docs.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let Some(column) = segment.fast_fields().str(column)? else { return Ok(Vec::new()) };
+    let factors = tables.factors(Ranking::at(now_us), segment)?;
+    let mut groups: HashMap<u64, Group> = HashMap::new();
+    for doc in docs {
+        let hit = Group { score: score(EMPTY_QUERY, factors[doc as usize]), events: 1 };
         for ordinal in column.ords().values_for_doc(doc) {
-            self.groups.entry(ordinal).or_default().add(hit);
+            groups.entry(ordinal).or_default().add(hit);
         }
     }
 
-    fn harvest(self) -> io::Result<Found> {
-        let Some(column) = self.column else { return Ok(Found::new()) };
-        let mut best: Vec<(u64, Group)> = self.groups.into_iter().collect();
-        best.sort_unstable_by_key(|(ordinal, group)| {
-            (Reverse((group.score, group.events)), *ordinal)
-        });
-        best.truncate(GROUPS_MAX);
-        best.into_iter().map(|(ordinal, group)| Ok((text_of(&column, ordinal)?, group))).collect()
-    }
+    let mut best = Vec::from_iter(groups);
+    best.sort_unstable_by_key(|(ordinal, group)| (Reverse((group.score, group.events)), *ordinal));
+    best.truncate(GROUPS_MAX);
+
+    // In this order, each block of texts is unpacked once.
+    best.sort_unstable_by_key(|(ordinal, _)| *ordinal);
+    let (ordinals, groups): (Vec<u64>, Vec<Group>) = best.into_iter().unzip();
+    let mut texts = Vec::new();
+    column.dictionary().sorted_ords_to_term_cb(&ordinals, |text| {
+        texts.push(String::from_utf8_lossy(text).into_owned());
+    })?;
+    Ok(texts.into_iter().zip(groups).collect())
 }
 
 #[cfg(test)]
