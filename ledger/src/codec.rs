@@ -15,6 +15,7 @@ pub(crate) mod wide;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::convert::Infallible;
 use core::fmt;
 
 use minicbor::{CborLen, Decode, Decoder, Encode};
@@ -24,6 +25,9 @@ pub(crate) const VERSION: u8 = 0xc1;
 
 /// The upper half of every version byte, so that other data is not mistaken for a newer version.
 const VERSION_MARK: u8 = 0xc0;
+
+/// The most items for which memory is reserved before they are read: a list may state any length.
+const RESERVED_ITEMS_MAX: u64 = 2048;
 
 /// Why decoding failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -155,8 +159,22 @@ pub(crate) fn record<T: Encode<()> + CborLen<()>>(value: &T) -> Vec<u8> {
 /// Appends the encoding of a record.
 pub(crate) fn write_record<T: Encode<()>>(value: &T, bytes: &mut Vec<u8>) {
     // Writing to a vector cannot fail, and every type of the ledger can be encoded.
-    let written = minicbor::encode(value, bytes);
+    let written = minicbor::encode(value, Appender(bytes));
     debug_assert!(written.is_ok());
+}
+
+/// Most writes have a single byte. Unlike minicbor's writer for vectors, this one can be inlined,
+/// so that they need no call of `memcpy`.
+struct Appender<'a>(&'a mut Vec<u8>);
+
+impl minicbor::encode::Write for Appender<'_> {
+    type Error = Infallible;
+
+    #[inline]
+    fn write_all(&mut self, bytes: &[u8]) -> Result<(), Infallible> {
+        self.0.extend_from_slice(bytes);
+        Ok(())
+    }
 }
 
 /// Decodes a list without spare capacity: `#[cbor(decode_with = "crate::codec::exact")]`.
@@ -164,7 +182,11 @@ pub(crate) fn exact<'b, C, T: Decode<'b, C>>(
     decoder: &mut Decoder<'b>,
     context: &mut C,
 ) -> Result<Vec<T>, minicbor::decode::Error> {
-    let mut list = Vec::decode(decoder, context)?;
+    let stated = decoder.probe().array()?.unwrap_or(0);
+    let mut list = Vec::with_capacity(stated.min(RESERVED_ITEMS_MAX) as usize);
+    for item in decoder.array_iter_with(context)? {
+        list.push(item?);
+    }
     list.shrink_to_fit();
     Ok(list)
 }
@@ -176,11 +198,10 @@ pub(crate) fn exact<'b, C, T: Decode<'b, C>>(
 pub(crate) fn read_record<T: CborLen<()> + for<'b> Decode<'b, ()>>(
     bytes: &[u8],
 ) -> Result<T, CodecError> {
-    let value: T = minicbor::decode(bytes)?;
-    if minicbor::len(&value) == bytes.len() {
-        Ok(value)
-    } else {
-        Err(CodecError::unknown("a field of the message"))
+    match minicbor::decode::<T>(bytes) {
+        Ok(value) if minicbor::len(&value) == bytes.len() => Ok(value),
+        Ok(_) => Err(CodecError::unknown("a field of the message")),
+        Err(error) => Err(error.into()),
     }
 }
 
@@ -205,6 +226,18 @@ mod tests {
         text: Option<String>,
         #[n(2)]
         added: Option<u32>,
+    }
+
+    #[test]
+    fn lists_have_no_spare_capacity_whatever_length_they_state() {
+        let read = |bytes: &[u8]| exact::<(), u64>(&mut Decoder::new(bytes), &mut ());
+        for length in [0, 1, RESERVED_ITEMS_MAX + 1] {
+            let list: Vec<u64> = (0..length).collect();
+            let found = read(&record(&list)).unwrap();
+            assert_eq!((found.capacity(), found), (list.len(), list));
+        }
+        let endless = [0x9b, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1];
+        assert!(read(&endless).unwrap_err().is_end_of_input());
     }
 
     #[test]

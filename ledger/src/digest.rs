@@ -9,6 +9,8 @@
 //! changes. A new field adds nothing while it is unset, and an enum that is hashed with `as` states
 //! the number of each variant.
 
+use alloc::vec::Vec;
+
 use crate::codec;
 use crate::cow::fold;
 use crate::time::Now;
@@ -51,6 +53,9 @@ impl Accumulator {
 const LEFT: u64 = 0x2d35_8dcc_aa6c_78a5;
 const RIGHT: u64 = 0x8bb8_4b93_962e_acc9;
 const LAST: u64 = 0x4b33_a62e_d433_d4a3;
+
+/// Most encoded records are smaller.
+const USUAL_RECORD_BYTES: usize = 512;
 
 /// Hashes the fields of one record, in order, to 128 bits.
 #[derive(Clone, Copy, Debug)]
@@ -99,25 +104,26 @@ impl RecordHasher {
     }
 
     /// Adds a text or other bytes, and their length.
+    #[inline]
     pub fn bytes(self, bytes: &[u8]) -> Self {
         let mut hasher = self.u64(bytes.len() as u64);
-        let mut words = bytes.chunks_exact(8);
-        for word in &mut words {
-            hasher = hasher.u64(u64::from_le_bytes(word.try_into().unwrap_or_default()));
+        let (words, rest) = bytes.as_chunks();
+        for word in words {
+            hasher = hasher.u64(u64::from_le_bytes(*word));
         }
-        let rest = words.remainder();
         if rest.is_empty() {
             return hasher;
         }
-        let mut tail = [0_u8; 8];
-        tail[..rest.len()].copy_from_slice(rest);
-        hasher.u64(u64::from_le_bytes(tail))
+        // The last word is padded with zeros.
+        hasher.u64(rest.iter().rfold(0, |word: u64, &byte| word << 8 | u64::from(byte)))
     }
 
     /// Adds a value in its encoded form, so that the digest covers exactly what a snapshot
     /// contains.
-    pub(crate) fn record<T: Encode<()> + CborLen<()>>(self, value: &T) -> Self {
-        self.bytes(&codec::record(value))
+    pub(crate) fn record<T: Encode<()>>(self, value: &T) -> Self {
+        let mut encoded = Vec::with_capacity(USUAL_RECORD_BYTES);
+        codec::write_record(value, &mut encoded);
+        self.bytes(&encoded)
     }
 
     /// The hash of all added fields.
@@ -129,7 +135,7 @@ impl RecordHasher {
 }
 
 /// The hash of a snapshot record of this kind.
-pub(crate) fn hash_record<T: Encode<()> + CborLen<()>>(kind: u8, record: &T) -> u128 {
+pub(crate) fn hash_record<T: Encode<()>>(kind: u8, record: &T) -> u128 {
     RecordHasher::new(kind.into()).record(record).finish()
 }
 

@@ -46,6 +46,7 @@ impl core::error::Error for IdError {}
 
 /// Crockford's base 32 in lower case, without i, l, o and u.
 pub(crate) const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
+const PREFIX_LENGTH: usize = 4;
 const TEXT_LENGTH: usize = 26;
 
 /// The value of each letter, by its byte; [`NO_DIGIT`] for all other bytes. Nearly every request
@@ -61,10 +62,11 @@ const DIGITS: [u8; 256] = {
 };
 const NO_DIGIT: u8 = u8::MAX;
 
-fn write_base32(value: u128, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    let mut text = [0_u8; TEXT_LENGTH];
+fn write_id(prefix: &str, value: u128, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    let mut text = [0_u8; PREFIX_LENGTH + TEXT_LENGTH];
+    text[..PREFIX_LENGTH].copy_from_slice(prefix.as_bytes());
     let mut rest = value;
-    for place in text.iter_mut().rev() {
+    for place in text[PREFIX_LENGTH..].iter_mut().rev() {
         *place = ALPHABET[(rest & 31) as usize];
         rest >>= 5;
     }
@@ -126,8 +128,8 @@ macro_rules! id_type {
 
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str($prefix)?;
-                write_base32(self.0, f)
+                const { assert!($prefix.len() == PREFIX_LENGTH) };
+                write_id($prefix, self.0, f)
             }
         }
 
@@ -359,7 +361,8 @@ pub struct Hex<'a>(pub &'a [u8]);
 
 impl fmt::Display for Hex<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        let digits = self.0.iter().flat_map(|byte| [byte >> 4, byte & 15]);
+        f.write_str(&String::from_iter(digits.map(|at| char::from(ALPHABET[usize::from(at)]))))
     }
 }
 

@@ -46,7 +46,8 @@ impl<C> Encode<C> for Currency {
         encoder: &mut Encoder<W>,
         _: &mut C,
     ) -> Result<(), minicbor::encode::Error<W::Error>> {
-        encoder.str(self.code())?.ok()
+        let writer = encoder.str_len(self.0.len() as u64)?.writer_mut();
+        writer.write_all(&self.0).map_err(minicbor::encode::Error::write)
     }
 }
 

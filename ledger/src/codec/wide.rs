@@ -13,6 +13,7 @@ pub fn encode<C, W: Write>(
     encoder.bytes(&value.to_be_bytes())?.ok()
 }
 
+#[inline]
 pub fn decode<C>(decoder: &mut Decoder<'_>, _: &mut C) -> Result<u128, Error> {
     let bytes = decoder
         .bytes()?

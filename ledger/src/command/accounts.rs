@@ -64,7 +64,7 @@ pub enum AccountCommand {
     /// Records from an event group's outbox.
     #[n(2)]
     Deliver {
-        #[n(0)]
+        #[cbor(n(0), decode_with = "crate::codec::exact")]
         records: Vec<Delivery>,
     },
     /// Only advances the time.

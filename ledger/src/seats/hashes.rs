@@ -4,7 +4,7 @@
 //! field, which is faster than encoding them. Their patterns name every field, so that the compiler
 //! reports a new one. Everything that a plain sale does not have is hashed in its encoded form.
 
-use minicbor::{CborLen, Encode};
+use minicbor::Encode;
 
 use super::booking::reservations::Reservation;
 use super::event::Head;
@@ -241,9 +241,8 @@ fn order_record(order: &OrderRecord) -> u128 {
     } = order;
     let hasher =
         RecordHasher::new(ORDER_RECORD).u128(id.0).u128(user.0).u128(event.0).u64(*state as u64);
-    let hasher = hasher
-        .u64(u64::from(*revision) << 32 | u64::from(*tickets))
-        .bytes(currency.code().as_bytes());
+    let hasher =
+        hasher.u64(u64::from(*revision) << 32 | u64::from(*tickets)).bytes(&currency.letters());
     hasher
         .u64(*total)
         .u64(*discount)
@@ -295,12 +294,12 @@ fn ticket_record(ticket: &TicketRecord) -> u128 {
         .bytes(section.as_bytes())
         .bytes(row.as_bytes())
         .bytes(seat_name.as_bytes())
-        .bytes(currency.code().as_bytes());
+        .bytes(&currency.letters());
     records(records(hasher, offer), ticket_type).finish()
 }
 
 /// Adds values in their encoded form. It costs nothing if there are none.
-fn records<'a, T: Encode<()> + CborLen<()> + 'a>(
+fn records<'a, T: Encode<()> + 'a>(
     hasher: RecordHasher,
     values: impl IntoIterator<Item = &'a T>,
 ) -> RecordHasher {

@@ -2,7 +2,7 @@
 //! both for ever.
 
 use alloc::format;
-use core::fmt::{self, Write};
+use core::fmt;
 
 use minicbor::{CborLen, Decode, Encode};
 
@@ -28,11 +28,11 @@ impl Receipt {
 
 impl fmt::Display for Receipt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for place in (0..if self.prefix >> 30 == 0 { 6 } else { 7 }).rev() {
-            f.write_char(
-                ALPHABET[(self.prefix >> (5 * place)) as usize % 32].to_ascii_uppercase().into(),
-            )?;
-        }
+        let letter =
+            |shift: u32| ALPHABET[(self.prefix >> shift) as usize % 32].to_ascii_uppercase();
+        let letters = [30, 25, 20, 15, 10, 5, 0].map(letter);
+        let shown = if self.prefix >> 30 == 0 { &letters[1..] } else { &letters[..] };
+        f.write_str(str::from_utf8(shown).map_err(|_invalid| fmt::Error)?)?;
         write!(f, "-{}", self.serial)
     }
 }
