@@ -105,10 +105,11 @@ pub fn to_peer(entry: RaftEntry) -> proto::Entry {
     proto::Entry { term: id.term, node: id.node, index: id.index, payload: payload_of(entry) }
 }
 
-/// From a peer to openraft.
+/// From a peer to openraft. The payload is copied, because the log keeps recent entries in memory,
+/// and even a small one would keep the whole buffer in which it arrived.
 pub fn from_peer(entry: proto::Entry) -> Result<RaftEntry, CodecError> {
     let id = log::EntryId { term: entry.term, node: entry.node, index: entry.index };
-    entry_of(log_id(id), entry.payload)
+    entry_of(log_id(id), Bytes::copy_from_slice(&entry.payload))
 }
 
 impl From<&Membership> for proto::Membership {
@@ -205,5 +206,14 @@ mod tests {
         assert_eq!(entry_of(id(1), Bytes::from_static(&[99, 1])).err(), Some(CodecError::Kind(99)));
         assert!(entry_of(id(1), Bytes::from_static(&[MEMBERSHIP, 0xff])).is_err());
         assert!(decode_batch(&Batch(Bytes::from_static(&[BATCH, 0xff]))).is_err());
+    }
+
+    #[test]
+    fn an_entry_does_not_keep_the_buffer_in_which_it_arrived() {
+        let buffer = Bytes::from(vec![BATCH; 8192]);
+        let sent = proto::Entry { term: 1, node: 1, index: 1, payload: buffer.slice(..10) };
+        let entry = from_peer(sent).unwrap();
+        assert!(buffer.is_unique());
+        assert_eq!(payload_of(entry), buffer.slice(..10));
     }
 }

@@ -2,6 +2,7 @@
 //! through an index. New entries are neighbours in memory, whatever their keys. That saves page
 //! faults and cache misses when hundreds of thousands arrive at once.
 
+use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::borrow::Borrow;
@@ -17,12 +18,24 @@ const CHUNK: usize = 64;
 /// of the entries and of the index.
 #[derive(Clone, Debug)]
 pub struct CowMap<K, V> {
+    /// `None` until the first insert, because most maps of most sales stay empty.
+    table: Option<Box<Table<K, V>>>,
+}
+
+#[derive(Clone, Debug)]
+struct Table<K, V> {
     index: CowIndex,
     /// All chunks but the last are full.
     chunks: Vec<Arc<Vec<(K, V)>>>,
 }
 
 impl<K, V> Default for CowMap<K, V> {
+    fn default() -> Self {
+        Self { table: None }
+    }
+}
+
+impl<K, V> Default for Table<K, V> {
     fn default() -> Self {
         Self { index: CowIndex::default(), chunks: Vec::new() }
     }
@@ -35,7 +48,7 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
 
     /// The number of entries.
     pub fn len(&self) -> usize {
-        self.index.len()
+        self.table.as_ref().map_or(0, |table| table.index.len())
     }
 
     pub fn is_empty(&self) -> bool {
@@ -48,8 +61,9 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         K: Borrow<Q>,
         Q: CowKey + Eq + ?Sized,
     {
-        let place = self.find(key.hash64(), key)?;
-        self.entry(place).map(|(_, value)| value)
+        let table = self.table.as_ref()?;
+        let place = table.find(key.hash64(), key)?;
+        table.entry(place).map(|(_, value)| value)
     }
 
     /// Whether the map contains this key.
@@ -58,7 +72,7 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         K: Borrow<Q>,
         Q: CowKey + Eq + ?Sized,
     {
-        self.find(key.hash64(), key).is_some()
+        self.get(key).is_some()
     }
 
     /// Mutable access to the value for this key. Copies the chunk if a clone shares it, even if the
@@ -68,27 +82,29 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         K: Borrow<Q>,
         Q: CowKey + Eq + ?Sized,
     {
-        let place = self.find(key.hash64(), key)?;
-        self.entry_mut(place).map(|(_, value)| value)
+        let table = self.table.as_mut()?;
+        let place = table.find(key.hash64(), key)?;
+        table.entry_mut(place).map(|(_, value)| value)
     }
 
     /// The value for this key. Inserts one if the key is missing.
     pub fn get_or_insert_with(&mut self, key: K, make: impl FnOnce() -> V) -> &mut V {
         let hash = key.hash64();
-        let place = self.find(hash, &key).map_or(self.len(), |place| place as usize);
-        if place == self.len() {
-            return self.push(hash, key, make());
+        let table = self.table.get_or_insert_default();
+        match table.find(hash, &key).map(|place| place as usize) {
+            Some(place) => &mut Arc::make_mut(&mut table.chunks[place / CHUNK])[place % CHUNK].1,
+            None => table.push(hash, key, make()),
         }
-        &mut Arc::make_mut(&mut self.chunks[place / CHUNK])[place % CHUNK].1
     }
 
     /// Sets the value for this key. Returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let hash = key.hash64();
-        if let Some((_, known)) = self.find(hash, &key).and_then(|place| self.entry_mut(place)) {
+        let table = self.table.get_or_insert_default();
+        if let Some((_, known)) = table.find(hash, &key).and_then(|place| table.entry_mut(place)) {
             return Some(mem::replace(known, value));
         }
-        self.push(hash, key, value);
+        table.push(hash, key, value);
         None
     }
 
@@ -98,19 +114,20 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         K: Borrow<Q>,
         Q: CowKey + Eq + ?Sized,
     {
+        let table = self.table.as_mut()?;
         let hash = key.hash64();
-        let place = self.find(hash, key)?;
-        let last = self.len() as u32 - 1;
-        let chunk = Arc::make_mut(self.chunks.last_mut()?);
+        let place = table.find(hash, key)?;
+        let last = table.index.len() as u32 - 1;
+        let chunk = Arc::make_mut(table.chunks.last_mut()?);
         let mut entry = chunk.pop()?;
         if chunk.is_empty() {
-            self.chunks.pop();
+            table.chunks.pop();
         }
-        self.index.remove(hash, place);
+        table.index.remove(hash, place);
         if place != last {
             // The last entry moves to the position of the removed one.
-            self.index.relocate(entry.0.hash64(), last, place);
-            mem::swap(self.entry_mut(place)?, &mut entry);
+            table.index.relocate(entry.0.hash64(), last, place);
+            mem::swap(table.entry_mut(place)?, &mut entry);
         }
         Some(entry.1)
     }
@@ -122,9 +139,7 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         K: Ord,
     {
         let mut entries = Vec::with_capacity(self.len());
-        entries.extend(
-            self.chunks.iter().flat_map(|chunk| chunk.iter()).map(|(key, value)| (key, value)),
-        );
+        entries.extend(self.unordered());
         entries.sort_unstable_by(|left, right| left.0.cmp(right.0));
         entries
     }
@@ -134,9 +149,7 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
     where
         K: Ord,
     {
-        let all = self.chunks.iter().flat_map(|chunk| chunk.iter());
-        let mut entries: Vec<_> =
-            all.filter(|(_, value)| fits(value)).map(|(key, value)| (key, value)).collect();
+        let mut entries: Vec<_> = self.unordered().filter(|(_, value)| fits(value)).collect();
         entries.sort_unstable_by(|left, right| left.0.cmp(right.0));
         entries
     }
@@ -149,8 +162,8 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         key: impl Fn(&V) -> O,
         fits: impl Fn(&V) -> bool,
     ) -> Vec<&V> {
-        let all = self.chunks.iter().flat_map(|chunk| chunk.iter());
-        let mut values: Vec<&V> = all.map(|(_, value)| value).filter(|value| fits(value)).collect();
+        let all = self.unordered().map(|(_, value)| value);
+        let mut values: Vec<&V> = all.filter(|value| fits(value)).collect();
         if max < values.len() {
             values.select_nth_unstable_by_key(max, |value| key(value));
             values.truncate(max);
@@ -159,6 +172,14 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
         values
     }
 
+    /// Private, because the order differs between replicas.
+    fn unordered(&self) -> impl Iterator<Item = (&K, &V)> {
+        let chunks = self.table.iter().flat_map(|table| &table.chunks);
+        chunks.flat_map(|chunk| chunk.iter()).map(|(key, value)| (key, value))
+    }
+}
+
+impl<K: Clone, V: Clone> Table<K, V> {
     #[inline]
     fn find<Q>(&self, hash: u64, key: &Q) -> Option<u32>
     where
@@ -179,8 +200,9 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
 
     /// Adds an entry whose key is not in the map. Returns its value.
     fn push(&mut self, hash: u64, key: K, value: V) -> &mut V {
-        let place = self.len() / CHUNK;
-        let at = self.len() % CHUNK;
+        let len = self.index.len();
+        let place = len / CHUNK;
+        let at = len % CHUNK;
         if at == 0 {
             // Most maps stay small, so only the chunks after the first are allocated at full size.
             self.chunks.push(Arc::new(if place == 0 {
@@ -189,7 +211,7 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
                 Vec::with_capacity(CHUNK)
             }));
         }
-        self.index.insert(hash, self.len() as u32);
+        self.index.insert(hash, len as u32);
         let chunk = Arc::make_mut(&mut self.chunks[place]);
         chunk.push((key, value));
         &mut chunk[at].1
@@ -253,13 +275,9 @@ mod tests {
         let frozen = map.clone();
         map.insert(5, 1);
         assert_eq!(map.remove(&99_999), None);
-        let shared = map
-            .chunks
-            .iter()
-            .zip(&frozen.chunks)
-            .filter(|(left, right)| Arc::ptr_eq(left, right))
-            .count();
-        assert_eq!(shared, frozen.chunks.len() - 1);
+        let [new, old] = [&map, &frozen].map(|map| &map.table.as_ref().unwrap().chunks);
+        let shared = new.iter().zip(old).filter(|(left, right)| Arc::ptr_eq(left, right)).count();
+        assert_eq!(shared, old.len() - 1);
         assert_eq!((frozen.get(&5), map.get(&5)), (Some(&0), Some(&1)));
     }
 }

@@ -55,7 +55,7 @@ impl<T: Clone> CowQueue<T> {
     /// Adds an element at the end. Returns its number.
     pub fn push(&mut self, value: T) -> u64 {
         if self.next.is_multiple_of(CHUNK) {
-            self.chunks.push_back(Arc::new(Vec::with_capacity(CHUNK as usize)));
+            self.chunks.push_back(Arc::default());
         }
         if let Some(last) = self.chunks.back_mut() {
             Arc::make_mut(last).push(value);

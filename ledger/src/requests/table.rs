@@ -127,6 +127,9 @@ impl Table {
             slot,
         });
         self.next += 1;
+        if self.next.is_multiple_of(SEGMENT) {
+            segment.bytes.shrink_to_fit();
+        }
         self.bytes += RECORD_BYTES + (segment.bytes.len() - start) as u64;
         (&segment.records[segment.records.len() - 1], &segment.bytes[start..])
     }
