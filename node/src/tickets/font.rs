@@ -1,7 +1,6 @@
 //! The fonts of a PDF, which `scripts/vendor-pdf-fonts` makes. A PDF embeds only the letters that
 //! it shows. There is no shaping, so the fonts have no scripts that need it.
 
-use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
@@ -47,7 +46,7 @@ pub struct Font {
     fallback: Option<&'static Font>,
 }
 
-#[derive(Default, Hash)]
+#[derive(Default)]
 struct Glyph {
     letter: char,
     id: u16,
@@ -92,29 +91,32 @@ impl Font {
 pub struct Subset {
     font: &'static Font,
     numbers: GlyphRemapper,
-    /// By their numbers in the subset, which count from 1.
-    glyphs: BTreeMap<u16, Glyph>,
+    /// In the order of their numbers in the subset, which count from 1.
+    glyphs: Vec<Glyph>,
 }
 
 impl Subset {
     pub fn new(font: &'static Font) -> Self {
-        Self { font, numbers: GlyphRemapper::new(), glyphs: BTreeMap::new() }
+        Self { font, numbers: GlyphRemapper::new(), glyphs: Vec::new() }
     }
 
     /// Adds the letters of a text, and returns the bytes that show it.
     pub fn encode(&mut self, text: &str) -> Vec<u8> {
-        let add = |letter| {
+        let mut bytes = Vec::with_capacity(2 * text.len());
+        for letter in text.chars() {
             let glyph = self.font.glyph(letter);
             let number = self.numbers.remap(glyph.id);
-            self.glyphs.insert(number, glyph);
-            number.to_be_bytes()
-        };
-        text.chars().flat_map(add).collect()
+            if usize::from(number) > self.glyphs.len() {
+                self.glyphs.push(glyph);
+            }
+            bytes.extend(number.to_be_bytes());
+        }
+        bytes
     }
 
     /// Whether a text had a letter that the font lacks.
     pub fn has_replacements(&self) -> bool {
-        self.glyphs.values().any(|glyph| glyph.letter == char::REPLACEMENT_CHARACTER)
+        self.glyphs.iter().any(|glyph| glyph.letter == char::REPLACEMENT_CHARACTER)
     }
 
     /// Writes the font with ids from `next`, and returns its id.
@@ -134,7 +136,7 @@ impl Subset {
             .system_info(IDENTITY)
             .font_descriptor(descriptor);
         glyphs.cid_to_gid_map_predefined(Name(b"Identity"));
-        glyphs.widths().consecutive(1, self.glyphs.values().map(|glyph| f32::from(glyph.width)));
+        glyphs.widths().consecutive(1, self.glyphs.iter().map(|glyph| f32::from(glyph.width)));
         glyphs.finish();
         let mut metrics = pdf.font_descriptor(descriptor);
         metrics
@@ -150,7 +152,7 @@ impl Subset {
         pdf.stream(file, &subset).pair(Name(b"Length1"), subset.len() as i32);
         // With this map, people can copy the text or have it read aloud.
         let mut map = UnicodeCmap::new(Name(b"Letters"), IDENTITY);
-        self.glyphs.iter().for_each(|(number, glyph)| map.pair(*number, glyph.letter));
+        self.glyphs.iter().zip(1_u16..).for_each(|(glyph, number)| map.pair(number, glyph.letter));
         pdf.stream(letters, &map.finish());
         Some(font)
     }
@@ -158,7 +160,7 @@ impl Subset {
     /// Six capital letters that tell subsets apart, for programs that merge PDFs.
     fn tag(&self) -> String {
         let mut hasher = DefaultHasher::new();
-        self.glyphs.hash(&mut hasher);
+        self.numbers.hash(&mut hasher);
         Hasher::finish(&hasher).to_le_bytes()[..6]
             .iter()
             .map(|byte| char::from(b'A' + byte % 26))

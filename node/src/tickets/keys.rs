@@ -5,8 +5,12 @@
 //! accepts codes of the next epoch. Codes of old epochs stay valid until `tickets.oldest_epoch` is
 //! raised past them.
 
+use std::num::NonZeroUsize;
+
 use boxoffice_cluster_config::file::TicketKeys;
 use boxoffice_ledger::ids::Hex;
+use lru::LruCache;
+use parking_lot::Mutex;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 
 use super::base45;
@@ -21,6 +25,10 @@ const CODE_CHARS: usize = 176;
 /// Maximum length of a text that is parsed, in bytes.
 pub const CODE_CHARS_MAX: usize = 256;
 
+/// How many codes are cached, in about 1 MB. A buyer's pages and e-mail need the same code within
+/// seconds.
+const CACHED_CODES_MAX: NonZeroUsize = NonZeroUsize::new(4096).expect("it is not zero");
+
 /// The keys could not be derived.
 #[derive(Debug, thiserror::Error)]
 #[error("cannot derive the ticket signing keys from the cluster secret")]
@@ -31,6 +39,9 @@ pub struct Keyring {
     keys: Vec<Key>,
     /// Index of the key that signs.
     signing: usize,
+    /// Recent codes, by their signed bytes. Those have the key's id and the ticket's epoch, and
+    /// Ed25519 is deterministic, so an entry is never outdated.
+    codes: Mutex<LruCache<[u8; BODY_BYTES], String>>,
 }
 
 struct Key {
@@ -49,15 +60,20 @@ impl Keyring {
         let keys = range.map(|epoch| Key::of(secret, epoch)).collect::<Result<Vec<_>, _>>()?;
         let signing =
             epochs.signing_epoch.checked_sub(epochs.oldest_epoch).ok_or(KeyError)? as usize;
-        Ok(Self { keys, signing })
+        Ok(Self { keys, signing, codes: Mutex::new(LruCache::sparse(CACHED_CODES_MAX)) })
     }
 
     /// The code of a pass: the content of its QR symbol.
     pub fn sign(&self, pass: &Pass) -> String {
         let key = &self.keys[self.signing];
         let body = pass.write(key.id);
+        if let Some(code) = self.codes.lock().get(&body) {
+            return code.clone();
+        }
         let signature = key.pair.sign(&[DOMAIN, &body[..]].concat());
-        base45::encode(&[&body[..], signature.as_ref()].concat())
+        let code = base45::encode(&[&body[..], signature.as_ref()].concat());
+        self.codes.lock().put(body, code.clone());
+        code
     }
 
     /// The pass in a code, if one of the keys signed it.

@@ -21,19 +21,14 @@ pub struct Excerpt {
 
 /// The excerpt around a ticket's seat; `None` for standing room, or if the plan lacks the seat.
 pub fn around(plan: &Plan, ticket: &TicketRecord) -> Option<Excerpt> {
-    let mut rows: Vec<&Row> = plan.sections.iter().flat_map(|section| &section.rows).collect();
-    let at = rows.iter().flat_map(|row| &row.seats).nth(ticket.seat?.0 as usize)?.at;
+    let rows = plan.sections.iter().flat_map(|section| &section.rows);
+    let at = rows.clone().flat_map(|row| &row.seats).nth(ticket.seat?.0 as usize)?.at;
     let far = |point: Point| offset(point, at).map(i64::abs).into_iter().max().unwrap_or(0);
 
     // Reading every seat of a stadium would take longer than all the rest of the page.
-    keep_least(&mut rows, ROWS_MAX, |row| nearest_point(row, at).map_or(i64::MAX, far));
-    let mut seats: Vec<Point> = rows
-        .iter()
-        .flat_map(|row| &row.seats)
-        .map(|seat| seat.at)
-        .filter(|point| *point != at)
-        .collect();
-    keep_least(&mut seats, SEATS_MAX, |point| far(*point));
+    let rows = least(rows, ROWS_MAX, |row| nearest_point(row, at).map_or(i64::MAX, far));
+    let seats = rows.iter().flat_map(|row| &row.seats).map(|seat| seat.at);
+    let seats = least(seats.filter(|point| *point != at), SEATS_MAX, far);
     let reach = seats.iter().map(|point| far(*point)).max().unwrap_or(0).max(1) as f32;
     let scaled = |point: Point| {
         let [x, y] = offset(point, at).map(|distance| distance as f32 / reach * 0.46 + 0.5);
@@ -65,11 +60,13 @@ fn nearest_point(row: &Row, to: Point) -> Option<Point> {
     })
 }
 
-fn keep_least<T>(items: &mut Vec<T>, count: usize, key: impl Fn(&T) -> i64) {
-    if items.len() > count {
-        items.select_nth_unstable_by_key(count, key);
-        items.truncate(count);
+/// The `count` items with the least keys, in any order.
+fn least<T: Copy>(items: impl Iterator<Item = T>, count: usize, key: impl Fn(T) -> i64) -> Vec<T> {
+    let mut keyed = Vec::from_iter(items.map(|item| (key(item), item)));
+    if keyed.len() > count {
+        keyed.select_nth_unstable_by_key(count, |(key, _)| *key);
     }
+    keyed.into_iter().take(count).map(|(_, item)| item).collect()
 }
 
 /// Vector from `origin` to a point, in 64 bits so that it cannot overflow.

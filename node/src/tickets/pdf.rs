@@ -156,8 +156,7 @@ fn frame(canvas: &mut Canvas, end: f32, accent: Color) -> f32 {
     let bottom = end + 44.0;
     let corners = [(LEFT, TOP), (LEFT, bottom), (RIGHT, bottom), (RIGHT, TOP), (LEFT, TOP)];
     canvas.line(RULE, 0.6, &corners);
-    let holes = (3_u8..=u8::MAX).map(|hole| (PERFORATION, TOP + 5.0 * f32::from(hole)));
-    canvas.dots(RULE, 1.3, &Vec::from_iter(holes.take_while(|hole| hole.1 < end + 10.0)));
+    canvas.dotted_line(RULE, 1.3, 5.0, [(PERFORATION, TOP + 15.0), (PERFORATION, end + 10.0)]);
 
     // A colour that is nearly white would leave the ticket without its upper edge.
     let is_pale = accent.contrast(Color::WHITE) < 1.15;
@@ -165,9 +164,9 @@ fn frame(canvas: &mut Canvas, end: f32, accent: Color) -> f32 {
     canvas.line(accent, 6.0, &[(LEFT - 0.3, TOP + 2.5), (RIGHT + 0.3, TOP + 2.5)]);
     // Rows of seats, as on the posters.
     let pitch = (RIGHT - LEFT) / 102.0;
-    for (first, above, diameter) in [(2_u8, 25.0, 2.2), (3, 17.5, 3.6), (2, 9.0, 5.2)] {
-        let seat = |at: u8| (LEFT + pitch * f32::from(at), bottom - above);
-        canvas.dots(accent, diameter, &Vec::from_iter((first..=100).step_by(2).map(seat)));
+    for (first, above, diameter) in [(2.0, 25.0, 2.2), (3.0, 17.5, 3.6), (2.0, 9.0, 5.2)] {
+        let ends = [first, 100.5].map(|at: f32| (LEFT + pitch * at, bottom - above));
+        canvas.dotted_line(accent, diameter, 2.0 * pitch, ends);
     }
     bottom
 }

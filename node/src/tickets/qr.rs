@@ -1,6 +1,10 @@
 //! The QR symbol of a code.
 
-use fast_qr::{ECL, QRBuilder};
+use qrcodegen::{Mask, QrCode, QrCodeEcc, QrSegment, Version};
+
+/// A mask breaks up patterns in the data. A code is mostly ids and a signature, which have none, so
+/// rating all eight masks would take most of the time and make it no easier to scan.
+const MASK: u8 = 2;
 
 /// A square of dark and light modules, without the quiet zone around it.
 pub struct Symbol {
@@ -20,11 +24,18 @@ impl Symbol {
     /// The symbol of a text, which stays readable when about 15 % of its area is damaged. `None`
     /// when the text is too long.
     pub fn of(text: &str) -> Option<Self> {
-        let code = QRBuilder::new(text).ecl(ECL::M).build().ok()?;
-        Some(Self {
-            width: code.size,
-            dark: code.data[..code.size * code.size].iter().map(|module| module.value()).collect(),
-        })
+        let code = QrCode::encode_segments_advanced(
+            &QrSegment::make_segments(text),
+            QrCodeEcc::Medium,
+            Version::MIN,
+            Version::MAX,
+            Some(Mask::new(MASK)),
+            false,
+        )
+        .ok()?;
+        let width = code.size();
+        let dark = (0..width * width).map(|at| code.get_module(at % width, at / width)).collect();
+        Some(Self { width: width as usize, dark })
     }
 
     /// Runs of dark modules. These are fewer shapes than single modules, and leave no thin lines

@@ -216,6 +216,17 @@ fn a_code_signed_with_another_key_is_invalid() {
 }
 
 #[test]
+fn a_code_does_not_depend_on_what_was_signed_before() {
+    let keys = keyring(1, 1);
+    let transferred = Pass { epoch: 3, ..pass() };
+    let reseated = Pass { place: 7, ..pass() };
+    let postponed = Pass { not_before: STARTS, ..pass() };
+    for pass in [pass(), transferred, reseated, postponed].repeat(2) {
+        assert_eq!(keys.sign(&pass), keyring(1, 1).sign(&pass));
+    }
+}
+
+#[test]
 fn keys_change_by_epoch() {
     let first = keyring(1, 1);
     let second = keyring(2, 1);
@@ -415,14 +426,20 @@ fn a_code_is_read_as_scanners_type_it() {
 }
 
 #[test]
-fn the_picture_for_emails_can_be_scanned() {
-    let code = keyring(1, 1).sign(&pass());
-    let picture = image::load_from_memory(&super::png::draw(&Symbol::of(&code).unwrap()).unwrap())
-        .unwrap()
-        .into_luma8();
-    let side = picture.width() as usize;
-    let mut scanned = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| {
-        picture.get_pixel(x as u32, y as u32).0[0]
-    });
-    assert_eq!(scanned.detect_grids()[0].decode().unwrap().1, code);
+fn the_pictures_for_emails_can_be_scanned() {
+    let keys = keyring(1, 1);
+    // All symbols have the same mask, which must also suit the most regular content.
+    let zeros = Pass { event: EventId(0), ticket: TicketId(0), epoch: 0, ..pass() };
+    let passes = (0..12).flat_map(|place| [pass(), zeros].map(|pass| Pass { place, ..pass }));
+    for pass in passes {
+        let code = keys.sign(&pass);
+        let png = super::png::draw(&Symbol::of(&code).unwrap()).unwrap();
+        let picture = image::load_from_memory(&png).unwrap().into_luma8();
+        // At half its size, as on a small screen.
+        let side = picture.width() as usize / 2;
+        let mut scanned = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| {
+            picture.get_pixel(2 * x as u32, 2 * y as u32).0[0]
+        });
+        assert_eq!(scanned.detect_grids()[0].decode().unwrap().1, code);
+    }
 }

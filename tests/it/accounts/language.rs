@@ -28,17 +28,17 @@ async fn a_guest_gets_the_language_of_the_shop_and_it_follows_them() {
     let gus = as_person(&cluster().anonymous_client(2), &session);
     let order = shop::buy(&gus, &event, 0).await;
     let parts = parts_of_email(&email, "Deine Tickets").await;
-    assert!(parts.contains("<html lang=\"de\"") && parts.contains("/Lang (de)"));
+    assert!(parts.contains("<html lang=\"de\"") && parts.contains("/Lang(de)"));
     let pdf = format!("/user/ticket/{}.pdf", order["tickets"][0].as_str().expect("a ticket"));
-    assert!(gus.get(&pdf).await.text.contains("/Lang (de)"));
+    assert!(gus.get(&pdf).await.text.contains("/Lang(de)"));
     assert_eq!(gus.get("/user/export").await.expect(200)["user"]["language"], "de");
 
     let session = people::refresh(&cluster().anonymous_client(1), &session).await.expect(200);
     assert_eq!(session["user"]["language"], "de", "a request without a language changes nothing");
     let _ = people::refresh(&shop_in("en"), &session).await.expect(200);
-    assert!(gus.get(&pdf).await.text.contains("/Lang (en)"));
+    assert!(gus.get(&pdf).await.text.contains("/Lang(en)"));
     shop::buy(&gus, &event, 1).await;
-    assert!(parts_of_email(&email, "Thank you for your order").await.contains("/Lang (en)"));
+    assert!(parts_of_email(&email, "Thank you for your order").await.contains("/Lang(en)"));
 }
 
 #[tokio::test]
@@ -65,5 +65,5 @@ async fn the_counter_uses_the_language_of_the_house() {
     let email = new_email("ada");
     let pay = format!("/event/{event}/hold/{}/pay", shop::id(&held));
     let _ = seller.post(&pay, &json!({"in_person": "cash", "email": email})).await.expect(200);
-    assert!(parts_of_email(&email, "Thank you for your order").await.contains("/Lang (en)"));
+    assert!(parts_of_email(&email, "Thank you for your order").await.contains("/Lang(en)"));
 }

@@ -8,7 +8,7 @@ use boxoffice_api::color::Color;
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
 use pdf_writer::types::LineCapStyle;
-use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
+use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Settings, Str, TextStr};
 
 use crate::brand::PaperLogo;
 use crate::tickets::font::{Font, Subset};
@@ -78,20 +78,21 @@ impl Canvas {
         let longest_word = text.split_whitespace().map(|word| font.width(word)).fold(0.1, f32::max);
         let lines_at = |size: f32| (f32::from(style.lines) * (style.size / size)) as usize;
         let mut size = style.size.min((column.width - 0.1) / longest_word).max(SIZE_MIN);
-        while size > SIZE_MIN
-            && wrap(font, text, size, column.width, usize::MAX).len() > lines_at(size)
-        {
+        let mut lines = wrap(font, text, column.width / size);
+        while size > SIZE_MIN && lines.len() > lines_at(size) {
             size = (size * 0.94).max(SIZE_MIN);
+            lines = wrap(font, text, column.width / size);
         }
+        cut_off(font, &mut lines, column.width / size, lines_at(size));
 
         let subset = self.fonts.entry(font.name).or_insert_with(|| Subset::new(font));
         self.content.set_fill_gray(style.grey);
-        for line in wrap(font, text, size, column.width, lines_at(size)) {
+        for line in lines {
             self.content
                 .begin_text()
                 .set_font(Name(font.name.as_bytes()), size)
                 .set_text_matrix([1.0, 0.0, 0.0, -1.0, column.x, column.y + 0.85 * size])
-                .show(Str(&subset.encode(&line)))
+                .show(Str(&subset.encode(&line.text)))
                 .end_text();
             column.y += size * style.leading;
         }
@@ -131,6 +132,14 @@ impl Canvas {
         self.content.stroke().restore_state();
     }
 
+    /// Draws a dot at the start of a straight line, and then one every `pitch` before its end.
+    pub fn dotted_line(&mut self, color: Color, diameter: f32, pitch: f32, ends: [(f32, f32); 2]) {
+        let [from, to] = ends;
+        self.pen(color, diameter).set_line_cap(LineCapStyle::RoundCap);
+        self.content.set_dash_pattern([0.1, pitch - 0.1], 0.0);
+        self.content.move_to(from.0, from.1).line_to(to.0, to.1).stroke().restore_state();
+    }
+
     pub fn line(&mut self, color: Color, width: f32, points: &[(f32, f32)]) {
         let Some((&(x, y), rest)) = points.split_first() else { return };
         self.pen(color, width).move_to(x, y);
@@ -148,7 +157,7 @@ impl Canvas {
 
     /// The file with the pages that have ended; `None` if a font cannot be embedded.
     pub fn finish(self, title: &str, language: &str) -> Option<Vec<u8>> {
-        let mut pdf = Pdf::new();
+        let mut pdf = Pdf::with_settings(Settings { pretty: false });
         let mut next = Ref::new(1);
         let [catalog, pages, info] = [(); 3].map(|()| next.bump());
         let fonts = self.fonts.iter().map(|(name, subset)| {
@@ -194,35 +203,64 @@ fn blank_page() -> Content {
     content
 }
 
-/// Breaks a text between words into lines of at most `room`. If it needs more than `most` lines,
-/// the last one ends with an ellipsis.
-fn wrap(font: &Font, text: &str, size: f32, room: f32, most: usize) -> Vec<String> {
-    let fits = |line: &str| font.width(line) * size <= room;
-    let mut lines: Vec<String> = vec![String::new()];
-    let mut width = 0.0;
+#[derive(Default)]
+struct Line {
+    text: String,
+    /// In font sizes.
+    width: f32,
+}
+
+/// Breaks a text between words into lines of at most `room` font sizes. A longer word gets its own
+/// line.
+fn wrap(font: &Font, text: &str, room: f32) -> Vec<Line> {
+    let space = font.width(" ");
+    let mut lines = vec![Line::default()];
     for word in text.split_whitespace() {
         let last = lines.last_mut().expect("there is always a line");
-        let space = if last.is_empty() { "" } else { " " };
-        width += font.width(space) + font.width(word);
-        if width * size <= room || last.is_empty() {
-            last.extend([space, word]);
+        let width = font.width(word);
+        if last.text.is_empty() {
+            *last = Line { text: word.to_owned(), width };
+        } else if last.width + space + width <= room {
+            last.text.extend([" ", word]);
+            last.width += space + width;
         } else {
-            lines.push(word.to_owned());
-            width = font.width(word);
-        }
-    }
-
-    let cut = lines.len() > most;
-    lines.truncate(most);
-    let count = lines.len();
-    for (number, line) in lines.iter_mut().enumerate() {
-        let more = cut && number + 1 == count;
-        if more || !fits(line) {
-            while !line.is_empty() && !fits(&format!("{line}\u{2026}")) {
-                line.pop();
-            }
-            line.push('\u{2026}');
+            lines.push(Line { text: word.to_owned(), width });
         }
     }
     lines
+}
+
+/// Keeps at most `most` lines of `room` font sizes. An ellipsis shows where text is missing.
+fn cut_off(font: &Font, lines: &mut Vec<Line>, room: f32, most: usize) {
+    let has_more = lines.len() > most;
+    lines.truncate(most);
+    for (number, Line { text, width }) in lines.iter_mut().enumerate() {
+        if *width > room || (has_more && number + 1 == most) {
+            while !text.is_empty() && font.width(&format!("{text}\u{2026}")) > room {
+                text.pop();
+            }
+            text.push('\u{2026}');
+            *width = font.width(text);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tickets::font::TEXT;
+
+    #[test]
+    fn lines_break_between_words_and_an_ellipsis_marks_what_is_missing() {
+        let room = TEXT.width("oo oo\u{2026}") + 0.01;
+        let shown = |text: &str| {
+            let mut lines = wrap(&TEXT, text, room);
+            cut_off(&TEXT, &mut lines, room, 2);
+            Vec::from_iter(lines.into_iter().map(|line| line.text))
+        };
+        assert_eq!(shown(""), [""]);
+        assert_eq!(shown("oo  oo\noo"), ["oo oo", "oo"]);
+        assert_eq!(shown("oo oo oo oo oo"), ["oo oo", "oo oo\u{2026}"]);
+        assert_eq!(shown("oooooooooo oo"), ["oooo\u{2026}", "oo"]);
+    }
 }
