@@ -13,22 +13,25 @@
 //! - At the end, the seat map of every node is compared with the acknowledged sales.
 
 pub mod booking;
-pub mod compare;
+mod demo;
+mod figures;
 pub mod http;
 pub mod live;
 mod local;
 pub mod mail_server;
+mod memory;
 pub mod mix;
 pub mod nginx;
 pub mod provider;
 pub mod purchase;
-pub mod read;
+mod read;
 mod relay;
 pub mod rush;
 pub mod scale;
 pub mod search;
 pub mod seating_plan;
 pub mod setup;
+mod visit;
 
 #[cfg(test)]
 mod tests;
@@ -78,8 +81,12 @@ enum Benchmark {
     /// Send twice as many buyers as the cluster can serve.
     #[command(after_help = "Example:\n  boxoffice-bench overload --config node.toml")]
     Overload(booking::overload::OverloadArgs),
-    /// Read an event page and a seat map, compared with a bare handler that sends the same bytes.
-    #[command(after_help = "Example:\n  boxoffice-bench read --config node.toml")]
+    /// Start a cluster with the demo, and replay a browser's requests for the home page, a search,
+    /// an event and its seats, while that event sells.
+    #[command(after_help = "Example:\n  boxoffice-bench visit --static-files")]
+    Visit(visit::VisitArgs),
+    /// Start a cluster with the demo, and compare the CPU time of its pages.
+    #[command(after_help = "Example:\n  boxoffice-bench read --page '/event/{event}/price'")]
     Read(read::ReadArgs),
     /// Search many events, compared with the bare search library.
     #[command(after_help = "Example:\n  boxoffice-bench search --events 200000 --rate 500")]
@@ -90,6 +97,9 @@ enum Benchmark {
     /// Mix reads and bookings, 100 to 1 by default.
     #[command(after_help = "Example:\n  boxoffice-bench mix --config node.toml")]
     Mix(mix::MixArgs),
+    /// Start a cluster, import many events, and report the memory and idle CPU time of each node.
+    #[command(after_help = "Example:\n  boxoffice-bench memory --events 50000")]
+    Memory(memory::MemoryArgs),
     /// Start clusters of several sizes on this machine, book the same orders on each, and count the
     /// work of each node. Exits with 1 if the busiest of six nodes applies more than 0.65 of the
     /// booking entries, with 2 if the run is invalid.
@@ -174,10 +184,12 @@ fn run(benchmark: &Benchmark) -> anyhow::Result<ExitCode> {
         Benchmark::Purchase(args) => purchase::run(args).map(exit_code),
         Benchmark::Book(args) => book(args),
         Benchmark::Overload(args) => booking::overload::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Visit(args) => visit::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Live(args) => live::run(args).map(exit_code),
         Benchmark::Mix(args) => mix::run(args),
+        Benchmark::Memory(args) => memory::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Scale(args) => Ok(scale::run(args)),
         Benchmark::Rush(args) => rush::run(args),
     }
@@ -192,11 +204,7 @@ fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {
         return book_on(config, args);
     }
     let round_trip = Duration::from_millis(args.round_trip_ms.unwrap_or(0).into());
-    let dir = std::env::temp_dir().join(format!("boxoffice-book-{:x}", new_id::entropy() as u64));
-    let result =
-        local::across_zones(&dir, round_trip).and_then(|own| book_on(&own.config(1), args));
-    let _ = std::fs::remove_dir_all(dir);
-    result
+    local::in_temp_dir(|dir| book_on(&local::across_zones(dir, round_trip)?.config(1), args))
 }
 
 fn book_on(config: &Path, args: &BookArgs) -> anyhow::Result<ExitCode> {

@@ -11,11 +11,33 @@ use anyhow::Context;
 use boxoffice::launcher::process::Program;
 use boxoffice::launcher::{LocalCluster, Plan, ports};
 use boxoffice_cluster_config::file::{Config, Threads};
+use boxoffice_node::new_id;
 
 /// The first ports of the nodes. They are below the range for outgoing connections, which could
 /// take the port of a node that is down.
 const RUSH_PORT: u16 = 7_600;
 const BENCHMARK_PORT: u16 = 8_200;
+
+/// Runs a benchmark whose cluster lives in a new directory in `TMPDIR`. Deletes it after a success,
+/// and keeps the nodes' logs after a failure.
+pub fn in_temp_dir<T>(run: impl FnOnce(&Path) -> anyhow::Result<T>) -> anyhow::Result<T> {
+    let dir = env::temp_dir().join(format!("boxoffice-bench-{:x}", new_id::entropy() as u64));
+    let result = run(&dir);
+    if result.is_ok() {
+        std::fs::remove_dir_all(&dir)
+            .with_context(|| format!("cannot remove {}", dir.display()))?;
+    } else if dir.exists() {
+        eprintln!("the cluster's files are kept in {}", dir.display());
+    }
+    result
+}
+
+/// Starts three nodes with default settings, which include backups.
+pub fn with_defaults(dir: &Path) -> anyhow::Result<LocalCluster> {
+    let cluster = LocalCluster::prepare(dir, Plan::new(server()?, 1, BENCHMARK_PORT)?, |_| {})?;
+    cluster.launch()?;
+    Ok(cluster)
+}
 
 /// Starts three nodes for each shard. They have the same threads on any machine, and make no
 /// backups.

@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use boxoffice_api::client::Client;
+use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::RateLimits;
 use boxoffice_ledger::command::Role;
-use boxoffice_node::new_id;
 use boxoffice_node::process::secret;
 use clap::{Args, value_parser};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -20,6 +20,7 @@ use serde_json::{Value, json};
 use tokio::time::{sleep, sleep_until};
 
 use crate::Output;
+use crate::figures::{self, percentiles_ms, rate};
 use crate::mail_server::{Behaviour, MailServer};
 use crate::provider::Sandbox;
 use crate::scale::work::Sample;
@@ -109,29 +110,20 @@ pub(crate) fn run(args: &PurchaseArgs) -> anyhow::Result<bool> {
         ))?
     } else {
         let mail = listen("127.0.0.1:0")?;
-        let dir =
-            std::env::temp_dir().join(format!("boxoffice-purchase-{:x}", new_id::entropy() as u64));
-        let own = crate::local::for_benchmark(&dir, 1, |config| {
+        let configure = |config: &mut Config| {
             config.mail.smtp = Some(format!("smtp://{}", mail.address));
             config.mail.from = Some("tickets@example.net".into());
             if args.stripe_limits {
                 config.payment.requests_per_second = RateLimits::STRIPE.account;
                 config.payment.endpoint_requests_per_second = RateLimits::STRIPE.endpoint;
             }
-        });
-        let report = own.and_then(|own| runtime.block_on(measure(args, &own.config(1), &mail)));
-        let report =
-            report.with_context(|| format!("the cluster's files are kept in {}", dir.display()))?;
-        std::fs::remove_dir_all(&dir).map(|()| report)?
+        };
+        crate::local::in_temp_dir(|dir| {
+            let own = crate::local::for_benchmark(dir, 1, configure)?;
+            runtime.block_on(measure(args, &own.config(1), &mail))
+        })?
     };
-    match args.output {
-        Output::Table => report
-            .as_object()
-            .into_iter()
-            .flatten()
-            .for_each(|(name, value)| println!("{:<30}{value}", name.replace('_', " "))),
-        Output::Json => println!("{report}"),
-    }
+    figures::print(&report, args.output);
     Ok(report["violations"] == json!({}))
 }
 
@@ -238,8 +230,8 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
         "provider_calls_per_order": per_order(count("requests") - count("event_lists")),
         "provider_event_lists": count("event_lists") as u64,
         "provider_429s": count("rate_limited") as u64,
-        "payment_ms": percentiles(orders.iter().map(|order| order.1).collect()),
-        "email_delay_ms": percentiles(delays),
+        "payment_ms": percentiles_ms(orders.iter().map(|order| order.1).collect()),
+        "email_delay_ms": percentiles_ms(delays),
         "violations": violations,
     });
     if args.codes > 0 {
@@ -308,14 +300,4 @@ pub async fn settle(provider: &Client, event: &str, expected: u64) -> anyhow::Re
         }
         sleep(Duration::from_millis(500)).await;
     }
-}
-
-fn rate(count: usize, time: Duration) -> f64 {
-    (count as f64 / time.as_secs_f64() * 10.0).round() / 10.0
-}
-
-fn percentiles(mut times: Vec<Duration>) -> Value {
-    times.sort_unstable();
-    let at = |percent: usize| times.get(times.len() * percent / 100).map(Duration::as_millis);
-    json!({"p50": at(50), "p99": at(99)})
 }

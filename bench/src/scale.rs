@@ -17,7 +17,6 @@ use std::process::ExitCode;
 
 use anyhow::Context;
 use boxoffice::launcher::LocalCluster;
-use boxoffice_node::new_id;
 use clap::Args;
 
 use super::setup::Cluster;
@@ -73,15 +72,11 @@ fn compare(args: &ScaleArgs) -> anyhow::Result<f64> {
     let mut results = BTreeMap::new();
     for nodes in args.nodes.iter().copied().chain([JUDGED_NODES]).collect::<BTreeSet<u16>>() {
         let quota = args.cpu_percent.map(|percent| Quota::new(nodes, percent)).transpose()?;
-        let dir =
-            std::env::temp_dir().join(format!("boxoffice-scale-{:016x}", new_id::entropy() as u64));
-        eprintln!("starting {nodes} nodes in {} ...", dir.display());
-        let work = crate::local::for_benchmark(&dir, nodes / COPIES, |_| {})
-            .and_then(|own| measure(args, &own, quota.as_ref()));
-        let work = work
-            .with_context(|| format!("{nodes} nodes, whose files are kept in {}", dir.display()))?;
-        std::fs::remove_dir_all(&dir)
-            .with_context(|| format!("cannot remove {}", dir.display()))?;
+        let work = crate::local::in_temp_dir(|dir| {
+            eprintln!("starting {nodes} nodes in {} ...", dir.display());
+            let own = crate::local::for_benchmark(dir, nodes / COPIES, |_| {})?;
+            measure(args, &own, quota.as_ref()).with_context(|| format!("{nodes} nodes"))
+        })?;
         println!("{}", work.table());
         results.insert(nodes, work);
     }

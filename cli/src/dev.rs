@@ -4,7 +4,7 @@
 
 mod cluster;
 mod data_dir;
-mod demo;
+pub mod demo;
 mod proxy;
 pub mod sandbox;
 mod tour;

@@ -28,6 +28,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
+pub use dev::demo::seed as seed_demo;
 pub use terminal::exit;
 
 const ABOUT: &str = "A ticketing cluster in one binary: seats are never sold twice.";

@@ -27,7 +27,7 @@ use tokio::runtime::Runtime;
 use super::load::{self, Arrivals, Progress, Workload};
 use super::verify;
 use crate::Output;
-use crate::compare::median;
+use crate::figures::median;
 use crate::seating_plan::SEATS_MAX;
 use crate::setup::{self, Cluster};
 

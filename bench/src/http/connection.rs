@@ -120,6 +120,13 @@ impl Connection {
             .collect()
     }
 
+    /// The log index in the revision of the last response, if it has one.
+    pub fn log_index(&self) -> Option<u64> {
+        let headers = self.headers();
+        let revision = headers.iter().find_map(|line| line.strip_prefix("boxoffice-revision: "))?;
+        revision.split(':').nth(1)?.parse().ok()
+    }
+
     async fn round_trip(&mut self, request: &[u8]) -> io::Result<Head> {
         let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
         self.inbox.clear();

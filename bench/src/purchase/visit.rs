@@ -86,10 +86,7 @@ impl<'a> Browser<'a> {
         }
 
         let map = self.get(&format!("{event}/seat")).await?;
-        let since = self
-            .header("boxoffice-revision: ")
-            .first()
-            .and_then(|revision| revision.split(':').nth(1)?.parse::<u64>().ok());
+        let since = self.connection.as_ref().and_then(Connection::log_index);
         self.get(&format!("/layout/{}/compact", field(&map, "layout")?)).await?;
 
         // The page works without its live map.

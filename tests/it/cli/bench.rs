@@ -1,6 +1,8 @@
 //! The commands of `boxoffice-bench`: `book` sells all seats of an event, checks the result and
-//! prints machine-readable figures. `overload`, `live`, `mix` and `read` measure other loads.
-//! `scale` counts the work of each node.
+//! prints machine-readable figures. `overload`, `live`, `mix`, `visit` and `read` measure other
+//! loads. `scale` counts the work of each node.
+
+use std::sync::{Mutex, PoisonError};
 
 use boxoffice_bench::seating_plan;
 use boxoffice_tests::binary;
@@ -71,47 +73,44 @@ fn an_overload_is_measured() {
     );
 }
 
+/// Runs a benchmark that starts its own cluster, and returns its report.
+fn run_with_own_cluster(args: &[&str]) -> String {
+    // Clusters that start at the same moment would choose the same free ports.
+    static TURN: Mutex<()> = Mutex::new(());
+    let _turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
+    let _permit = permit(Load::Heavy);
+    let output = binary::bench().args(args).env("TMPDIR", binary::scratch()).output();
+    let output = output.expect("the command runs");
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
+    text.into_owned()
+}
+
+/// The lines of the report of `visit` or `read`.
+fn run_on_demo(args: &[&str]) -> Vec<Value> {
+    let text = run_with_own_cluster(&[args, &["--clients", "2", "--output", "json"]].concat());
+    text.lines().map(|line| serde_json::from_str(line).expect("a JSON object")).collect()
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn visits_are_replayed_during_a_sale() {
+    // The command checks each response, and that each live map is updated.
+    let lines = run_on_demo(&["visit", "--seconds", "1", "--rate", "2", "--static-files"]);
+    let run = &lines[0];
+    assert!(run["visits"].as_u64() >= Some(2), "{run}");
+    assert!(run["requests_per_visit"].as_u64() > Some(50), "{run}");
+    assert!(run["node_cpu_us_per_visit"].as_u64() > Some(0), "{run}");
+}
+
 #[test]
 #[ignore = "long campaign"]
 fn pages_are_read_beside_a_bare_handler() {
-    let _permit = permit(Load::Heavy);
-    let output = binary::bench()
-        .args([
-            "read",
-            "--seats",
-            "500",
-            "--clients",
-            "4",
-            "--rounds",
-            "3",
-            "--duration-ms",
-            "200",
-            "--output",
-            "json",
-            "--config",
-        ])
-        .arg(cluster().config(1))
-        .output()
-        .expect("the command runs");
-    let text = String::from_utf8_lossy(&output.stdout);
-    assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
-    println!("{text}");
-    let pages: Vec<Value> = text
-        .lines()
-        .map(|line| serde_json::from_str(line).expect("a JSON object a line"))
-        .collect();
-    assert_eq!(
-        pages.iter().map(|page| page["page"].as_str().unwrap_or_default()).collect::<Vec<_>>(),
-        ["event", "seat map"]
-    );
-
-    for page in pages {
-        assert_eq!(page["node"]["rounds"].as_array().map(Vec::len), Some(3), "{page}");
-        assert!(
-            page["ratio"].as_f64() > Some(0.0) && page["node"]["done"].as_u64() > Some(0),
-            "{page}"
-        );
-    }
+    let rows = run_on_demo(&["read", "--rounds", "1", "--duration-ms", "50"]);
+    let [event, .., bare] = &rows[..] else { panic!("{rows:?}") };
+    assert_eq!([&event["page"], &bare["page"]], ["/event/{event}", "bare handler"]);
+    assert_eq!(event["bytes"], bare["bytes"]);
+    assert!(rows.iter().all(|row| row["per_second"].as_f64() > Some(0.0)), "{rows:?}");
 }
 
 #[test]
@@ -173,7 +172,7 @@ fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
             .expect("it runs");
         String::from_utf8_lossy(&output.stderr).matches("`cargo build --release").count()
     };
-    for args in [&["book"][..], &["read"], &["rush"]] {
+    for args in [&["book"][..], &["mix"], &["rush"]] {
         assert_eq!(warnings(args), usize::from(cfg!(debug_assertions)), "{args:?}");
     }
     assert_eq!(warnings(&["--version"]), 0);
@@ -182,21 +181,26 @@ fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
 #[test]
 #[ignore = "long campaign"]
 fn the_busiest_of_six_nodes_applies_about_half_of_the_bookings() {
-    let _permit = permit(Load::Heavy);
-    let mut command = binary::bench();
-    let output = command
-        .args(["scale", "--nodes", "6", "--orders", "240"])
-        .env("TMPDIR", binary::scratch())
-        .output();
-    let output = output.expect("the command runs");
-    let text = String::from_utf8_lossy(&output.stdout);
-    assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
+    let text = run_with_own_cluster(&["scale", "--nodes", "6", "--orders", "240"]);
     let share: f64 = text
         .split_whitespace()
         .last()
         .and_then(|word| word.parse().ok())
         .expect("the share is the last word");
     assert!((0.5..=0.65).contains(&share) && text.contains("6 nodes: 960 tickets"), "{text}");
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn the_memory_of_each_node_is_reported_after_an_import() {
+    let text = run_with_own_cluster(&["memory", "--events", "300", "--seconds", "1", "-o", "json"]);
+    assert_eq!(text.lines().count(), 3, "{text}");
+    for line in text.lines() {
+        let node: Value = serde_json::from_str(line).expect("a JSON object a line");
+        let bytes = |name: &str| node[name].as_u64().expect("a number");
+        assert!(bytes("resident_bytes") > 0, "{node}");
+        assert!(bytes("peak_bytes") > bytes("empty_bytes"), "{node}");
+    }
 }
 
 #[test]
