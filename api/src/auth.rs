@@ -7,8 +7,8 @@
 //! secret (the command line), which do not know the epoch. Its tokens end with the next rotation,
 //! by their time of issue. It is the only one that a restored copy shares with its original.
 //!
-//! The signature of a token is verified once. The result is cached until the token expires, so the
-//! hot path costs one hash and one look-up.
+//! A token is cached when this node issues it for a session, or first verifies its signature. Until
+//! it expires or the keys change, a check then costs one hash and one look-up.
 
 pub(crate) mod api_key;
 pub(crate) mod audit_denials;
@@ -62,8 +62,10 @@ pub struct Tokens {
     ring: RwLock<Arc<Ring>>,
     validation: Validation,
     cache_key: [u8; 32],
-    seen: Vec<Mutex<HashMap<[u8; 16], VerifiedToken>>>,
+    seen: Vec<Mutex<HashMap<TokenHash, VerifiedToken>>>,
 }
+
+type TokenHash = [u8; 16];
 
 #[derive(Clone, Copy)]
 struct VerifiedToken {
@@ -139,6 +141,7 @@ impl Tokens {
         }
         let ring = Ring::new(&self.secret, cluster_id, epochs)?;
         *self.ring.write() = Arc::new(ring);
+        self.seen.iter().for_each(|shard| shard.lock().clear());
         Ok(true)
     }
 
@@ -146,19 +149,7 @@ impl Tokens {
     /// It is valid for `ttl` from `now_us` (microseconds since the Unix epoch), or until the next
     /// rotation. The account need not exist.
     pub fn issue(&self, caller: Caller, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
-        self.sign(
-            &self.standing,
-            &Grant {
-                caller,
-                version: None,
-                session: None,
-                scopes: None,
-                factor_at: None,
-                email_confirmed: None,
-            },
-            ttl,
-            now_us,
-        )
+        self.issue_with_scopes(caller, None, ttl, now_us)
     }
 
     /// Like [`Tokens::issue`], for the device of a steward: the token can do nothing but scan.
@@ -169,41 +160,46 @@ impl Tokens {
         now_us: u64,
     ) -> Result<String, KeyError> {
         let caller = Caller { user, role: Role::Gate };
-        let scopes = Some(Scopes::from_iter([Scope::Scan]));
-        self.sign(
-            &self.standing,
-            &Grant {
-                caller,
-                version: None,
-                session: None,
-                scopes,
-                factor_at: None,
-                email_confirmed: None,
-            },
-            ttl,
-            now_us,
-        )
+        self.issue_with_scopes(caller, Some(Scopes::from_iter([Scope::Scan])), ttl, now_us)
+    }
+
+    fn issue_with_scopes(
+        &self,
+        caller: Caller,
+        scopes: Option<Scopes>,
+        ttl: Duration,
+        now_us: u64,
+    ) -> Result<String, KeyError> {
+        let grant = Grant {
+            caller,
+            version: None,
+            session: None,
+            scopes,
+            factor_at: None,
+            email_confirmed: None,
+        };
+        self.claims(&grant, ttl, now_us)?.sign(&self.standing)
     }
 
     /// Issues a token of a session, signed with the newest key.
     pub fn grant(&self, grant: &Grant, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
-        let ring = Arc::clone(&self.ring.read());
-        self.sign(ring.newest(), grant, ttl, now_us)
+        let claims = self.claims(grant, ttl, now_us)?;
+        // The lock is held until the token is cached, so that a change of keys removes it.
+        let ring = self.ring.read();
+        let token = claims.sign(ring.newest())?;
+        if let Some(grant) = claims.grant(now_us) {
+            let seen = VerifiedToken { grant, expires_s: claims.exp, issued_ms: None };
+            self.remember(self.hash(&token), seen, claims.iat);
+        }
+        Ok(token)
     }
 
-    fn sign(
-        &self,
-        key: &SigningKey,
-        grant: &Grant,
-        ttl: Duration,
-        now_us: u64,
-    ) -> Result<String, KeyError> {
+    fn claims(&self, grant: &Grant, ttl: Duration, now_us: u64) -> Result<Claims, KeyError> {
         let now_s = now_us / 1_000_000;
         let mut name = [0_u8; 16];
         getrandom::fill(&mut name)
             .map_err(|_invalid| KeyError(jsonwebtoken::errors::ErrorKind::InvalidToken.into()))?;
-        let header = Header { kid: Some(key.id.clone()), ..Header::new(Algorithm::EdDSA) };
-        let claims = Claims {
+        Ok(Claims {
             iss: self.cluster.clone(),
             aud: self.cluster.clone(),
             sub: grant.caller.user.to_string(),
@@ -217,32 +213,65 @@ impl Tokens {
             sid: grant.session.map(|session| session.to_string()),
             scp: grant.scopes.map(Scopes::bits),
             factor_us: grant.factor_at.map(|at| at.0),
-        };
-        Ok(jsonwebtoken::encode(&header, &claims, &key.signing)?)
+        })
     }
 
     /// The grant of a token at `now_us`. `None` if the token is malformed, expired, ended by a
     /// rotation, not valid yet, or not from this cluster.
     pub fn check(&self, token: &str, now_us: u64) -> Option<Grant> {
+        self.accept(token, now_us).map(|seen| seen.grant)
+    }
+
+    /// Like [`Tokens::check`], but updates the keys where the result depends on the last rotation:
+    /// for all but the valid tokens of sessions. `follow_keys` returns whether they changed.
+    pub fn check_with_current_keys(
+        &self,
+        token: &str,
+        now_us: u64,
+        follow_keys: impl Fn() -> bool,
+    ) -> Option<Grant> {
+        match self.accept(token, now_us) {
+            Some(seen) if seen.grant.version.is_some() => Some(seen.grant),
+            Some(seen) => {
+                // Whatever it returns: another request may have changed them just now.
+                follow_keys();
+                self.is_valid(&seen, now_us / 1_000_000).then_some(seen.grant)
+            }
+            None if follow_keys() => self.check(token, now_us),
+            None => None,
+        }
+    }
+
+    fn accept(&self, token: &str, now_us: u64) -> Option<VerifiedToken> {
         if token.is_empty() || token.len() > TOKEN_BYTES_MAX {
             return None;
         }
         let now_s = now_us / 1_000_000;
-        let mut hash = [0_u8; 16];
-        hash.copy_from_slice(
-            &blake3::keyed_hash(&self.cache_key, token.as_bytes()).as_bytes()[..16],
-        );
-        let shard = &self.seen[usize::from(hash[0]) % SHARDS];
-        let cached = shard.lock().get(&hash).copied();
+        let hash = self.hash(token);
+        let cached = self.shard(hash).lock().get(&hash).copied();
         if let Some(seen) = cached {
-            return self.is_valid(&seen, now_s).then_some(seen.grant);
+            return self.is_valid(&seen, now_s).then_some(seen);
         }
 
         let seen = self.verify(token, now_us)?;
         if !self.is_valid(&seen, now_s) {
             return None;
         }
-        let mut shard = shard.lock();
+        self.remember(hash, seen, now_s);
+        Some(seen)
+    }
+
+    fn hash(&self, token: &str) -> TokenHash {
+        let hash = blake3::keyed_hash(&self.cache_key, token.as_bytes());
+        std::array::from_fn(|at| hash.as_bytes()[at])
+    }
+
+    fn shard(&self, hash: TokenHash) -> &Mutex<HashMap<TokenHash, VerifiedToken>> {
+        &self.seen[usize::from(hash[0]) % SHARDS]
+    }
+
+    fn remember(&self, hash: TokenHash, seen: VerifiedToken, now_s: u64) {
+        let mut shard = self.shard(hash).lock();
         if shard.len() >= SHARD_TOKENS_MAX {
             shard.retain(|_, seen| seen.expires_s > now_s);
             if shard.len() >= SHARD_TOKENS_MAX {
@@ -250,7 +279,6 @@ impl Tokens {
             }
         }
         shard.insert(hash, seen);
-        Some(seen.grant)
     }
 
     /// Signs the state or the terms of a queue. Returns the id of the key and the signature in
@@ -295,28 +323,36 @@ impl Tokens {
 
         let claims =
             jsonwebtoken::decode::<Claims>(token, &key.checking, &self.validation).ok()?.claims;
-        if claims.nbf > now_us / 1_000_000 + CLOCK_SKEW_S
-            || claims.exp.saturating_sub(claims.nbf) > TTL_MAX.as_secs()
-        {
-            return None;
-        }
-
-        let caller =
-            Caller { user: UserId::parse(&claims.sub).ok()?, role: claims.role.parse().ok()? };
-        let session = claims.sid.map(|sid| SessionId::parse(&sid)).transpose().ok()?;
         // The result is cached no longer than the key is valid.
         let expires_s = until_us.map_or(claims.exp, |until| claims.exp.min(until / 1_000_000));
         Some(VerifiedToken {
-            grant: Grant {
-                email_confirmed: None,
-                caller,
-                version: claims.ver,
-                factor_at: claims.factor_us.map(Timestamp),
-                session,
-                scopes: claims.scp.map(|bits| Scopes::from_bits(bits).unwrap_or_default()),
-            },
+            grant: claims.grant(now_us)?,
             expires_s,
             issued_ms: is_standing.then_some(claims.iat_ms),
+        })
+    }
+}
+
+impl Claims {
+    fn sign(&self, key: &SigningKey) -> Result<String, KeyError> {
+        let header = Header { kid: Some(key.id.clone()), ..Header::new(Algorithm::EdDSA) };
+        Ok(jsonwebtoken::encode(&header, self, &key.signing)?)
+    }
+
+    /// `None` if the claims are malformed, not valid yet, or valid for too long.
+    fn grant(&self, now_us: u64) -> Option<Grant> {
+        if self.nbf > now_us / 1_000_000 + CLOCK_SKEW_S
+            || self.exp.saturating_sub(self.nbf) > TTL_MAX.as_secs()
+        {
+            return None;
+        }
+        Some(Grant {
+            email_confirmed: None,
+            caller: Caller { user: UserId::parse(&self.sub).ok()?, role: self.role.parse().ok()? },
+            version: self.ver,
+            factor_at: self.factor_us.map(Timestamp),
+            session: self.sid.as_deref().map(SessionId::parse).transpose().ok()?,
+            scopes: self.scp.map(|bits| Scopes::from_bits(bits).unwrap_or_default()),
         })
     }
 }

@@ -2,7 +2,7 @@
 //! are cached by their hash, the rest by event.
 
 use std::ops::Range;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
 use boxoffice_ledger::model::plan::{
@@ -10,7 +10,6 @@ use boxoffice_ledger::model::plan::{
 };
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
-use bytes::Bytes;
 
 use crate::backend::{Backend, BackendResult, Context, Failure, Freshness};
 use crate::cache::Cache;
@@ -24,15 +23,12 @@ const LAYOUTS_MAX: usize = 128;
 pub struct Layout {
     /// The hash of its content.
     pub hash: PlanHash,
-    index: PlanIndex,
-    /// Its plain and its compact JSON, once a client has asked for them.
-    pub json: [OnceLock<Bytes>; 2],
+    index: Arc<PlanIndex>,
 }
 
 impl Layout {
-    /// Indexes a plan.
-    pub fn new(hash: PlanHash, plan: &Arc<Plan>) -> Self {
-        Self { hash, index: PlanIndex::new(Arc::clone(plan)), json: Default::default() }
+    fn new(hash: PlanHash, index: &Arc<PlanIndex>) -> Self {
+        Self { hash, index: Arc::clone(index) }
     }
 
     pub fn plan(&self) -> &Plan {
@@ -52,11 +48,6 @@ impl Layout {
     /// The seat with this label, `SECTION-ROW-SEAT`.
     pub fn seat_by_label(&self, label: &str) -> Option<SeatIndex> {
         self.index.find(label)
-    }
-
-    /// The index of a seat's section.
-    pub fn section_of(&self, seat: SeatIndex) -> Option<SectionIndex> {
-        self.index.place(seat).map(|place| place.section)
     }
 
     /// The seat indexes of a section. Empty if there is no such section.
@@ -159,7 +150,7 @@ impl PriceLists {
             }
             found => found?.value,
         };
-        let layout = self.layout_of(map.layout, &map.plan);
+        let layout = self.layout_of(map.layout, &map.index);
         let step = backend.price_step(map.currency);
         let price_list =
             Arc::new(PriceList { layout, prices: Vec::new().into(), currency: map.currency, step });
@@ -185,7 +176,7 @@ impl PriceLists {
     }
 
     /// The layout of this plan.
-    pub fn layout_of(&self, hash: PlanHash, plan: &Arc<Plan>) -> Arc<Layout> {
+    pub fn layout_of(&self, hash: PlanHash, plan: &Arc<PlanIndex>) -> Arc<Layout> {
         if let Some(layout) = self.layouts.get(&hash) {
             return layout;
         }

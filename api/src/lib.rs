@@ -33,7 +33,7 @@ pub use boxoffice_import::{days, zones};
 
 // For `tests/api`, which checks every route.
 pub use endpoint::step_up::StepUp;
-pub use endpoint::{Charge, Key, Route, Verb};
+pub use endpoint::{Access, Charge, Key, Route, Verb};
 pub use route::routes;
 
 mod endpoint;

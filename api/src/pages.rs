@@ -1,5 +1,4 @@
-//! What browsers load most: the web application, posters, and the cached pages of events and
-//! queues.
+//! What browsers load most: the web application, posters, and the page cache.
 
 pub(crate) mod assets;
 pub(crate) mod brand;

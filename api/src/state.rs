@@ -12,9 +12,7 @@ use crate::auth::audit_denials::Denials;
 use crate::auth::member::MemberTokens;
 use crate::auth::pass::Passes;
 use crate::backend::{Backend, Grant};
-use crate::cache::Cache;
 use crate::config::ApiConfig;
-use crate::http::compression::Packed;
 use crate::http::cursor::Cursors;
 use crate::http::headers::short_value;
 use crate::http::idempotency::Requests;
@@ -26,8 +24,8 @@ use crate::live::Hub;
 use crate::metrics::Metrics;
 use crate::outcomes::Outcomes;
 use crate::pages::content_policy::ContentPolicies;
-use crate::pages::page_cache::{PageCache, Variants};
-use crate::pages::queue_page::QueuePages;
+use crate::pages::page_cache::PageCache;
+use crate::pages::queue_page::TermSignatures;
 use crate::pages::texts::Texts;
 
 /// Header with the id of a request.
@@ -51,16 +49,10 @@ pub struct AppState {
     /// Layouts and prices by event.
     pub price_lists: PriceLists,
     pub cursors: Cursors,
-    /// Large responses in compressed form.
-    pub packed: Packed,
-    /// Rendered pages of events.
     pub pages: PageCache,
-    /// The waiting page, by a hash of the build of its files. A debug build follows their changes.
-    pub waiting_page: Cache<blake3::Hash, Arc<Variants>>,
     /// The texts in the language of the site.
     pub texts: Texts,
-    /// Rendered states of queues.
-    pub queues: QueuePages,
+    pub queue_terms: TermSignatures,
     /// Passes of queues.
     pub passes: Passes,
     pub members: MemberTokens,
@@ -77,16 +69,9 @@ pub struct AppState {
 }
 
 impl AppState {
-    /// The grant of an access token. `None` if the token is not valid. Unless it is a valid token
-    /// of a session, the result depends on the last rotation, so the signing keys are read again
-    /// from the backend.
+    /// The grant of an access token. `None` if the token is not valid.
     pub fn grant_of(&self, token: &str) -> Option<Grant> {
-        let now = self.config.now_us();
-        match self.tokens.check(token, now) {
-            Some(grant) if grant.version.is_some() => Some(grant),
-            first if self.follow_keys() || first.is_some() => self.tokens.check(token, now),
-            _ => None,
-        }
+        self.tokens.check_with_current_keys(token, self.config.now_us(), || self.follow_keys())
     }
 
     /// The current time, by the cluster's clock.

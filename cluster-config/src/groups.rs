@@ -91,7 +91,7 @@ impl Shard {
         group.0.checked_sub(1).is_none_or(|place| place % self.count + 1 == self.index)
     }
 
-    pub(crate) fn is_whole(&self) -> bool {
+    pub fn is_whole(&self) -> bool {
         *self == Self::WHOLE
     }
 }

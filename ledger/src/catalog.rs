@@ -133,6 +133,21 @@ impl CatalogLedger {
         self.performers.get(&id).map(|performer| &**performer)
     }
 
+    /// An event that can be kept without a copy.
+    pub fn shared_event(&self, id: EventId) -> Option<Arc<Event>> {
+        self.events.get(&id).cloned()
+    }
+
+    /// A venue that can be kept without a copy.
+    pub fn shared_venue(&self, id: VenueId) -> Option<Arc<Venue>> {
+        self.venues.get(&id).cloned()
+    }
+
+    /// A performer that can be kept without a copy.
+    pub fn shared_performer(&self, id: PerformerId) -> Option<Arc<Performer>> {
+        self.performers.get(&id).cloned()
+    }
+
     /// All events, including drafts and cancelled ones, ascending by id and so by creation time.
     pub fn events(&self) -> impl DoubleEndedIterator<Item = &Event> {
         self.event_order.iter().filter_map(|id| self.event(id))
@@ -143,14 +158,30 @@ impl CatalogLedger {
         self.event_order.after(id).filter_map(|id| self.event(id))
     }
 
+    /// The events at a venue, ascending by start.
+    pub fn events_at(&self, venue: VenueId) -> impl Iterator<Item = &Event> {
+        let rest = self.schedule.starting_at((venue, Timestamp(0), EventId(0)));
+        rest.take_while(move |(at, _, _)| *at == venue).filter_map(|(_, _, id)| self.event(id))
+    }
+
     /// All venues, ascending by id.
     pub fn venues(&self) -> impl DoubleEndedIterator<Item = &Venue> {
         self.venue_order.iter().filter_map(|id| self.venue(id))
     }
 
+    /// The venues after this one, ascending by id.
+    pub fn venues_after(&self, id: VenueId) -> impl Iterator<Item = Arc<Venue>> {
+        self.venue_order.after(id).filter_map(|id| self.shared_venue(id))
+    }
+
     /// All performers, ascending by id.
     pub fn performers(&self) -> impl DoubleEndedIterator<Item = &Performer> {
         self.performer_order.iter().filter_map(|id| self.performer(id))
+    }
+
+    /// The performers after this one, ascending by id.
+    pub fn performers_after(&self, id: PerformerId) -> impl Iterator<Item = Arc<Performer>> {
+        self.performer_order.after(id).filter_map(|id| self.shared_performer(id))
     }
 
     /// The latest sales summary of an event.

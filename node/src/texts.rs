@@ -7,8 +7,7 @@ pub use boxoffice_api::pages::texts::Texts;
 use boxoffice_api::pages::texts::translations;
 use boxoffice_ledger::model::language::Language;
 
-/// The texts of all languages. There is no default, so whoever writes to a person has to name that
-/// person's language.
+/// The texts of all languages. There is no default: callers must pass the recipient's language.
 pub struct Languages {
     house: Texts,
     others: BTreeMap<Language, Texts>,

@@ -243,17 +243,18 @@ impl RaftNode {
                 .expelled()
                 .map(str::to_owned)
                 .or_else(|| inner.handler.bootstrap.exclusion()),
-            reachable: inner
-                .peers
-                .others()
-                .filter(|peer| inner.peers.health(*peer, ALIVE).is_some())
-                .map(NodeId)
-                .collect(),
+            reachable: self.reachable(),
             settings: inner.peers.settings().compare(&inner.peers.other_data_nodes()),
             refused: inner.peers.refusals().counts(),
             clock_offset_us: inner.handler.time.own_offset_us(),
             stamps_refused: inner.handler.time.refused(),
         }
+    }
+
+    /// The other nodes that have responded recently.
+    pub fn reachable(&self) -> Vec<NodeId> {
+        let peers = &self.inner.peers;
+        peers.others().filter(|peer| peers.health(*peer, ALIVE).is_some()).map(NodeId).collect()
     }
 
     /// Transfers leadership of this node's groups to other nodes before it stops. Commands wait in

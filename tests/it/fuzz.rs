@@ -3,13 +3,13 @@
 //! input with a checksum or seal must be refused if one bit is flipped. `fuzz/` runs the same
 //! functions for any length of time.
 
-mod meter;
-
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use boxoffice_tests::binary;
 use boxoffice_tests::fuzz::{Mutator, TARGETS, Target, regressions, seeds};
+
+use crate::meter;
 
 /// The memory that a decoder may allocate: a constant part for buffers of fixed size, and a part
 /// for each byte of input.

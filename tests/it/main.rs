@@ -24,6 +24,7 @@ mod deploy;
 mod fuzz;
 mod jepsen;
 mod media;
+mod meter;
 mod queue;
 mod simulate;
 mod tidy;

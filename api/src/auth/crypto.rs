@@ -4,10 +4,15 @@
 //! The token library uses the provider that the process installs. This one supports only Ed25519
 //! and returns an error for every other algorithm.
 
+use std::num::NonZeroUsize;
+use std::sync::{Arc, LazyLock};
+
 use jsonwebtoken::crypto::{CryptoProvider, JwtSigner, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::{ErrorKind, Result};
 use jsonwebtoken::signature::{Error, Signer, Verifier};
 use jsonwebtoken::{Algorithm, DecodingKey, EncodingKey};
+use lru::LruCache;
+use parking_lot::Mutex;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 
 static PROVIDER: CryptoProvider = CryptoProvider {
@@ -15,6 +20,12 @@ static PROVIDER: CryptoProvider = CryptoProvider {
     verifier_factory: verifier,
     key_utils: KeyUtils::new_unimplemented(),
 };
+
+/// The key pairs in use, by the hash of their private key. The token library asks for a new signer
+/// for each token, and deriving a pair takes as long as signing.
+static PAIRS: LazyLock<Mutex<LruCache<blake3::Hash, Arc<Ed25519KeyPair>>>> =
+    LazyLock::new(|| Mutex::new(LruCache::new(PAIRS_MAX)));
+const PAIRS_MAX: NonZeroUsize = NonZeroUsize::new(4).expect("it is not zero");
 
 /// Installs the provider for this process. Must be called before the token library signs or
 /// verifies. Further calls have no effect.
@@ -40,9 +51,9 @@ pub fn public(seed: &[u8; 32]) -> Result<[u8; 32]> {
 fn signer(algorithm: &Algorithm, key: &EncodingKey) -> Result<Box<dyn JwtSigner>> {
     only_eddsa(*algorithm)?;
     // Keys are created from a seed alone, so there is no public key to compare with.
-    let pair = Ed25519KeyPair::from_pkcs8_maybe_unchecked(key.as_bytes())
-        .map_err(|_invalid| ErrorKind::InvalidEddsaKey)?;
-    Ok(Box::new(Ed25519Signer(pair)))
+    let derive = || Ed25519KeyPair::from_pkcs8_maybe_unchecked(key.as_bytes()).map(Arc::new);
+    let pair = PAIRS.lock().try_get_or_insert(blake3::hash(key.as_bytes()), derive).cloned();
+    Ok(Box::new(Ed25519Signer(pair.map_err(|_invalid| ErrorKind::InvalidEddsaKey)?)))
 }
 
 fn verifier(algorithm: &Algorithm, key: &DecodingKey) -> Result<Box<dyn JwtVerifier>> {
@@ -55,7 +66,7 @@ fn only_eddsa(algorithm: Algorithm) -> Result<()> {
     if algorithm == Algorithm::EdDSA { Ok(()) } else { Err(ErrorKind::InvalidAlgorithm.into()) }
 }
 
-struct Ed25519Signer(Ed25519KeyPair);
+struct Ed25519Signer(Arc<Ed25519KeyPair>);
 
 impl Signer<Vec<u8>> for Ed25519Signer {
     fn try_sign(&self, message: &[u8]) -> std::result::Result<Vec<u8>, Error> {

@@ -145,6 +145,22 @@ fn a_session_token_contains_its_grant() {
 }
 
 #[test]
+fn the_issuer_caches_a_token_and_accepts_no_more_than_other_nodes() {
+    let node = tokens();
+    let grant = Grant { session: Some(SessionId(5)), email_confirmed: Some(true), ..ada() };
+    let token = node.grant(&grant, TTL, NOW_US).unwrap();
+    let hash = node.hash(&token);
+    assert!(node.shard(hash).lock().contains_key(&hash));
+    for at in [NOW_US, NOW_US + 899_000_000, NOW_US + 900_000_000] {
+        assert_eq!(node.check(&token, at), tokens().check(&token, at));
+    }
+    assert_eq!(node.check(&node.grant(&grant, 2 * TTL_MAX, NOW_US).unwrap(), NOW_US), None);
+
+    node.use_keys(None, &[rotated(NOW_US)]).unwrap();
+    assert_eq!(node.check(&token, NOW_US), None, "its key is gone");
+}
+
+#[test]
 fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
     let node = tokens();
     let late = tokens();
@@ -202,6 +218,18 @@ fn tokens_of_the_command_line_end_with_a_rotation() {
             [None, Some(ada())]
         );
     }
+}
+
+#[test]
+fn a_rotation_counts_even_if_another_request_has_just_read_it() {
+    let node = tokens();
+    let token = node.issue(caller(), TTL, NOW_US).unwrap();
+    assert_eq!(node.check_with_current_keys(&token, NOW_US, || false), Some(ada()));
+    let overtaken = || {
+        node.use_keys(None, &[rotated(NOW_US + 1000)]).unwrap();
+        false
+    };
+    assert_eq!(node.check_with_current_keys(&token, NOW_US + 2000, overtaken), None);
 }
 
 #[test]

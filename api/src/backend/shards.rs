@@ -48,6 +48,9 @@ pub trait Shards: Send + Sync + 'static {
     /// calls work on every node.
     fn holds(&self, owner: Owner) -> bool;
 
+    /// Whether that is true of every owner, as on a data node of a cluster with one shard.
+    fn holds_all(&self) -> bool;
+
     /// Lets a replica of the owner's group respond to a request from the context's address.
     ///
     /// # Errors

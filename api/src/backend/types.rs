@@ -332,7 +332,7 @@ pub struct EventView {
 }
 
 /// The start or end of a time range.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Bound {
     /// A point in time.
     Moment(Timestamp),
@@ -342,7 +342,7 @@ pub enum Bound {
 }
 
 /// Selects and orders events.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct EventFilter {
     /// Only in this city. Case and accents do not matter.
     pub city: Option<String>,
@@ -378,7 +378,7 @@ pub struct EventFilter {
 }
 
 /// The order of a list of events.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, EnumString, VariantNames)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, EnumString, VariantNames)]
 #[strum(serialize_all = "snake_case")]
 pub enum Sort {
     /// Highest demand first.

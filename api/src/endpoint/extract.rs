@@ -13,7 +13,6 @@
 mod path;
 mod query;
 
-use std::convert::Infallible;
 use std::net::IpAddr;
 use std::sync::LazyLock;
 
@@ -28,7 +27,6 @@ use serde::de::DeserializeOwned;
 use super::payer::Payer;
 use super::{Describe, JsonBody, Route, schemas};
 use crate::backend::{Caller, Context, Freshness, WriteContext};
-use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::{idempotency, json};
 use crate::state::App;
@@ -53,7 +51,7 @@ pub struct Checked {
 }
 
 impl Checked {
-    fn of(parts: &Parts) -> Result<&Self, HttpProblem> {
+    pub fn of(parts: &Parts) -> Result<&Self, HttpProblem> {
         extension(parts)
     }
 
@@ -265,15 +263,5 @@ impl FromRequestParts<App> for IfMatch {
         version.map(Self).ok_or_else(|| {
             HttpProblem::new(Code::VersionMismatch, "If-Match is not an ETag of this object.")
         })
-    }
-}
-
-impl Describe for Coding {}
-
-impl FromRequestParts<App> for Coding {
-    type Rejection = Infallible;
-
-    async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, Infallible> {
-        Ok(Self::accepted(&parts.headers))
     }
 }

@@ -30,6 +30,11 @@ impl Payer {
         Self { from, account, member: app.members.read(headers).map(|member| member.person) }
     }
 
+    /// The role that the sender's credentials name. It grants nothing: they may be revoked.
+    pub fn role(self) -> Option<Role> {
+        self.account.map(|account| account.role)
+    }
+
     /// The holder that the request proves without a look-up.
     fn holder(self) -> Option<Holder> {
         let staff = self.account.filter(|account| account.role > Role::Customer);

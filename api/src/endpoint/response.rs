@@ -1,7 +1,7 @@
 //! The types that handlers return. The OpenAPI document takes the schemas of responses from them.
 
 use std::cell::Cell;
-use std::fmt::Display;
+use std::fmt::{Display, Write};
 use std::marker::PhantomData;
 
 use axum::body::Body;
@@ -37,6 +37,8 @@ pub struct JsonResponse<T> {
 
 /// Longest body that is copied out of [`BUFFER`], in bytes.
 const COPIED_BYTES_MAX: usize = 16 * 1024;
+/// Room for a path with two ids.
+const PATH_BYTES_USUAL: usize = 96;
 
 thread_local! {
     /// The empty buffer into which this thread serializes its next response.
@@ -101,19 +103,29 @@ impl<T: Serialize> JsonResponse<ListOut<T>> {
 }
 
 impl<T> JsonResponse<T> {
+    /// A response that was a `JsonResponse<T>` before it was cached.
+    pub fn serialized(response: Response) -> Self {
+        Self { response, body: PhantomData }
+    }
+
     pub fn status(mut self, status: StatusCode) -> Self {
         *self.response.status_mut() = status;
         self
     }
 
     /// Sets the status 201, and the path of the new object.
-    pub fn created(self, path: String) -> Self {
+    pub fn created(self, path: impl Display) -> Self {
         self.status(StatusCode::CREATED).location(path)
     }
 
     /// Sets `Location`.
-    pub fn location(mut self, path: String) -> Self {
-        self.headers_mut().extend(HeaderValue::try_from(path).map(|path| (header::LOCATION, path)));
+    pub fn location(mut self, path: impl Display) -> Self {
+        let mut text = String::with_capacity(PATH_BYTES_USUAL);
+        if write!(text, "{path}").is_ok()
+            && let Ok(value) = HeaderValue::try_from(text)
+        {
+            self.headers_mut().insert(header::LOCATION, value);
+        }
         self
     }
 
@@ -168,7 +180,7 @@ fn take_bytes(mut buffer: Vec<u8>) -> Bytes {
 /// A response with a body of this media type.
 pub fn with_media_type(media_type: &'static str, body: impl Into<Body>) -> Response {
     let mut response = Response::new(body.into());
-    response.headers_mut().reserve(headers::HEADERS_USUAL);
+    *response.headers_mut() = HeaderMap::with_capacity(headers::HEADERS_USUAL);
     response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(media_type));
     response
 }

@@ -24,7 +24,7 @@ pub const SERIES: &str = "^[A-Za-z0-9_-]{1,64}$";
 /// A field of a request that names a variant of `T`. `Allowed` can limit it to some of them.
 /// Unlike [`Named`], it reads any string, so that [`Check::variant`] reports an unknown name
 /// together with the request's other problems.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Hash)]
 pub struct Variant<T, Allowed = T>(Option<T>, PhantomData<Allowed>);
 
 impl<T: FromStr, Allowed: VariantNames> Variant<T, Allowed> {

@@ -9,8 +9,6 @@ use bytes::Bytes;
 use futures::FutureExt;
 use hyper::body::Body as _;
 
-use crate::cache::Cache;
-
 /// Smallest body that is worth compressing, in bytes.
 const PACKED_BYTES_MIN: usize = 512;
 /// Levels at which compressing a page of 30 kB takes less than a millisecond.
@@ -19,70 +17,41 @@ const ZSTD_LEVEL: i32 = 3;
 
 /// Smallest response that is compressed, in bytes. Shorter ones fit into one packet as they are.
 const RESPONSE_BYTES_MIN: u64 = 1_400;
-/// Number of compressed responses in the cache.
-const KEPT_MAX: usize = 1024;
 
-/// The compressed bodies of responses with an ETag, by the hash of the plain body. A client can
-/// spell the address of one body in endless ways.
-pub struct Packed(Cache<(blake3::Hash, Coding), Bytes>);
-
-impl Default for Packed {
-    fn default() -> Self {
-        Self(Cache::new(KEPT_MAX))
+/// Compresses a text response with the client's coding. A response that is short, already
+/// compressed or not text stays as it is.
+pub fn pack(coding: Coding, response: Response<Body>) -> Response<Body> {
+    let is_long =
+        response.body().size_hint().exact().is_some_and(|bytes| bytes >= RESPONSE_BYTES_MIN);
+    if !is_long || !is_compressible(response.headers()) {
+        return response;
     }
+
+    let (mut parts, body) = response.into_parts();
+    // Set on uncompressed responses too: a cache must not serve them to clients that accept
+    // compressed ones.
+    let names_coding =
+        |value: &HeaderValue| value.to_str().is_ok_and(|names| names.contains("accept-encoding"));
+    if !parts.headers.get_all(header::VARY).iter().any(names_coding) {
+        parts.headers.append(header::VARY, HeaderValue::from_static("accept-encoding"));
+    }
+    if coding == Coding::Identity {
+        return Response::from_parts(parts, body);
+    }
+
+    // A body of known length is complete in memory.
+    let Some(Ok(body)) = axum::body::to_bytes(body, usize::MAX).now_or_never() else {
+        return Response::from_parts(parts, Body::empty());
+    };
+    let Some(packed) = coding.pack(&body) else { return Response::from_parts(parts, body.into()) };
+    coding.set_headers(&mut parts.headers);
+    Response::from_parts(parts, packed.into())
 }
 
-impl Packed {
-    /// Compresses a text response with the client's coding. A response that is short, already
-    /// compressed or not text stays as it is.
-    pub fn pack(&self, coding: Coding, response: Response<Body>) -> Response<Body> {
-        let headers = response.headers();
-        let is_long =
-            response.body().size_hint().exact().is_some_and(|bytes| bytes >= RESPONSE_BYTES_MIN);
-        let is_text = || {
-            headers
-                .get(header::CONTENT_TYPE)
-                .and_then(|kind| kind.to_str().ok())
-                .is_some_and(is_text)
-        };
-        if !is_long || !is_text() || headers.contains_key(header::CONTENT_ENCODING) {
-            return response;
-        }
-
-        let (mut parts, body) = response.into_parts();
-        // Set on uncompressed responses too: a cache must not serve them to clients that accept
-        // compressed ones.
-        let names_coding = |value: &HeaderValue| {
-            value.to_str().is_ok_and(|names| names.contains("accept-encoding"))
-        };
-        if !parts.headers.get_all(header::VARY).iter().any(names_coding) {
-            parts.headers.append(header::VARY, HeaderValue::from_static("accept-encoding"));
-        }
-
-        let Some(name) = coding.header() else { return Response::from_parts(parts, body) };
-        // A body of known length is complete in memory.
-        let Some(Ok(body)) = axum::body::to_bytes(body, usize::MAX).now_or_never() else {
-            return Response::from_parts(parts, Body::empty());
-        };
-        let key = parts.headers.contains_key(header::ETAG).then(|| (blake3::hash(&body), coding));
-        let known = key.and_then(|key| self.0.get(&key));
-        let Some(packed) = known.clone().or_else(|| coding.pack(&body)) else {
-            return Response::from_parts(parts, body.into());
-        };
-        if let Some(key) = key.filter(|_| known.is_none()) {
-            self.0.put(key, packed.clone());
-        }
-        parts.headers.insert(header::CONTENT_ENCODING, name);
-        if let Some(tag) = parts
-            .headers
-            .get(header::ETAG)
-            .and_then(|tag| tag.to_str().ok())
-            .and_then(|tag| coding.tag(tag))
-        {
-            parts.headers.insert(header::ETAG, tag);
-        }
-        Response::from_parts(parts, packed.into())
-    }
+/// Whether a response with these headers is text that is not compressed yet.
+pub fn is_compressible(headers: &HeaderMap) -> bool {
+    !headers.contains_key(header::CONTENT_ENCODING)
+        && headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind.to_str().is_ok_and(is_text))
 }
 
 fn is_text(kind: &str) -> bool {
@@ -113,23 +82,18 @@ pub enum Coding {
 }
 
 impl Coding {
-    /// Its name in `Content-Encoding`. `None` for identity.
-    pub fn header(self) -> Option<HeaderValue> {
-        match self {
-            Self::Identity => None,
-            Self::Gzip => Some(HeaderValue::from_static("gzip")),
-            Self::Zstd => Some(HeaderValue::from_static("zstd")),
-        }
-    }
-
-    /// The ETag of the compressed content, given that of the content.
-    fn tag(self, tag: &str) -> Option<HeaderValue> {
+    /// Names this coding in `Content-Encoding`, and at the end of the ETag.
+    pub fn set_headers(self, headers: &mut HeaderMap) {
         let name = match self {
-            Self::Identity => return None,
+            Self::Identity => return,
             Self::Gzip => "gzip",
             Self::Zstd => "zstd",
         };
-        HeaderValue::try_from(format!("{}-{name}\"", tag.strip_suffix('"')?)).ok()
+        headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static(name));
+        let start = headers.get(header::ETAG).and_then(|tag| tag.to_str().ok()?.strip_suffix('"'));
+        if let Some(Ok(tag)) = start.map(|start| format!("{start}-{name}\"").try_into()) {
+            headers.insert(header::ETAG, tag);
+        }
     }
 
     /// The coding that the client rates highest. Zstandard is preferred to gzip if both have the
@@ -249,25 +213,19 @@ mod tests {
     }
 
     #[test]
-    fn long_texts_are_compressed_once_and_keep_their_version() {
-        let packed = Packed::default();
+    fn long_texts_are_compressed_and_keep_their_version() {
         let response = |kind: &'static str, body: String| {
             let response = Response::builder()
                 .header(header::CONTENT_TYPE, kind)
                 .header(header::ETAG, "\"v1\"");
-            packed.pack(Coding::Zstd, response.body(Body::from(body)).unwrap())
+            pack(Coding::Zstd, response.body(Body::from(body)).unwrap())
         };
         let long = "a seat, another seat, ".repeat(5_000);
-        for _ in 0..2 {
-            let response = response("application/json", long.clone());
-            assert_eq!(response.headers()[header::CONTENT_ENCODING], "zstd");
-            assert_eq!(response.headers()[header::ETAG], "\"v1-zstd\"");
-            let body = axum::body::to_bytes(response.into_body(), usize::MAX)
-                .now_or_never()
-                .unwrap()
-                .unwrap();
-            assert_eq!(zstd::bulk::decompress(&body, 1_000_000).unwrap(), long.as_bytes());
-        }
+        let (head, body) = response("application/json", long.clone()).into_parts();
+        assert_eq!(head.headers[header::CONTENT_ENCODING], "zstd");
+        assert_eq!(head.headers[header::ETAG], "\"v1-zstd\"");
+        let body = axum::body::to_bytes(body, usize::MAX).now_or_never().unwrap().unwrap();
+        assert_eq!(zstd::bulk::decompress(&body, 1_000_000).unwrap(), long.as_bytes());
         assert!(!response("image/png", long).headers().contains_key(header::CONTENT_ENCODING));
         assert!(
             !response("application/json", "{}".into())

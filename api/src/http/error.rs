@@ -2,21 +2,24 @@
 //! as `application/problem+json` (RFC 9457), and the help pages at `/problem/{code}` come from the
 //! same table.
 
+pub mod seats;
 mod table;
 
 use std::borrow::Cow;
+use std::fmt;
 
 use axum::body::Body;
 use axum::http::{HeaderName, HeaderValue, Response, StatusCode, header};
 use axum::response::IntoResponse;
-use serde::Serializer as _;
-use serde::ser::SerializeMap;
+use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
 use boxoffice_ledger::time::Timestamp;
 
 use super::headers;
 use crate::backend::{Problem, Revision};
+use crate::wire::Text;
+use seats::RefusedSeats;
 
 pub use table::Code;
 
@@ -38,6 +41,8 @@ pub struct HttpProblem {
 pub struct ProblemDetails {
     /// Further members of the JSON object.
     pub members: Vec<(&'static str, Value)>,
+    /// Members too, but typed: in an on-sale, these refusals are as frequent as holds.
+    pub seats: Option<RefusedSeats>,
     /// How long to wait before a retry, in milliseconds.
     pub retry_after_ms: Option<u64>,
     /// The earliest time for a retry, by the cluster's clock.
@@ -52,6 +57,13 @@ pub struct ProblemDetails {
 impl HttpProblem {
     pub fn new(code: Code, detail: impl Into<Cow<'static, str>>) -> Self {
         Self { code, detail: detail.into(), more: Box::default() }
+    }
+
+    /// A problem that names these seats, in its detail and its members.
+    pub fn of_seats(code: Code, seats: RefusedSeats) -> Self {
+        let mut problem = Self::new(code, seats.detail());
+        problem.more.seats = Some(seats);
+        problem
     }
 
     /// Adds a member to the JSON object.
@@ -129,8 +141,21 @@ impl HttpProblem {
     /// The HTTP response. `instance` is the request's path.
     pub fn response(self, instance: &str, request_id: &str) -> Response<Body> {
         let entry = self.code.entry();
-        let mut bytes = Vec::with_capacity(512);
-        if let Err(error) = self.write(&mut bytes, instance, request_id) {
+        let body = ProblemOut {
+            r#type: format_args!("/problem/{}", entry.name),
+            title: entry.title,
+            status: entry.status,
+            detail: &self.detail,
+            instance,
+            code: entry.name,
+            request_id,
+            retryable: entry.retryable,
+            revision: self.more.revision.map(Text),
+            seats: self.more.seats.as_ref(),
+            members: &self.more.members,
+        };
+        let mut bytes = Vec::with_capacity(1024);
+        if let Err(error) = serde_json::to_writer(&mut bytes, &body) {
             tracing::error!(%error, "failed to serialize an error response");
         }
 
@@ -155,35 +180,28 @@ impl HttpProblem {
         }
         response
     }
+}
 
-    /// Writes the JSON member by member: when an event sells out, refusals are as frequent as
-    /// successful responses.
-    fn write(
-        &self,
-        bytes: &mut Vec<u8>,
-        instance: &str,
-        request_id: &str,
-    ) -> serde_json::Result<()> {
-        let entry = self.code.entry();
-        let mut serializer = serde_json::Serializer::new(bytes);
-        let mut body = serializer.serialize_map(None)?;
-        body.serialize_entry("type", &format_args!("/problem/{}", entry.name))?;
-        body.serialize_entry("title", entry.title)?;
-        body.serialize_entry("status", &entry.status)?;
-        body.serialize_entry("detail", &self.detail)?;
-        body.serialize_entry("instance", instance)?;
-        body.serialize_entry("code", entry.name)?;
-        body.serialize_entry("request_id", request_id)?;
-        body.serialize_entry("retryable", &entry.retryable)?;
-        if let Some(revision) = self.more.revision {
-            body.serialize_entry("revision", &format_args!("{revision}"))?;
-        }
+#[derive(Serialize)]
+struct ProblemOut<'a> {
+    r#type: fmt::Arguments<'a>,
+    title: &'a str,
+    status: u16,
+    detail: &'a str,
+    instance: &'a str,
+    code: &'a str,
+    request_id: &'a str,
+    retryable: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+    #[serde(flatten)]
+    seats: Option<&'a RefusedSeats>,
+    #[serde(flatten, serialize_with = "as_map")]
+    members: &'a [(&'static str, Value)],
+}
 
-        for (name, value) in &self.more.members {
-            body.serialize_entry(name, value)?;
-        }
-        body.end()
-    }
+fn as_map<S: Serializer>(members: &[(&str, Value)], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(members.iter().map(|(name, value)| (name, value)))
 }
 
 /// The body needs the request's path and id, so the problem travels to the middleware as an

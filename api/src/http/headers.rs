@@ -3,6 +3,7 @@
 
 use std::fmt;
 use std::io::Write;
+use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri, header};
 
@@ -81,6 +82,18 @@ pub fn set_read_position(headers: &mut HeaderMap, reach: ReadPosition) {
     headers.insert(AGE_MS, HeaderValue::from(reach.age_ms));
 }
 
+/// The age of a read, if the response has one.
+pub fn age_ms(headers: &HeaderMap) -> Option<u64> {
+    headers.get(AGE_MS)?.to_str().ok()?.parse().ok()
+}
+
+/// Adds the time for which a response was kept to the age of its read.
+pub fn add_age(headers: &mut HeaderMap, kept: Duration) {
+    if let Some(age_ms) = age_ms(headers) {
+        headers.insert(AGE_MS, age_ms.saturating_add(kept.as_millis() as u64).into());
+    }
+}
+
 pub fn set_revision(headers: &mut HeaderMap, revision: Revision) {
     if let Some(value) = short_value(revision) {
         headers.insert(REVISION, value);
@@ -140,4 +153,17 @@ pub fn next_link(uri: &Uri, name: &str, value: &str) -> Option<HeaderValue> {
         .flat_map(|pair| [pair, "&"])
         .collect();
     HeaderValue::try_from(format!("<{}?{kept}{name}={value}>; rel=\"next\"", uri.path())).ok()
+}
+
+/// Makes the [`next_link`] of a cached response continue `uri`. The client for which it was
+/// rendered may have spelled the request differently.
+pub fn rebase_next_link(headers: &mut HeaderMap, uri: &Uri) {
+    let rebased = headers.get(header::LINK).and_then(|link| {
+        let (target, _) = str::from_utf8(link.as_bytes()).ok()?.rsplit_once('>')?;
+        let (name, value) = target.rsplit(['?', '&']).next()?.split_once('=')?;
+        next_link(uri, name, value)
+    });
+    if let Some(link) = rebased {
+        headers.insert(header::LINK, link);
+    }
 }

@@ -65,13 +65,13 @@ impl Requests {
     /// Hashes each part with its length in front, so that different lists of parts never have the
     /// same input.
     fn hash(&self, parts: &[&[u8]]) -> u128 {
-        let mut hasher = blake3::Hasher::new_keyed(&self.key);
+        let mut input = Vec::with_capacity(parts.iter().map(|part| 8 + part.len()).sum());
         for part in parts {
-            hasher.update(&(part.len() as u64).to_le_bytes());
-            hasher.update(part);
+            input.extend((part.len() as u64).to_le_bytes());
+            input.extend_from_slice(part);
         }
         let mut id = [0_u8; 16];
-        id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
+        id.copy_from_slice(&blake3::keyed_hash(&self.key, &input).as_bytes()[..16]);
         u128::from_le_bytes(id)
     }
 }
@@ -160,6 +160,20 @@ mod tests {
             derive(&one, b"u1", "/a", Some("bc"), b"").id,
             derive(&one, b"u1", "/ab", Some("c"), b"").id
         );
+    }
+
+    /// During an upgrade, a retry can reach a node of another version.
+    #[test]
+    fn the_hashed_bytes_never_change() {
+        let key = blake3::derive_key("boxoffice 2026 request id", &[7; 32]);
+        let hash = |text: &str| blake3::keyed_hash(&key, text.replace('_', "\0").as_bytes());
+        let node = Requests::new(&[7; 32], [1; 16]);
+        let request = node.derive(b"u1", &Method::POST, "/x?a=1", Some("k"), b"[1, 2]");
+
+        let id = hash("\x02_______u1\x04_______POST\x02_______/x\x01_______k");
+        assert_eq!(request.id.0.to_le_bytes(), id.as_bytes()[..16]);
+        let print = hash("\x04_______POST\x02_______/x\x03_______a=1\x05_______[1,2]");
+        assert_eq!(request.fingerprint.to_le_bytes(), print.as_bytes()[..8]);
     }
 
     #[test]

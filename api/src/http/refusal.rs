@@ -9,14 +9,12 @@ use boxoffice_ledger::outcome::{Obstacle, Rejection, StateReason};
 use boxoffice_ledger::states::{HoldState, SaleState};
 use serde_json::{Value, json};
 
+use super::error::seats::{Alternative, AreaConflict, ProblemSeat, RefusedSeats, SeatConflict};
 use super::error::{Code, HttpProblem};
 use super::headers::BEARER;
-use super::json::{self, Rfc3339};
+use super::json::{Rfc3339, money};
 use crate::backend::{Failure, Problem, SaleRound, SaleStage};
 use crate::layout::PriceList;
-
-/// How many seats and areas the `detail` of a problem names. Its other members list all of them.
-const NAMED_MAX: usize = 3;
 
 /// A node that refuses an attempt does not know what an earlier one did. So no text here may say
 /// that nothing happened, or advise a new key, unless the ledger has the outcome for this key.
@@ -242,20 +240,22 @@ fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProb
     match rejection {
         Rejection::SoldOut => HttpProblem::new(Code::SoldOut, "Nothing is left at the moment."),
         Rejection::SeatsUnavailable { conflicts, areas, alternatives } => {
-            seats_unavailable(&conflicts, &areas, &alternatives, price_list)
+            let conflict = |(seat, state)| SeatConflict::new(seat, state, price_list);
+            let area = |(area, free)| AreaConflict::new(area, free, price_list);
+            let alternatives = alternatives.iter().map(|seats| Alternative::new(seats, price_list));
+            let seats = RefusedSeats::Unavailable {
+                conflicts: conflicts.into_iter().map(conflict).collect(),
+                areas: areas.into_iter().map(area).collect(),
+                alternatives: alternatives.collect(),
+            };
+            HttpProblem::of_seats(Code::SeatUnavailable, seats)
         }
         Rejection::NoMatchingSeats => {
             HttpProblem::new(Code::NoMatchingSeats, "No free seats fit the request.")
         }
         Rejection::Orphans { seats } => {
-            let seats: Vec<Value> =
-                seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
-            let detail = detail_of(
-                seats
-                    .iter()
-                    .map(|seat| format!("Seat {} would be left alone.", label(seat, "seat"))),
-            );
-            HttpProblem::new(Code::OrphanSeats, detail).with("seats", seats.into())
+            let seats = seats.iter().map(|&seat| ProblemSeat::new(seat, price_list)).collect();
+            HttpProblem::of_seats(Code::OrphanSeats, RefusedSeats::Orphans { seats })
         }
         Rejection::LimitReached { limit, have } => HttpProblem::new(
             Code::LimitReached,
@@ -292,7 +292,7 @@ fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProb
         }
         Rejection::PriceChanged { total, currency } => {
             HttpProblem::new(Code::PriceChanged, "The total is higher than expect_total.")
-                .with("total", json::money_value(total, currency))
+                .with("total", json!(money(total, currency)))
         }
         other => HttpProblem::new(Code::WrongState, format!("{other:?}")),
     }
@@ -424,64 +424,5 @@ fn too_soon(retry_at: Option<boxoffice_ledger::time::Timestamp>) -> HttpProblem 
         None => {
             HttpProblem::new(Code::QuotaExceeded, "This hold has reached its maximum duration.")
         }
-    }
-}
-
-fn seats_unavailable(
-    conflicts: &[(boxoffice_ledger::model::plan::SeatIndex, boxoffice_ledger::states::SeatState)],
-    areas: &[(boxoffice_ledger::model::plan::AreaIndex, u32)],
-    alternatives: &[Vec<boxoffice_ledger::model::plan::SeatIndex>],
-    price_list: Option<&PriceList>,
-) -> HttpProblem {
-    let conflicts: Vec<Value> = conflicts
-        .iter()
-        .map(|&(seat, state)| {
-            let mut value = json::seat_value(seat, price_list);
-            value["state"] = json::seat_state(state).into();
-            value
-        })
-        .collect();
-    let areas: Vec<Value> = areas
-        .iter()
-        .map(|&(area, free)| json::area_value(area, price_list, "available", free))
-        .collect();
-    let taken = conflicts.iter().map(|seat| {
-        format!("Seat {} is {}.", label(seat, "seat"), seat["state"].as_str().unwrap_or("taken"))
-    });
-    let short = areas.iter().map(|area| {
-        format!("Area {} has only {} available.", label(area, "area"), area["available"])
-    });
-    let detail = detail_of(taken.chain(short));
-    let alternatives: Vec<Value> = alternatives
-        .iter()
-        .map(|seats| {
-            let labels: Vec<Value> =
-                seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
-            let mut value = json!({"seats": labels});
-            if let Some((price_list, total)) =
-                price_list.and_then(|price_list| Some((price_list, price_list.total(seats)?)))
-            {
-                value["total"] = json::money_value(total, price_list.currency);
-            }
-            value
-        })
-        .collect();
-    let problem =
-        HttpProblem::new(Code::SeatUnavailable, detail).with("conflicts", conflicts.into());
-    let problem = if areas.is_empty() { problem } else { problem.with("areas", areas.into()) };
-    problem.with("alternatives", alternatives.into())
-}
-
-/// The label of a seat or an area in a problem, or its index if the seating plan is not known.
-fn label(place: &Value, member: &str) -> String {
-    place[member].as_str().map_or_else(|| format!("#{}", place["index"]), str::to_owned)
-}
-
-/// Joins the first sentences about seats and areas, and counts the others.
-fn detail_of(mut sentences: impl Iterator<Item = String>) -> String {
-    let named = sentences.by_ref().take(NAMED_MAX).collect::<Vec<_>>().join(" ");
-    match sentences.count() {
-        0 => named,
-        more => format!("{named} And {more} more."),
     }
 }

@@ -251,7 +251,7 @@ impl Charged {
     /// For a request that is free.
     pub const NOTHING: Self = Self { taken: None, verdict: Verdict::Done, waited: Duration::ZERO };
 
-    /// Keeps the charges that a request with this end costs, and gives back the others.
+    /// Keeps the charges that apply to this verdict, and refunds the others.
     pub fn decide(mut self, verdict: Verdict) {
         self.verdict = verdict;
     }

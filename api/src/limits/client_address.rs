@@ -18,13 +18,8 @@ pub fn client(headers: &HeaderMap, peer: IpAddr, proxies: &[Network]) -> IpAddr 
         return peer;
     }
 
-    let values: Vec<&[u8]> =
-        headers.get_all("x-forwarded-for").iter().map(HeaderValue::as_bytes).collect();
-    let names = values
-        .iter()
-        .rev()
-        .flat_map(|value| value.rsplit(|byte| *byte == b','))
-        .map(<[u8]>::trim_ascii);
+    let values = headers.get_all("x-forwarded-for").iter().rev().map(HeaderValue::as_bytes);
+    let names = values.flat_map(|value| value.rsplit(|byte| *byte == b',')).map(<[u8]>::trim_ascii);
     let addresses =
         names.filter(|name| !name.is_empty()).map(|name| address(name).unwrap_or(UNKNOWN));
     let mut nearest = peer;

@@ -2,27 +2,27 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
+use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use boxoffice_ledger::model::plan::SeatIndex;
+use boxoffice_ledger::ids::PlanHash;
+use boxoffice_ledger::model::plan::{PlanIndex, SeatIndex};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::SaleState;
 
 use super::feed::Item;
 use crate::backend::SeatMap;
-use crate::layout::Layout;
 
 /// Number of free, held and sold seats.
 pub type Counts = [u32; 3];
 
 /// The map at one revision.
 pub struct Map {
-    layout: Layout,
-    /// The state of each seat, in the lowest two bits.
+    layout: PlanHash,
+    index: Arc<PlanIndex>,
+    /// Packed like [`SeatMap::states`].
     states: Vec<u8>,
-    /// The section of each seat.
-    sections: Vec<u16>,
     /// Sections in plan order, then areas.
     counts: Vec<Counts>,
     prices: Vec<u64>,
@@ -76,54 +76,35 @@ impl Difference {
 impl Map {
     /// Creates the map from that of the backend.
     pub fn new(map: &SeatMap) -> Self {
-        let layout = Layout::new(map.layout, &map.plan);
-        let mut new = Self {
-            states: unpack(&map.states, layout.seat_count()),
-            sections: (0..layout.seat_count())
-                .map(|seat| layout.section_of(SeatIndex(seat)).map_or(0, |section| section.0))
-                .collect(),
-            counts: Vec::new(),
+        Self {
+            layout: map.layout,
+            index: Arc::clone(&map.index),
+            states: map.states.to_vec(),
+            counts: map.counts.iter().map(|one| [one.available, one.held, one.sold]).collect(),
             prices: map.prices.clone(),
             currency: map.currency,
             sale: map.state,
-            layout,
-        };
-        new.counts = new.count(map);
-        new
-    }
-
-    fn count(&self, map: &SeatMap) -> Vec<Counts> {
-        let plan = self.layout.plan();
-        let mut counts = vec![[0; 3]; plan.sections.len() + plan.areas.len()];
-        for (&section, &state) in self.sections.iter().zip(&self.states) {
-            if let Some(count) = counts[usize::from(section)].get_mut(usize::from(state)) {
-                *count += 1;
-            }
         }
-        // The counts of areas come from the backend, which lists them after the sections.
-        for (count, given) in counts.iter_mut().zip(&map.counts).skip(plan.sections.len()) {
-            *count = [given.available, given.held, given.sold];
-        }
-        counts
     }
 
     /// Replaces the map with a later one from the backend. Returns the difference.
     pub fn replace(&mut self, map: &SeatMap) -> Difference {
-        let states = unpack(&map.states, self.layout.seat_count());
-        let changed =
-            (0..).zip(states.iter().zip(&self.states)).filter(|(_, (now, before))| now != before);
+        let mut old = std::mem::replace(self, Self::new(map));
         let mut difference = Difference {
-            seats: changed.map(|(seat, (now, _))| (seat, *now)).collect(),
+            counts: differing(&old.counts, &self.counts),
+            sale: Some(self.sale).filter(|state| *state != old.sale),
             ..Difference::default()
         };
-        self.states = states;
-        let counts = self.count(map);
-        difference.counts = (0..counts.len()).filter(|&at| counts[at] != self.counts[at]).collect();
-        self.counts = counts;
-        difference.sale = Some(map.state).filter(|state| *state != self.sale);
-        self.sale = map.state;
+        for byte in differing(&old.states, &self.states) {
+            for seat in (byte as u32 * 4..).take(4).map(SeatIndex) {
+                if old.replace_state(seat, map.seat_state(seat)).is_some() {
+                    difference.seats.insert(seat.0, map.seat_state(seat));
+                }
+            }
+        }
+
         let moved =
-            (0_u16..).zip(self.prices.iter().zip(&map.prices)).filter(|(_, (from, to))| from != to);
+            (0_u16..).zip(old.prices.iter().zip(&map.prices)).filter(|(_, (from, to))| from != to);
         let version = |level: u16| map.price_versions.get(usize::from(level)).copied().unwrap_or(0);
         difference.prices = moved
             .map(|(level, (&from, &to))| Repriced {
@@ -134,7 +115,6 @@ impl Map {
                 cause: "seen_later",
             })
             .collect();
-        self.prices.clone_from(&map.prices);
         difference
     }
 
@@ -145,7 +125,7 @@ impl Map {
                 seats.iter().for_each(|&seat| self.set(seat, *state, difference))
             }
             Item::Area(area, counts) => {
-                let at = self.layout.plan().sections.len() + usize::from(area.0);
+                let at = self.index.plan().sections.len() + usize::from(area.0);
                 if let Some(known) = self.counts.get_mut(at).filter(|known| *known != counts) {
                     *known = *counts;
                     difference.counts.insert(at);
@@ -166,18 +146,26 @@ impl Map {
     }
 
     fn set(&mut self, seat: SeatIndex, state: u8, difference: &mut Difference) {
-        let at = seat.0 as usize;
-        let Some(known) = self.states.get_mut(at).filter(|known| **known != state) else { return };
-        let section = usize::from(self.sections[at]);
-        if let Some(count) = self.counts[section].get_mut(usize::from(*known)) {
+        let Some(place) = self.index.place(seat) else { return };
+        let Some(before) = self.replace_state(seat, state) else { return };
+        let section = usize::from(place.section.0);
+        if let Some(count) = self.counts[section].get_mut(usize::from(before)) {
             *count -= 1;
         }
         if let Some(count) = self.counts[section].get_mut(usize::from(state)) {
             *count += 1;
         }
-        *known = state;
         difference.seats.insert(seat.0, state);
         difference.counts.insert(section);
+    }
+
+    /// Returns the seat's previous state, if that was another one.
+    fn replace_state(&mut self, seat: SeatIndex, state: u8) -> Option<u8> {
+        let byte = self.states.get_mut(seat.0 as usize / 4)?;
+        let shift = seat.0 % 4 * 2;
+        let before = *byte >> shift & 3;
+        *byte ^= (before ^ state) << shift;
+        (before != state).then_some(before)
     }
 
     /// The delta message from `prev` to `rev`. Its counts are the present ones.
@@ -208,10 +196,10 @@ impl Map {
         let mut text = format!(
             "{{\"type\":\"snapshot\",\"rev\":{rev},\"layout\":\"{}\",\"seats\":{},\
              \"sale\":\"{}\",\"state\":\"{}\",\"currency\":\"{}\",\"prices\":{{",
-            self.layout.hash,
-            self.states.len(),
+            self.layout,
+            self.index.seat_count(),
             self.sale.into_str(),
-            BASE64.encode(pack(&self.states)),
+            BASE64.encode(&self.states),
             self.currency.code(),
         );
         for (level, price) in self.prices.iter().enumerate() {
@@ -225,7 +213,7 @@ impl Map {
     }
 
     fn write_counts(&self, text: &mut String, which: impl Iterator<Item = usize>) {
-        let plan = self.layout.plan();
+        let plan = self.index.plan();
         let name = |at: usize| match plan.sections.get(at) {
             Some(section) => section.name.as_str(),
             None => plan.areas.get(at - plan.sections.len()).map_or("", |area| area.name.as_str()),
@@ -254,17 +242,8 @@ fn write_prices(text: &mut String, currency: Currency, changes: &[Repriced]) {
     text.push(']');
 }
 
-/// Unpacks two bits for each seat into one byte for each seat. Missing seats are not for sale.
-fn unpack(packed: &[u8], seats: u32) -> Vec<u8> {
-    (0..seats as usize)
-        .map(|seat| packed.get(seat / 4).map_or(3, |byte| byte >> (seat % 4 * 2) & 3))
-        .collect()
-}
-
-/// Packs one byte for each seat into two bits for each seat, lowest bits of each byte first.
-fn pack(states: &[u8]) -> Vec<u8> {
-    states
-        .chunks(4)
-        .map(|four| four.iter().enumerate().fold(0, |byte, (at, state)| byte | state << (at * 2)))
-        .collect()
+/// The positions at which two lists differ.
+fn differing<T: PartialEq>(old: &[T], new: &[T]) -> BTreeSet<usize> {
+    let pairs = old.iter().zip(new).enumerate();
+    pairs.filter(|(_, (old, new))| old != new).map(|(at, _)| at).collect()
 }

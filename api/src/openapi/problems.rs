@@ -10,7 +10,8 @@ use super::responses::header;
 use crate::backend::SaleStage;
 use crate::endpoint::schemas::{self, Schemas};
 use crate::http::error::Code;
-use crate::http::json::{MoneyOut, Named, PublicSeatState, Rfc3339};
+use crate::http::error::seats::{Alternative, AreaConflict, ProblemSeat, SeatConflict};
+use crate::http::json::{MoneyOut, Named, Rfc3339};
 use crate::route::booking::hold::HoldOut;
 use boxoffice_ledger::model::promos::PromoReason;
 use boxoffice_ledger::model::queue::QueueReason;
@@ -139,11 +140,11 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<Member> {
             ]
         }
         Code::SeatUnavailable => vec![
-            required("conflicts", list::<ConflictSchema>(schemas)),
-            optional("areas", list::<AreaSchema>(schemas)),
-            required("alternatives", list::<AlternativeSchema>(schemas)),
+            required("conflicts", list::<SeatConflict>(schemas)),
+            optional("areas", list::<AreaConflict>(schemas)),
+            required("alternatives", list::<Alternative>(schemas)),
         ],
-        Code::OrphanSeats => vec![required("seats", list::<SeatSchema>(schemas))],
+        Code::OrphanSeats => vec![required("seats", list::<ProblemSeat>(schemas))],
         Code::AddressLimit | Code::CardLimit => vec![required("limit", count())],
         Code::LimitReached => vec![required("limit", count()), required("current", count())],
         Code::PriceChanged => vec![required("total", schemas::response::<MoneyOut>(schemas))],
@@ -226,46 +227,4 @@ struct ErrorSchema {
     code: String,
     /// What is valid here, in words.
     detail: String,
-}
-
-/// A seat in a problem.
-#[derive(JsonSchema)]
-#[schemars(rename = "ProblemSeat")]
-#[allow(dead_code)] // Only its schema is used: `json::seat_value` writes it.
-struct SeatSchema {
-    index: u32,
-    seat: Option<String>,
-    section: Option<String>,
-    row: Option<String>,
-    name: Option<String>,
-}
-
-/// A seat that is not available.
-#[derive(JsonSchema)]
-#[schemars(rename = "SeatConflict")]
-#[allow(dead_code)] // Only its schema is used.
-struct ConflictSchema {
-    #[schemars(flatten)]
-    seat: SeatSchema,
-    #[schemars(with = "Named<PublicSeatState>")]
-    state: String,
-}
-
-/// An area with too few free places.
-#[derive(JsonSchema)]
-#[schemars(rename = "AreaConflict")]
-#[allow(dead_code)] // Only its schema is used: `json::area_value` writes it.
-struct AreaSchema {
-    index: u16,
-    area: Option<String>,
-    available: u32,
-}
-
-/// Free seats that can be held instead.
-#[derive(JsonSchema)]
-#[schemars(rename = "Alternative")]
-#[allow(dead_code)] // Only its schema is used.
-struct AlternativeSchema {
-    seats: Vec<SeatSchema>,
-    total: Option<MoneyOut>,
 }

@@ -18,6 +18,7 @@ use parking_lot::Mutex;
 use serde_json::json;
 
 use super::Folder;
+use super::page_cache::Key;
 use crate::backend::BrandView;
 use crate::endpoint::response::with_media_type;
 use crate::http::headers;
@@ -159,6 +160,19 @@ impl Assets {
             }
         }
         found.into_iter().map(|path| self.url(path)).collect()
+    }
+
+    /// The key of this path in the page cache, if a file is there. All other builds share one.
+    pub fn key(&self, path: &str, brand: BrandView) -> Option<Key> {
+        let (folder, file) = match path.strip_prefix('/')? {
+            file @ (WORKER | PROGRAMME) => ("root", file),
+            path => {
+                let (build, file) = path.strip_prefix("static/")?.split_once('/')?;
+                (if build == self.build { "this build" } else { "other build" }, file)
+            }
+        };
+        let request = ("asset", folder, file, &self.build, brand.version);
+        self.files.contains_key(file).then(|| Key::file(request))
     }
 
     /// The response to a GET of this path, if a file is there.

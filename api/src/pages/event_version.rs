@@ -20,8 +20,6 @@ pub struct TrackedEvent {
     changes: AtomicU64,
     /// Since the last report. At most 1 kB.
     visitors: Mutex<Visitors>,
-    /// Held while a page of the event is rendered, so that it is rendered once.
-    pub rendering: tokio::sync::Mutex<()>,
 }
 
 impl TrackedEvent {
@@ -40,13 +38,6 @@ pub struct EventVersions {
     common: AtomicU64,
 }
 
-/// The version of an event's pages. If two versions are equal, nothing changed in between.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Version {
-    own: u64,
-    common: u64,
-}
-
 impl EventVersions {
     /// Tracks an event, if it is not tracked yet.
     pub fn track(&self, event: EventId) -> Arc<TrackedEvent> {
@@ -60,12 +51,9 @@ impl EventVersions {
         Arc::clone(events.entry(event).or_default())
     }
 
-    /// The current version of an event.
-    pub fn current(&self, event: &TrackedEvent) -> Version {
-        Version {
-            own: event.changes.load(Ordering::SeqCst),
-            common: self.common.load(Ordering::SeqCst),
-        }
+    /// The version of an event's pages. It rises with every change, while the event is tracked.
+    pub fn current(&self, event: &TrackedEvent) -> u64 {
+        event.changes.load(Ordering::SeqCst) + self.common.load(Ordering::SeqCst)
     }
 
     /// Records the changes of an entry, once its effects can be read. Called on the apply path.

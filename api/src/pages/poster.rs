@@ -4,7 +4,7 @@
 
 use std::f32::consts::PI;
 use std::fmt::Write;
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
 use boxoffice_ledger::command::{Event, Palette};
 use bytes::Bytes;
@@ -35,6 +35,12 @@ pub struct Poster {
     stage: usize,
 }
 
+#[derive(Default)]
+struct Drawings {
+    svg: OnceLock<Bytes>,
+    png: OnceLock<Bytes>,
+}
+
 struct Disc {
     x: f32,
     y: f32,
@@ -51,7 +57,23 @@ impl Poster {
     }
 
     /// The poster as SVG, without scripts or references.
-    pub fn svg(self) -> String {
+    pub fn svg(self) -> Bytes {
+        self.drawings().svg.get_or_init(|| self.draw_svg().into()).clone()
+    }
+
+    /// The poster as PNG, for link previews. The first call is CPU-bound.
+    pub fn png(self) -> Bytes {
+        self.drawings().png.get_or_init(|| self.draw_png()).clone()
+    }
+
+    /// There are few different posters, so each is drawn once.
+    fn drawings(self) -> &'static Drawings {
+        static ALL: LazyLock<[[Drawings; STAGES.len()]; Palette::VARIANTS.len()]> =
+            LazyLock::new(Default::default);
+        &ALL[self.palette as usize][self.stage]
+    }
+
+    fn draw_svg(self) -> String {
         let (width, height) = PORTRAIT;
         let background = Colors::of(self.palette).background.0;
         let mut svg = format!(
@@ -66,15 +88,6 @@ impl Poster {
             );
         }
         svg + "</svg>"
-    }
-
-    /// The poster as PNG, for link previews. There are few different ones, so each is drawn once.
-    /// That first call is CPU-bound.
-    pub fn png(self) -> Bytes {
-        const PALETTES: usize = Palette::VARIANTS.len();
-        static DRAWN: [[OnceLock<Bytes>; STAGES.len()]; PALETTES] =
-            [const { [const { OnceLock::new() }; STAGES.len()] }; PALETTES];
-        DRAWN[self.palette as usize][self.stage].get_or_init(|| self.draw_png()).clone()
     }
 
     fn draw_png(self) -> Bytes {

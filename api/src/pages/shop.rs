@@ -3,7 +3,7 @@
 //! rest. A page is the same for all visitors, so caches can serve it.
 
 use askama::Template;
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::http::{StatusCode, header};
 use axum::response::Response;
 use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::ids::EventId;
@@ -11,12 +11,12 @@ use serde::Serialize;
 
 use super::assets::Assets;
 use super::brand::LogoUrls;
-use super::page_cache::PageKind;
-use super::page_response;
+use super::page_cache::Key;
+use super::page_response::{PageKind, PageReader, Source};
 use super::texts::Texts;
 use crate::backend::{BrandView, Context, EventView};
-use crate::endpoint::response::with_media_type;
-use crate::http::compression::Coding;
+use crate::endpoint::response::{HttpResult, with_media_type};
+use crate::http::error::HttpProblem;
 use crate::http::headers;
 use crate::http::json::Expand;
 use crate::route::catalog::events::{EventOut, rendered};
@@ -25,6 +25,8 @@ use crate::state::AppState;
 
 /// The longest part of a description in a link preview, in characters.
 const SUMMARY_CHARS_MAX: usize = 200;
+
+const HTML: &str = "text/html; charset=utf-8";
 
 /// A URL of the shop.
 #[derive(Clone, Copy)]
@@ -56,12 +58,13 @@ impl<'a> Page<'a> {
 
     /// If the event cannot be read, the response has the status of that problem, and is the page
     /// without the event. Its script says why.
-    pub async fn respond(self, app: &AppState, cx: Context, request: &HeaderMap) -> Response {
-        let mut response = match self.event.map(str::parse) {
-            None => self.without_event(app, StatusCode::OK),
-            Some(Err(_)) => self.without_event(app, StatusCode::NOT_FOUND),
-            Some(Ok(event)) => self.with_event(app, cx, event, Coding::accepted(request)).await,
+    pub async fn respond(self, app: &AppState, cx: Context, pages: &PageReader) -> Response {
+        let page = match self.event.map(str::parse) {
+            None => self.without_event(app, pages).await,
+            Some(Err(_)) => Err(HttpProblem::not_found("event")),
+            Some(Ok(event)) => self.with_event(app, cx, event, pages).await,
         };
+        let mut response = page.unwrap_or_else(|problem| self.with_problem(app, &problem));
         let policy =
             if self.view == "checkout" { &app.policies.checkout } else { &app.policies.strict };
         response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, policy.clone());
@@ -73,34 +76,35 @@ impl<'a> Page<'a> {
         app: &AppState,
         cx: Context,
         event: EventId,
-        coding: Coding,
-    ) -> Response {
+        pages: &PageReader,
+    ) -> HttpResult {
         let brand = app.backend.local_brand();
         let kind = PageKind::Shop(self.view, brand.version);
         let render = async |cx| {
             let found = app.backend.event(cx, None, event).await?;
             Ok(rendered(&found, self.html(app, brand, Some(&found.value)).into_bytes()))
         };
-        page_response::cached(app, cx, coding, event, kind, render).await.unwrap_or_else(
-            |problem| {
-                self.without_event(
-                    app,
-                    StatusCode::from_u16(problem.code.entry().status)
-                        .unwrap_or(StatusCode::INTERNAL_SERVER_ERROR),
-                )
-            },
-        )
+        pages.event_page(cx, event, kind, render).await
     }
 
-    fn without_event(self, app: &AppState, status: StatusCode) -> Response {
-        let html = self.html(app, app.backend.local_brand(), None);
-        let version = headers::content_version(html.as_bytes());
-        let mut response = with_media_type("text/html; charset=utf-8", html);
-        *response.status_mut() = status;
-        if status == StatusCode::OK {
+    async fn without_event(self, app: &AppState, pages: &PageReader) -> HttpResult {
+        let brand = app.backend.local_brand();
+        let render = async {
+            let html = self.html(app, brand, None);
+            let version = headers::content_version(html.as_bytes());
+            let mut response = with_media_type(HTML, html);
             response.headers_mut().insert(header::CACHE_CONTROL, headers::REVALIDATE);
             headers::set_etag(response.headers_mut(), version);
-        }
+            Ok(response)
+        };
+        let key = Key::file(("shop", self.view, Assets::current().version(brand)));
+        pages.page(Source::Fixed, key, render).await
+    }
+
+    fn with_problem(self, app: &AppState, problem: &HttpProblem) -> Response {
+        let mut response = with_media_type(HTML, self.html(app, app.backend.local_brand(), None));
+        *response.status_mut() = StatusCode::from_u16(problem.code.entry().status)
+            .unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         response
     }
 

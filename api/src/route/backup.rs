@@ -105,7 +105,7 @@ async fn activate(
 async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {
     let done = app.backend.request_backup(write).await?;
     let response = JsonResponse::written(&done, BackupView::requested(done.value));
-    Ok(response.status(StatusCode::ACCEPTED).location(format!("/backup/{}", done.value)))
+    Ok(response.status(StatusCode::ACCEPTED).location(format_args!("/backup/{}", done.value)))
 }
 
 async fn status(State(app): State<App>, cx: Context) -> JsonResult<BackupStatus> {

@@ -12,6 +12,8 @@ use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{ADMIN, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::json::{clearable, nullable};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -32,9 +34,12 @@ pub fn routes(routes: &mut Routes) {
         .written();
 }
 
-async fn show(State(app): State<App>, cx: Context) -> JsonResult<BrandOut> {
-    let found = app.backend.read_brand(cx).await?;
-    Ok(JsonResponse::read(&found, BrandOut::new(found.value)))
+async fn show(State(app): State<App>, pages: PageReader, cx: Context) -> JsonResult<BrandOut> {
+    let render = async {
+        let found = app.backend.read_brand(cx).await?;
+        Ok(JsonResponse::read(&found, BrandOut::new(found.value)))
+    };
+    pages.json(Source::Catalog, Key::file("brand"), render).await
 }
 
 async fn change(

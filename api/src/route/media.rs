@@ -20,6 +20,8 @@ use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, NO_SCOPE, OPTIONAL, PUBLIC,
 use crate::http::error::HttpProblem;
 use crate::http::headers;
 use crate::http::json::{Named, Text};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::pages::poster::Poster;
 use crate::state::App;
 
@@ -81,7 +83,7 @@ async fn upload(
 ) -> JsonResult<MediaOut> {
     let stored = app.backend.put_media(cx, caller, body).await?;
     Ok(JsonResponse::new(MediaOut::new(&stored, &app.config.media_base))
-        .created(format!("/media/{}", stored.hash)))
+        .created(format_args!("/media/{}", stored.hash)))
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -127,24 +129,32 @@ async fn show(
 
 async fn poster(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     caller: Option<Caller>,
     Path(event): Path<EventId>,
 ) -> HttpResult {
-    let found = app.backend.event(cx, caller, event).await?;
-    Ok(poster_response(&found, "image/svg+xml", Poster::of(&found.value.event).svg().into()))
+    let render = async {
+        let found = app.backend.event(cx, caller, event).await?;
+        Ok(poster_response(&found, "image/svg+xml", Poster::of(&found.value.event).svg()))
+    };
+    pages.page(Source::Catalog, Key::event(("poster", event)), render).await
 }
 
 async fn poster_preview(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     caller: Option<Caller>,
     Path(event): Path<EventId>,
 ) -> HttpResult {
-    let found = app.backend.event(cx, caller, event).await?;
-    let poster = Poster::of(&found.value.event);
-    let drawn = tokio::task::spawn_blocking(move || poster.png());
-    Ok(poster_response(&found, "image/png", bugs::joined(drawn).await?))
+    let render = async {
+        let found = app.backend.event(cx, caller, event).await?;
+        let poster = Poster::of(&found.value.event);
+        let drawn = tokio::task::spawn_blocking(move || poster.png());
+        Ok(poster_response(&found, "image/png", bugs::joined(drawn).await?))
+    };
+    pages.page(Source::Catalog, Key::event(("poster preview", event)), render).await
 }
 
 fn poster_response(found: &Read<EventView>, media_type: &'static str, drawing: Bytes) -> Response {

@@ -8,7 +8,7 @@ pub mod pass;
 pub mod wait;
 
 use axum::extract::State;
-use axum::http::{HeaderMap, header};
+use axum::http::header;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::pricing::PriceRange;
@@ -33,6 +33,7 @@ use crate::http::error::Code::{
 use crate::http::error::HttpProblem;
 use crate::http::json::{Named, Rfc3339, Text};
 use crate::http::refusal::state_refused;
+use crate::pages::queue_page;
 use crate::state::App;
 use crate::wire::decimals;
 use crate::wire::{CurrencyCode, Position};
@@ -76,26 +77,14 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[NotYourTurn, NotInQueue, SaleNotOpen, WrongState, AdmissionRequired]);
 }
 
-async fn show(
-    State(app): State<App>,
-    cx: Context,
-    Path(event): Path<EventId>,
-    request: HeaderMap,
-) -> HttpResult {
-    let now_us = app.config.now_us();
-    // A request for a certain freshness does not get an older page.
-    let is_any_recent = cx.freshness == Freshness::Local;
-    if let Some(page) = app.queues.get(event, now_us).filter(|_| is_any_recent) {
-        return Ok(page.response(&request));
-    }
-
-    let queue = app.backend.queue(cx, event).await?.value;
-    let page = app
-        .queues
-        .put(event, &QueueOut::new(event, &queue), &app.tokens, now_us)
-        .map_err(not_signed)?;
-    let mut response = page.response(&request);
-    if !is_any_recent {
+async fn show(State(app): State<App>, cx: Context, Path(event): Path<EventId>) -> HttpResult {
+    let render = async {
+        let queue = app.backend.queue(cx, event).await?.value;
+        queue_page::render(&QueueOut::new(event, &queue), &app.tokens).map_err(not_signed)
+    };
+    let lookup = queue_page::lookup(event, cx.freshness);
+    let mut response = app.pages.get_or_render(lookup, || 0, render).await?;
+    if cx.freshness != Freshness::Local {
         // It must reach this node, not a cache on the way.
         response.headers_mut().remove(header::CACHE_CONTROL);
     }

@@ -7,12 +7,14 @@ use axum::response::Response;
 use serde_json::{Value, json};
 
 use crate::endpoint::extract::{Path, PathParam};
-use crate::endpoint::response::with_media_type;
+use crate::endpoint::response::{HttpResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::error::{Code, help_page};
 use crate::http::headers;
 use crate::pages::assets::Assets;
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::{App, AppState};
 
 pub fn routes(routes: &mut Routes) {
@@ -44,23 +46,30 @@ pub fn routes(routes: &mut Routes) {
         .media("text/html", html);
 }
 
-async fn docs(State(app): State<App>) -> Response {
+async fn docs(State(app): State<App>, pages: PageReader) -> HttpResult {
     // The document refers to its files by a build that does not exist, so that it also works as it
     // is.
     let template = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../web/templates/docs.html"));
-    let html = template.replace("/static/latest/", &Assets::current().url(""));
-    let version = headers::content_version(html.as_bytes());
-    let mut response = with_policy(&app, with_media_type("text/html; charset=utf-8", html));
-    headers::set_etag(response.headers_mut(), version);
-    response
+    let files = Assets::current().url("");
+    let render = async {
+        let html = template.replace("/static/latest/", &files);
+        let version = headers::content_version(html.as_bytes());
+        let mut response = with_policy(&app, with_media_type("text/html; charset=utf-8", html));
+        headers::set_etag(response.headers_mut(), version);
+        Ok(response)
+    };
+    pages.page(Source::Fixed, Key::file(("docs", &files)), render).await
 }
 
-async fn openapi(State(app): State<App>) -> Response {
-    let text = (app.openapi)();
-    let mut response = with_media_type("application/json", text);
-    response.headers_mut().insert(header::CACHE_CONTROL, headers::REVALIDATE);
-    headers::set_etag(response.headers_mut(), headers::content_version(text.as_bytes()));
-    response
+async fn openapi(State(app): State<App>, pages: PageReader) -> HttpResult {
+    let render = async {
+        let text = (app.openapi)();
+        let mut response = with_media_type("application/json", text);
+        response.headers_mut().insert(header::CACHE_CONTROL, headers::REVALIDATE);
+        headers::set_etag(response.headers_mut(), headers::content_version(text.as_bytes()));
+        Ok(response)
+    };
+    pages.page(Source::Fixed, Key::file("openapi"), render).await
 }
 
 impl PathParam for Code {
@@ -81,8 +90,11 @@ impl PathParam for Code {
     }
 }
 
-async fn problem(State(app): State<App>, Path(code): Path<Code>) -> Response {
-    with_policy(&app, with_media_type("text/html; charset=utf-8", help_page(code)))
+async fn problem(State(app): State<App>, pages: PageReader, Path(code): Path<Code>) -> HttpResult {
+    let render = async {
+        Ok(with_policy(&app, with_media_type("text/html; charset=utf-8", help_page(code))))
+    };
+    pages.page(Source::Fixed, Key::file(("problem", code.entry().name)), render).await
 }
 
 fn with_policy(app: &AppState, mut response: Response) -> Response {

@@ -17,11 +17,9 @@ use crate::auth::member::MemberTokens;
 use crate::auth::pass::Passes;
 use crate::auth::{KeyError, Tokens};
 use crate::backend::{Backend, ForwardedRequest, ForwardedResponse};
-use crate::cache::Cache;
 use crate::config::ApiConfig;
 use crate::endpoint::Class;
 use crate::endpoint::extract::ClientAddress;
-use crate::http::compression::Packed;
 use crate::http::cursor::Cursors;
 use crate::http::idempotency::Requests;
 use crate::http::request_log::RequestLog;
@@ -34,7 +32,7 @@ use crate::metrics::Metrics;
 use crate::openapi;
 use crate::pages::content_policy::ContentPolicies;
 use crate::pages::page_cache::PageCache;
-use crate::pages::queue_page::QueuePages;
+use crate::pages::queue_page::TermSignatures;
 use crate::pages::texts::Texts;
 use crate::route::routes;
 use crate::state::{App, AppState, RequestIds};
@@ -81,11 +79,9 @@ impl Api {
             denials: Denials::default(),
             price_lists: PriceLists::default(),
             cursors: Cursors::new(&config.secret),
-            packed: Packed::default(),
-            pages: PageCache::default(),
-            waiting_page: Cache::new(1),
+            pages: PageCache::new(Arc::clone(&config.clock)),
             texts: Texts::of(&config.site.language).map_err(SetupError::Texts)?,
-            queues: QueuePages::default(),
+            queue_terms: TermSignatures::default(),
             passes: Passes::new(&config.secret),
             members: MemberTokens::new(&config.secret),
             visitors: VisitorMarks::new(&config.secret),

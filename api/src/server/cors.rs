@@ -22,12 +22,8 @@ const EXPOSED: HeaderValue = HeaderValue::from_static(
 
 /// The origin of a request, if it is configured.
 pub fn allowed(config: &ApiConfig, headers: &HeaderMap) -> Option<HeaderValue> {
-    let origin = headers.get(header::ORIGIN).filter(|_| !config.allowed_origins.is_empty())?;
-    config
-        .allowed_origins
-        .iter()
-        .any(|known| known.as_bytes() == origin.as_bytes())
-        .then(|| origin.clone())
+    let mut known = config.allowed_origins.iter();
+    known.find_map(|known| headers.get(header::ORIGIN).filter(|origin| *origin == known)).cloned()
 }
 
 /// Lets pages of this origin read the response.

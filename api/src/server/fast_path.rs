@@ -17,8 +17,11 @@ use futures::future::Either;
 use hyper::body::Body as _;
 
 use super::exchange::Exchange;
+use super::middleware::not_modified;
+use crate::backend::Freshness;
 use crate::endpoint::{Class, Verb};
 use crate::http::headers::MIN_REVISION;
+use crate::pages::queue_page;
 use crate::route::queue;
 use crate::route::queue::pass::{PASS, PassHeader};
 use crate::state::App;
@@ -40,10 +43,13 @@ pub fn respond(
     }
     match *request.method() {
         Method::GET => {
-            let page = app.queues.get(event, app.config.now_us())?;
+            let page = app.pages.get(&queue_page::lookup(event, Freshness::Local))?;
             let exchange =
                 Exchange::begin(app, Verb::Get, "/event/{id}/queue", Class::Normal, headers);
-            let outcome = app.limits.address(from).map(|()| page.response(headers));
+            let outcome = app
+                .limits
+                .address(from)
+                .map(|()| not_modified(page, headers.get(header::IF_NONE_MATCH)));
             Some(Either::Left(std::future::ready(exchange.end(app, &uri.path(), outcome))))
         }
         Method::POST => {

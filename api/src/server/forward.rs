@@ -5,8 +5,7 @@
 //! popular event, not only those of its shard.
 
 use std::net::IpAddr;
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use axum::body::Body;
 use axum::extract::Request;
@@ -25,8 +24,8 @@ use crate::endpoint::extract;
 use crate::endpoint::response::HttpResult;
 use crate::endpoint::{Access, Route, Verb};
 use crate::http::compression::Coding;
-use crate::http::headers::{self, AGE_MS};
-use crate::pages::page_cache::{KEPT_FOR, SharedResponse};
+use crate::http::headers;
+use crate::pages::page_cache::{Key, Lookup, REMOTE_LIFETIME};
 use crate::state::{App, AppState, REQUEST_ID};
 
 /// How long after a request's deadline the replica may still respond: a payment records the
@@ -44,6 +43,9 @@ pub async fn owner_elsewhere(
     parts: &Parts,
     cx: &Context,
 ) -> HttpResult<Option<Owner>> {
+    if app.backend.holds_all() {
+        return Ok(None);
+    }
     let owner = match route.path {
         "/user/ticket" | "/user/ticket/{id}" | "/user/order" | "/user/export" => {
             authenticate::identify(app, route, parts, cx)
@@ -132,63 +134,29 @@ pub async fn respond(
     parts.headers.remove(header::IF_NONE_MATCH);
     parts.headers.remove(header::ORIGIN);
     parts.headers.remove(header::ACCEPT);
-    let key = cache_key(&parts.uri, Coding::accepted(&parts.headers));
-    let is_usable = |shared: &Arc<SharedResponse>| {
-        !shared.response.initialized() || shared.asked.elapsed() < KEPT_FOR
+    let key = cache_key(route.path, &parts.uri, Coding::accepted(&parts.headers));
+    // The replica compresses the response.
+    let lookup = Lookup {
+        key,
+        coding: Coding::Identity,
+        lifetime: Some(REMOTE_LIFETIME),
+        may_be_private: true,
     };
-    let shared = app.pages.forwarded.get(&key).filter(is_usable).unwrap_or_else(|| {
-        let shared = Arc::new(SharedResponse {
-            asked: Instant::now(),
-            response: tokio::sync::OnceCell::new(),
-        });
-        app.pages.forwarded.put(key, Arc::clone(&shared));
-        shared
-    });
-    let mut own = None;
-    let fetch = async {
-        match send(&parts.headers).await {
-            Ok(response) if is_public(&response) => {
-                let (head, body) = response.into_parts();
-                Some((head.headers, body.collect().await.ok()?.to_bytes()))
-            }
-            other => {
-                own = Some(other);
-                None
-            }
-        }
-    };
-    match (shared.response.get_or_init(|| fetch).await, own) {
-        (Some((headers, body)), _) => {
-            Ok(aged(headers.clone(), body.clone(), shared.asked.elapsed()))
-        }
-        (None, Some(own)) => own,
-        (None, None) => send(&parts.headers).await,
-    }
+    let mut response = app.pages.get_or_render(lookup, || 0, send(&parts.headers)).await?;
+    headers::rebase_next_link(response.headers_mut(), &parts.uri);
+    Ok(response)
 }
 
 /// What selects a public response. Other spellings of a request have the same key, so that they
 /// neither reach the replica nor displace other responses.
-fn cache_key(uri: &Uri, coding: Coding) -> blake3::Hash {
+fn cache_key(pattern: &str, uri: &Uri, coding: Coding) -> Key {
     let path = percent_encoding::percent_decode_str(uri.path()).decode_utf8_lossy();
     let mut query = Vec::from_iter(form_urlencoded::parse(uri.query().unwrap_or("").as_bytes()));
     query.sort();
-    blake3::hash(format!("{:?}", (path, query, coding)).as_bytes())
-}
 
-fn is_public(response: &Response<Body>) -> bool {
-    headers::is_public(response.headers())
-        && response.status() == StatusCode::OK
-        && response.body().size_hint().exact().is_some()
-}
-
-fn aged(mut headers: HeaderMap, body: Bytes, kept: Duration) -> Response<Body> {
-    if let Some(age_ms) = headers.get(AGE_MS).and_then(|age| age.to_str().ok()?.parse::<u64>().ok())
-    {
-        headers.insert(AGE_MS, age_ms.saturating_add(kept.as_millis() as u64).into());
-    }
-    let mut response = Response::new(body.into());
-    *response.headers_mut() = headers;
-    response
+    let names_only_event = query.is_empty() && pattern.matches('{').count() == 1;
+    let request = ("forwarded", crate::http::text::normalize(&path), query, coding);
+    if names_only_event { Key::event(request) } else { Key::query(request) }
 }
 
 /// Lets `respond` handle a request that another node has forwarded for a client at this address.
@@ -254,7 +222,7 @@ mod tests {
 
     #[test]
     fn spellings_of_a_request_share_one_response() {
-        let key = |target| cache_key(&Uri::from_static(target), Coding::Gzip);
+        let key = |target| cache_key("/{id}", &Uri::from_static(target), Coding::Gzip);
         assert_eq!(key("/a?b=1&c=2"), key("/%61?&&c=2&b=%31&"));
         assert_ne!(key("/a?b=1"), key("/a?b=2"));
     }

@@ -24,11 +24,11 @@ use super::exchange::Exchange;
 use super::{cors, forward};
 use crate::backend::Context;
 use crate::endpoint::authenticate::{self, Proof};
-use crate::endpoint::extract::{self, Checked, ClientAddress};
+use crate::endpoint::extract::{self, Checked};
 use crate::endpoint::payer::{self, Payer};
 use crate::endpoint::response::HttpResult;
 use crate::endpoint::{Access, BodyKind, Class, Key, Route, Verb, step_up};
-use crate::http::compression::Coding;
+use crate::http::compression::{self, Coding};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::{headers, idempotency, json};
 use crate::limits::allowances::Verdict;
@@ -40,51 +40,37 @@ const URI_BYTES_MAX: usize = 2048;
 const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Checks a request to `route`, runs its handler, and completes the response.
-pub async fn guard(
-    app: App,
-    route: &'static Route,
-    from: ClientAddress,
-    request: Request,
-) -> Response {
+pub async fn guard(app: App, route: &'static Route, from: IpAddr, request: Request) -> Response {
     let (parts, mut body) = request.into_parts();
     let exchange = Exchange::begin(&app, route.method, route.path, route.class, &parts.headers);
     let uri = parts.uri.clone();
     let coding = Coding::accepted(&parts.headers);
     let expects_continue = expects_continue(&parts.headers);
+    let if_none_match = match route.method {
+        Verb::Get => parts.headers.get(header::IF_NONE_MATCH).cloned(),
+        _ => None,
+    };
     let is_open = cors::is_open(route, &parts.headers);
-    let cx = exchange.context(&app, from.0);
+    let cx = exchange.context(&app, from);
     let span = exchange.span(uri.path(), &parts.headers);
 
     // Pinned in place: a future that is moved takes its room twice in this one.
     let result = {
         let responding = pin!(async {
-            check_rate(&app, route, from.0, &parts).await?;
-            let Some(owner) = forward::owner_elsewhere(&app, route, &parts, &cx).await? else {
-                return check_and_run(&app, route, &exchange, &cx, from.0, parts, &mut body).await;
+            check_rate(&app, route, from, &parts).await?;
+            let response = match forward::owner_elsewhere(&app, route, &parts, &cx).await? {
+                None => check_and_run(&app, route, &exchange, &cx, from, parts, &mut body).await?,
+                Some(owner) => {
+                    let body = read_body(&app, route, &exchange, &parts.headers, &mut body).await?;
+                    let id = exchange.id().clone();
+                    Box::pin(forward::respond(&app, route, cx, owner, id, parts, body)).await?
+                }
             };
-            let is_read = route.method == Verb::Get;
-            let body = if is_read {
-                Bytes::new()
-            } else {
-                read_body(&app, route, &exchange, &parts.headers, &mut body).await?
-            };
-            let if_none_match =
-                parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
-            let response = Box::pin(forward::respond(
-                &app,
-                route,
-                cx,
-                owner,
-                exchange.id().clone(),
-                parts,
-                body,
-            ))
-            .await?;
             Ok(not_modified(response, if_none_match.as_ref()))
         });
         exchange.catch_panic(responding).instrument(span.clone()).await
     };
-    let mut response = app.packed.pack(coding, exchange.end(&app, &uri.path(), result));
+    let mut response = compression::pack(coding, exchange.end(&app, &uri.path(), result));
     if is_open {
         cors::allow_any(&mut response);
     }
@@ -148,11 +134,7 @@ async fn check_and_run(
             Some(idempotency::key_of(&parts.headers)?.ok_or_else(idempotency::key_required)?)
         }
     };
-    let body = if is_read {
-        Bytes::new()
-    } else {
-        read_body(app, route, exchange, &parts.headers, body).await?
-    };
+    let body = read_body(app, route, exchange, &parts.headers, body).await?;
     if !body.is_empty() {
         check_media_type(route.body_kind, &parts.headers)?;
     }
@@ -183,7 +165,6 @@ async fn check_and_run(
             &body,
         )
     });
-    let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
 
     let charges = if route.is_charged_by_handler { &[] } else { route.charges };
     let charged = payer.charge(app, charges).await?;
@@ -201,7 +182,7 @@ async fn check_and_run(
         charged.decide(Verdict::Failed(problem.code));
         return Err(problem);
     }
-    let is_replayed = response.headers().contains_key("idempotent-replayed");
+    let is_replayed = response.headers().contains_key(headers::REPLAYED);
     charged.decide(if is_replayed { Verdict::Replayed } else { Verdict::Done });
 
     // A request for a certain freshness must reach this node, not a cache on the way.
@@ -210,15 +191,14 @@ async fn check_and_run(
     {
         response.headers_mut().remove(header::CACHE_CONTROL);
     }
-    Ok(not_modified(response, if_none_match.as_ref()))
+    Ok(response)
 }
 
 /// Turns a response into a 304 if `If-None-Match` lists its ETag.
 pub fn not_modified(mut response: Response, if_none_match: Option<&HeaderValue>) -> Response {
-    if response
-        .headers()
-        .get(header::ETAG)
-        .is_some_and(|tag| headers::lists_tag(if_none_match, tag.as_bytes()))
+    if if_none_match.is_some()
+        && let Some(tag) = response.headers().get(header::ETAG)
+        && headers::lists_tag(if_none_match, tag.as_bytes())
     {
         *response.status_mut() = StatusCode::NOT_MODIFIED;
         *response.body_mut() = Body::empty();
@@ -252,6 +232,7 @@ async fn drain(app: &AppState, body: Body) -> bool {
     tokio::time::timeout(app.config.body_timeout, read).await.is_ok() && rest.is_end_stream()
 }
 
+/// The body of a GET is not read, and counts as empty.
 async fn read_body(
     app: &AppState,
     route: &Route,
@@ -259,6 +240,9 @@ async fn read_body(
     headers: &HeaderMap,
     body: &mut Body,
 ) -> HttpResult<Bytes> {
+    if route.method == Verb::Get {
+        return Ok(Bytes::new());
+    }
     let too_large = || {
         HttpProblem::new(
             Code::PayloadTooLarge,
@@ -294,7 +278,7 @@ async fn read_body(
 fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {
     let kind =
         headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let kind = kind.split(';').next().unwrap_or_default().trim();
+    let kind = kind.split_once(';').map_or(kind, |(kind, _)| kind).trim_ascii();
     let is_plain =
         headers.get(header::CONTENT_ENCODING).is_none_or(|encoding| encoding == "identity");
     let (is_expected, detail) = match expected {

@@ -1,21 +1,28 @@
 //! Builds the `axum::Router` from the routes, with the middleware around each handler.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::task::{Context, Poll};
 
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, Uri, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::MethodRouter;
+use futures::future::{BoxFuture, FutureExt, NeverError};
+use tower_service::Service;
 
 use super::exchange::{Exchange, set_headers};
 use super::{cors, middleware};
 use crate::endpoint::extract::ClientAddress;
+use crate::endpoint::response::HttpResult;
 use crate::endpoint::{Class, Route, Verb, payer};
-use crate::http::compression::Coding;
+use crate::http::compression::{self, Coding};
 use crate::http::error::{Code, HttpProblem};
+use crate::limits::client_address::UNKNOWN;
 use crate::pages::assets::Assets;
 use crate::pages::brand;
+use crate::pages::page_response::{PageReader, Source};
 use crate::pages::shop::Page;
 use crate::state::App;
 
@@ -32,19 +39,40 @@ pub fn new(app: &App, routes: impl Iterator<Item = &'static Route>) -> Router {
         let mut methods = MethodRouter::new()
             .fallback(move |app, from, request| method_not_allowed(app, from, allow, request));
         for route in routes {
-            let guarded =
-                move |State(app), from, request| middleware::guard(app, route, from, request);
+            let guarded = Guarded { app: app.clone(), route };
             methods = match route.method {
-                Verb::Get => methods.get(guarded),
-                Verb::Post => methods.post(guarded),
-                Verb::Put => methods.put(guarded),
-                Verb::Patch => methods.patch(guarded),
-                Verb::Delete => methods.delete(guarded),
+                Verb::Get => methods.get_service(guarded),
+                Verb::Post => methods.post_service(guarded),
+                Verb::Put => methods.put_service(guarded),
+                Verb::Patch => methods.patch_service(guarded),
+                Verb::Delete => methods.delete_service(guarded),
             };
         }
         router = router.route(path, methods);
     }
     router.fallback(not_found).with_state(app.clone())
+}
+
+/// A route inside the middleware.
+#[derive(Clone)]
+struct Guarded {
+    app: App,
+    route: &'static Route,
+}
+
+impl Service<Request> for Guarded {
+    type Response = Response;
+    type Error = Infallible;
+    type Future = NeverError<BoxFuture<'static, Response>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, request: Request) -> Self::Future {
+        let from = request.extensions().get::<ClientAddress>().map_or(UNKNOWN, |from| from.0);
+        middleware::guard(self.app.clone(), self.route, from, request).boxed().never_error()
+    }
 }
 
 fn allow_header(routes: &[&Route]) -> String {
@@ -61,10 +89,14 @@ async fn not_found(State(app): State<App>, from: ClientAddress, request: Request
     if let Some(page) = Page::at(request.uri().path()).filter(|_| is_read(&request)) {
         return shop_page(&app, from, page, request.uri(), request.headers()).await;
     }
-    if is_read(&request) && request.uri().path().starts_with(brand::PREFIX) {
-        return brand_file(&app, from, request.uri().path(), request.headers()).await;
+    if is_read(&request) {
+        return file(&app, from, request.uri(), request.headers()).await;
     }
-    unrouted(&app, from, &request, HttpProblem::new(Code::NotFound, "This path does not exist."))
+    unrouted(&app, from, &request, unknown_path())
+}
+
+fn unknown_path() -> HttpProblem {
+    HttpProblem::new(Code::NotFound, "This path does not exist.")
 }
 
 /// Responds with a page of the shop. Links can carry parameters of other sites, so the query is
@@ -80,29 +112,43 @@ async fn shop_page(
     let responding = async {
         payer::count_request(app, from, headers).await?;
         let _permit = app.limits.request()?;
-        let response = page.respond(app, exchange.context(app, from), headers).await;
+        let pages = PageReader::anonymous(app, uri, headers);
+        let response = page.respond(app, exchange.context(app, from), &pages).await;
         Ok(middleware::not_modified(response, headers.get(header::IF_NONE_MATCH)))
     };
     let outcome = exchange.catch_panic(responding).await;
-    app.packed.pack(Coding::accepted(headers), exchange.end(app, &uri.path(), outcome))
+    compression::pack(Coding::accepted(headers), exchange.end(app, &uri.path(), outcome))
 }
 
-async fn brand_file(
+/// Responds with a file of the shop or of the brand.
+async fn file(
     app: &App,
     ClientAddress(from): ClientAddress,
-    path: &str,
+    uri: &Uri,
     headers: &HeaderMap,
 ) -> Response {
-    let id = app.ids.take(headers);
     let responding = async {
         app.limits.light(from)?;
-        brand::respond(app, path).await
+        if uri.path().starts_with(brand::PREFIX) {
+            brand::respond(app, uri.path()).await
+        } else {
+            asset(app, uri, headers).await
+        }
     };
-    let mut response = responding
-        .await
-        .unwrap_or_else(|problem| problem.response(path, id.to_str().unwrap_or_default()));
-    set_headers(app, response.headers_mut(), id);
-    response
+    complete(app, uri, headers, responding.await)
+}
+
+async fn asset(app: &App, uri: &Uri, headers: &HeaderMap) -> HttpResult {
+    let assets = Assets::current();
+    let brand = app.backend.local_brand();
+    let key = assets.key(uri.path(), brand).ok_or_else(unknown_path)?;
+    let render = async {
+        let mut file = assets.response(uri.path(), brand).ok_or_else(unknown_path)?;
+        file.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());
+        Ok(file)
+    };
+    let file = PageReader::anonymous(app, uri, headers).page(Source::Fixed, key, render).await?;
+    Ok(middleware::not_modified(file, headers.get(header::IF_NONE_MATCH)))
 }
 
 fn is_read(request: &Request) -> bool {
@@ -120,28 +166,23 @@ async fn method_not_allowed(
     ([(header::ALLOW, allow)], unrouted(&app, from, &request, problem)).into_response()
 }
 
-/// Responds to a request without a route: as to a CORS preflight, with a file of the shop, or else
-/// with `problem`.
+/// Responds to a request without a route: as to a CORS preflight, or else with `problem`.
 fn unrouted(
     app: &App,
     ClientAddress(from): ClientAddress,
     request: &Request,
     problem: HttpProblem,
 ) -> Response {
-    let id = app.ids.take(request.headers());
-    let path = request.uri().path();
-    let file = || {
-        let brand = app.backend.local_brand();
-        let mut file = is_read(request).then(|| Assets::current().response(path, brand))??;
-        file.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());
-        Some(middleware::not_modified(file, request.headers().get(header::IF_NONE_MATCH)))
-    };
-    let found = app
-        .limits
-        .light(from)
-        .and_then(|()| cors::preflight(&app.config, request).or_else(file).ok_or(problem));
-    let mut response =
-        found.unwrap_or_else(|problem| problem.response(path, id.to_str().unwrap_or_default()));
+    let outcome =
+        app.limits.light(from).and_then(|()| cors::preflight(&app.config, request).ok_or(problem));
+    complete(app, request.uri(), request.headers(), outcome)
+}
+
+/// Completes a response that is neither counted nor logged.
+fn complete(app: &App, uri: &Uri, request: &HeaderMap, outcome: HttpResult) -> Response {
+    let id = app.ids.take(request);
+    let mut response = outcome
+        .unwrap_or_else(|problem| problem.response(uri.path(), id.to_str().unwrap_or_default()));
     set_headers(app, response.headers_mut(), id);
-    app.packed.pack(Coding::accepted(request.headers()), response)
+    response
 }

@@ -69,6 +69,13 @@ pub struct Inner {
     pub is_overloaded: bool,
     /// The log index.
     pub index: u64,
+    /// What the page cache takes as the versions of the catalog and of the search index.
+    pub catalog_applied: u64,
+    pub catalog_indexed: u64,
+    /// Whether a read of an event yields once before it returns.
+    pub is_slow: bool,
+    /// Whether another shard has all groups but the catalog.
+    pub is_elsewhere: bool,
     pub seats: Vec<SeatState>,
     pub holds: BTreeMap<HoldId, HoldInfo>,
     /// Fingerprint, outcome and index of each hold request.

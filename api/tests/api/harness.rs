@@ -30,6 +30,7 @@ pub struct Reply {
     pub json: Value,
     /// The body as text.
     pub text: String,
+    pub body: bytes::Bytes,
 }
 
 impl Reply {
@@ -112,6 +113,7 @@ impl TestApp {
             headers: parts.headers,
             json,
             text: String::from_utf8_lossy(&bytes).into(),
+            body: bytes,
         }
     }
 

@@ -157,6 +157,7 @@ async fn an_event_has_a_poster() {
     );
     assert_eq!(app.get(&path.replace(".svg", ".png")).await.header("content-type"), "image/png");
     app.fake.inner.lock().draft = true;
+    app.fake.inner.lock().catalog_applied += 1;
     assert_eq!(app.get(&path).await.status, 404, "a draft has none for strangers");
 }
 

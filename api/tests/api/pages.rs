@@ -1,6 +1,8 @@
 //! Cached pages, which are rendered once per version, with ETags and revisions; other formats of an
 //! event; lists.
 
+mod cache;
+
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, EventChange};

@@ -23,7 +23,7 @@ async fn prove(app: &TestApp, body: Value) -> super::harness::Reply {
     app.send("POST", &path("/pass"), &[], &body.to_string()).await
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_state_is_signed_and_the_same_for_everyone() {
     let app = TestApp::with(ApiConfig { clock: Arc::new(|| EXPIRES.0), ..config() });
     let first = app.get(&path("")).await;

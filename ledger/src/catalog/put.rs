@@ -52,7 +52,7 @@ impl CatalogLedger {
         };
         let version = next_version("venue", old.as_ref().map(|old| old.version), venue.version)?;
         if old.as_ref().is_some_and(|old| old.time_zone != venue.time_zone)
-            && self.events().any(|event| event.venue == venue.id)
+            && self.events_at(venue.id).next().is_some()
         {
             let detail = "the times of the venue's events would change: create a venue in the \
                           right time zone, and move the events to it";
@@ -240,18 +240,9 @@ impl CatalogLedger {
     /// are notified.
     fn mark_venue_changed(&mut self, venue: VenueId) {
         let now = self.now.clock;
-        let is_concerned = |event: &Event| {
-            event.venue == venue
-                && event.status == EventStatus::Published
-                && event.expected_end() > now
-        };
-        let events: Vec<Event> = self
-            .events
-            .sorted()
-            .into_iter()
-            .filter(|(_, event)| is_concerned(event))
-            .map(|(_, event)| Event::clone(event))
-            .collect();
+        let is_concerned =
+            |event: &&Event| event.status == EventStatus::Published && event.expected_end() > now;
+        let events: Vec<Event> = self.events_at(venue).filter(is_concerned).cloned().collect();
         for mut event in events {
             event.mark_unannounced(event.starts_at).has_details = true;
             self.store_event(event);

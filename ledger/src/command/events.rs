@@ -1,5 +1,6 @@
 //! Events as the catalog stores them.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -95,7 +96,7 @@ pub struct Event {
     pub duration: Option<Millis>,
     /// Whom buyers can ask about the event.
     #[n(20)]
-    pub organiser: Option<Organiser>,
+    pub organiser: Option<Box<Organiser>>,
     /// `None` = chosen by the name.
     #[n(21)]
     pub palette: Option<Palette>,

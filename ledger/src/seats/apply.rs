@@ -126,11 +126,11 @@ impl Machine for SeatLedger {
     }
 
     fn decode_command(bytes: &[u8]) -> Result<SeatCommand, CodecError> {
-        let command = codec::decode(bytes)?;
-        if let SeatCommand::Raise(level) = &command {
+        let decoded = codec::decode(bytes);
+        if let Ok(SeatCommand::Raise(level)) = &decoded {
             level.check_supported()?;
         }
-        Ok(command)
+        decoded
     }
 
     fn encode_reply(reply: &Reply<SeatOutcome>) -> Vec<u8> {
@@ -257,7 +257,7 @@ impl SeatLedger {
                 if decided.is_ok() {
                     tx.advance_prices();
                 }
-                tx.offer_seats();
+                tx.finish();
                 decided.unwrap_or_else(refused)
             }
         };
@@ -342,13 +342,13 @@ impl SeatLedger {
 
         let sale = self.new_sale(event, plan_hash, terms)?;
         self.digest.merge(sale.recount_digest());
+        self.schedule.get_or_insert_default().note_sale(&sale);
         self.events.insert(event, Arc::new(sale));
         changes.push(Change::Sale {
             event,
             from: SaleState::Published,
             state: SaleState::Published,
         });
-        self.schedule.get_or_insert_with(Schedule::default);
         self.tx(event, changes).map_or(Ok(()), |mut tx| tx.block_as_in_original())
     }
 
@@ -433,8 +433,8 @@ impl SeatLedger {
         }
 
         for due in &due {
-            if let Some(mut tx) = self.tx(due.event, changes) {
-                tx.offer_seats();
+            if let Some(tx) = self.tx(due.event, changes) {
+                tx.finish();
             }
         }
 
@@ -456,7 +456,7 @@ impl SeatLedger {
         {
             if let Some(mut tx) = self.tx(event, changes) {
                 tx.give_up(order);
-                tx.offer_seats();
+                tx.finish();
             }
         }
     }

@@ -201,6 +201,8 @@ impl SeatLedger {
         // A settled event has nothing else on the schedule.
         if let Some(schedule) = &mut self.schedule {
             schedule.ended.retain(|ended| ended.event != event);
+            schedule.watched.remove(&event);
+            schedule.offers.retain(|(_, of, _)| *of != event);
         }
         changes.push(Change::Archive { event });
         Ok(())
@@ -231,6 +233,9 @@ impl SeatLedger {
             .decode_event(&content, stub.file.digest)
             .map_err(|error| wrong(&format!("the archived event is damaged: {error}")))?;
         self.digest.add(stub.file.digest.0);
+        if let Some(schedule) = &mut self.schedule {
+            schedule.note_sale(&sale);
+        }
         self.events.insert(event, Arc::new(sale));
         self.stubs.put(Stub { is_archived: false, recalled_at: self.now.at, ..stub });
         changes.push(Change::Archive { event });

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::SeatLedger;
 use super::booking::lifecycle::not_found;
 use super::transaction::Transaction;
-use crate::ids::{EventId, OrderId, TicketId, UserId};
+use crate::ids::{OrderId, TicketId, UserId};
 use crate::model::orders::{Actor, Refund};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::time::Timestamp;
@@ -23,17 +23,6 @@ impl Refund {
 }
 
 impl SeatLedger {
-    /// The tickets of all events with an offer to this e-mail address, even if it has expired.
-    pub fn tickets_addressed_to(&self, email: &str) -> Vec<(EventId, TicketId)> {
-        let of_events = self.events.values().flat_map(|sale| {
-            let holders = sale.book.holders.sorted_where(|holder| {
-                holder.offer.as_ref().is_some_and(|offer| offer.to == email)
-            });
-            holders.into_iter().map(|(ticket, _)| (sale.id, *ticket))
-        });
-        of_events.collect()
-    }
-
     /// Those of these accounts that have a hold, a place on a waiting list, a record in the outbox,
     /// or an offer of a ticket to their address that lasts beyond `at`. Reads each event once.
     pub fn needed_among(&self, accounts: &[(UserId, String)], at: Timestamp) -> Vec<UserId> {

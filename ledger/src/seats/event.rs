@@ -59,8 +59,8 @@ pub struct EventSale {
     pub(crate) board: FreeSeats,
     pub(crate) sections: Vec<Counts>,
     pub(crate) totals: Counts,
-    /// Free seats and places of each level.
-    pub(crate) free_by_level: Vec<u32>,
+    /// Seats and places by price level.
+    pub(crate) levels: Vec<Counts>,
     /// Tickets whose epoch was raised, so that their older codes are invalid.
     pub(crate) dead: CowSet<TicketId>,
     /// Unpaid seats and places by the address and by the network of their holds.
@@ -128,7 +128,7 @@ impl EventSale {
             board: FreeSeats::taken(&seating),
             sections: Vec::new(),
             totals: Counts::default(),
-            free_by_level: Vec::new(),
+            levels: Vec::new(),
             dead: CowSet::new(),
             origins: CowMap::new(),
             cards: CowMap::new(),
@@ -206,6 +206,11 @@ impl EventSale {
         self.areas.iter().map(AreaCell::counts).collect()
     }
 
+    /// All zero if the plan has no such level.
+    pub(crate) fn level_counts(&self, level: LevelIndex) -> Counts {
+        self.levels.get(usize::from(level.0)).copied().unwrap_or_default()
+    }
+
     /// Counters over all seats and places.
     pub fn totals(&self) -> Counts {
         self.totals
@@ -213,7 +218,7 @@ impl EventSale {
 
     /// The lowest price at which something is free, in minor units; `None` if nothing is.
     pub fn from_price(&self) -> Option<u64> {
-        let levels = (0_u16..).zip(&self.free_by_level).filter(|(_, free)| **free > 0);
+        let levels = (0_u16..).zip(&self.levels).filter(|(_, counts)| counts.available > 0);
         levels.map(|(level, _)| self.price(LevelIndex(level))).min()
     }
 
@@ -297,13 +302,11 @@ impl EventSale {
         self.totals.shift(from, to, 1);
         let seating = &*self.seating;
         self.sections[usize::from(seating.section(seat).0)].shift(from, to, 1);
-        self.prices.recount(seating.level(seat), from, to, 1);
+        self.levels[usize::from(seating.level(seat).0)].shift(from, to, 1);
         let was_free = from == SeatState::Available;
         let is_free = to == SeatState::Available;
         if was_free != is_free {
             self.board.set(seating, seat, is_free);
-            let free = &mut self.free_by_level[usize::from(seating.level(seat).0)];
-            *free = if is_free { free.saturating_add(1) } else { free.saturating_sub(1) };
             self.waitlist.is_outdated |= is_free;
         }
     }
@@ -317,16 +320,8 @@ impl EventSale {
         count: u32,
     ) {
         self.totals.shift(from, to, count);
-        let level = self.seating.area_level(area);
-        self.prices.recount(level, from, to, count);
-        let free = &mut self.free_by_level[usize::from(level.0)];
-        if from == SeatState::Available {
-            *free = free.saturating_sub(count);
-        }
-        if to == SeatState::Available {
-            *free = free.saturating_add(count);
-            self.waitlist.is_outdated = true;
-        }
+        self.levels[usize::from(self.seating.area_level(area).0)].shift(from, to, count);
+        self.waitlist.is_outdated |= to == SeatState::Available;
     }
 
     /// Rebuilds the invalidated tickets, the board and the counters from the records.
@@ -347,27 +342,17 @@ impl EventSale {
         let state = |seat: SeatIndex| cells.state(seat.0 as usize).unwrap_or(SeatState::Killed);
         self.board = FreeSeats::of(seating, |seat| state(seat) == SeatState::Available);
         self.sections = vec![Counts::default(); usize::from(seating.section_count())];
-        self.totals = Counts::default();
-        self.free_by_level = vec![0; seating.level_count()];
+        self.levels = vec![Counts::default(); seating.level_count()];
         for seat in (0..seating.seat_count()).map(SeatIndex) {
             *self.sections[usize::from(seating.section(seat).0)].of(state(seat)) += 1;
-            self.free_by_level[usize::from(seating.level(seat).0)] +=
-                u32::from(state(seat) == SeatState::Available);
+            *self.levels[usize::from(seating.level(seat).0)].of(state(seat)) += 1;
         }
 
         for (number, cell) in self.areas.iter().enumerate() {
-            let free = &mut self.free_by_level
-                [usize::from(seating.area_level(AreaIndex(number as u16)).0)];
-            *free = free.saturating_add(cell.available);
+            let level = usize::from(seating.area_level(AreaIndex(number as u16)).0);
+            self.levels[level] = self.levels[level].plus(cell.counts());
         }
-
-        let parts = self.sections.iter().copied().chain(self.areas.iter().map(AreaCell::counts));
-        for part in parts {
-            self.totals.available = self.totals.available.saturating_add(part.available);
-            self.totals.held = self.totals.held.saturating_add(part.held);
-            self.totals.sold = self.totals.sold.saturating_add(part.sold);
-            self.totals.blocked = self.totals.blocked.saturating_add(part.blocked);
-        }
+        self.totals = self.levels.iter().copied().fold(Counts::default(), Counts::plus);
     }
 
     /// An order's record, as it is sent to the buyer's group.

@@ -134,6 +134,8 @@ impl SeatLedger {
             "the backlog of refunds does not match the orders"
         );
         must!(fresh.exchanges == schedule.exchanges, "the open exchanges do not match the orders");
+        must!(fresh.watched == schedule.watched, "the watched events do not match the sales");
+        must!(fresh.offers == schedule.offers, "the index of offers does not match the tickets");
         must!(schedule.cancelled.is_empty(), "cancelled deadlines were not processed");
         let known: BTreeSet<_> = schedule.ended.iter().copied().collect();
         must!(
@@ -541,7 +543,7 @@ fn check_derived(sale: &EventSale) -> Check {
     must!(fresh.totals == sale.totals, "totals are {:?}, not {:?}", fresh.totals, sale.totals);
     must!(fresh.sections == sale.sections, "a section's counters are wrong");
     must!(fresh.revenue == sale.revenue, "the revenue is {}, not {}", fresh.revenue, sale.revenue);
-    must!(fresh.free_by_level == sale.free_by_level, "a level's counter is wrong");
+    must!(fresh.levels == sale.levels, "a level's counters are wrong");
     must!(fresh.board == sale.board, "the index of free seats does not match the seats");
     Ok(())
 }

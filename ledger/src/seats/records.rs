@@ -331,6 +331,20 @@ impl Counts {
             .saturating_add(self.blocked)
     }
 
+    /// Held or sold.
+    pub(crate) fn taken(&self) -> u32 {
+        self.held.saturating_add(self.sold)
+    }
+
+    pub(crate) fn plus(self, other: Self) -> Self {
+        Self {
+            available: self.available.saturating_add(other.available),
+            held: self.held.saturating_add(other.held),
+            sold: self.sold.saturating_add(other.sold),
+            blocked: self.blocked.saturating_add(other.blocked),
+        }
+    }
+
     pub(crate) fn of(&mut self, state: SeatState) -> &mut u32 {
         match state {
             SeatState::Available => &mut self.available,

@@ -2,12 +2,13 @@
 //! the records. A clone of the ledger does not have it, and rebuilds it when it applies a command.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::deadlines::{Deadlines, Due};
 use super::event::EventSale;
-use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId};
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId, TicketId};
 use crate::model::orders::{Attempt, Order};
 use crate::states::{AttemptState, HoldState, RefundState, SaleState};
 use crate::time::{Steady, Timestamp};
@@ -38,6 +39,10 @@ pub(crate) struct Schedule {
     pub(crate) backlog: BTreeSet<(EventId, OrderId)>,
     /// Paid orders that must refund the tickets which they replace.
     pub(crate) exchanges: BTreeSet<(EventId, OrderId)>,
+    /// Events with a queue, a waiting list or dynamic prices.
+    pub(crate) watched: BTreeSet<EventId>,
+    /// Tickets by the e-mail address that they are offered to, even if the offer has expired.
+    pub(crate) offers: BTreeSet<(String, EventId, TicketId)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -70,6 +75,10 @@ impl Schedule {
         let mut due = Vec::new();
         let mut ended = Vec::new();
         for (&event, sale) in events {
+            schedule.note_sale(sale);
+            for (&ticket, holder) in sale.book.holders.sorted() {
+                schedule.offers.extend(holder.recipient().map(|to| (to, event, ticket)));
+            }
             for hold in sale.holds.sorted().into_iter().map(|(_, hold)| hold) {
                 if hold.state == HoldState::Active {
                     due.push(Due { at: hold.expires_at, hold: hold.id, event });
@@ -100,6 +109,13 @@ impl Schedule {
     pub(crate) fn first(&self) -> Option<Steady> {
         let give_up = self.give_ups.first().map(|due| due.at);
         self.deadlines.first().into_iter().chain(give_up).min()
+    }
+
+    /// Updates whether workers must watch a sale.
+    pub(crate) fn note_sale(&mut self, sale: &EventSale) {
+        let is_watched =
+            sale.queue().is_some() || sale.waitlist_len() > 0 || sale.has_dynamic_pricing();
+        set(&mut self.watched, sale.id, is_watched);
     }
 
     /// Updates the entries of an attempt. The caller has removed its previous deadline.

@@ -19,6 +19,7 @@ use super::booking::sale_round::SaleRound;
 use super::booking::waitlist::{ListedPlace, WaitlistEntry};
 use super::event::EventSale;
 use super::records::{AreaCell, Cell, Hold};
+use super::schedule::Schedule;
 use crate::codec::{CodecError, read_record};
 use crate::command::SaleTerms;
 use crate::cow::CowMap;
@@ -116,6 +117,7 @@ impl SeatLedger {
         }
         ledger.close(open.take())?;
         ledger.digest = ledger.recount_digest();
+        ledger.schedule = Some(Schedule::of(&ledger.events));
 
         places.retain(|(event, written)| {
             ledger.events.get(event).is_some_and(|sale| sale.places_digest().digest() != *written)

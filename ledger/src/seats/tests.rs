@@ -3,6 +3,7 @@
 
 mod clocks;
 mod corrections;
+mod counters;
 mod price;
 mod promo;
 mod queue;

@@ -15,6 +15,7 @@ mod scan;
 pub mod seat_change;
 pub mod transfer;
 
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -103,6 +104,13 @@ pub struct Conflict {
     /// Time at which the scan was uploaded.
     #[n(6)]
     pub recorded_at: Timestamp,
+}
+
+impl Holder {
+    /// The e-mail address of the offer, even if that has expired.
+    pub(crate) fn recipient(&self) -> Option<String> {
+        self.offer.as_ref().map(|offer| offer.to.clone())
+    }
 }
 
 impl TicketBook {
@@ -267,15 +275,6 @@ impl EventSale {
                 good_from: (!known.void).then_some(known.epoch),
             })
             .collect()
-    }
-
-    /// Tickets that are offered to this e-mail address at `now`, ordered by id. Reads all tickets
-    /// that were ever offered.
-    pub fn offers_to(&self, email: &str, now: Timestamp) -> Vec<TicketId> {
-        let holders = self.book.holders.sorted().into_iter();
-        let offered =
-            |ticket: TicketId| self.live_offer(ticket, now).is_some_and(|offer| offer.to == email);
-        holders.map(|(&ticket, _)| ticket).filter(|&ticket| offered(ticket)).collect()
     }
 
     /// A ticket with its order.

@@ -34,6 +34,12 @@ pub(crate) struct Transaction<'a> {
 }
 
 impl Transaction<'_> {
+    /// Offers the seats that became free to the waiting list, and updates the schedule.
+    pub(crate) fn finish(mut self) {
+        self.offer_seats();
+        self.schedule.note_sale(self.sale);
+    }
+
     /// Changes the sale's state.
     pub(crate) fn set_sale(&mut self, state: SaleState) {
         self.digest.remove(self.sale.head_hash());

@@ -1,14 +1,15 @@
 //! Queries of readers and workers. Nothing here changes the ledger.
 
 use alloc::collections::BTreeSet;
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::schedule::{OrderPart, Schedule};
 use super::{EventSale, OpenExchange, OrderView, SeatLedger};
 use crate::command::Delivery;
-use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId};
-use crate::model::orders::{OpenAttempt, OpenRefund};
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Slot, TicketId, UserId};
+use crate::model::orders::{OpenAttempt, OpenRefund, Order};
 use crate::model::tickets::TicketRecord;
 use crate::outbox::Outbox;
 use crate::outcome::HoldInfo;
@@ -36,6 +37,18 @@ impl SeatLedger {
         self.events.values().map(|sale| &**sale)
     }
 
+    /// The sales that can have orders, holds or tickets whose ids have this slot.
+    pub fn events_in(&self, slot: Slot) -> impl Iterator<Item = &EventSale> {
+        self.events.iter().filter(move |(id, _)| id.slot() == slot).map(|(_, sale)| &**sale)
+    }
+
+    /// The sales with a queue, a waiting list or dynamic prices, ordered by event id. Other sales
+    /// add nothing to the cost, except in a clone of the ledger.
+    pub fn watched_events(&self) -> impl Iterator<Item = &EventSale> {
+        let watched = self.with_schedule(|schedule| schedule.watched.clone());
+        watched.into_iter().filter_map(|event| self.event(event))
+    }
+
     /// A hold as its owner sees it. Ended holds are kept for a day.
     pub fn hold(&self, event: EventId, hold: HoldId) -> Option<HoldInfo> {
         self.event(event)?.hold(hold, self.now)
@@ -45,26 +58,38 @@ impl SeatLedger {
         self.event(event)?.order(order)
     }
 
+    /// The order that pays for a hold; `None` before its first payment.
+    pub fn order_of_hold(&self, event: EventId, hold: HoldId) -> Option<&Order> {
+        let sale = self.event(event)?;
+        sale.order_ref(sale.holds.get(&hold)?.order?)
+    }
+
     pub fn ticket(&self, event: EventId, ticket: TicketId) -> Option<TicketRecord> {
         self.event(event)?.ticket(ticket)
     }
 
     /// A frozen copy of an event's sale. Reading all of it does not block the application of
-    /// entries.
+    /// entries. But while it lives, the next booking copies the sale's indexes.
     pub fn frozen(&self, event: EventId) -> Option<Arc<EventSale>> {
         self.events.get(&event).cloned()
     }
 
     /// Tickets of all events that are offered to this e-mail address.
     pub fn offers_to(&self, email: &str) -> Vec<TicketRecord> {
-        let events = self.events.values();
-        events
-            .flat_map(|sale| {
-                sale.offers_to(email, self.now.at)
-                    .into_iter()
-                    .filter_map(|ticket| sale.ticket(ticket))
-            })
-            .collect()
+        let offered = |(event, ticket)| {
+            let sale = self.event(event)?;
+            sale.live_offer(ticket, self.now.at).and_then(|_| sale.ticket(ticket))
+        };
+        self.tickets_addressed_to(email).into_iter().filter_map(offered).collect()
+    }
+
+    /// The tickets of all events with an offer to this e-mail address, even if it has expired.
+    pub fn tickets_addressed_to(&self, email: &str) -> Vec<(EventId, TicketId)> {
+        self.with_schedule(|schedule| {
+            let offers = schedule.offers.range((String::from(email), EventId(0), TicketId(0))..);
+            let own = offers.take_while(|(to, _, _)| to == email);
+            own.map(|&(_, event, ticket)| (event, ticket)).collect()
+        })
     }
 
     /// Payment attempts that need the payment worker: at most `pinned` that keep seats pinned, then

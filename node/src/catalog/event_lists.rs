@@ -5,6 +5,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::ops::Bound::{Excluded, Unbounded};
 use std::ops::Deref;
+use std::sync::Arc;
 
 use boxoffice_api::backend::{Bound, EventFilter, Sort};
 use boxoffice_api::days;
@@ -22,7 +23,7 @@ use parking_lot::Mutex;
 pub struct Rank {
     pub primary: u64,
     pub secondary: u64,
-    pub name: String,
+    pub name: Arc<str>,
     pub event: EventId,
 }
 
@@ -47,11 +48,12 @@ struct Orders {
     words: HashMap<String, u32>,
 }
 
-/// The fields that filters compare.
+/// The fields that filters and orders compare.
 struct FilterFields {
-    popular: Rank,
-    soonest: Rank,
-    named: Rank,
+    id: EventId,
+    demand: u64,
+    /// As [`name_rank`] returns it.
+    name: Arc<str>,
     city: u32,
     category: u32,
     venue: VenueId,
@@ -59,6 +61,9 @@ struct FilterFields {
     series: Option<String>,
     /// The time from which its sale is open; `None` if it has no such time.
     on_sale_from: Option<Timestamp>,
+    /// The later opening of the two copies of its terms; 0 = none. From then on, its sale need not
+    /// be asked whether it opens soon.
+    opens_by: Timestamp,
     sales_end: Timestamp,
     starts_at: Timestamp,
     /// Local time at the venue when it starts, as if that were UTC.
@@ -75,12 +80,14 @@ struct FilterFields {
 }
 
 impl FilterFields {
-    fn rank(&self, sort: Sort) -> &Rank {
-        match sort {
-            Sort::Popular => &self.popular,
-            Sort::Start | Sort::StartDesc => &self.soonest,
-            Sort::Name => &self.named,
-        }
+    fn rank(&self, sort: Sort) -> Rank {
+        let start = self.starts_at.0;
+        let (primary, secondary, name) = match sort {
+            Sort::Popular => (u64::MAX - self.demand, start, Arc::default()),
+            Sort::Start | Sort::StartDesc => (start, 0, Arc::default()),
+            Sort::Name => (0, 0, Arc::clone(&self.name)),
+        };
+        Rank { primary, secondary, name, event: self.id }
     }
 
     fn choice(&self, now: Timestamp) -> DateChoice {
@@ -89,7 +96,7 @@ impl FilterFields {
             is_sold_out: !self.available,
             is_off_sale: self.on_sale_from.is_none_or(|from| from > now) || self.sales_end <= now,
             starts_at_us: self.starts_at.0,
-            id: self.soonest.event.0,
+            id: self.id.0,
         }
     }
 
@@ -163,7 +170,7 @@ impl Popular {
         let of_series: Option<BTreeSet<Rank>> = filter
             .series
             .as_ref()
-            .map(|key| orders.dates(key).map(|line| line.rank(filter.sort).clone()).collect());
+            .map(|key| orders.dates(key).map(|line| line.rank(filter.sort)).collect());
         let order = of_series.as_ref().unwrap_or(match filter.sort {
             Sort::Popular => &orders.popular,
             Sort::Start | Sort::StartDesc => &orders.soonest,
@@ -193,7 +200,7 @@ impl Popular {
         self.orders
             .lock()
             .dates(series)
-            .filter(|line| line.over_at > now && line.soonest.event != except)
+            .filter(|line| line.over_at > now && line.id != except)
             .count()
     }
 }
@@ -214,15 +221,14 @@ impl Orders {
     ) -> Option<(EventId, EventId)> {
         let mut dates: Vec<&FilterFields> =
             self.dates(series).filter(|line| wanted.fits(line)).collect();
-        let first = |dates: &[&FilterFields]| {
-            dates.iter().map(|line| line.soonest.event).find(|id| passes(*id))
-        };
+        let first =
+            |dates: &[&FilterFields]| dates.iter().map(|line| line.id).find(|id| passes(*id));
         dates.sort_unstable_by_key(|line| line.choice(wanted.now));
         let shown = first(&dates)?;
         if wanted.filter.sort != Sort::Popular {
             return Some((shown, shown));
         }
-        dates.sort_unstable_by(|one, other| one.popular.cmp(&other.popular));
+        dates.sort_by_cached_key(|line| line.rank(Sort::Popular));
         Some((first(&dates)?, shown))
     }
 
@@ -233,16 +239,10 @@ impl Orders {
             return;
         }
 
-        let moved = self
-            .lines
-            .iter()
-            .filter(|(_, line)| changed.venues.contains(&line.venue))
-            .map(|(id, _)| *id);
-        let events: BTreeSet<EventId> = if changed.venues.is_empty() {
-            changed.events
-        } else {
-            moved.chain(changed.events).collect()
-        };
+        let mut events = changed.events;
+        for venue in changed.venues {
+            events.extend(catalog.events_at(venue).map(|event| event.id));
+        }
         for id in events {
             self.remove(id);
             if let Some(event) = catalog.event(id) {
@@ -253,9 +253,9 @@ impl Orders {
 
     fn remove(&mut self, id: EventId) {
         if let Some(line) = self.lines.remove(&id) {
-            self.popular.remove(&line.popular);
-            self.soonest.remove(&line.soonest);
-            self.named.remove(&line.named);
+            self.popular.remove(&line.rank(Sort::Popular));
+            self.soonest.remove(&line.rank(Sort::Start));
+            self.named.remove(&line.rank(Sort::Name));
             if let Some(key) = &line.series
                 && let Some(dates) = self.series.get_mut(key)
             {
@@ -272,20 +272,16 @@ impl Orders {
             return;
         }
         let summary = catalog.summary(event.id);
+        let opens_by = event.terms.opens_at.max(summary.and_then(|summary| summary.opens_at));
         let lowest = event.terms.prices.iter().min().copied().unwrap_or(0);
         let zone = catalog.venue(event.venue).map_or("", |venue| &venue.time_zone);
 
         // An event without a date comes last, and is not found under its old one.
         let start = event.expected_start();
         let line = FilterFields {
-            popular: Rank {
-                primary: u64::MAX - catalog.demand(event.id).0,
-                secondary: start.0,
-                name: String::new(),
-                event: event.id,
-            },
-            soonest: Rank { primary: start.0, secondary: 0, name: String::new(), event: event.id },
-            named: Rank { primary: 0, secondary: 0, name: name_rank(&event.name), event: event.id },
+            id: event.id,
+            demand: catalog.demand(event.id).0,
+            name: name_rank(&event.name).into(),
             city: self.word(catalog.venue(event.venue).map_or("", |venue| &venue.city)),
             category: self.word(&event.category),
             venue: event.venue,
@@ -296,6 +292,7 @@ impl Orders {
                 SaleState::Published => summary.opens_at,
                 _ => None,
             }),
+            opens_by: opens_by.unwrap_or_default(),
             sales_end: event.sales_end(),
             starts_at: start,
             starts_local: local_time(start, zone),
@@ -307,9 +304,9 @@ impl Orders {
             currency: event.terms.currency,
             from_price: summary.map_or(Some(lowest), |summary| summary.from_price),
         };
-        self.popular.insert(line.popular.clone());
-        self.soonest.insert(line.soonest.clone());
-        self.named.insert(line.named.clone());
+        self.popular.insert(line.rank(Sort::Popular));
+        self.soonest.insert(line.rank(Sort::Start));
+        self.named.insert(line.rank(Sort::Name));
         if let Some(key) = &event.series {
             self.series.entry(key.clone()).or_default().insert(event.id);
         }
@@ -360,6 +357,7 @@ impl<'a> Wanted<'a> {
             && filter.from.is_none_or(|from| line.is_from(from) || line.lasts_until(from))
             && filter.to.is_none_or(|to| !line.is_from(to))
             && (filter.from.is_some() || filter.to.is_some() || line.over_at > self.now)
+            && (!filter.sale_soon || line.opens_by > self.now)
             && (!filter.available || line.available)
             && filter.currency.is_none_or(|currency| currency == line.currency)
             && filter

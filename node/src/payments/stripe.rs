@@ -252,7 +252,7 @@ impl PaymentProvider for StripeProvider {
     /// Source: <https://docs.stripe.com/payments/paypal>.
     fn offers(&self, method: PaymentMethod, currency: Currency) -> bool {
         match method {
-            PaymentMethod::Card => amounts::payable(currency).is_some(),
+            PaymentMethod::Card => amounts::is_charged(currency),
             PaymentMethod::Paypal => {
                 "AUD CAD CHF CZK DKK EUR GBP HKD NOK NZD PLN SEK SGD USD".contains(currency.code())
             }

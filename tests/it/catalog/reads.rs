@@ -304,6 +304,41 @@ async fn pages_are_compressed_and_have_the_same_etag_on_every_node() {
     assert_eq!(linked["startDate"], dated("YYYY-05-01T21:30:00+02:00"), "on the clock of Berlin");
 }
 
+#[tokio::test]
+async fn a_cached_page_is_never_older_than_the_revision_that_its_node_has() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &Terms::free(2)).await;
+    let visitor = cluster().anonymous_client(2);
+    let index = async |path: &str| {
+        let reply = visitor.get(path).await;
+        assert_eq!(reply.status, 200, "{}", reply.text);
+        let revision = reply.header("boxoffice-revision").expect("a revision");
+        revision.split(':').nth(1).expect("an index").parse::<u64>().expect("a number")
+    };
+    let prices = format!("/event/{event}/price");
+    let history = format!("{prices}/history");
+
+    // The second of each pair is another page from the same source.
+    let pairs = [
+        ("/event?city=Cachewick", "/venue"),
+        ("/event/suggest?q=cachewick", "/event/search/cachewick"),
+        (prices.as_str(), history.as_str()),
+    ];
+    for (cached, _) in pairs {
+        index(cached).await;
+    }
+    shop::build_venue(&staff, 1).await;
+    let _ = shop::hold(&buyer(1), &event, &[0]).await.expect(201);
+    for (cached, other) in pairs {
+        let reached = shop::eventually("the node to catch up", TIMEOUT, async || {
+            let fresh = visitor.get(&format!("{other}?consistency=linearizable")).await;
+            fresh.header("boxoffice-revision")?.split(':').nth(1)?.parse::<u64>().ok()
+        })
+        .await;
+        assert!(index(cached).await >= reached, "{cached}");
+    }
+}
+
 /// The ids of a list in its order. Each page is read from another node, and `between` is called
 /// after the first page.
 async fn listed(query: &str, mut between: impl AsyncFnMut()) -> Vec<String> {

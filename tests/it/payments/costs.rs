@@ -4,6 +4,7 @@
 
 use std::io::Read;
 use std::os::unix::net::UnixStream;
+use std::path::Path;
 use std::process::{Child, Stdio};
 
 use boxoffice_ledger::command::Role;
@@ -18,6 +19,22 @@ use serde_json::{Value, json};
 fn start(options: Options) -> Cluster {
     let smtp = Some(format!("smtp://127.0.0.1:{}", free_ports(1).expect("a port")[0]));
     Cluster::start(Options { smtp, ..options }).expect("the cluster starts")
+}
+
+/// Starts a node that reports its allocations at this socket.
+fn start_counting(socket: &Path) -> Cluster {
+    let environment = vec![("REPORT_ALLOCATIONS", socket.display().to_string())];
+    Cluster::start(Options { nodes: 1, environment, ..Options::default() })
+        .expect("the node starts")
+}
+
+/// The number of the node's allocations so far, and of their bytes.
+fn allocations(socket: &Path) -> [u64; 2] {
+    let mut counts = [[0; 8]; 2];
+    UnixStream::connect(socket)
+        .and_then(|mut node| node.read_exact(counts.as_flattened_mut()))
+        .expect("the node reports");
+    counts.map(u64::from_le_bytes)
 }
 
 fn bench(cluster: &Cluster, arguments: &str) -> Child {
@@ -59,19 +76,11 @@ fn a_purchase_needs_few_log_entries_and_provider_calls() {
 async fn a_page_a_hold_and_a_payment_allocate_little() {
     let folder = tempfile::tempdir().expect("a folder");
     let socket = folder.path().join("allocations");
-    let environment = vec![("REPORT_ALLOCATIONS", socket.display().to_string())];
-    let cluster = Cluster::start(Options { nodes: 1, environment, ..Options::default() })
-        .expect("the node starts");
+    let cluster = start_counting(&socket);
     let event =
         shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(40).priced(2_000))
             .await;
-    let read = || {
-        let mut counts = [[0; 8]; 2];
-        UnixStream::connect(&socket)
-            .and_then(|mut node| node.read_exact(counts.as_flattened_mut()))
-            .expect("the node reports");
-        counts.map(u64::from_le_bytes)
-    };
+    let read = || allocations(&socket);
 
     // Background work only adds to a count, so the least one is that of the request.
     let mut least = [[u64::MAX; 2]; 3];
@@ -98,13 +107,61 @@ async fn a_page_a_hold_and_a_payment_allocate_little() {
         shop::eventually("the capture", TIMEOUT, is_captured).await;
     }
 
-    let bounds = [[29, 21_000], [110, 42_000], [560, 160_000]];
+    println!("allocations and bytes of a page, a hold and a payment: {least:?}");
+    let bounds = [[29, 20_600], [108, 40_000], [520, 152_000]];
     let fits =
         least.as_flattened().iter().zip(bounds.as_flattened()).all(|(count, bound)| count <= bound);
-    assert!(
-        fits,
-        "allocations and bytes of a page, a hold and a payment: {least:?}, at most {bounds:?}"
-    );
+    assert!(fits, "{least:?} must be at most {bounds:?}");
+}
+
+/// Finds copies of plans, seat maps and sales. A scan need not allocate, so the ledger has its own
+/// test for those: `seats/tests/counters.rs`.
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn only_the_seat_map_allocates_more_in_a_larger_venue() {
+    const SEATS: u32 = 20_000;
+    let folder = tempfile::tempdir().expect("a folder");
+    let socket = folder.path().join("allocations");
+    let cluster = start_counting(&socket);
+    let staff = cluster.client(1, Role::Coordinator);
+    let measure = async |seats| {
+        let buyer = cluster.client(1, Role::Customer);
+        let event = shop::put_on_sale(&staff, &Terms::free(seats).priced(2_000)).await;
+        let page = format!("/event/{event}");
+        let promo = json!({"code": "FANS", "percent_bps": 1000});
+        staff.post(&format!("{page}/promo"), &promo).await.expect(201);
+        let venue = buyer.get(&page).await.expect(200)["venue"].as_str().expect("an id").to_owned();
+        let order = shop::id(&shop::buy(&buyer, &event, 0).await);
+        let hold = shop::id(&shop::hold(&buyer, &event, &[1]).await.expect(201));
+
+        let parts =
+            ["", ".jsonld", ".ics", "/price", "/price/history", "/poster.svg", "/code/FANS"];
+        let paths = parts.map(|part| format!("{page}{part}")).into_iter().chain([
+            format!("{page}/hold/{hold}"),
+            format!("{page}/seat"),
+            format!("/e/{event}"),
+            format!("/event?venue={venue}&consistency=linearizable"),
+            format!("/venue/{venue}?consistency=linearizable"),
+            format!("/order/{order}"),
+        ]);
+        let mut least = Vec::from_iter(paths.map(|path| (path, u64::MAX)));
+        for seat in 2..22 {
+            // After a hold, the event's pages are not in the cache.
+            shop::hold(&cluster.client(1, Role::Customer), &event, &[seat]).await.expect(201);
+            for (path, bytes) in &mut least {
+                let before = allocations(&socket)[1];
+                assert_eq!(buyer.get(path).await.status, 200, "{path}");
+                *bytes = (*bytes).min(allocations(&socket)[1] - before);
+            }
+        }
+        least
+    };
+
+    for ((path, small), (_, large)) in measure(400).await.into_iter().zip(measure(SEATS).await) {
+        println!("{path}: {small} and {large} bytes");
+        let has_a_bit_for_each_seat = large > small + u64::from(SEATS / 8);
+        assert_eq!(has_a_bit_for_each_seat, path.ends_with("/seat"), "{path}");
+    }
 }
 
 /// More buyers than Stripe accepts, while a leader dies and no webhook arrives. The nodes do not

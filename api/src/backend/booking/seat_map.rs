@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
-use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::plan::{PlanIndex, SeatIndex};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
@@ -29,7 +29,8 @@ pub struct SectionCount {
 pub struct SeatMap {
     pub event: EventId,
     pub layout: PlanHash,
-    pub plan: Arc<Plan>,
+    /// The seating plan, shared with the catalog.
+    pub index: Arc<PlanIndex>,
     /// Two bits for each seat in layout order, lowest bits first: 0 free, 1 held, 2 sold, 3 not for
     /// sale.
     pub states: Bytes,
@@ -45,4 +46,11 @@ pub struct SeatMap {
     pub stage: (SaleStage, Option<Timestamp>),
     /// The round for new holds; `None` until all nodes support sale rounds.
     pub round: Option<SaleRound>,
+}
+
+impl SeatMap {
+    /// The two bits of a seat's state. A missing seat is not for sale.
+    pub fn seat_state(&self, seat: SeatIndex) -> u8 {
+        self.states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3)
+    }
 }

@@ -32,6 +32,8 @@ pub struct EventAvailability {
 /// Reads for cached pages and lists.
 #[async_trait]
 pub trait Reads: Send + Sync + 'static {
+    /// The log index of the catalog that later reads reflect at least.
+    fn catalog_applied(&self) -> u64;
     /// The state that this node has reached, without waiting. Later reads contain everything that
     /// was published to the live hub up to it. For an event in another shard, the index of the sale
     /// is 0, and only the catalog counts.

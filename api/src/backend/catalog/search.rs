@@ -8,7 +8,7 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 use crate::backend::{BackendResult, Context, EventFilter, EventView, Read};
 use crate::wire::{Named, object};
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct SearchQuery {
     /// The text that the user typed.
     pub text: String,
@@ -20,7 +20,7 @@ pub struct SearchQuery {
 }
 
 /// A property by which hits are counted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr, VariantNames, EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Facet {
     Category,
@@ -103,6 +103,8 @@ pub struct Suggestion {
 /// Search in this node's own index. Needs no quorum.
 #[async_trait]
 pub trait Search: Send + Sync + 'static {
+    /// The log index of the catalog that later searches reflect at least; 0 while it is unknown.
+    fn catalog_indexed(&self) -> u64;
     /// Published events that match the words and filters, best first. The revision is that of the
     /// index.
     async fn search_events(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use boxoffice_ledger::command::{Performer, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, VenueId};
 use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX, STREET_ADDRESS_CHARS_MAX};
-use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::plan::{Plan, PlanIndex};
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -46,7 +46,7 @@ pub trait Catalog: Send + Sync + 'static {
     /// The seats of an event.
     async fn seat_map(&self, cx: Context, event: EventId) -> BackendResult<Read<SeatMap>>;
     /// A seating plan by its hash.
-    async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>>;
+    async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<PlanIndex>>;
     /// Venues, ordered by id.
     async fn venues(
         &self,

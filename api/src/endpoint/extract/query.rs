@@ -72,7 +72,8 @@ impl<T: DeserializeOwned> FromRequestParts<App> for Query<T> {
 
 /// A query whose values are normalised.
 fn normalized(query: &str) -> Cow<'_, str> {
-    if query.is_ascii() && !query.contains('%') {
+    // `%00` to `%7F` stand for ASCII.
+    if query.is_ascii() && query.split('%').skip(1).all(|escape| escape < "8") {
         return query.into();
     }
     let values =
@@ -118,7 +119,7 @@ fn field_names<T: DeserializeOwned>() -> &'static [&'static str] {
 }
 
 /// A number in a query, in the form that [`number`] accepts.
-#[derive(Clone, Copy, JsonSchema)]
+#[derive(Clone, Copy, Hash, JsonSchema)]
 #[schemars(transparent)]
 pub struct Number<T>(pub T);
 
@@ -166,6 +167,11 @@ struct PageQuery {
 impl Paging {
     pub fn cursor(&self) -> Option<&str> {
         self.cursor.as_deref()
+    }
+
+    /// Its part of a key in the page cache.
+    pub fn key(&self) -> (usize, Option<&str>) {
+        (self.limit, self.cursor())
     }
 
     /// The position that the cursor stands for. 422 if `parse` returns `None`.
@@ -309,10 +315,14 @@ pub fn requested_freshness(
     headers: &HeaderMap,
     query: Option<&str>,
 ) -> Result<Option<Freshness>, HttpProblem> {
-    let [consistency, min_index] =
-        FRESHNESS.map(|name| pairs(query).find(|(key, _)| key == name).map(|(_, value)| value));
     let header =
         headers.get(MIN_REVISION).map(|value| Cow::from(value.to_str().unwrap_or_default()));
+    let [consistency, min_index] =
+        FRESHNESS.map(|name| pairs(query).find(|(key, _)| key == name).map(|(_, value)| value));
+    if header.is_none() && consistency.is_none() && min_index.is_none() {
+        return Ok(None);
+    }
+
     let pointer = if header.is_some() { "Boxoffice-Min-Revision" } else { "?min_index" };
     let revisions: Option<Vec<Revision>> = header
         .iter()
@@ -321,7 +331,6 @@ pub fn requested_freshness(
         .map(Revision::parse)
         .collect();
     let freshness = match revisions.as_deref() {
-        Some([]) if consistency.is_none() => return Ok(None),
         Some([]) => Freshness::Local,
         Some(&[one]) => Freshness::AtLeast(one),
         Some(&[one, other]) => Freshness::AtLeastBoth(one, other),
@@ -346,6 +355,12 @@ pub fn has_consistency(uri: &Uri) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_query_beyond_ascii_is_rewritten() {
+        assert_eq!(normalized("q=a%20b%7E&r=%"), "q=a%20b%7E&r=%");
+        assert_eq!(normalized("q=%20a%cc%88"), "q=+%C3%A4");
+    }
 
     #[test]
     fn numbers_have_one_text_form() {

@@ -22,6 +22,8 @@ use crate::http::error::Code::{
 };
 use crate::http::json;
 use crate::http::json::{LINE, ListOut, Named, Rfc3339, Text};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 
 /// How long a replaced signing key stays valid after its last token has expired, in milliseconds.
@@ -99,9 +101,12 @@ async fn rotate_key(State(app): State<App>, write: WriteContext) -> JsonResult<S
     Ok(JsonResponse::written(&done, SigningKeyOut::new(done.value)))
 }
 
-async fn public_keys(State(app): State<App>) -> JsonResponse<KeySetOut> {
-    app.follow_keys();
-    JsonResponse::new(KeySetOut::new(app.tokens.public_keys()))
+async fn public_keys(State(app): State<App>, pages: PageReader) -> JsonResult<KeySetOut> {
+    let render = async {
+        app.follow_keys();
+        Ok(JsonResponse::new(KeySetOut::new(app.tokens.public_keys())))
+    };
+    pages.json(Source::Catalog, Key::file("token keys"), render).await
 }
 
 #[derive(Deserialize, JsonSchema)]

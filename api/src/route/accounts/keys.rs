@@ -73,7 +73,7 @@ async fn create(
     check.done()?;
     let new = NewKey { name, scopes: scopes.into_iter().collect::<Scopes>(), expires_at };
     let done = app.backend.create_key(write, new).await?;
-    Ok(JsonResponse::from(done).created("/key".into()))
+    Ok(JsonResponse::from(done).created("/key"))
 }
 
 async fn list(

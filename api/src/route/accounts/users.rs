@@ -153,7 +153,7 @@ async fn register(
     let done = app.backend.register(write.cx, write.request(&account.email), account).await?;
     let mut response =
         JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision)))
-            .created("/user".into());
+            .created("/user");
     set_device(
         &app,
         response.headers_mut(),

@@ -145,11 +145,10 @@ impl FromRequestParts<App> for MemberHeader {
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, Infallible> {
-        Ok(match app.members.read(&parts.headers) {
-            Some(member) => Self::Valid(member),
-            None if parts.headers.contains_key(MEMBER) => Self::Damaged,
-            None => Self::Absent,
-        })
+        if !parts.headers.contains_key(MEMBER) {
+            return Ok(Self::Absent);
+        }
+        Ok(app.members.read(&parts.headers).map_or(Self::Damaged, Self::Valid))
     }
 }
 

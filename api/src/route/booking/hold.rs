@@ -185,7 +185,7 @@ async fn create(
     let done = result.map_err(|failure| seats_refused(&app, event, &price_list, failure))?;
     let hold = HoldOut::new(&app, &done.value, Some(&price_list), Some(event)).at(done.revision);
     Ok(JsonResponse::written(&done, hold)
-        .created(format!("/event/{event}/hold/{}", done.value.hold)))
+        .created(format_args!("/event/{event}/hold/{}", done.value.hold)))
 }
 
 /// Translates a refusal, with the names of its seats and the prices of alternatives.

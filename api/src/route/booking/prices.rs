@@ -15,6 +15,8 @@ use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::json::{
     self, ListOut, MoneyOut, Named, PriceChangeOut, PricePolicyOut, Rfc3339, Text, money,
 };
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 use crate::wire::CurrencyCode;
 use crate::wire::decimals;
@@ -46,11 +48,15 @@ pub fn routes(routes: &mut Routes) {
 
 async fn show(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path(event): Path<EventId>,
 ) -> JsonResult<PricesOut<'static>> {
-    let found = app.backend.prices(cx, event).await?;
-    Ok(JsonResponse::read(&found, PricesOut::new(&found.value)).cacheable())
+    let render = async {
+        let found = app.backend.prices(cx, event).await?;
+        Ok(JsonResponse::read(&found, PricesOut::new(&found.value)).cacheable())
+    };
+    pages.json(Source::Sale(event), Key::event(("prices", event)), render).await
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -61,6 +67,7 @@ struct HistoryQuery {
 
 async fn history(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path(event): Path<EventId>,
     Query(query): Query<HistoryQuery>,
@@ -68,16 +75,20 @@ async fn history(
 ) -> JsonResult<ListOut<PriceChangeOut>> {
     let level = query.level.map(|level| LevelIndex(level.0));
     let after = paging.position(parse_cursor)?;
-    let found = app.backend.price_history(cx, event, level, after, paging.limit).await?;
-    let data = found
-        .value
-        .changes
-        .iter()
-        .map(|(level, change)| PriceChangeOut::new(*level, change, found.value.currency))
-        .collect();
-    let next = found.value.next.map(|(level, version)| format!("price-{}-{version}", level.0));
-    Ok(JsonResponse::read(&found, json::list(data, next.clone()))
-        .next_page(&paging, next.as_deref()))
+    let render = async {
+        let found = app.backend.price_history(cx, event, level, after, paging.limit).await?;
+        let data = found
+            .value
+            .changes
+            .iter()
+            .map(|(level, change)| PriceChangeOut::new(*level, change, found.value.currency))
+            .collect();
+        let next = found.value.next.map(|(level, version)| format!("price-{}-{version}", level.0));
+        Ok(JsonResponse::read(&found, json::list(data, next.clone()))
+            .next_page(&paging, next.as_deref()))
+    };
+    let key = Key::query(("price history", event, level, after, paging.limit));
+    pages.json(Source::Sale(event), key, render).await
 }
 
 fn parse_cursor(text: &str) -> Option<PricePosition> {

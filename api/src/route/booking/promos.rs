@@ -93,7 +93,7 @@ async fn create(
     let done = app.backend.put_promo(write, event, action).await?;
     let code: String = form_urlencoded::byte_serialize(done.value.code.as_bytes()).collect();
     Ok(JsonResponse::written(&done, PromoOut::new(&done.value))
-        .created(format!("/event/{event}/promo/{code}")))
+        .created(format_args!("/event/{event}/promo/{code}")))
 }
 
 async fn list(

@@ -1,6 +1,6 @@
 //! Finds the seats, sections and areas that a request names.
 
-use std::collections::HashSet;
+use std::collections::BTreeSet;
 
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 
@@ -10,7 +10,7 @@ use crate::layout::Layout;
 
 /// Resolves seats that are given by index or label. A duplicate is an error.
 pub fn resolve_seats(check: &mut Check, layout: &Layout, seats: &[SeatRef]) -> Vec<SeatIndex> {
-    let mut seen = HashSet::with_capacity(seats.len());
+    let mut seen = BTreeSet::new();
     let mut found = Vec::with_capacity(seats.len());
     for (at, seat) in seats.iter().enumerate() {
         let index = match seat {

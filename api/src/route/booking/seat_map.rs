@@ -16,13 +16,12 @@ use crate::endpoint::extract::{Number, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Variant;
-use crate::http::compression::Coding;
 use crate::http::error::Code::ChangesGone;
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, MoneyOut, Named, PublicSeatState, Text};
 use crate::layout::Layout;
-use crate::pages::page_cache::{PageKind, Rendered};
-use crate::pages::page_response;
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageKind, PageReader, Rendered, Source};
 use crate::state::{App, AppState};
 
 pub fn routes(routes: &mut Routes) {
@@ -42,7 +41,7 @@ pub fn routes(routes: &mut Routes) {
         .etag();
 }
 
-#[derive(Deserialize, JsonSchema)]
+#[derive(Deserialize, Hash, JsonSchema)]
 struct SeatQuery {
     /// Only return seats in the section with this name.
     section: Option<String>,
@@ -60,7 +59,7 @@ async fn map(
     State(app): State<App>,
     cx: Context,
     freshness: Option<Freshness>,
-    coding: Coding,
+    pages: PageReader,
     Path(event): Path<EventId>,
     Query(query): Query<SeatQuery>,
     paging: Paging,
@@ -76,12 +75,18 @@ async fn map(
     if paging.is_requested
         || !matches!(query, SeatQuery { section: None, state: None, max_price: None, as_of: None })
     {
-        return Ok(map_with_list(&app, cx, event, &query, &paging).await?.into_response());
+        let render = map_with_list(&app, cx, event, &query, &paging);
+        let key = Key::query(("seats", event, &query, paging.key()));
+        let response = match query.as_of {
+            Some(_) => render.await?,
+            None => pages.json(Source::Sale(event), key, render).await?,
+        };
+        return Ok(response.into_response());
     }
 
     let render = async |cx| {
         let found = app.backend.seat_map(cx, event).await?;
-        let layout = app.price_lists.layout_of(found.value.layout, &found.value.plan);
+        let layout = app.price_lists.layout_of(found.value.layout, &found.value.index);
         let body = serde_json::to_vec(&out(&found.value, &layout, None)).unwrap_or_default();
         Ok(Rendered {
             body,
@@ -92,10 +97,10 @@ async fn map(
             age_ms: found.age_ms,
         })
     };
-    page_response::cached(&app, cx, coding, event, PageKind::Map, render).await
+    pages.event_page(cx, event, PageKind::Map, render).await
 }
 
-/// The map with a page of seats as objects. It is not cached.
+/// The map with a page of seats as objects.
 async fn map_with_list(
     app: &AppState,
     cx: Context,
@@ -117,7 +122,7 @@ async fn map_with_list(
             app.backend.seat_map_as_of(cx, event, revision).await?
         }
     };
-    let layout = app.price_lists.layout_of(found.value.layout, &found.value.plan);
+    let layout = app.price_lists.layout_of(found.value.layout, &found.value.index);
     let list = list_seats(query, paging, &found.value, &layout)?;
     let next = list.next_cursor().map(str::to_owned);
     let response = JsonResponse::read(&found, out(&found.value, &layout, Some(list)));
@@ -147,7 +152,7 @@ fn list_seats<'a>(
     let mut data = Vec::with_capacity(paging.limit);
     for index in (all.start.max(after)..all.end).map(SeatIndex) {
         let Some(place) = layout.place(index) else { continue };
-        let state = PublicSeatState::from_two_bits(state_at(&map.states, index));
+        let state = PublicSeatState::from_two_bits(map.seat_state(index));
         let price = map.prices.get(usize::from(place.seat.level.0)).copied();
         let is_affordable =
             query.max_price.is_none_or(|Number(most)| price.is_some_and(|price| price <= most));
@@ -165,11 +170,6 @@ fn list_seats<'a>(
         ));
     }
     Ok(json::list(data, None))
-}
-
-/// The two bits of a seat's state.
-fn state_at(states: &[u8], seat: SeatIndex) -> u8 {
-    states.get(seat.0 as usize / 4).map_or(3, |byte| byte >> (seat.0 % 4 * 2) & 3)
 }
 
 /// The seats of an event. `states` has two bits per seat in layout order, lowest bits of each byte
@@ -224,7 +224,8 @@ fn out<'a>(map: &'a SeatMap, layout: &Layout, list: Option<ListOut<SeatOut<'a>>>
 fn prices(map: &SeatMap) -> Vec<LevelOut<'_>> {
     let line = |(level, &amount): (usize, &u64)| {
         let (name, color) = map
-            .plan
+            .index
+            .plan()
             .levels
             .get(level)
             .map_or(("", 0), |level| (level.name.as_str(), level.color & 0x00ff_ffff));

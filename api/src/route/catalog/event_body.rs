@@ -293,16 +293,18 @@ impl EventBody {
             event.images = distinct(check, "/images", texts, IMAGES_MAX, Check::id);
         }
         if let Some(organiser) = &self.organiser {
-            event.organiser = organiser.as_ref().map(|organiser| Organiser {
-                name: check.line("/organiser/name", &organiser.name, NAME_CHARS_MAX),
-                email: email(&organiser.email).unwrap_or_else(|| {
-                    check.add_problem(
-                        "/organiser/email",
-                        "invalid",
-                        "must be an e-mail address of at most 254 bytes",
-                    );
-                    String::new()
-                }),
+            event.organiser = organiser.as_ref().map(|organiser| {
+                Box::new(Organiser {
+                    name: check.line("/organiser/name", &organiser.name, NAME_CHARS_MAX),
+                    email: email(&organiser.email).unwrap_or_else(|| {
+                        check.add_problem(
+                            "/organiser/email",
+                            "invalid",
+                            "must be an e-mail address of at most 254 bytes",
+                        );
+                        String::new()
+                    }),
+                })
             });
         }
         check.range("/min_age", self.min_age.flatten().unwrap_or(0).into(), 0, MIN_AGE_MAX.into());

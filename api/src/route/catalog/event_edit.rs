@@ -153,7 +153,7 @@ async fn create(
     input.event.status = if is_draft { EventStatus::Draft } else { EventStatus::Published };
     let done = app.backend.save_event(write, input).await?;
     Ok(saved(&done, &warnings, StatusCode::CREATED)
-        .location(format!("/event/{}", done.value.view.event.id)))
+        .location(format_args!("/event/{}", done.value.view.event.id)))
 }
 
 async fn change(

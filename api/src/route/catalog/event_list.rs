@@ -15,6 +15,8 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::{Check, Flag, SERIES, Variant, timestamp_or_day};
 use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Text, money};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 
 /// Most events in one request for availability.
@@ -57,6 +59,7 @@ struct ListQuery {
 
 async fn list(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     paging: Paging,
     Query(ListQuery { sort, sale_soon }): Query<ListQuery>,
@@ -77,13 +80,18 @@ async fn list(
         Sort::StartDesc => "events by start, descending",
         Sort::Name => "events by name",
     };
-    let position = paging.position(|cursor| app.cursors.open(name, cursor))?;
-    let mut found = app.backend.list_events(cx, &filter, paging.limit, position.as_deref()).await?;
-    found.value.next = found.value.next.map(|position| app.cursors.seal(name, &position));
-    Ok(JsonResponse::page(&found, &paging, |view| {
-        EventOut::listed(&app, view, expand, filter.collapse)
-    })
-    .cacheable())
+    let render = async {
+        let position = paging.position(|cursor| app.cursors.open(name, cursor))?;
+        let mut found =
+            app.backend.list_events(cx, &filter, paging.limit, position.as_deref()).await?;
+        found.value.next = found.value.next.map(|position| app.cursors.seal(name, &position));
+        Ok(JsonResponse::page(&found, &paging, |view| {
+            EventOut::listed(&app, view, expand, filter.collapse)
+        })
+        .cacheable())
+    };
+    let key = Key::query(("events", &filter, paging.key(), expand));
+    pages.json(Source::Catalog, key, render).await
 }
 
 /// The filters of lists and searches.

@@ -26,12 +26,11 @@ use crate::endpoint::extract::{Path, PathParam};
 use crate::endpoint::response::HttpResult;
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{EVENTS, OPTIONAL, Routes};
-use crate::http::compression::Coding;
 use crate::http::headers::preferred_type;
 use crate::http::json::{Expand, MoneyOut, Named, PricePolicyOut, Rfc3339, Text, money};
-use crate::pages::page_cache::{PageKind, Rendered};
+use crate::pages::calendar;
+use crate::pages::page_response::{PageKind, PageReader, Rendered};
 use crate::pages::palette::{self, Colors};
-use crate::pages::{calendar, page_response};
 use crate::state::App;
 use crate::wire::TextForm;
 
@@ -98,7 +97,7 @@ async fn show(
     caller: Option<Caller>,
     Path(EventFile(event, kind)): Path<EventFile>,
     expand: Expand,
-    coding: Coding,
+    pages: PageReader,
     request: Request,
 ) -> HttpResult {
     let kind = match (kind, preferred_type(request.headers())) {
@@ -108,7 +107,7 @@ async fn show(
         }
         (None, Some("application/ld+json")) => PageKind::LinkedData,
         (None, Some("text/calendar")) => PageKind::Calendar,
-        (None, _) => PageKind::Event(expand),
+        (None, _) => PageKind::Event(Expand { event: false, ..expand }),
     };
     let render = async |cx| {
         let found = app.backend.event(cx, caller, event).await?;
@@ -122,7 +121,7 @@ async fn show(
         };
         Ok(rendered(&found, body))
     };
-    page_response::cached(&app, cx, coding, event, kind, render).await
+    pages.event_page(cx, event, kind, render).await
 }
 
 /// A representation of this event, for the page cache.

@@ -14,6 +14,8 @@ use crate::endpoint::response::{HttpResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::headers;
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::route::booking::seat_map::SpecialSeatKinds;
 use crate::state::App;
 use crate::wire::TextForm;
@@ -24,7 +26,9 @@ pub fn routes(routes: &mut Routes) {
     let compact: SchemaOf =
         |schemas| schemas.put("CompactLayout", |_| layout_schema(Form::Compact).to_value());
     routes
-        .get("/layout/{hash}", PUBLIC, NO_SCOPE, |app, cx, hash| show(app, cx, hash, Form::Plain))
+        .get("/layout/{hash}", PUBLIC, NO_SCOPE, |app, pages, cx, hash| {
+            show(app, pages, cx, hash, Form::Plain)
+        })
         .summary("getLayout", "Retrieve a layout")
         .description("A layout never changes, so clients can cache it permanently.")
         .local()
@@ -32,8 +36,8 @@ pub fn routes(routes: &mut Routes) {
         .media("application/json", plain)
         .etag();
     routes
-        .get("/layout/{hash}/compact", PUBLIC, NO_SCOPE, |app, cx, hash| {
-            show(app, cx, hash, Form::Compact)
+        .get("/layout/{hash}/compact", PUBLIC, NO_SCOPE, |app, pages, cx, hash| {
+            show(app, pages, cx, hash, Form::Compact)
         })
         .summary("getCompactLayout", "Retrieve a layout with relative positions")
         .description(
@@ -48,7 +52,7 @@ pub fn routes(routes: &mut Routes) {
 }
 
 /// How the positions of seats are written.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Form {
     Plain,
     /// Relative to the previous seat. The steps along a row repeat, so they compress well.
@@ -75,17 +79,20 @@ impl PathParam for PlanHash {
 
 async fn show(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path(hash): Path<PlanHash>,
     form: Form,
 ) -> HttpResult {
-    let layout = app.price_lists.layout(&*app.backend, cx, hash).await?;
-    let json =
-        layout.json[form as usize].get_or_init(|| layout_bytes(hash, layout.plan(), form).into());
-    let mut response = with_media_type("application/json", json.clone());
-    response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
-    headers::set_etag(response.headers_mut(), hash);
-    Ok(response)
+    let render = async {
+        let layout = app.price_lists.layout(&*app.backend, cx, hash).await?;
+        let json = layout_bytes(hash, layout.plan(), form);
+        let mut response = with_media_type("application/json", json);
+        response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
+        headers::set_etag(response.headers_mut(), hash);
+        Ok(response)
+    };
+    pages.page(Source::Fixed, Key::file(("layout", hash, form)), render).await
 }
 
 /// A complete layout as JSON, from which clients draw a map. Seats are arrays
@@ -115,14 +122,16 @@ fn layout_bytes(hash: PlanHash, plan: &Plan, form: Form) -> Vec<u8> {
                             kind => json!([name, level, x, y, kind.into_str()]),
                         }
                     });
-                    let mut row = json!({"name": row.name, "seats": seats.collect::<Vec<_>>()});
+                    let mut row =
+                        Value::from_iter([("name", json!(row.name)), ("seats", seats.collect())]);
                     if let Some(aisles) = aisles.next().filter(|aisles| !aisles.is_empty()) {
                         row["aisles"] = aisles.into();
                     }
                     row
                 })
                 .collect();
-            json!({"name": section.name, "rows": rows})
+            // `json!` would copy the rows.
+            Value::from_iter([("name", json!(section.name)), ("rows", rows.into())])
         })
         .collect();
     let areas: Vec<Value> = plan
@@ -148,15 +157,15 @@ fn layout_bytes(hash: PlanHash, plan: &Plan, form: Form) -> Vec<u8> {
             })
         })
         .collect();
-    let layout = json!({
+    let mut layout = json!({
         "object": form.object(),
         "id": hash.to_string(),
         "name": plan.name,
         "levels": levels,
         "focal": [plan.focal.x, plan.focal.y],
-        "sections": sections,
-        "areas": areas,
     });
+    layout["sections"] = sections.into();
+    layout["areas"] = areas.into();
     serde_json::to_vec(&layout).unwrap_or_default()
 }
 

@@ -17,6 +17,8 @@ use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
 use crate::http::json::{ListOut, Text};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -54,22 +56,31 @@ pub fn routes(routes: &mut Routes) {
 
 async fn list(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     paging: Paging,
 ) -> JsonResult<ListOut<PerformerOut<'static>>> {
-    let found = app.backend.performers(cx, paging.limit, paging.cursor()).await?;
-    Ok(JsonResponse::page(&found, &paging, |performer| PerformerOut::new(performer)).cacheable())
+    let render = async {
+        let found = app.backend.performers(cx, paging.limit, paging.cursor()).await?;
+        Ok(JsonResponse::page(&found, &paging, |performer| PerformerOut::new(performer))
+            .cacheable())
+    };
+    pages.json(Source::Catalog, Key::query(("performers", paging.key())), render).await
 }
 
 async fn show(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path(performer): Path<PerformerId>,
 ) -> JsonResult<PerformerOut<'static>> {
-    let found = app.backend.performer(cx, performer).await?;
-    Ok(JsonResponse::read(&found, PerformerOut::new(&found.value))
-        .etag(found.value.version)
-        .cacheable())
+    let render = async {
+        let found = app.backend.performer(cx, performer).await?;
+        Ok(JsonResponse::read(&found, PerformerOut::new(&found.value))
+            .etag(found.value.version)
+            .cacheable())
+    };
+    pages.json(Source::Catalog, Key::query(("performer", performer)), render).await
 }
 
 async fn create(
@@ -78,7 +89,7 @@ async fn create(
     Json(body): Json<PerformerInput>,
 ) -> JsonResult<PerformerOut<'static>> {
     let done = app.backend.put_performer(write, None, input(&body, true)?).await?;
-    Ok(written(&done).created(format!("/performer/{}", done.value.id)))
+    Ok(written(&done).created(format_args!("/performer/{}", done.value.id)))
 }
 
 async fn change(

@@ -16,6 +16,8 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{Charge, NO_SCOPE, PUBLIC, Routes};
 use crate::http::error::HttpProblem;
 use crate::http::json::{Expand, ListOut, Named};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 
 /// Default number of suggestions.
@@ -100,6 +102,7 @@ type Options = (Paging, Query<FilterQuery>, Query<FacetQuery>, Expand);
 
 async fn search(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     payer: Payer,
     Query(query): Query<TextQuery>,
@@ -111,17 +114,18 @@ async fn search(
     } else {
         check_text(query.q.as_deref().unwrap_or_default())?
     };
-    find(&app, cx, payer, text.to_owned(), options).await
+    find(&app, pages, cx, payer, text.to_owned(), options).await
 }
 
 async fn search_by_path(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     payer: Payer,
     Path(text): Path<SearchText>,
     options: Options,
 ) -> JsonResult<SearchOut<'static>> {
-    find(&app, cx, payer, check_text(&text.0)?.to_owned(), options).await
+    find(&app, pages, cx, payer, check_text(&text.0)?.to_owned(), options).await
 }
 
 /// The search for similar words takes about a millisecond for every ten letters.
@@ -136,6 +140,7 @@ async fn charge_if_long(app: &App, payer: Payer, text: &str) -> HttpResult<()> {
 /// An empty text finds all events.
 async fn find(
     app: &App,
+    pages: PageReader,
     cx: Context,
     payer: Payer,
     text: String,
@@ -144,9 +149,15 @@ async fn find(
     let (paging, Query(filter), Query(facets), expand) = options;
     let query = SearchQuery { text, filter: filter.parse(None)?, facets: facets.parse()? };
     charge_if_long(app, payer, &query.text).await?;
-    let found = app.backend.search_events(cx, &query, paging.limit, paging.cursor()).await?;
-    let out = SearchOut::new(app, &found.value, expand, query.filter.collapse);
-    Ok(JsonResponse::read(&found, out).next_page(&paging, found.value.next.as_deref()).cacheable())
+    let render = async {
+        let found = app.backend.search_events(cx, &query, paging.limit, paging.cursor()).await?;
+        let out = SearchOut::new(app, &found.value, expand, query.filter.collapse);
+        Ok(JsonResponse::read(&found, out)
+            .next_page(&paging, found.value.next.as_deref())
+            .cacheable())
+    };
+    let key = Key::query(("search", &query, paging.key(), expand));
+    pages.json(Source::SearchIndex, key, render).await
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -162,6 +173,7 @@ struct SuggestQuery {
 
 async fn suggest(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     payer: Payer,
     Query(text): Query<TextQuery>,
@@ -169,11 +181,12 @@ async fn suggest(
 ) -> JsonResult<ListOut<Suggestion>> {
     let typed = check_text(text.q.as_deref().unwrap_or_default())?;
     charge_if_long(&app, payer, typed).await?;
-    let found = app
-        .backend
-        .suggest(cx, typed, extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?)
-        .await?;
-    Ok(JsonResponse::list(&found, Suggestion::clone).cacheable())
+    let limit = extract::limit(query.limit.as_deref(), SUGGESTIONS, SUGGESTIONS_MAX)?;
+    let render = async {
+        let found = app.backend.suggest(cx, typed, limit).await?;
+        Ok(JsonResponse::list(&found, Suggestion::clone).cacheable())
+    };
+    pages.json(Source::SearchIndex, Key::query(("suggestions", typed, limit)), render).await
 }
 
 /// The text to search for, trimmed.

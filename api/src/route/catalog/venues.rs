@@ -24,6 +24,8 @@ use crate::http::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatc
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::{ListOut, Text};
 use crate::http::text;
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -129,22 +131,30 @@ pub fn layout_routes(routes: &mut Routes) {
 
 async fn list(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     paging: Paging,
 ) -> JsonResult<ListOut<VenueOut<'static>>> {
-    let found = app.backend.venues(cx, paging.limit, paging.cursor()).await?;
-    Ok(JsonResponse::page(&found, &paging, |venue| VenueOut::new(venue)).cacheable())
+    let render = async {
+        let found = app.backend.venues(cx, paging.limit, paging.cursor()).await?;
+        Ok(JsonResponse::page(&found, &paging, |venue| VenueOut::new(venue)).cacheable())
+    };
+    pages.json(Source::Catalog, Key::query(("venues", paging.key())), render).await
 }
 
 async fn show(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path(venue): Path<VenueId>,
 ) -> JsonResult<VenueOut<'static>> {
-    let found = app.backend.venue(cx, venue).await?;
-    Ok(JsonResponse::read(&found, VenueOut::new(&found.value))
-        .etag(found.value.version)
-        .cacheable())
+    let render = async {
+        let found = app.backend.venue(cx, venue).await?;
+        Ok(JsonResponse::read(&found, VenueOut::new(&found.value))
+            .etag(found.value.version)
+            .cacheable())
+    };
+    pages.json(Source::Catalog, Key::query(("venue", venue)), render).await
 }
 
 async fn create(
@@ -153,7 +163,7 @@ async fn create(
     Json(body): Json<VenueInput>,
 ) -> JsonResult<VenueOut<'static>> {
     let done = app.backend.put_venue(write, None, checked(&body, true)?).await?;
-    Ok(written(&done).created(format!("/venue/{}", done.value.id)))
+    Ok(written(&done).created(format_args!("/venue/{}", done.value.id)))
 }
 
 async fn change(
@@ -211,7 +221,7 @@ async fn put_layout(
         levels,
         warnings,
     };
-    Ok(JsonResponse::new(out).created(format!("/layout/{hash}")))
+    Ok(JsonResponse::new(out).created(format_args!("/layout/{hash}")))
 }
 
 impl PlanQuery {

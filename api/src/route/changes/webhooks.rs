@@ -123,7 +123,7 @@ async fn create(
     let new = WebhookInput { url, types, event };
     let done = app.backend.create_webhook(write, new).await?;
     Ok(JsonResponse::written(&done, WebhookOut::new(&done.value))
-        .created(format!("/webhook/{}", done.value.webhook.id)))
+        .created(format_args!("/webhook/{}", done.value.webhook.id)))
 }
 
 fn url(check: &mut Check, text: &str) -> String {

@@ -83,6 +83,7 @@ async fn metrics(
         "Open live sockets and streams",
         app.limits.sockets_open() as f64,
     ));
+    node_metrics.extend(app.pages.metrics());
     node_metrics.extend(app.limits.declines.metrics());
     let text = app
         .metrics

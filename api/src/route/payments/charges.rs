@@ -138,7 +138,7 @@ impl OnlinePayment {
         if is_exempt { Ok(None) } else { Err(problem) }
     }
 
-    /// Gives back what the effect does not cost. The other charges are dropped, which keeps them.
+    /// Refunds the charges that do not apply to this effect. A charge that is dropped stays.
     fn settle(self, effect: Effect, Charges { email, decline, payment }: Charges) {
         match effect {
             Effect::Nothing => give_back([email, decline, payment]),

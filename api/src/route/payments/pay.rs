@@ -16,7 +16,7 @@ use super::orders::{InPersonTenders, OrderOut};
 use crate::backend::{Context, Failure, InPersonSale, Payment, Person, WriteContext};
 use crate::endpoint::extract::{Json, Path, RawBody};
 use crate::endpoint::payer::Payer;
-use crate::endpoint::response::{HttpResult, JsonResponse, NoContent, OneOf};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, OneOf};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BOOK, Charge, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::{Check, email};
@@ -28,6 +28,8 @@ use crate::http::error::{Code, HttpProblem};
 use crate::http::json::Named;
 use crate::http::refusal::from_failure;
 use crate::layout::PriceList;
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::route::booking::hold::HoldOut;
 use crate::state::App;
 
@@ -99,7 +101,7 @@ async fn pay(
     Path((event, hold)): Path<(EventId, HoldId)>,
     Json(body): Json<PayBody>,
 ) -> HttpResult<OneOf<OrderOut, HoldOut<'static>>> {
-    let price_list = app.price_lists.cached(event);
+    let price_list = || app.price_lists.cached(event);
     let paid = match body.in_person_sale()? {
         Some(sale) => app.backend.sell_in_person(write, event, hold, sale).await,
         None => {
@@ -107,18 +109,21 @@ async fn pay(
             payment.pay(body.payment_method.unwrap_or_default()).await?
         }
     };
-    let done = paid.map_err(|failure| not_paid(&app, failure, price_list.as_deref()))?;
+    let done = paid.map_err(|failure| not_paid(&app, failure, price_list().as_deref()))?;
     match &done.value {
         Payment::Confirmed(paid) => {
             let order = OrderOut::paid(event, paid, Some(done.revision));
             Ok(OneOf::First(JsonResponse::written(&done, order)))
         }
         Payment::Pending(view) => {
+            let price_list = price_list();
             let out = HoldOut::new(&app, &view.hold, price_list.as_deref(), Some(event))
                 .paying(view.payment.as_ref())
                 .at(done.revision);
             let response = JsonResponse::written(&done, out).status(StatusCode::ACCEPTED);
-            Ok(OneOf::Second(response.location(format!("/event/{event}/hold/{}", view.hold.hold))))
+            Ok(OneOf::Second(
+                response.location(format_args!("/event/{event}/hold/{}", view.hold.hold)),
+            ))
         }
     }
 }
@@ -131,10 +136,13 @@ fn not_paid(app: &App, failure: Failure, price_list: Option<&PriceList>) -> Http
     problem.with("hold", json!(HoldOut::new(app, &hold, price_list, None)))
 }
 
-async fn provider(State(app): State<App>) -> JsonResponse<ProviderOut> {
-    let name = Named(app.config.provider);
-    let publishable_key = app.config.publishable_key.clone();
-    JsonResponse::new(ProviderOut { object: "payment_provider", name, publishable_key })
+async fn provider(State(app): State<App>, pages: PageReader) -> JsonResult<ProviderOut> {
+    let render = async {
+        let name = Named(app.config.provider);
+        let publishable_key = app.config.publishable_key.clone();
+        Ok(JsonResponse::new(ProviderOut { object: "payment_provider", name, publishable_key }))
+    };
+    pages.json(Source::Fixed, Key::file("payment provider"), render).await
 }
 
 async fn receive_event(

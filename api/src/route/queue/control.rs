@@ -213,7 +213,7 @@ async fn create(
 ) -> JsonResult<QueueDrawOut<'static>> {
     let done = app.backend.create_queue(write, event, terms(&body, app.now())?).await?;
     let terms = QueueDrawOut::new(event, &done.value, done.revision.incarnation).signed(&app)?;
-    Ok(JsonResponse::written(&done, terms).created(format!("/event/{event}/queue")))
+    Ok(JsonResponse::written(&done, terms).created(format_args!("/event/{event}/queue")))
 }
 
 fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {

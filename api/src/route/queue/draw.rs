@@ -20,6 +20,8 @@ use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::headers;
 use crate::http::json::{ListOut, Named, Rfc3339, Text};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -66,14 +68,18 @@ pub fn routes(routes: &mut Routes) {
 
 async fn draw(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path(event): Path<EventId>,
 ) -> JsonResult<QueueDrawOut<'static>> {
-    let found = app.backend.queue_draw(cx, event).await?;
-    Ok(JsonResponse::new(
-        QueueDrawOut::new(event, &found.value, found.revision.incarnation).signed(&app)?,
-    )
-    .cacheable())
+    let render = async {
+        let found = app.backend.queue_draw(cx, event).await?;
+        Ok(JsonResponse::new(
+            QueueDrawOut::new(event, &found.value, found.revision.incarnation).signed(&app)?,
+        )
+        .cacheable())
+    };
+    pages.json(Source::Sale(event), Key::event(("draw", event)), render).await
 }
 
 /// The number of a part of the join list, in a path.
@@ -96,16 +102,20 @@ impl PathParam for Tile {
 
 async fn tile(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path((event, Tile(tile))): Path<(EventId, Tile)>,
 ) -> HttpResult {
-    let QueueTile { ids, is_complete } = app.backend.queue_tile(cx, event, tile).await?;
-    let mut response = with_media_type("application/octet-stream", ids);
-    response.headers_mut().insert(
-        header::CACHE_CONTROL,
-        if is_complete { headers::CACHE_FOREVER } else { headers::CACHE_BRIEFLY },
-    );
-    Ok(response)
+    let render = async {
+        let QueueTile { ids, is_complete } = app.backend.queue_tile(cx, event, tile).await?;
+        let mut response = with_media_type("application/octet-stream", ids);
+        response.headers_mut().insert(
+            header::CACHE_CONTROL,
+            if is_complete { headers::CACHE_FOREVER } else { headers::CACHE_BRIEFLY },
+        );
+        Ok(response)
+    };
+    pages.page(Source::Sale(event), Key::query(("tile", event, tile)), render).await
 }
 
 /// A person's number in the join list, in a path.
@@ -137,12 +147,17 @@ async fn proof(
 
 async fn entries(
     State(app): State<App>,
+    pages: PageReader,
     cx: Context,
     Path(event): Path<EventId>,
     paging: Paging,
 ) -> JsonResult<ListOut<QueueEntry>> {
-    let found = app.backend.queue_entries(cx, event, paging.limit, paging.cursor()).await?;
-    Ok(JsonResponse::page(&found, &paging, QueueEntry::from).cacheable())
+    let render = async {
+        let found = app.backend.queue_entries(cx, event, paging.limit, paging.cursor()).await?;
+        Ok(JsonResponse::page(&found, &paging, QueueEntry::from).cacheable())
+    };
+    let key = Key::query(("queue entries", event, paging.key()));
+    pages.json(Source::Sale(event), key, render).await
 }
 
 /// The terms of a queue and its draw. With the join list, everyone can recompute all positions from
@@ -262,7 +277,7 @@ impl<'a> QueueDrawOut<'a> {
 
     pub fn signed(self, app: &App) -> HttpResult<Self> {
         Ok(Self {
-            signature: Some(app.queues.sign_terms(&self, &app.tokens).map_err(not_signed)?),
+            signature: Some(app.queue_terms.sign(&self, &app.tokens).map_err(not_signed)?),
             ..self
         })
     }

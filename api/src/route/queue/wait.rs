@@ -2,8 +2,6 @@
 //! public state of the queue and computes the rest (`web/src/wait`). For browsers without scripts,
 //! the node computes it, a cookie has the pass, and the page reloads itself.
 
-use std::sync::Arc;
-
 use askama::Template;
 use axum::extract::State;
 use axum::http::{HeaderMap, HeaderValue, Uri, header};
@@ -27,12 +25,12 @@ use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, Charge, NO_SCOPE, PUBLIC, Routes};
-use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
-use crate::http::text;
+use crate::http::{headers, text};
 use crate::pages::assets::Assets;
 use crate::pages::brand::LogoUrls;
-use crate::pages::page_cache::Variants;
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::pages::texts::Texts;
 use crate::route::accounts::sessions;
 use crate::state::{App, AppState};
@@ -118,28 +116,22 @@ fn html_response(app: &AppState, html: Bytes) -> Response {
     response
 }
 
-async fn show(State(app): State<App>, _: Path<EventId>, coding: Coding) -> Response {
+async fn show(State(app): State<App>, pages: PageReader, _: Path<EventId>) -> HttpResult {
     let assets = &Assets::current();
     let brand = app.backend.local_brand();
-    let build = blake3::hash(assets.version(brand).as_bytes());
-    let page = app.waiting_page.get(&build).unwrap_or_else(|| {
+    let render = async {
         let modules = assets.modules(&["wait/wait.js"]);
         let site = &app.config.site;
         let logo = brand.logo(site);
         let document = Document { site, brand, logo, texts: &app.texts, assets, modules };
-        let page = Arc::new(Variants::new(document.to_string().into_bytes(), None));
-        app.waiting_page.put(build, Arc::clone(&page));
-        page
-    });
-    let variant = page.get(coding);
-    let mut response = html_response(&app, variant.bytes.clone());
-    let headers = response.headers_mut();
-    headers.insert(header::CACHE_CONTROL, CACHED);
-    if let Some(coding) = variant.coding.header() {
-        headers.insert(header::CONTENT_ENCODING, coding);
-    }
-    headers.insert(header::ETAG, variant.tag.clone());
-    response
+        let html = document.to_string();
+        let version = headers::content_version(html.as_bytes());
+        let mut response = html_response(&app, html.into());
+        response.headers_mut().insert(header::CACHE_CONTROL, CACHED);
+        headers::set_etag(response.headers_mut(), version);
+        Ok(response)
+    };
+    pages.page(Source::Fixed, Key::file(("waiting page", assets.version(brand))), render).await
 }
 
 /// The place of a person, as the cookie has it.

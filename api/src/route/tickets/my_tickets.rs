@@ -23,6 +23,8 @@ use crate::http::check::{Check, Variant};
 use crate::http::error::Code::WrongState;
 use crate::http::headers;
 use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Rfc3339, Text, money};
+use crate::pages::page_cache::Key;
+use crate::pages::page_response::{PageReader, Source};
 use crate::route::booking::seat_map::{AreaOut, SeatOut};
 use crate::route::catalog::event_terms::type_name;
 use crate::route::catalog::events::{EventOut, last_day};
@@ -183,8 +185,10 @@ async fn reissue(
     Ok(NoContent::written(&app.backend.reissue_ticket(write, ticket).await?))
 }
 
-async fn keys(State(app): State<App>) -> JsonResponse<TicketKeysOut> {
-    JsonResponse::new(TicketKeysOut::new(&app.backend.ticket_keys())).cacheable()
+async fn keys(State(app): State<App>, pages: PageReader) -> JsonResult<TicketKeysOut> {
+    let render =
+        async { Ok(JsonResponse::new(TicketKeysOut::new(&app.backend.ticket_keys())).cacheable()) };
+    pages.json(Source::Fixed, Key::file("ticket keys"), render).await
 }
 
 /// A ticket.

@@ -81,7 +81,7 @@ async fn offer(
         app.limits.proofs.mailed(&done.value.to, from);
     }
     Ok(JsonResponse::written(&done, TransferOut::new(&done.value, done.revision))
-        .created(format!("/user/ticket/{ticket}")))
+        .created(format_args!("/user/ticket/{ticket}")))
 }
 
 async fn withdraw(

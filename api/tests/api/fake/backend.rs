@@ -47,10 +47,10 @@ impl Catalog for Fake {
         self.read(cx, self.map(event))
     }
 
-    async fn layout(&self, _: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
+    async fn layout(&self, _: Context, hash: PlanHash) -> BackendResult<Arc<PlanIndex>> {
         self.enter("layout")?;
         if hash == plan_hash() {
-            Ok(Arc::clone(&self.plan))
+            Ok(Arc::new(PlanIndex::new(Arc::clone(&self.plan))))
         } else {
             Err(Failure::NotFound("layout"))
         }

@@ -37,7 +37,11 @@ impl Events for Fake {
         caller: Option<Caller>,
         event: EventId,
     ) -> BackendResult<Read<EventView>> {
-        self.enter("event")?;
+        let entered = self.enter("event");
+        if self.inner.lock().is_slow {
+            tokio::task::yield_now().await;
+        }
+        entered?;
         self.known(event)?;
         let hidden =
             self.inner.lock().draft && caller.is_none_or(|caller| caller.role == Role::Customer);

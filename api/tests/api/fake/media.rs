@@ -49,8 +49,9 @@ impl Branding for Fake {
         BrandView::default()
     }
 
-    async fn read_brand(&self, _: Context) -> BackendResult<Read<BrandView>> {
-        self.stub()
+    async fn read_brand(&self, cx: Context) -> BackendResult<Read<BrandView>> {
+        self.enter("read_brand")?;
+        self.read(cx, self.local_brand())
     }
 
     async fn change_brand(

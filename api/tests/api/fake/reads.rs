@@ -8,6 +8,7 @@ use boxoffice_api::backend::{
     Read, ReadPosition, Reads, Revision, SaleStage, SeatMap, SectionCount, Shards,
 };
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::plan::PlanIndex;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::states::{SaleState, SeatState};
 use boxoffice_macros::async_trait;
@@ -17,8 +18,11 @@ use super::{Fake, ROUND, euro, event_id, plan_hash};
 
 #[async_trait]
 impl Reads for Fake {
+    fn catalog_applied(&self) -> u64 {
+        self.inner.lock().catalog_applied
+    }
+
     fn read_position(&self, _: EventId) -> ReadPosition {
-        self.inner.lock().freshness = Some(boxoffice_api::backend::Freshness::Local);
         ReadPosition {
             catalog: Revision { group: 0, ..self.revision() },
             sale: self.revision(),
@@ -75,20 +79,29 @@ impl Reads for Fake {
     }
 }
 
-/// Tests with real clusters cover the other shards.
+/// The other shard responds to every request about the event with an empty public page.
 #[async_trait]
 impl Shards for Fake {
     fn holds(&self, _: Owner) -> bool {
-        true
+        self.holds_all()
+    }
+
+    fn holds_all(&self) -> bool {
+        !self.inner.lock().is_elsewhere
     }
 
     async fn forward(
         &self,
         _: Context,
-        _: Owner,
+        owner: Owner,
         _: ForwardedRequest,
     ) -> BackendResult<ForwardedResponse> {
-        Err(Failure::Misrouted)
+        self.enter("forward")?;
+        let Owner::Event(event) = owner else { return Err(Failure::Misrouted) };
+        let status = if event == event_id() { 200 } else { 404 };
+        let headers = [("cache-control", "public"), ("boxoffice-age-ms", "12")]
+            .map(|(name, value)| (name.to_owned(), value.as_bytes().to_vec()));
+        Ok(ForwardedResponse { status, headers: headers.into(), body: Vec::new(), stream: None })
     }
 }
 
@@ -118,7 +131,7 @@ impl Fake {
         SeatMap {
             event,
             layout: plan_hash(),
-            plan: Arc::clone(&self.plan),
+            index: Arc::new(PlanIndex::new(Arc::clone(&self.plan))),
             states: Bytes::from(states),
             counts: vec![count("A", &seats[..10]), count("B", &seats[10..]), floor],
             prices: vec![12_500, 9_900],

@@ -6,6 +6,10 @@ use super::*;
 
 #[async_trait]
 impl Search for Fake {
+    fn catalog_indexed(&self) -> u64 {
+        self.inner.lock().catalog_indexed
+    }
+
     async fn search_events(
         &self,
         cx: Context,

@@ -1,6 +1,5 @@
 //! `PlanIndex`: finds the seats of a plan by index and by label. Built once per plan.
 
-use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -154,7 +153,7 @@ fn range(starts: &[u32], number: usize) -> Option<Range<u32>> {
 }
 
 pub(super) fn label_of(section: &Section, row: &Row, seat: &Seat) -> String {
-    format!("{}-{}-{}", section.name, row.name, seat.name)
+    [section.name.as_str(), &row.name, &seat.name].join("-")
 }
 
 #[cfg(test)]

@@ -33,10 +33,10 @@ pub struct FreePlaces {
 impl EventSale {
     /// Reads the seats of all allocations.
     pub(crate) fn free_in_allocation(&self, number: AllocationIndex) -> Option<FreePlaces> {
-        let members = self.promos.members.sorted().into_iter().map(|(&seat, _)| SeatIndex(seat));
+        let members = self.promos.members.sorted_where(|of| *of == number).into_iter();
         let is_free = |seat: &SeatIndex| self.cells.get(seat.0 as usize) == Some(kept_for(number));
         Some(FreePlaces {
-            seats: members.filter(is_free).collect(),
+            seats: members.map(|(&seat, _)| SeatIndex(seat)).filter(is_free).collect(),
             areas: self.promos.allocations.get(usize::from(number.0))?.areas.clone(),
         })
     }

@@ -172,5 +172,7 @@ impl Transaction<'_> {
         cell.blocked = blocked(cell.blocked);
         self.digest.add(hashes::area(event, area, cell));
         self.sale.totals.blocked = blocked(self.sale.totals.blocked);
+        let level = &mut self.sale.levels[usize::from(self.sale.seating.area_level(area).0)];
+        level.blocked = blocked(level.blocked);
     }
 }

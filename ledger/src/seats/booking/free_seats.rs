@@ -16,11 +16,13 @@ const FITS: usize = 8;
 pub(crate) struct FreeSeats {
     /// A set bit is a free seat of any kind. The layout is that of [`SeatingIndex`].
     free: Vec<u64>,
+    /// The number of free ordinary seats.
+    ordinary: u32,
     /// The longest run of free ordinary seats in each row.
     longest: Vec<u32>,
-    /// `fits[k]` has a bit for each row, by rank. It is set if the row's longest run has more than
-    /// `k` seats.
-    fits: [Vec<u64>; FITS],
+    /// `fits[rank / 64][k]` has a bit for the row of each rank. It is set if the row's longest run
+    /// has more than `k` seats.
+    fits: Vec<[u64; FITS]>,
 }
 
 impl FreeSeats {
@@ -29,8 +31,9 @@ impl FreeSeats {
         let ranks = seating.rows.len().div_ceil(64);
         Self {
             free: vec![0; seating.ordinary.len()],
+            ordinary: 0,
             longest: vec![0; seating.rows.len()],
-            fits: core::array::from_fn(|_| vec![0; ranks]),
+            fits: vec![[0; FITS]; ranks],
         }
     }
 
@@ -45,6 +48,8 @@ impl FreeSeats {
             }
             board.measure(seating, number);
         }
+        let words = board.free.iter().zip(&seating.ordinary);
+        board.ordinary = words.map(|(free, ordinary)| (free & ordinary).count_ones()).sum();
         board
     }
 
@@ -53,19 +58,22 @@ impl FreeSeats {
         let number = seating.row(seat);
         let row = &seating.rows[number];
         let place = seat.0 - row.first;
-        let word = &mut self.free[(row.word + place / 64) as usize];
+        let at = (row.word + place / 64) as usize;
+        let word = &mut self.free[at];
+        let ordinary = seating.ordinary[at];
         let bit = 1_u64 << (place % 64);
+        let was_free = *word & bit != 0;
         *word = if free { *word | bit } else { *word & !bit };
+        if ordinary & bit == 0 {
+            return;
+        }
+
+        self.ordinary = self.ordinary + u32::from(free) - u32::from(was_free);
         if row.words > 1 {
             return self.measure(seating, number);
         }
 
         // The row's longest run changes only if the run around this seat is, or was, the longest.
-        let ordinary = seating.ordinary[row.word as usize];
-        if ordinary & bit == 0 {
-            return;
-        }
-
         let run = *word & ordinary | bit;
         let length = (run >> place).trailing_ones() + (run << (63 - place)).leading_ones() - 1;
         if free {
@@ -80,18 +88,9 @@ impl FreeSeats {
         self.free[(row.word + place / 64) as usize] >> (place % 64) & 1 == 1
     }
 
-    /// Whether any ordinary seat is free.
-    pub(crate) fn has_ordinary(&self) -> bool {
-        self.fits[0].iter().any(|&rows| rows != 0)
-    }
-
     /// The number of free ordinary seats.
-    pub(crate) fn ordinary(&self, seating: &SeatingIndex) -> u32 {
-        self.free
-            .iter()
-            .zip(&seating.ordinary)
-            .map(|(free, ordinary)| (free & ordinary).count_ones())
-            .sum()
+    pub(crate) fn ordinary(&self) -> u32 {
+        self.ordinary
     }
 
     /// The bits of the row's free seats.
@@ -111,7 +110,7 @@ impl FreeSeats {
         size: u32,
     ) -> impl Iterator<Item = usize> + 'a {
         let index = (size.max(1) as usize).min(FITS) - 1;
-        ones(&self.fits[index])
+        ones(self.fits.iter().map(move |rows| rows[index]))
             .map(|rank| seating.by_rank[rank] as usize)
             .filter(move |&row| self.longest[row] >= size)
     }
@@ -132,8 +131,8 @@ impl FreeSeats {
         let rank = seating.rank_of[number] as usize;
         let low = before.min(longest) as usize;
         let high = before.max(longest) as usize;
-        for index in low.min(FITS)..high.min(FITS) {
-            self.fits[index][rank / 64] ^= 1 << (rank % 64);
+        for rows in &mut self.fits[rank / 64][low.min(FITS)..high.min(FITS)] {
+            *rows ^= 1 << (rank % 64);
         }
     }
 }
@@ -173,8 +172,8 @@ pub(crate) fn runs_of(row: &RowSpan, bits: impl Fn(usize) -> u64, mut found: imp
 }
 
 /// Numbers of the set bits, ascending.
-fn ones(words: &[u64]) -> impl Iterator<Item = usize> + '_ {
-    words.iter().enumerate().flat_map(|(number, &word)| {
+fn ones(words: impl Iterator<Item = u64>) -> impl Iterator<Item = usize> {
+    words.enumerate().flat_map(|(number, word)| {
         let mut rest = word;
         core::iter::from_fn(move || {
             let bit = rest.checked_ilog2().map(|_| rest.trailing_zeros())?;
@@ -232,7 +231,7 @@ mod tests {
             }
             let ordinary = (0..seating.seat_count())
                 .filter(|&seat| free[seat as usize] && seating.is_ordinary(SeatIndex(seat)));
-            assert_eq!(board.ordinary(&seating), ordinary.count() as u32);
+            assert_eq!(board.ordinary(), ordinary.count() as u32);
             assert_eq!(board, FreeSeats::of(&seating, |seat| free[seat.0 as usize]), "step {step}");
             for (number, row) in seating.rows.iter().enumerate() {
                 let mut longest = 0;

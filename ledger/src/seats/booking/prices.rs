@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  levels    policy, price, version, changes          records: in the digest and in snapshots
-//!  uses      held and sold places of each level       } derived, only for events with `levels`
+//!  uses      places that count less, by level         } derived, only for events with `levels`
 //!  held_by   places that each account holds, by level }
 //! ```
 
@@ -21,7 +21,7 @@ use crate::model::pricing::{
 };
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
-use crate::states::{SaleState, SeatState};
+use crate::states::SaleState;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -78,17 +78,14 @@ pub(crate) struct LevelPrice {
     pub(crate) changes: CowQueue<PriceChange>,
 }
 
-/// Taken places of a level.
+/// The held and sold places of a level that count less for its price, or not at all.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Use {
-    /// Held or being paid.
-    pub(crate) held: u32,
-    pub(crate) sold: u32,
-    /// Like `held`, but each account counts as at most [`HELD_WEIGHT`] places.
+    /// Held places, but each account counts as at most [`HELD_WEIGHT`] places.
     pub(crate) weighted: u32,
-    /// The part of `held` that a code made free, or that the counter may yet give away.
+    /// Held places that a code made free, or that the counter may yet give away.
     pub(crate) held_free: u32,
-    /// The part of `sold` that cost nothing.
+    /// Sold places that cost nothing.
     pub(crate) sold_free: u32,
     /// The part of `sold_free` that the counter or a code made free.
     pub(crate) complimentary: u32,
@@ -132,32 +129,6 @@ pub struct DueStep {
     pub from: u64,
     /// The earliest time of the step.
     pub at: Timestamp,
-}
-
-impl Use {
-    /// Held or sold places.
-    pub(crate) fn taken(&self) -> u32 {
-        self.held.saturating_add(self.sold)
-    }
-
-    /// The places that use up tiers, at a group's feature level.
-    pub(crate) fn of_tiers(&self, tiers: &[Tier], level: Level) -> u32 {
-        if level < Level::SECOND {
-            return self.taken();
-        }
-        // A tier that costs nothing is used up like any other.
-        let has_free_tier = tiers.iter().any(|tier| tier.price == 0);
-        let sold_free = if has_free_tier { self.complimentary } else { self.sold_free };
-        self.taken().saturating_sub(self.held_free).saturating_sub(sold_free)
-    }
-
-    fn of(&mut self, state: SeatState) -> Option<&mut u32> {
-        match state {
-            SeatState::Held | SeatState::Pinned => Some(&mut self.held),
-            SeatState::Sold => Some(&mut self.sold),
-            SeatState::Available | SeatState::Blocked | SeatState::Killed => None,
-        }
-    }
 }
 
 impl LevelPrice {
@@ -242,23 +213,6 @@ impl PriceBook {
         self.levels.is_empty()
     }
 
-    /// Updates the uses after places changed their state.
-    pub(crate) fn recount(
-        &mut self,
-        level: LevelIndex,
-        from: SeatState,
-        to: SeatState,
-        count: u32,
-    ) {
-        let Some(uses) = self.uses.get_mut(usize::from(level.0)) else { return };
-        if let Some(places) = uses.of(from) {
-            *places = places.saturating_sub(count);
-        }
-        if let Some(places) = uses.of(to) {
-            *places = places.saturating_add(count);
-        }
-    }
-
     /// Adds places of a level to those that an account holds, or removes them.
     pub(crate) fn update_held(&mut self, user: UserId, level: LevelIndex, count: u32, more: bool) {
         let Some(uses) = self.uses.get_mut(usize::from(level.0)) else { return };
@@ -333,7 +287,7 @@ impl EventSale {
         let price = *self.terms.prices.get(place)?;
         let fixed = LevelPrice::new(&Policy::Fixed, price);
         let known = self.prices.levels.get(place).unwrap_or(&fixed);
-        let uses = self.prices.uses.get(place).copied().unwrap_or_else(|| self.uses_of(level));
+        let counts = self.level_counts(level);
         Some(PriceView {
             level,
             price: known.now.price,
@@ -346,8 +300,8 @@ impl EventSale {
             next_step_at: known.next_step_at().filter(|_| {
                 known.stepped_at.0 != 0 && matches!(known.now.policy, Policy::Demand(_))
             }),
-            taken: uses.taken(),
-            free: self.free_by_level.get(place).copied().unwrap_or(0),
+            taken: counts.taken(),
+            free: counts.available,
             root: known.root.clone(),
         })
     }
@@ -372,9 +326,8 @@ impl EventSale {
                 Policy::Fixed => false,
                 Policy::Tiers(tiers) => {
                     let start = level.tier_start.unwrap_or_default();
-                    is_open
-                        && tier_of(tiers, start, self.uses(number).of_tiers(tiers, rules))
-                            < level.tier
+                    let taken = self.taken_of_tiers(number, tiers, rules);
+                    is_open && tier_of(tiers, start, taken) < level.tier
                 }
                 Policy::Demand(_) => is_open,
                 Policy::Scarcity(_) => self.scarcity_price(number, now).is_some_and(|to| to < from),
@@ -397,7 +350,20 @@ impl EventSale {
                 || self.skip_ended_tiers(level.now.policy.tiers(), start, 0, clock) != start)
     }
 
-    pub(super) fn uses(&self, level: LevelIndex) -> Use {
+    /// The places of a level that use up its tiers, under the rules of a feature level.
+    pub(crate) fn taken_of_tiers(&self, level: LevelIndex, tiers: &[Tier], rules: Level) -> u32 {
+        let taken = self.level_counts(level).taken();
+        if rules < Level::SECOND {
+            return taken;
+        }
+        let uses = self.uses(level);
+        // A tier that costs nothing is used up like any other.
+        let has_free_tier = tiers.iter().any(|tier| tier.price == 0);
+        let sold_free = if has_free_tier { uses.complimentary } else { uses.sold_free };
+        taken.saturating_sub(uses.held_free).saturating_sub(sold_free)
+    }
+
+    fn uses(&self, level: LevelIndex) -> Use {
         self.prices.uses.get(usize::from(level.0)).copied().unwrap_or_default()
     }
 
@@ -418,13 +384,13 @@ impl EventSale {
             return None;
         }
         let uses = self.uses(level);
-        let paid = uses.sold.saturating_sub(uses.sold_free);
-        let available = self.free_by_level.get(usize::from(level.0))?;
+        let counts = self.levels.get(usize::from(level.0))?;
+        let paid = counts.sold.saturating_sub(uses.sold_free);
         // A rush would be over before its first payment. But without a queue, any stranger could
         // raise the price with holds that cost nothing.
-        let held = self.active_queue().map_or(0, |_| uses.held.saturating_sub(uses.held_free));
+        let held = self.active_queue().map_or(0, |_| counts.held.saturating_sub(uses.held_free));
         Some(ScarcityInputs {
-            capacity: available.saturating_add(uses.held).saturating_add(paid),
+            capacity: counts.available.saturating_add(counts.held).saturating_add(paid),
             sold: paid.saturating_add(held),
             clock,
             opened_at: self.terms.opened_at.unwrap_or(clock),
@@ -436,11 +402,11 @@ impl EventSale {
     pub(crate) fn price_inputs(&self, level: LevelIndex) -> Inputs {
         let place = usize::from(level.0);
         let uses = self.uses(level);
-        let free = self.free_by_level.get(place).copied().unwrap_or(0);
+        let counts = self.level_counts(level);
         let before = self.prices.levels.get(place);
         Inputs {
-            capacity: free.saturating_add(uses.taken()),
-            sold: uses.sold,
+            capacity: counts.available.saturating_add(counts.taken()),
+            sold: counts.sold,
             sold_before: before.map_or(0, |level| level.sold_then),
             since: before.map_or(Timestamp(0), |level| level.stepped_at),
             held: uses.weighted,
@@ -471,26 +437,7 @@ impl EventSale {
         }
     }
 
-    /// Counts the held and sold places of a level. Reads all seats.
-    fn uses_of(&self, level: LevelIndex) -> Use {
-        let mut uses = Use::default();
-        for (seat, cell) in (0_u32..).zip(self.cells.iter()) {
-            if self.seating.level(crate::model::plan::SeatIndex(seat)) == level
-                && let Some(places) = uses.of(cell.state)
-            {
-                *places += 1;
-            }
-        }
-        for (area, cell) in (0_u16..).zip(&self.areas) {
-            if self.seating.area_level(crate::model::plan::AreaIndex(area)) == level {
-                uses.held = uses.held.saturating_add(cell.held).saturating_add(cell.pinned);
-                uses.sold = uses.sold.saturating_add(cell.sold);
-            }
-        }
-        uses
-    }
-
-    /// Recomputes the uses from seats, holds and orders, if the event has price records.
+    /// Recomputes the uses from holds and orders, if the event has price records.
     pub(crate) fn derive_prices(&mut self) {
         self.prices.uses = Vec::new();
         self.prices.held_by = CowMap::new();
@@ -498,8 +445,7 @@ impl EventSale {
             return;
         }
 
-        let levels = self.prices.levels.len() as u16;
-        self.prices.uses = (0..levels).map(|level| self.uses_of(LevelIndex(level))).collect();
+        self.prices.uses = alloc::vec![Use::default(); self.prices.levels.len()];
         let holds = self.holds.sorted().into_iter().map(|(_, hold)| hold);
         let live: Vec<Hold> = holds.filter(|hold| hold.is_live()).cloned().collect();
         for hold in &live {

@@ -260,7 +260,7 @@ impl Transaction<'_> {
 
     /// The number of places of a level that use up these tiers.
     fn taken(&self, level: LevelIndex, tiers: &[Tier]) -> u32 {
-        self.sale.uses(level).of_tiers(tiers, self.level)
+        self.sale.taken_of_tiers(level, tiers, self.level)
     }
 
     /// Changes the price record of a level. With a new price and its cause, it also stores the

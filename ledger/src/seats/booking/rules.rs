@@ -119,7 +119,7 @@ pub(crate) fn alternatives(
     let rows = &seating.sections[usize::from(span.section.0)];
     let low = rows.start as usize;
     let high = rows.end as usize;
-    let near = (0..ALTERNATIVE_ROWS).flat_map(|step| {
+    let near = (0..ALTERNATIVE_ROWS.min(high - low)).flat_map(|step| {
         let front = home.checked_sub(step).filter(|&row| row >= low);
         let back = home.checked_add(step).filter(|&row| row < high && step > 0);
         front.into_iter().chain(back)
@@ -158,7 +158,7 @@ fn nearest_block(
         if end - begin < size {
             return;
         }
-        for start in begin..=end - size {
+        for start in begin..end - size + 1 {
             let leaves_single = start - begin == 1 || end - start - size == 1;
             if leaves_single && end - begin != size + 1 {
                 continue;

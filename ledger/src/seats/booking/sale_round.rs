@@ -116,14 +116,13 @@ impl EventSale {
     /// Whether a hold of ordinary seats can find something.
     pub(crate) fn has_ordinary_on_sale(&self, clock: Timestamp) -> bool {
         self.check_open(clock).is_ok()
-            && (self.board.has_ordinary() || self.areas.iter().any(|area| area.available > 0))
+            && (self.board.ordinary() > 0 || self.areas.iter().any(|area| area.available > 0))
     }
 
     /// The number of free seats and places that a hold of ordinary seats can take.
     pub fn ordinary_free(&self) -> u32 {
-        self.areas.iter().fold(self.board.ordinary(&self.seating), |free, area| {
-            free.saturating_add(area.available)
-        })
+        let places = self.areas.iter().map(|area| area.available);
+        places.fold(self.board.ordinary(), u32::saturating_add)
     }
 
     /// Whether any of the chosen seats and places belongs to those that sale rounds are about.

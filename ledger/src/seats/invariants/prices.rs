@@ -5,6 +5,7 @@ use alloc::format;
 
 use super::Check;
 use crate::level::Level;
+use crate::model::plan::LevelIndex;
 use crate::model::pricing::{CHANGES_MAX, Policy, PriceRange, tier_of};
 use crate::seats::booking::prices::{LevelPrice, PriceBook};
 use crate::seats::event::EventSale;
@@ -29,11 +30,9 @@ pub(super) fn check(sale: &EventSale) -> Check {
         fresh.prices.held_by.sorted() == book.held_by.sorted(),
         "the places that an account has of a price level do not match"
     );
-    for (number, level) in book.levels.iter().enumerate() {
-        let taken = book
-            .uses
-            .get(number)
-            .map_or(0, |uses| uses.of_tiers(level.now.policy.tiers(), Level::newest()));
+    for (number, level) in (0_u16..).zip(&book.levels) {
+        let tiers = level.now.policy.tiers();
+        let taken = sale.taken_of_tiers(LevelIndex(number), tiers, Level::newest());
         check_level(level, taken).map_err(|what| format!("price level {number}: {what}"))?;
         let PriceRange { min: from, max: to } = level.now.policy.bounds(level.now.price);
         let kept = level.bounds.min <= from && to <= level.bounds.max;

@@ -454,9 +454,8 @@ impl Transaction<'_> {
     fn issue(&mut self, hold: &Hold, order: OrderId, total: u64) -> Vec<Ticket> {
         let from =
             if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
-        let seating = self.sale.seating.clone();
         let mut tickets = Vec::with_capacity(hold.items.count() as usize);
-        let mut sold = Vec::new();
+        let mut sold = Vec::with_capacity(hold.items.as_slice().len());
         let subtotal = hold.subtotal();
         let mut quotes = hold.quotes();
         let mut surpluses = hold.surpluses().into_iter();
@@ -470,11 +469,11 @@ impl Transaction<'_> {
                         crate::seats::records::Cell::new(SeatState::Sold, ticket.0),
                     );
                     sold.push(seat);
-                    seating.level(seat)
+                    self.sale.seating.level(seat)
                 }
                 TicketPlace::Area(area) => {
                     self.move_places(area, from, SeatState::Sold, item.count);
-                    seating.area_level(area)
+                    self.sale.seating.area_level(area)
                 }
             };
             for TicketQuote { price, ticket_type, .. } in quotes.by_ref().take(item.count as usize)

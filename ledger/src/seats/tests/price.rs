@@ -114,7 +114,7 @@ fn damage_to_prices_in_memory_is_noticed() {
     wound(|sale| sale.prices.levels[1].tier = 1);
     wound(|sale| sale.prices.levels[1].changes = crate::cow::CowQueue::default());
     wound(|sale| sale.prices.levels.truncate(1));
-    wound(|sale| sale.prices.uses[0].sold += 1);
+    wound(|sale| sale.levels[0].sold += 1);
     wound(|sale| sale.prices.uses[0].weighted += 1);
     wound(|sale| sale.prices.uses[1].sold_free += 1);
     wound(|sale| assert!(sale.prices.held_by.remove(&(0, USER)).is_some()));

@@ -73,6 +73,21 @@ fn buyers_who_wait_or_have_an_offer_are_not_forgotten() {
 }
 
 #[test]
+fn a_sale_is_watched_only_while_somebody_waits() {
+    assert_eq!(waited(1).watched_events().count(), 0);
+    let mut ledger = waited(2);
+    assert_eq!(ledger.watched_events().count(), 1);
+
+    let mut frames = Vec::new();
+    ledger.write_snapshot(&mut |frame| frames.push(frame.to_vec()));
+    assert_eq!(read(frames).unwrap().schedule.map(|schedule| schedule.watched.len()), Some(1));
+
+    let leave = QueueCommand::LeaveWaitlist { request: request(500), event: EVENT, user: buyer(1) };
+    ledger.apply(ledger.now(), &SeatCommand::Queue(leave), &mut Vec::new());
+    assert_eq!(ledger.watched_events().count(), 0);
+}
+
+#[test]
 fn waiting_lists_survive_encoding() {
     let ledger = waited(usize::MAX);
     let entry = |number| ledger.event(EVENT).unwrap().waitlist_entry(buyer(number), ledger.now());

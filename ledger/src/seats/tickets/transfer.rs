@@ -206,8 +206,12 @@ impl Transaction<'_> {
         user: UserId,
         change: impl FnOnce(&mut Holder),
     ) {
+        let event = self.sale.id;
         if let Some(holder) = self.sale.book.holders.get(&ticket) {
             self.digest.remove(hash_holder(ticket, holder));
+            if let Some(to) = holder.recipient() {
+                self.schedule.offers.remove(&(to, event, ticket));
+            }
         }
         let holder = self.sale.book.holders.get_or_insert_with(ticket, || Holder {
             user,
@@ -216,6 +220,7 @@ impl Transaction<'_> {
         });
         change(holder);
         self.digest.add(hash_holder(ticket, holder));
+        self.schedule.offers.extend(holder.recipient().map(|to| (to, event, ticket)));
     }
 
     /// Removes the offers of tickets that were voided.

@@ -76,8 +76,9 @@ fn take(
                 tracing::warn!(%group, index, "change journal fell behind, restarting it empty");
                 journal.lock().clear();
             }
-            let numbered = (0_u32..).zip(changes).filter(|(_, change)| is_public(change));
-            rows.push(JournalRow { index, at, changes: numbered.collect(), digest: None });
+            let mut public = Vec::with_capacity(changes.len());
+            public.extend((0_u32..).zip(changes).filter(|(_, change)| is_public(change)));
+            rows.push(JournalRow { index, at, changes: public, digest: None });
         }
         Item::Mark { digest, done, .. } => {
             if let Err(error) = journal.lock().mark(digest) {

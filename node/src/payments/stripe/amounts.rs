@@ -10,29 +10,31 @@ use crate::payments::{NoResponse, Payable};
 /// The currencies in which Stripe charges cards, for accounts in all countries together. Sorted for
 /// binary search.
 #[rustfmt::skip]
-const CHARGED: &[&str] = &[
-    "AED", "AFN", "ALL", "AMD", "AOA", "ARS", "AUD", "AWG", "AZN", "BAM", "BBD", "BDT", "BHD",
-    "BIF", "BMD", "BND", "BOB", "BRL", "BSD", "BWP", "BYN", "BZD", "CAD", "CDF", "CHF", "CLP",
-    "CNY", "COP", "CRC", "CVE", "CZK", "DJF", "DKK", "DOP", "DZD", "EGP", "ETB", "EUR", "FJD",
-    "FKP", "GBP", "GEL", "GIP", "GMD", "GNF", "GTQ", "GYD", "HKD", "HNL", "HTG", "HUF", "IDR",
-    "ILS", "INR", "ISK", "JMD", "JOD", "JPY", "KES", "KGS", "KHR", "KMF", "KRW", "KWD", "KYD",
-    "KZT", "LAK", "LBP", "LKR", "LRD", "LSL", "MAD", "MDL", "MGA", "MKD", "MMK", "MNT", "MOP",
-    "MUR", "MVR", "MWK", "MXN", "MYR", "MZN", "NAD", "NGN", "NIO", "NOK", "NPR", "NZD", "OMR",
-    "PAB", "PEN", "PGK", "PHP", "PKR", "PLN", "PYG", "QAR", "RON", "RSD", "RUB", "RWF", "SAR",
-    "SBD", "SCR", "SEK", "SGD", "SHP", "SLE", "SOS", "SRD", "SZL", "THB", "TJS", "TND", "TOP",
-    "TRY", "TTD", "TWD", "TZS", "UAH", "UGX", "USD", "UYU", "UZS", "VND", "VUV", "WST", "XAF",
-    "XCD", "XCG", "XOF", "XPF", "YER", "ZAR", "ZMW",
+const CHARGED: &[&[u8; 3]] = &[
+    b"AED", b"AFN", b"ALL", b"AMD", b"AOA", b"ARS", b"AUD", b"AWG", b"AZN", b"BAM", b"BBD", b"BDT",
+    b"BHD", b"BIF", b"BMD", b"BND", b"BOB", b"BRL", b"BSD", b"BWP", b"BYN", b"BZD", b"CAD", b"CDF",
+    b"CHF", b"CLP", b"CNY", b"COP", b"CRC", b"CVE", b"CZK", b"DJF", b"DKK", b"DOP", b"DZD", b"EGP",
+    b"ETB", b"EUR", b"FJD", b"FKP", b"GBP", b"GEL", b"GIP", b"GMD", b"GNF", b"GTQ", b"GYD", b"HKD",
+    b"HNL", b"HTG", b"HUF", b"IDR", b"ILS", b"INR", b"ISK", b"JMD", b"JOD", b"JPY", b"KES", b"KGS",
+    b"KHR", b"KMF", b"KRW", b"KWD", b"KYD", b"KZT", b"LAK", b"LBP", b"LKR", b"LRD", b"LSL", b"MAD",
+    b"MDL", b"MGA", b"MKD", b"MMK", b"MNT", b"MOP", b"MUR", b"MVR", b"MWK", b"MXN", b"MYR", b"MZN",
+    b"NAD", b"NGN", b"NIO", b"NOK", b"NPR", b"NZD", b"OMR", b"PAB", b"PEN", b"PGK", b"PHP", b"PKR",
+    b"PLN", b"PYG", b"QAR", b"RON", b"RSD", b"RUB", b"RWF", b"SAR", b"SBD", b"SCR", b"SEK", b"SGD",
+    b"SHP", b"SLE", b"SOS", b"SRD", b"SZL", b"THB", b"TJS", b"TND", b"TOP", b"TRY", b"TTD", b"TWD",
+    b"TZS", b"UAH", b"UGX", b"USD", b"UYU", b"UZS", b"VND", b"VUV", b"WST", b"XAF", b"XCD", b"XCG",
+    b"XOF", b"XPF", b"YER", b"ZAR", b"ZMW",
 ];
 
 /// The smallest payment, in minor units of ISO 4217. Stripe documents no minimum for other
 /// currencies. It converts them to the currency of the account, whose minimum then applies.
 #[rustfmt::skip]
-const AMOUNTS_MIN: &[(&str, u64)] = &[
-    ("AED", 200), ("ARS", 50), ("AUD", 50), ("BRL", 50), ("CAD", 50), ("CHF", 50), ("COP", 50),
-    ("CZK", 1500), ("DKK", 250), ("EUR", 50), ("GBP", 30), ("HKD", 400), ("HUF", 17_500),
-    ("IDR", 50), ("ILS", 50), ("INR", 50), ("JPY", 50), ("KRW", 50), ("MXN", 1000), ("MYR", 200),
-    ("NOK", 300), ("NZD", 50), ("PHP", 50), ("PLN", 200), ("RON", 200), ("RUB", 50), ("SEK", 300),
-    ("SGD", 50), ("THB", 1000), ("USD", 50), ("ZAR", 50),
+const AMOUNTS_MIN: &[(&[u8; 3], u64)] = &[
+    (b"AED", 200), (b"ARS", 50), (b"AUD", 50), (b"BRL", 50), (b"CAD", 50), (b"CHF", 50),
+    (b"COP", 50), (b"CZK", 1500), (b"DKK", 250), (b"EUR", 50), (b"GBP", 30), (b"HKD", 400),
+    (b"HUF", 17_500), (b"IDR", 50), (b"ILS", 50), (b"INR", 50), (b"JPY", 50), (b"KRW", 50),
+    (b"MXN", 1000), (b"MYR", 200), (b"NOK", 300), (b"NZD", 50), (b"PHP", 50), (b"PLN", 200),
+    (b"RON", 200), (b"RUB", 50), (b"SEK", 300), (b"SGD", 50), (b"THB", 1000), (b"USD", 50),
+    (b"ZAR", 50),
 ];
 
 /// The largest payment by card, in Stripe's unit: twelve digits.
@@ -43,35 +45,42 @@ const MOST_BY_ANY_METHOD: u64 = 99_999_999;
 
 /// Currencies in which eight digits are far more than any ticket order needs, so that every payment
 /// method works. In others, a limit of eight digits would exclude normal orders.
-const EIGHT_DIGITS: &[&str] = &[
-    "AED", "AUD", "BRL", "CAD", "CHF", "CZK", "DKK", "EUR", "GBP", "HKD", "MXN", "MYR", "NOK",
-    "NZD", "PLN", "RON", "SEK", "SGD", "THB", "USD",
+const EIGHT_DIGITS: &[&[u8; 3]] = &[
+    b"AED", b"AUD", b"BRL", b"CAD", b"CHF", b"CZK", b"DKK", b"EUR", b"GBP", b"HKD", b"MXN", b"MYR",
+    b"NOK", b"NZD", b"PLN", b"RON", b"SEK", b"SGD", b"THB", b"USD",
 ];
 
 /// Stripe's unit in minor units of ISO 4217, as a fraction.
 fn unit(currency: Currency) -> (u64, u64) {
-    match currency.code() {
+    match &currency.letters() {
         // No decimals in ISO 4217, two at Stripe.
-        "ISK" | "UGX" => (1, 100),
+        b"ISK" | b"UGX" => (1, 100),
         // Two decimals in ISO 4217, none at Stripe.
-        "MGA" => (100, 1),
+        b"MGA" => (100, 1),
         _ => (1, 1),
     }
 }
 
 /// All amounts in a currency are multiples of this, in minor units of ISO 4217.
 fn step(currency: Currency) -> u64 {
-    match currency.code() {
+    match &currency.letters() {
         // The third decimal must be zero.
-        "BHD" | "JOD" | "KWD" | "OMR" | "TND" => 10,
+        b"BHD" | b"JOD" | b"KWD" | b"OMR" | b"TND" => 10,
         _ => unit(currency).0,
     }
 }
 
+/// Whether Stripe charges cards in a currency.
+pub fn is_charged(currency: Currency) -> bool {
+    CHARGED.binary_search(&&currency.letters()).is_ok()
+}
+
 /// The totals that Stripe charges in a currency; `None` = it does not charge in this currency.
 pub fn payable(currency: Currency) -> Option<Payable> {
-    let code = currency.code();
-    CHARGED.binary_search(&code).ok()?;
+    let code = &currency.letters();
+    if !is_charged(currency) {
+        return None;
+    }
     let least = AMOUNTS_MIN.iter().find(|(known, _)| *known == code).map_or(0, |(_, least)| *least);
     let most = minor_units(
         currency,
@@ -146,7 +155,8 @@ mod tests {
     #[test]
     fn the_tables_have_only_known_currencies() {
         assert!(CHARGED.is_sorted_by(|left, right| left < right));
-        assert!(CHARGED.iter().all(|code| currency(code).decimals().is_some()));
+        let mut charged = CHARGED.iter().map(|code| currency(str::from_utf8(*code).unwrap()));
+        assert!(charged.all(|currency| currency.decimals().is_some()));
         assert!(
             AMOUNTS_MIN
                 .iter()

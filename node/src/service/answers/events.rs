@@ -318,7 +318,7 @@ impl Local<'_> {
     pub async fn waitlists(self, user: UserId) -> BackendResult<Read<Vec<WaitlistEntry>>> {
         let entries = |ledger: &SeatLedger| -> Vec<_> {
             ledger
-                .events()
+                .watched_events()
                 .filter_map(|sale| Some((sale.id(), sale.waitlist_entry(user, ledger.now())?)))
                 .collect()
         };

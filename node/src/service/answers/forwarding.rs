@@ -33,6 +33,10 @@ impl Shards for Service {
         self.shard.holds(group) || self.counts.kind(group).is_none()
     }
 
+    fn holds_all(&self) -> bool {
+        self.shard.is_whole()
+    }
+
     async fn forward(
         &self,
         cx: Context,

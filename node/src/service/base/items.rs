@@ -146,7 +146,7 @@ impl Service {
         id: impl Display,
         work: impl FnOnce() -> T,
     ) -> Option<T> {
-        self.run_item(worker, id, async { Ok(work()) }).now_or_never()?.ok()
+        self.items.run(worker, id, async { Ok(work()) }, || self.clock()).now_or_never()?.ok()
     }
 }
 

@@ -52,9 +52,8 @@ macro_rules! queries {
         impl Ask<'_> {$(
             $(#[$doc])*
             pub async fn $name(self, $($argument: $type),*) -> BackendResult<$reply> {
-                let Self { service, cx, group, .. } = self;
                 if self.is_local() {
-                    return Local { service, cx, group }.$name($($argument),*).await;
+                    return self.local().$name($($argument),*).await;
                 }
                 // Without the box, the futures of all local queries would be large enough for it.
                 Box::pin(self.send(
@@ -84,6 +83,12 @@ macro_rules! queries {
             answering.await
         }
     };
+}
+
+impl<'a> Ask<'a> {
+    fn local(&self) -> Local<'a> {
+        Local { service: self.service, cx: self.cx, group: self.group }
+    }
 }
 
 queries! {

@@ -16,6 +16,7 @@ use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
+use boxoffice_ledger::time::Now;
 use boxoffice_macros::async_trait;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
@@ -41,14 +42,16 @@ impl Booking for Service {
     ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
-        if self.replicas.accepted.is_pausing(self.event_group(event), event) {
+        let group = self.event_group(event);
+        if self.replicas.accepted.is_pausing(group, event) {
             return Err(Failure::Restoring);
         }
         if input.is_in_person {
             return Box::pin(self.hold_in_person(write, event, input)).await;
         }
         let sale_round = self.round_number(cx, event, input.sale_round).await?;
-        if let Some(applied) = self.decided_hold(request, event, &input, sale_round)? {
+        let now = self.times(group);
+        if let Some(applied) = self.decided_hold(request, event, &input, sale_round, now)? {
             return hold_of(applied);
         }
         let mut replaces = None;
@@ -56,9 +59,10 @@ impl Booking for Service {
             replaces = Box::pin(self.quote_exchange(write, event, input.replaces.clone())).await?;
         }
         let in_flight = self.shed_if_overloaded(caller, event, &input)?;
-        let _permit = self.acquire_sold_out_permit(event)?;
-        let command = self.hold_command(write, event, input, sale_round, replaces).await?;
-        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        let _permit = self.acquire_sold_out_permit(event, now)?;
+        let bounds = HoldBounds { sale_round, ..self.hold_bounds(cx, caller, event).await? };
+        let command = self.hold_command(write, event, input, bounds, replaces);
+        let applied = self.write::<SeatLedger>(cx, group, &command).await?;
         self.pace_batches(event, in_flight)?;
         hold_of(applied)
     }
@@ -196,22 +200,21 @@ impl Service {
         limiter.admit(Arrival::now()).map(Some).ok_or(SHED)
     }
 
-    /// The command for a hold, with a new id and this caller's limits.
-    async fn hold_command(
+    /// The command for a hold, with a new id.
+    fn hold_command(
         &self,
         write: WriteContext,
         event: EventId,
         input: HoldInput,
-        sale_round: Option<u64>,
+        bounds: HoldBounds,
         replaces: Option<Exchange>,
-    ) -> BackendResult<SeatCommand> {
-        let WriteContext { cx, caller, request } = write;
+    ) -> SeatCommand {
+        let WriteContext { caller, request, .. } = write;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         // Below level 2, no code needs a proof.
         let proof = input.proof.filter(|_| self.level(CATALOG) >= Level::SECOND);
-        let bounds = HoldBounds { sale_round, proof, ..self.hold_bounds(cx, caller, event).await? };
         let HoldInput { choice, expect_total, promo, .. } = input;
-        Ok(SeatCommand::Hold {
+        SeatCommand::Hold {
             request,
             event,
             hold,
@@ -219,9 +222,9 @@ impl Service {
             choice,
             expect_total,
             promo,
-            bounds,
+            bounds: HoldBounds { proof, ..bounds },
             replaces: replaces.map(Into::into),
-        })
+        }
     }
 
     /// Reports a committed hold to the limiter. During an overload, the group then sends fewer,
@@ -252,10 +255,10 @@ impl Service {
         event: EventId,
         input: &HoldInput,
         sale_round: Option<u64>,
+        now: Now,
     ) -> BackendResult<Option<Applied<SeatOutcome>>> {
         let group = self.event_group(event);
         let replica = self.seats(event)?;
-        let now = self.times(group);
         let incarnation = self.group(group)?.incarnation();
         let ledger = replica.read();
         let is_early = input.promo.is_some()
@@ -284,9 +287,9 @@ impl Service {
     pub(super) fn acquire_sold_out_permit(
         &self,
         event: EventId,
+        now: Now,
     ) -> BackendResult<Option<SemaphorePermit<'_>>> {
         let group = self.event_group(event);
-        let now = self.times(group);
         if self.seats(event)?.read().event(event).is_none_or(|sale| !sale.is_sold_out(now)) {
             return Ok(None);
         }
@@ -328,10 +331,11 @@ impl Service {
     async fn email_confirmed(&self, cx: Context, caller: Caller) -> BackendResult<Option<bool>> {
         match cx.grant.and_then(|grant| grant.email_confirmed) {
             _ if caller.role > Role::Customer => Ok(None),
-            None => Ok(Box::pin(self.ask_user(cx, caller.user).token_state(caller.user, 0, None))
-                .await?
-                .value
-                .email_confirmed),
+            None => {
+                let state =
+                    self.ask_user(cx, caller.user).token_state(caller.user, 0, None).await?;
+                Ok(state.value.email_confirmed)
+            }
             known => Ok(known),
         }
     }

@@ -16,6 +16,7 @@ use boxoffice_macros::async_trait;
 use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::input::invalid;
+use crate::service::base::reads::some;
 use crate::service::base::writes::audited;
 use crate::service::views::sale_dates::set_dates;
 
@@ -128,9 +129,9 @@ impl Service {
         select: impl Fn(&EventSale) -> Option<T>,
         what: &'static str,
     ) -> BackendResult<Read<T>> {
-        let found = self.find_in_memory(cx, event, |ledger| ledger.frozen(event)).await?;
-        let Read { value: sale, revision, age_ms } = found.ok_or(Failure::NotFound("event"))?;
-        Ok(Read { value: select(&sale).ok_or(Failure::NotFound(what))?, revision, age_ms })
+        let found =
+            self.find_in_memory(cx, event, |ledger| ledger.event(event).map(&select)).await?;
+        some(found.ok_or(Failure::NotFound("event"))?).ok_or(Failure::NotFound(what))
     }
 }
 

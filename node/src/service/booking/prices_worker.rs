@@ -27,7 +27,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         let is_dynamic = |sale: &&EventSale| sale.has_dynamic_pricing();
         let events: Vec<EventId> =
-            replica.read().events().filter(is_dynamic).map(EventSale::id).collect();
+            replica.read().watched_events().filter(is_dynamic).map(EventSale::id).collect();
         for event in events.into_iter().take_while(|_| leads(&service, group)) {
             let _ = service.run_item(Worker::Prices, event, reprice(&service, event)).await;
         }

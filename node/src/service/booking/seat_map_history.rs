@@ -6,7 +6,6 @@
 //! every change that the map has.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision, SeatMap};
@@ -14,7 +13,7 @@ use boxoffice_api::bugs;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
-use boxoffice_ledger::model::plan::{AreaIndex, PlanIndex, SeatIndex};
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::states::SaleState;
 use bytes::Bytes;
 
@@ -136,14 +135,13 @@ fn undo_changes(map: &mut SeatMap, before: &PreviousStates) {
         map.prices.get_mut(usize::from(level)).into_iter().for_each(|now| *now = price);
         map.price_versions.get_mut(usize::from(level)).into_iter().for_each(|now| *now = version);
     }
-    let sections = map.plan.sections.len();
-    let index = PlanIndex::new(Arc::clone(&map.plan));
+    let sections = map.index.plan().sections.len();
     let mut states = map.states.to_vec();
     for (&seat, &state) in &before.seats {
         let at = seat.0 as usize / 4;
         let shift = seat.0 % 4 * 2;
         let (Some(byte), Some(section)) =
-            (states.get_mut(at), index.place(seat).map(|place| place.section))
+            (states.get_mut(at), map.index.place(seat).map(|place| place.section))
         else {
             continue;
         };

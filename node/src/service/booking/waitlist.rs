@@ -22,7 +22,7 @@ impl Waitlists for Service {
         let WriteContext { cx, caller, request } = write;
         self.check_open()?;
         let WaitlistInput { quantity, max_price, person, mailbox } = input;
-        let _permit = self.acquire_sold_out_permit(event)?;
+        let _permit = self.acquire_sold_out_permit(event, self.times(self.event_group(event)))?;
         let position = match person {
             Some(person) => self.waitlist_position(cx, event, person).await?,
             None => None,

@@ -524,12 +524,9 @@ fn parse_rank(text: &str) -> BackendResult<Rank> {
     let second = number();
     let id = parts.next().and_then(|id| EventId::parse(id).ok());
     match (first, second, id) {
-        (Some(primary), Some(secondary), Some(event)) => Ok(Rank {
-            primary,
-            secondary,
-            name: parts.next().unwrap_or_default().to_owned(),
-            event,
-        }),
+        (Some(primary), Some(secondary), Some(event)) => {
+            Ok(Rank { primary, secondary, name: parts.next().unwrap_or_default().into(), event })
+        }
         _ => Err(bad_cursor()),
     }
 }

@@ -56,17 +56,17 @@ pub async fn run(service: Arc<Service>) {
 
 /// The next published events that their groups do not have yet, or not with their newest terms.
 /// Imported ones come last, because no coordinator is waiting for them.
-fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
+fn waiting(service: &Service, after: Option<EventId>) -> Vec<Arc<Event>> {
     let catalog = service.replicas.catalog.read();
     let (imported, made): (Vec<EventId>, Vec<EventId>) =
         catalog.unprovisioned().partition(|id| is_imported(*id));
     let imported = imported.into_iter().filter(|id| after.is_none_or(|after| *id > after));
-    let events = made.into_iter().chain(imported).filter_map(|id| catalog.event(id));
-    events.filter(|event| event.status == EventStatus::Published).take(ROUND).cloned().collect()
+    let events = made.into_iter().chain(imported).filter_map(|id| catalog.shared_event(id));
+    events.filter(|event| event.status == EventStatus::Published).take(ROUND).collect()
 }
 
-async fn provision(service: &Service, event: Event) -> Result<(), Failed> {
-    let event = &event;
+async fn provision(service: &Service, event: Arc<Event>) -> Result<(), Failed> {
+    let event = &*event;
     if !event.provisioned {
         create_sale(service, event).await?;
     }

@@ -17,6 +17,10 @@ use crate::service::Service;
 
 #[async_trait]
 impl Reads for Service {
+    fn catalog_applied(&self) -> u64 {
+        self.groups.get(&CATALOG).map_or(0, |handle| handle.applied())
+    }
+
     fn read_position(&self, event: EventId) -> ReadPosition {
         let (catalog, one) = self.applied_revision(CATALOG);
         let group = self.event_group(event);

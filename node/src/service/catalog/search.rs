@@ -26,6 +26,10 @@ const RETRY_AFTER_MS: u64 = 1000;
 
 #[async_trait]
 impl Search for Service {
+    fn catalog_indexed(&self) -> u64 {
+        self.catalog.search.indexed_upto().unwrap_or(0)
+    }
+
     async fn search_events(
         &self,
         cx: Context,
@@ -104,7 +108,7 @@ impl Service {
         }
 
         let lag = self.catalog.search.lag(revision.index);
-        let index = self.catalog.search.indexed_upto().unwrap_or(0).min(revision.index);
+        let index = self.catalog_indexed().min(revision.index);
         Ok((
             Revision { index, ..revision },
             age_ms.saturating_add(u64::try_from(lag.as_millis()).unwrap_or(u64::MAX)),

@@ -116,23 +116,15 @@ impl Indexer {
     /// Indexes the changes. Returns whether anything was written.
     async fn follow(&mut self, position: u64, changed: Unindexed) -> Result<bool, SearchError> {
         let mut events = changed.events;
-        if !changed.venues.is_empty() || !changed.performers.is_empty() {
-            let touches = |event: &Event| {
-                changed.venues.contains(&event.venue)
-                    || event
-                        .performers
-                        .iter()
-                        .any(|performer| changed.performers.contains(performer))
-            };
-            events.extend(
-                self.service
-                    .replicas
-                    .catalog
-                    .read()
-                    .events()
-                    .filter(|event| touches(event))
-                    .map(|event| event.id),
-            );
+        for venue in changed.venues {
+            let catalog = self.service.replicas.catalog.read();
+            events.extend(catalog.events_at(venue).map(|event| event.id));
+        }
+        if !changed.performers.is_empty() {
+            let touches =
+                |event: &&Event| event.performers.iter().any(|id| changed.performers.contains(id));
+            let catalog = self.service.replicas.catalog.read();
+            events.extend(catalog.events().filter(touches).map(|event| event.id));
         }
 
         let mut upserts = Vec::new();

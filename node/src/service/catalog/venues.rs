@@ -11,7 +11,7 @@ use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{BlobChunk, CatalogCommand, Performer, Role, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, VenueId};
-use boxoffice_ledger::model::plan::{Plan, encode_plan};
+use boxoffice_ledger::model::plan::{Plan, PlanIndex, encode_plan};
 use boxoffice_macros::async_trait;
 use parking_lot::MutexGuard;
 
@@ -32,7 +32,7 @@ impl Catalog for Service {
         self.current_seat_map(cx, id).await
     }
 
-    async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
+    async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<PlanIndex>> {
         self.find_layout(cx, hash).await
     }
 
@@ -45,18 +45,15 @@ impl Catalog for Service {
         let after =
             cursor.map(|text| VenueId::parse(text).map_err(|_invalid| bad_cursor())).transpose()?;
         let rest = |catalog: &CatalogLedger| {
-            let rest =
-                catalog.venues().skip_while(|venue| after.is_some_and(|after| venue.id <= after));
-            rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
+            catalog.venues_after(after.unwrap_or(VenueId(0))).take(limit + 1).collect::<Vec<_>>()
         };
         let venues = self.read(cx, &self.replicas.catalog, rest).await?;
         Ok(venues.map(|venues| page_of(venues, limit, |venue| venue.id.to_string())))
     }
 
     async fn venue(&self, cx: Context, id: VenueId) -> BackendResult<Read<Arc<Venue>>> {
-        let found = self
-            .find(cx, &self.replicas.catalog, |catalog| catalog.venue(id).cloned().map(Arc::new))
-            .await?;
+        let found =
+            self.find(cx, &self.replicas.catalog, |catalog| catalog.shared_venue(id)).await?;
         found.ok_or(Failure::NotFound("venue"))
     }
 
@@ -144,9 +141,8 @@ impl Catalog for Service {
             .map(|text| PerformerId::parse(text).map_err(|_invalid| bad_cursor()))
             .transpose()?;
         let rest = |catalog: &CatalogLedger| {
-            let rest =
-                catalog.performers().skip_while(|one| after.is_some_and(|after| one.id <= after));
-            rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
+            let rest = catalog.performers_after(after.unwrap_or(PerformerId(0)));
+            rest.take(limit + 1).collect::<Vec<_>>()
         };
         let performers = self.read(cx, &self.replicas.catalog, rest).await?;
         Ok(performers
@@ -154,11 +150,8 @@ impl Catalog for Service {
     }
 
     async fn performer(&self, cx: Context, id: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
-        let found = self
-            .find(cx, &self.replicas.catalog, |catalog| {
-                catalog.performer(id).cloned().map(Arc::new)
-            })
-            .await?;
+        let found =
+            self.find(cx, &self.replicas.catalog, |catalog| catalog.shared_performer(id)).await?;
         found.ok_or(Failure::NotFound("performer"))
     }
 
@@ -190,14 +183,8 @@ impl Catalog for Service {
         ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = PerformerId(self.wait_for_stored(cx, &applied).await?);
-        let performer = self
-            .replicas
-            .catalog
-            .read()
-            .performer(id)
-            .cloned()
-            .map(Arc::new)
-            .ok_or(Failure::Unknown)?;
+        let performer =
+            self.replicas.catalog.read().shared_performer(id).ok_or(Failure::Unknown)?;
         Ok(applied.written(performer))
     }
 }
@@ -223,14 +210,7 @@ impl Service {
         ));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = VenueId(self.wait_for_stored(cx, &applied).await?);
-        let venue = self
-            .replicas
-            .catalog
-            .read()
-            .venue(id)
-            .cloned()
-            .map(Arc::new)
-            .ok_or(Failure::Unknown)?;
+        let venue = self.replicas.catalog.read().shared_venue(id).ok_or(Failure::Unknown)?;
         Ok(applied.written(venue))
     }
 }

@@ -52,8 +52,13 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut pumps: BTreeMap<WebhookId, JoinHandle<()>> = BTreeMap::new();
     let ahead = SkipRanges::default();
     loop {
-        let _ = tokio::time::timeout(PAUSE, news.changed()).await;
-        tokio::time::sleep(ROUND_PAUSE).await;
+        // During a sale the journal always has news, which must not wake those without work.
+        if leads(&service, group) && has_active_webhook(&service) {
+            let _ = tokio::time::timeout(PAUSE, news.changed()).await;
+            tokio::time::sleep(ROUND_PAUSE).await;
+        } else {
+            tokio::time::sleep(PAUSE).await;
+        }
         news.borrow_and_update();
         pumps.retain(|_, pump| !pump.is_finished());
         // Calls that the standby refuses would count against the webhook.
@@ -86,6 +91,10 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             pumps.insert(webhook.id, tokio::spawn(work));
         }
     }
+}
+
+fn has_active_webhook(service: &Service) -> bool {
+    service.replicas.catalog.read().webhooks().all().any(|hook| hook.active)
 }
 
 /// The active webhooks whose next try is due, with their cursors.

@@ -50,10 +50,11 @@ pub async fn run(service: Arc<Service>) {
         if service.cluster_id().is_none() || standby.is_on() {
             continue;
         }
-        service.watch_conditions().await;
+        let readiness = service.ready();
+        let is_ready = readiness.is_ok();
+        service.watch_conditions(readiness).await;
         let now = service.clock();
         let problems = service.problem_views();
-        let is_ready = service.ready().is_ok();
         if let Some(alert) = mailed.observe(&problems, is_ready, now)
             && tell(&service, &alert, &problems).await
         {

@@ -59,7 +59,7 @@ impl Membership for Service {
         let members =
             self.read(cx, &self.replicas.catalog, |catalog| catalog.members().clone()).await?;
         let groups = self.members_of_groups(cx).await;
-        let reachable = self.raft.status().reachable;
+        let reachable = self.raft.reachable();
         Ok(members.map(|members| {
             members
                 .all()
@@ -379,7 +379,7 @@ impl Service {
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
         let members = self.replicas.catalog.read().members().clone();
         let member = members.get(node).cloned().ok_or(Failure::Unknown)?;
-        let has_responded = self.raft.status().reachable.contains(&NodeId(node));
+        let has_responded = self.raft.reachable().contains(&NodeId(node));
         Ok(applied.written(self.member_view(
             &members,
             &self.members_of_groups(cx).await,
@@ -393,7 +393,7 @@ impl Service {
     async fn check_removable(&self, cx: Context, node: u64) -> BackendResult<()> {
         let groups = self.members_of_groups(cx).await;
         let members = self.replicas.catalog.read().members().clone();
-        let reachable = self.raft.status().reachable;
+        let reachable = self.raft.reachable();
         let is_there = |voter: &NodeId| *voter == self.node || reachable.contains(voter);
         let refuse = |detail| Err(wrong_state(self.groups.get(&CATALOG), detail));
         for group in self

@@ -83,7 +83,7 @@ pub async fn run(service: Arc<Service>) {
 
 /// Whether a running node was removed that is not in `announced` yet. Adds it there.
 fn is_still_serving(service: &Service, members: &Members, announced: &mut BTreeSet<u64>) -> bool {
-    let reachable = service.raft.status().reachable;
+    let reachable = service.raft.reachable();
     members.all().any(|member| {
         let is_up = member.node == service.node.0 || reachable.contains(&NodeId(member.node));
         member.state == MemberState::Removed

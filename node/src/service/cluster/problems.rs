@@ -41,13 +41,13 @@ impl Service {
 
     /// Checks the conditions that are problems only if they last. As items, they get the same time
     /// as any other hiccup.
-    pub(super) async fn watch_conditions(&self) {
+    pub(super) async fn watch_conditions(&self, readiness: Result<(), String>) {
         let watch = async |id: String, kind, state: Result<(), String>| {
             let state = state.map_err(|why| Failed::outage(why).reported_as(Some(kind)));
             let _ = self.run_item(Worker::Alerts, id, std::future::ready(state)).await;
         };
-        watch("this node".into(), Kind::NotReady, self.ready()).await;
-        let reachable = self.raft.status().reachable;
+        watch("this node".into(), Kind::NotReady, readiness).await;
+        let reachable = self.raft.reachable();
         for node in self.other_members() {
             let state = reachable.contains(&node).then_some(());
             watch(node.to_string(), Kind::NodeDown, state.ok_or("no response".into())).await;

@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -115,15 +116,15 @@ pub async fn run(service: Arc<Service>) {
         next_at: Instant::now(),
         failures_in_a_row: 0,
     };
-    let mut round_at = Instant::now();
+    let mut round = pin!(sleep_until(Instant::now()));
     let mut removals = FuturesUnordered::new();
     let mut removing = BTreeSet::new();
     loop {
         let is_paused = sender.start_due();
         tokio::select! {
             biased;
-            () = sleep_until(round_at) => {
-                round_at = Instant::now() + ROUND;
+            () = &mut round => {
+                round.as_mut().reset(Instant::now() + ROUND);
                 service.mail.mailer.close_idle();
                 sender.review_failed();
                 let done = sender.done().into_iter();
@@ -230,11 +231,13 @@ impl Sender<'_> {
         }
         sent.inspect(|sent| mail.stats.count(sent, is_over));
         self.failed.extend(retry_at.map(|at| (key, (at, refusals))));
-        self.taken.remove(&key);
-        match key {
-            Key::Link(number) => self.service.links.requests.lock().record_try(number, is_over),
-            Key::Notice(..) => self.taken.extend(is_over.then_some((key, true))),
+        if let Key::Link(number) = key {
+            self.service.links.requests.lock().record_try(number, is_over);
         }
+        match key {
+            Key::Notice(..) if is_over => self.taken.insert(key, true),
+            _ => self.taken.remove(&key),
+        };
     }
 
     /// Finds the notices whose refusal is not the operator's problem.

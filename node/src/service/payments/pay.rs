@@ -97,10 +97,9 @@ impl Payments for Service {
         let seats = self.seats(event).ok()?.read();
         let hold = seats.hold(event, hold).filter(|held| held.user == write.caller.user)?;
         let id = attempt_of(write.request, event);
-        let attempt = hold
-            .order
-            .and_then(|order| seats.order(event, order))
-            .and_then(|view| view.order.attempts.into_iter().find(|known| known.id == id));
+        let attempt = seats
+            .order_of_hold(event, hold.hold)
+            .and_then(|order| order.attempts.iter().find(|known| known.id == id).cloned());
         Some(LocalPayment { hold, attempt })
     }
 
@@ -203,13 +202,12 @@ impl Service {
         let group = self.event_group(event);
         let paid_by_another = || {
             let seats = seats.read();
-            let held = seats
-                .hold(event, hold)
-                .filter(|held| held.user == caller.user && held.state == HoldState::Paying)?;
-            let order = seats.order(event, held.order?)?.order;
+            let order = seats.order_of_hold(event, hold)?;
+            let held = seats.hold(event, hold)?;
+            let is_paying = held.user == caller.user && held.state == HoldState::Paying;
             let is_repeated = seats.requests().check(request) != requests::Lookup::New
                 || order.attempts.iter().any(|known| Some(known.id) == new);
-            (!is_repeated).then_some(order)
+            (is_paying && !is_repeated).then(|| order.clone())
         };
         if paid_by_another().is_none() {
             return Ok(());
@@ -230,7 +228,7 @@ impl Service {
                 attempt: last.id,
                 code: failure::CANCELLED.into(),
             };
-            Box::pin(self.write_payment(cx, fail, event)).await?;
+            Box::pin(self.write_payment(cx, &fail, event)).await?;
             self.barrier(cx, group).await?;
             if paid_by_another().is_none() {
                 return Ok(());
@@ -270,13 +268,13 @@ impl Service {
             // The money may be reserved. The payment worker asks the provider until there is a
             // response, or the attempt's time is over.
             let noted = self
-                .write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event)
+                .write_payment(begun.cx, &SeatCommand::PayUnknown { event, order, attempt }, event)
                 .await;
             crash_point!("payment.after_unknown");
             return Ok(begun.unknown(noted.map_or(begun.revision, |applied| applied.revision)));
         };
         let command = self.command_for(begun.origin, begun.info.total, seen);
-        let Ok(applied) = self.write_payment(begun.cx, command.clone(), event).await else {
+        let Ok(applied) = self.write_payment(begun.cx, &command, event).await else {
             // The result is unknown to the buyer only. The ledger has the attempt, and the worker
             // asks the provider again.
             return Ok(begun.unknown(begun.revision));
@@ -304,12 +302,12 @@ impl Service {
     async fn write_payment(
         &self,
         cx: Context,
-        command: SeatCommand,
+        command: &SeatCommand,
         event: EventId,
     ) -> BackendResult<Applied<SeatOutcome>> {
-        self.count_payment(AttemptState::Created, &command);
+        self.count_payment(AttemptState::Created, command);
         let cx = Context { deadline: Instant::now() + WRITE_TIME, ..cx };
-        self.write::<SeatLedger>(cx, self.event_group(event), &command).await
+        self.write::<SeatLedger>(cx, self.event_group(event), command).await
     }
 
     /// Handles a retry of a payment: returns the result of the attempt, or continues it.

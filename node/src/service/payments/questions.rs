@@ -181,11 +181,12 @@ impl Service {
     ) -> BackendResult<Read<Subject>> {
         let FoundOrder { event, order, .. } = self.order_of(cx, caller, id).await?.value;
         let key = AnswersKey { user: order.user, event, hold: order.hold };
-        let sale = self.frozen_sale(Context { freshness: Freshness::Local, ..cx }, event).await?;
         let event = self.event_with_questions(cx, event).await?;
         let is_erased = !event.questions().is_empty()
             && self.ask_user(cx, key.user).account_is_erased(key.user).await?.value;
 
+        let local = Context { freshness: Freshness::Local, ..cx };
+        let sale = self.frozen_sale(local, key.event).await?;
         let mut transferred = Vec::new();
         let mut locked_tickets = Vec::new();
         for (ordinal, (ticket_id, ticket)) in (0_u16..).zip(order.tickets()) {

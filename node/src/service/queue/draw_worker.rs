@@ -48,7 +48,7 @@ fn due_in(ledger: &SeatLedger, now: Now) -> Vec<(EventId, u64)> {
         let round = drand::round(queue.closing().filter(|_| queue.terms().beacon.is_some())?.at);
         (drand::published(round).plus(PUBLICATION) <= now.clock).then_some((sale.id(), round))
     };
-    ledger.events().filter_map(due).collect()
+    ledger.watched_events().filter_map(due).collect()
 }
 
 async fn draw(service: &Service, event: EventId, round: u64) -> Result<(), Failed> {

@@ -90,7 +90,7 @@ impl Service {
             Some((sale.id(), sale.queue()?.list().count())).filter(|(_, count)| *count > 0)
         };
         let queues: Vec<(EventId, u64)> =
-            self.seat_ledger(group)?.read().events().filter_map(counts).collect();
+            self.seat_ledger(group)?.read().watched_events().filter_map(counts).collect();
         let is_missing = |&(event, count): &(EventId, u64)| {
             self.keeps_list(event) && !self.lists().is_complete(event, count)
         };
@@ -104,7 +104,10 @@ fn queues(service: &Service) -> Vec<(GroupId, EventId)> {
     for (&group, replica) in &service.replicas.events {
         let ledger = replica.read();
         all.extend(
-            ledger.events().filter(|sale| sale.queue().is_some()).map(|sale| (group, sale.id())),
+            ledger
+                .watched_events()
+                .filter(|sale| sale.queue().is_some())
+                .map(|sale| (group, sale.id())),
         );
     }
     all

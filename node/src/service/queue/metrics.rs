@@ -22,11 +22,13 @@ impl Service {
             let ledger = replica.read();
             checks.extend(
                 ledger
-                    .events()
+                    .watched_events()
                     .filter(|sale| sale.waitlist_len() > 0)
                     .map(|sale| sample(sale.id(), sale.waitlist_checks())),
             );
-            for (sale, queue) in ledger.events().filter_map(|sale| Some((sale, sale.queue()?))) {
+            for (sale, queue) in
+                ledger.watched_events().filter_map(|sale| Some((sale, sale.queue()?)))
+            {
                 joined.push(sample(sale.id(), queue.list().count()));
                 entered.push(sample(sale.id(), queue.entered().into()));
                 turns.push(sample(sale.id(), queue.per_minute()));

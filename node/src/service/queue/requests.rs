@@ -668,10 +668,6 @@ pub(super) fn lacks_beacon(queue: &Queue, now: Timestamp) -> bool {
 }
 
 fn price_bounds(sale: &EventSale) -> Option<PriceBounds> {
-    // With fixed prices, each view would count all seats.
-    if !sale.has_dynamic_pricing() {
-        return None;
-    }
     let levels = (0..=u16::MAX).map_while(|level| sale.price_view(LevelIndex(level)));
     PriceBounds::of(&levels.collect::<Vec<_>>())
 }

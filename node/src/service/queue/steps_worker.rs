@@ -84,9 +84,10 @@ fn due(service: &Service, ledger: &SeatLedger, now: Now, incarnation: u64) -> Ve
         let is_idle = step == QueueStep::Admit && sale.is_admission_idle();
         (!waits && !is_idle).then_some((sale.id(), Due::Step(step)))
     };
-    let ends =
-        ledger.events().filter_map(|sale| Some((sale.id(), Due::SalesEnd(sale.waitlist_end()?))));
-    let queues = ledger.events().filter(|sale| sale.queue().is_some());
+    let ends = ledger
+        .watched_events()
+        .filter_map(|sale| Some((sale.id(), Due::SalesEnd(sale.waitlist_end()?))));
+    let queues = ledger.watched_events().filter(|sale| sale.queue().is_some());
     let steps = queues.filter_map(|sale| {
         service.compute_item(Worker::QueueSteps, sale.id(), || due(sale)).flatten()
     });

@@ -9,7 +9,7 @@ use boxoffice_api::backend::{
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus, Role};
 use boxoffice_ledger::ids::{EventId, PlanHash};
-use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::plan::PlanIndex;
 
 use crate::service::Service;
 
@@ -35,21 +35,11 @@ impl Service {
 
     /// An event with its venue and performers, without its sale.
     pub fn listing(&self, catalog: &CatalogLedger, id: EventId) -> Option<EventView> {
-        let event = catalog.event(id)?;
-        let venue = Arc::new(catalog.venue(event.venue)?.clone());
-        let performers = event
-            .performers
-            .iter()
-            .filter_map(|id| catalog.performer(*id).cloned())
-            .map(Arc::new)
-            .collect();
-        Some(EventView {
-            sale: None,
-            event: Arc::new(event.clone()),
-            venue,
-            performers,
-            media_base: self.images.base(),
-        })
+        let event = catalog.shared_event(id)?;
+        let venue = catalog.shared_venue(event.venue)?;
+        let performers =
+            event.performers.iter().filter_map(|id| catalog.shared_performer(*id)).collect();
+        Some(EventView { sale: None, event, venue, performers, media_base: self.images.base() })
     }
 
     /// The event of a sale. It exists, so a catalog that lacks it is behind.
@@ -58,12 +48,9 @@ impl Service {
     }
 
     /// A seating plan. A quorum confirms that there is none.
-    pub async fn find_layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
-        let found = self
-            .find(cx, &self.replicas.catalog, |catalog| {
-                catalog.plan(hash).map(|index| Arc::clone(index.plan()))
-            })
-            .await?;
+    pub async fn find_layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<PlanIndex>> {
+        let found =
+            self.find(cx, &self.replicas.catalog, |catalog| catalog.plan(hash).cloned()).await?;
         found.map(|found| found.value).ok_or(Failure::NotFound("layout"))
     }
 
@@ -85,8 +72,9 @@ impl Service {
         else {
             return Ok(None);
         };
-        let plan =
+        let index =
             self.find_layout(Context { freshness: Freshness::Local, ..cx }, sale.layout).await?;
+        let plan = index.plan();
         let names = plan
             .sections
             .iter()
@@ -113,7 +101,7 @@ impl Service {
             state: sale.state,
             stage: SaleStage::at(sale.state, sale.opens_at, self.sale_end(id), self.clock()),
             round: sale.round.map(|number| SaleRound { incarnation: revision.incarnation, number }),
-            plan,
+            index,
         };
         Ok(Some(Read { value, revision, age_ms }))
     }

@@ -18,7 +18,7 @@ use crate::service::Service;
 use crate::service::base::context::{linearizable, with_half_the_time};
 use crate::service::base::groups::by_group;
 
-/// Orders per query. The largest answers of so many have about 2 MB.
+/// Orders per query. Their answers take at most about 2 MB.
 const ANSWERS_BATCH: usize = 100;
 
 impl Service {

@@ -120,7 +120,8 @@ impl Service {
         // exist.
         for freshness in [cx.freshness, Freshness::Linearizable] {
             let select = |ledger: &SeatLedger| {
-                let found = ledger.events().find_map(|sale| Some((sale, sale.order(order)?.order)));
+                let mut sales = ledger.events_in(order.slot());
+                let found = sales.find_map(|sale| Some((sale, sale.order(order)?.order)));
                 if let Some((sale, order)) = found {
                     return Stored::InMemory(FoundOrder {
                         event: sale.id(),

@@ -162,12 +162,8 @@ impl Service {
         hold: HoldId,
     ) -> BackendResult<Read<HoldView>> {
         let select = |ledger: &SeatLedger| {
-            let hold = ledger.hold(event, hold)?;
-            let payment = hold
-                .order
-                .and_then(|order| ledger.order(event, order))
-                .and_then(|view| Progress::of(&view.order));
-            Some(HoldView { hold, payment })
+            let payment = ledger.order_of_hold(event, hold).and_then(Progress::of);
+            Some(HoldView { hold: ledger.hold(event, hold)?, payment })
         };
         let found = self.find(cx, self.seats(event)?, select).await?;
         found.filter(|found| found.value.hold.user == caller.user).ok_or(Failure::NotFound("hold"))

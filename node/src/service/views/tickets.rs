@@ -108,7 +108,7 @@ impl Service {
         let event = views.first().and_then(|view| view.event.as_ref());
         let event = &event.ok_or(Failure::NotFound("ticket"))?.event;
         let id = event.id;
-        let plan = self.find_layout(cx, event.plan).await?;
+        let plan = Arc::clone(self.find_layout(cx, event.plan).await?.plan());
         let site = Arc::clone(&self.site);
         let brand = self.brand();
         let texts = texts.clone();

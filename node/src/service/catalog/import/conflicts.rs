@@ -1,8 +1,6 @@
 //! Compares imported events with those of the catalog: an entry may differ from its event, or
 //! overlap another one.
 
-use std::collections::BTreeMap;
-
 use boxoffice_api::backend::Problem;
 use boxoffice_api::zones;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -53,30 +51,20 @@ pub fn overlaps(
     drafts: &[Event],
     imported: &[EventId],
 ) -> Vec<Option<String>> {
-    let mut by_venue: BTreeMap<_, Vec<&Event>> =
-        drafts.iter().map(|draft| (draft.venue, Vec::new())).collect();
-    for event in catalog
-        .events()
-        .chain(drafts)
-        .filter(|event| event.status != EventStatus::Cancelled && !event.is_undated)
-    {
-        by_venue.entry(event.venue).and_modify(|events| events.push(event));
-    }
-
     let warning = |draft: &Event| {
-        let other =
-            by_venue.get(&draft.venue)?.iter().copied().filter(|other| other.id != draft.id).find(
-                |&other| {
-                    let gap = other
-                        .starts_at
-                        .since(draft.starts_at)
-                        .max(draft.starts_at.since(other.starts_at));
-                    let is_corrected = gap <= CORRECTION_MAX
-                        && other.name == draft.name
-                        && !imported.contains(&other.id);
-                    draft.overlap(other).is_some() || is_corrected
-                },
-            )?;
+        let may_overlap = |other: &&Event| {
+            let gap =
+                other.starts_at.since(draft.starts_at).max(draft.starts_at.since(other.starts_at));
+            let is_corrected =
+                gap <= CORRECTION_MAX && other.name == draft.name && !imported.contains(&other.id);
+            draft.overlap(other).is_some() || is_corrected
+        };
+        let other = catalog
+            .events_at(draft.venue)
+            .chain(drafts.iter().filter(|other| other.venue == draft.venue))
+            .filter(|other| other.status != EventStatus::Cancelled && !other.is_undated)
+            .filter(|other| other.id != draft.id)
+            .find(may_overlap)?;
         let venue = catalog.venue(draft.venue)?;
         let label = |event: &Event| {
             format!(
