@@ -19,7 +19,7 @@ jobs:
           - {runner: ubuntu-24.04, arch: amd64}
           - {runner: ubuntu-24.04-arm, arch: arm64}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 90
+    timeout-minutes: 150
     # The C library of the image: the binary runs with that one and later ones.
     container: rust:1.95-bookworm
     env:
