@@ -114,6 +114,8 @@ impl Adapter {
         let (stamp, commands) =
             decode_batch(batch).map_err(|error| self.halt(index, &error.to_string()))?;
         let stamp = stamp.after(self.stamp);
+        // First, because a worker can act on this entry before `apply` returns.
+        self.context.time.observe(stamp.at_us);
         let position = Position {
             incarnation: self.context.incarnation.number(),
             group: self.context.group,
@@ -134,7 +136,6 @@ impl Adapter {
         self.stamp = stamp;
         self.context.progress.applies.count(begun.elapsed());
         self.context.progress.clock.note(stamp);
-        self.context.time.observe(stamp.at_us);
         Ok((
             Replies { at_us: stamp.at_us, replies },
             commands.iter().map(|command| command.len() as u64).sum(),
@@ -282,6 +283,7 @@ impl RaftStateMachine<Config> for Adapter {
         let snapshot = self.ensure_stored(snapshot).await?;
         // Readers of the restored state need to know the incarnation that it belongs to.
         self.context.incarnation.set_once(snapshot.head.incarnation);
+        self.context.time.observe(snapshot.head.stamp.unwrap_or_default().at_us);
         let mut machine = self.machine.get_mut().take().ok_or_else(lost)?;
         let source = snapshot.clone();
         let machine = blocking(self.context.inline, move || {
@@ -311,7 +313,6 @@ impl RaftStateMachine<Config> for Adapter {
         }
         self.stamp = snapshot.head.stamp.unwrap_or_default();
         self.context.progress.clock.note(self.stamp);
-        self.context.time.observe(self.stamp.at_us);
         self.last = meta.last_log_id;
         self.membership = meta.last_membership.clone();
         self.context.progress.machine_replaced(

@@ -1,6 +1,8 @@
 //! Timestamps: an effect has a later stamp than its cause, and a group that is ahead does not
 //! affect the others.
 
+use std::time::Duration;
+
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::env::Lane;
 use boxoffice_raft::group::Group;
@@ -13,7 +15,7 @@ use boxoffice_raft::testing::internals::proto::{
 use bytes::Bytes;
 use tokio::time::Instant;
 
-use super::cluster::{SOON, eventually, undisturbed};
+use super::cluster::{Cluster, SOON, eventually, quick, undisturbed};
 
 const HOUR_US: u64 = 3_600_000_000;
 
@@ -125,4 +127,20 @@ async fn a_group_that_is_ahead_of_cluster_time_is_reset_from_any_node() {
         reset.at_us < after.at_us && after.at_us <= now_us + 1_000_000,
         "{reset:?}, {after:?}, now {now_us}"
     );
+}
+
+/// Workers wake while an entry is applied. This one halts the group, so its apply never completes.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_stamp_is_observed_before_its_entry_is_applied() {
+    let cluster = Cluster::new(1, quick()).await;
+    cluster.add(1, 0, 1).await.expect("healthy");
+    let node = loop {
+        let halt = Bytes::from_static(b"halt");
+        let _ = cluster.group(1, 0).propose(halt, Instant::now() + Duration::from_secs(5)).await;
+        if let Some(node) = (1..=3).find(|node| cluster.group(*node, 0).status().halted.is_some()) {
+            break node;
+        }
+    };
+    let observed_us = core_of(&cluster.group(node, 0)).time.observed_us();
+    assert!(observed_us >= cluster.state(node, 0).last.at_us);
 }
