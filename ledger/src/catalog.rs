@@ -5,6 +5,7 @@ mod audited;
 mod backup;
 mod books;
 mod brand;
+mod bundles;
 mod check;
 mod members;
 mod overlaps;
@@ -103,6 +104,8 @@ pub struct CatalogLedger {
     schedule: CowSet<(VenueId, Timestamp, EventId)>,
     /// Events by the hash of the key of their series.
     series_order: CowSet<(u64, EventId)>,
+    /// Pairs of a date and a bundle that has it.
+    date_bundles: CowSet<(EventId, EventId)>,
     unprovisioned: CowSet<EventId>,
     unnotified: CowSet<EventId>,
     last_receipt_prefix: u32,
@@ -374,6 +377,7 @@ impl CatalogLedger {
         }
         self.check_demand(&mut digest)?;
         self.check_series(&mut digest)?;
+        self.check_bundle_index()?;
         let lists = self.event_order.len() == self.events.len()
             && self.schedule.len() == self.events.len()
             && self.venue_order.len() == self.venues.len()

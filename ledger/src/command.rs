@@ -3,6 +3,7 @@
 mod access;
 mod accounts;
 mod archive;
+mod bundles;
 mod catalog;
 mod deadlines;
 mod deliveries;
@@ -37,6 +38,7 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 pub use access::{AccessCommand, Totp};
 pub use accounts::*;
 pub use archive::{ArchiveCommand, ArchiveFile};
+pub use bundles::BundleAction;
 pub use catalog::CatalogCommand;
 pub use deadlines::{Deadline, Due};
 pub use deliveries::{Delivery, Incident, IncidentKind, OrderRecord};

@@ -212,6 +212,20 @@ impl OrderId {
     }
 }
 
+impl RefundId {
+    /// The id of the refund that an order gets when its event is cancelled. It ends with an ordinal
+    /// that no ticket has.
+    pub const fn of_cancellation(order: OrderId) -> Self {
+        Self(order.0 | 0xffff)
+    }
+
+    /// The same for a bundle's order and its date with this index, which is below 255. The provider
+    /// keeps the id, so a restored cluster recognises the refund, and does not pay it again.
+    pub const fn of_share(order: OrderId, index: usize) -> Self {
+        Self(order.0 | 0xff00 | index as u128)
+    }
+}
+
 impl TicketId {
     /// The id of an order's ticket with this ordinal, from 0. A pure function, so every replica
     /// issues the same ids.

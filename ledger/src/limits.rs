@@ -61,8 +61,24 @@ pub const HOLD_ITEMS_MAX: u32 = 50;
 /// The most seats that one command blocks or allocates.
 pub const BLOCK_SEATS_MAX: usize = 10_000;
 
-/// The most open reservations of an event. Staff get them as one list.
+/// The fewest and the most dates of a bundle.
+pub const BUNDLE_DATES_RANGE: RangeInclusive<usize> = 2..=40;
+
+/// The most bundles of one date, including drafts and cancelled ones. A change of the date updates
+/// them all in one entry.
+pub const DATE_BUNDLES_MAX: usize = 32;
+
+/// The most numbered seats of a bundle. A date lends them in one command.
+pub const BUNDLE_SEATS_MAX: usize = BLOCK_SEATS_MAX;
+
+/// The most tickets that a bundle sends to a date in one command.
+pub const ISSUE_TICKETS_MAX: usize = 200;
+
+/// The most open reservations of an event under a caller's name. Renewals do not count.
 pub const RESERVATIONS_MAX: usize = 2_000;
+
+/// The most tickets of an earlier bundle that one command renews.
+pub const RENEWALS_MAX: usize = 500;
 
 /// The most ranges of blocked seats in the copy of an event, which must fit into one command.
 pub const BLOCKED_RANGES_MAX: usize = 2_000;

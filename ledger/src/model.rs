@@ -3,6 +3,7 @@
 
 pub mod backup;
 pub mod brand;
+pub mod bundles;
 pub mod change;
 pub mod demand;
 pub mod gates;

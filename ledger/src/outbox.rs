@@ -190,6 +190,7 @@ mod tests {
             tickets: 1,
             confirmed_at: Timestamp(1),
             state: OrderState::AwaitingPayment,
+            bundle: None,
         })
     }
 

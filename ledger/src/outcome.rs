@@ -6,6 +6,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::ids::{EventId, HoldId, KeyId, OrderId, UserId};
+use crate::model::bundles::Places;
 use crate::model::orders::{Confirmation, Exchange, TaxRate};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::PromoReason;
@@ -415,6 +416,21 @@ pub enum StateReason {
     /// The old tickets are worth less than when the hold was made.
     #[n(51)]
     WorthChanged,
+    /// The bundle is still borrowing its seats from its dates.
+    #[n(52)]
+    BundleNotReady,
+    /// The ticket is that of a bundle itself, and not of one of its dates.
+    #[n(53)]
+    BundleTicket,
+    /// A date has issued the ticket for a bundle.
+    #[n(54)]
+    FromBundle,
+    /// The seats are lent to a bundle.
+    #[n(55)]
+    SeatsLent,
+    /// A date has not issued its tickets for the order of a bundle yet.
+    #[n(56)]
+    TicketsPending,
 }
 
 impl StateReason {
@@ -504,6 +520,9 @@ pub enum SeatOutcome {
     /// account if that one holds seats.
     #[n(11)]
     Entered(#[n(0)] QueueSession),
+    /// What a date has lent to a bundle; `None` = the date is cancelled.
+    #[n(12)]
+    Lent(#[n(0)] Option<Places>),
     /// Refused: nothing changed.
     #[n(8)]
     Rejected(#[n(0)] Rejection),

@@ -59,7 +59,8 @@ impl AccountLedger {
         self.tickets_in(user, order_of(id).0).into_iter().find(|ticket| ticket.id == id)
     }
 
-    /// A user's orders, newest first. Starts after order `after`.
+    /// A user's orders, newest first. Starts after order `after`. A bundle is one purchase, so the
+    /// orders that its dates have issued are left out.
     pub fn orders_of(
         &self,
         user: UserId,
@@ -68,11 +69,21 @@ impl AccountLedger {
         let all = self.purchases(user);
         let end =
             after.map_or(all.len(), |after| all.partition_point(|packed| packed.id() < after));
-        all[..end].iter().rev().filter_map(move |packed| packed.unpack(user).order)
+        let orders = all[..end].iter().rev().filter_map(move |packed| packed.unpack(user).order);
+        orders.filter(|order| order.bundle.is_none())
     }
 
     pub fn order(&self, user: UserId, id: OrderId) -> Option<OrderRecord> {
         self.purchase(user, id).order
+    }
+
+    /// Whether a ticket is from a bundle that its holder has bought, and not from a friend. It may
+    /// arrive before its order, but then nobody has transferred it yet.
+    pub fn is_from_own_bundle(&self, ticket: &TicketRecord) -> bool {
+        ticket.bundle.as_ref().is_some_and(|origin| {
+            let has_bought = |order| self.order(ticket.user, order).is_some();
+            ticket.epoch == 1 || has_bought(origin.order) || has_bought(ticket.order)
+        })
     }
 
     /// Whether a user paid for an order at least a day before `now`, and the house still has some

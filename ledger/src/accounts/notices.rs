@@ -547,6 +547,8 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> 
     let tax = tax_left(refunded_before).saturating_sub(tax_left(new.refunded));
     let refund = NoticeKind::Refunded { order: new.id, amount: refunded, tax };
     match new.state {
+        // The bundle's receipt covers all of its dates.
+        _ if old.is_none() && new.bundle.is_some() => None,
         OrderState::CaptureFailed if before != OrderState::CaptureFailed => {
             Some(NoticeKind::PaymentFailed(new.id))
         }

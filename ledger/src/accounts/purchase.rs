@@ -3,6 +3,7 @@
 //! the digest use the same bytes.
 
 use alloc::boxed::Box;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
@@ -10,6 +11,7 @@ use minicbor::{CborLen, Decode, Encode};
 use crate::codec::{self, CodecError};
 use crate::command::OrderRecord;
 use crate::ids::{EventId, OrderId, TicketId, UserId};
+use crate::model::bundles::BundleOrigin;
 use crate::model::orders::{Receipt, TaxRate, order_of};
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::model::ticket_types::TypeNumber;
@@ -58,6 +60,8 @@ struct Fields<'a> {
     order: Option<OrderFields>,
     #[b(5)]
     tickets: Vec<TicketFields<'a>>,
+    #[n(6)]
+    bundle: Option<BundleOrigin>,
 }
 
 #[derive(Encode, Decode, CborLen)]
@@ -124,13 +128,22 @@ impl Purchase {
         }
     }
 
-    /// `None` if there are no records. All records of an order have the same event, currency and
-    /// time.
+    /// `None` if there are no records. All records of an order have the same event, currency,
+    /// time and bundle.
     pub fn pack(&self) -> Option<Packed> {
-        let (id, event, currency, confirmed_at) = match (&self.order, self.tickets.first()) {
-            (Some(order), _) => (order.id, order.event, order.currency, order.confirmed_at),
+        let (id, event, currency, confirmed_at, bundle) = match (&self.order, self.tickets.first())
+        {
+            (Some(order), _) => {
+                (order.id, order.event, order.currency, order.confirmed_at, &order.bundle)
+            }
             (None, ticket) => ticket.map(|ticket| {
-                (order_of(ticket.id).0, ticket.event, ticket.currency, ticket.issued_at)
+                (
+                    order_of(ticket.id).0,
+                    ticket.event,
+                    ticket.currency,
+                    ticket.issued_at,
+                    &ticket.bundle,
+                )
             })?,
         };
         let order = self.order.as_ref().map(
@@ -189,6 +202,7 @@ impl Purchase {
                 confirmed_at,
                 order,
                 tickets: tickets.collect(),
+                bundle: bundle.as_deref().copied(),
             })
             .into(),
         ))
@@ -244,8 +258,9 @@ impl Packed {
 
     /// The records, which belong to this user.
     pub fn unpack(&self, user: UserId) -> Purchase {
-        let Fields { id, event, currency, confirmed_at, order, tickets } =
+        let Fields { id, event, currency, confirmed_at, order, tickets, bundle } =
             minicbor::decode(&self.0).expect("packed or checked here");
+        let bundle = bundle.map(Arc::new);
         let order = order.map(
             |OrderFields { revision, total, discount, refunded, receipt, tax, tickets, state }| {
                 OrderRecord {
@@ -262,6 +277,7 @@ impl Packed {
                     tickets,
                     confirmed_at,
                     state,
+                    bundle: bundle.clone(),
                 }
             },
         );
@@ -287,6 +303,7 @@ impl Packed {
                 moved: ticket.moved,
                 offer: ticket.offer,
                 ticket_type: ticket.ticket_type,
+                bundle: bundle.clone(),
             }
         });
         Purchase { order, tickets: tickets.collect() }
@@ -327,6 +344,7 @@ mod tests {
             moved: false,
             offer: None,
             ticket_type: None,
+            bundle: None,
         };
         let total = 12_500 * u64::from(count);
         let tickets = count.into();
@@ -350,6 +368,7 @@ mod tests {
             tickets,
             confirmed_at,
             state,
+            bundle: None,
         };
         Purchase { order: Some(order), tickets: (0..count).map(ticket).collect() }
     }

@@ -55,6 +55,7 @@ fn ticket(user: u64, id: u64, epoch: u64, void: bool) -> Delivery {
         moved: false,
         offer: None,
         ticket_type: None,
+        bundle: None,
     })
 }
 
@@ -73,6 +74,7 @@ fn order(user: u64, id: u64, revision: u64) -> Delivery {
         tickets: 2,
         confirmed_at: Timestamp(3),
         state: OrderState::Confirmed,
+        bundle: None,
     })
 }
 

@@ -91,8 +91,8 @@ pub fn event(event: &Event) -> Check {
     if let Some(place) = event.images.iter().position(|image| !seen.insert(*image)) {
         return Err(malformed(&format!("/images/{place}"), "the image is listed twice"));
     }
-    if event.duration.is_some_and(|duration| duration == Millis(0) || duration > EVENT_DURATION_MAX)
-    {
+    let is_too_long = event.duration > Some(EVENT_DURATION_MAX) && event.bundle().is_none();
+    if event.duration == Some(Millis(0)) || is_too_long {
         return Err(malformed("/duration", "at most 366 days, and not zero"));
     }
     if event.version == 0 && event.status == EventStatus::Cancelled {

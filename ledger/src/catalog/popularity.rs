@@ -80,20 +80,20 @@ impl CatalogLedger {
     }
 
     /// Counts the sales that are new. Those of a free event do not count, because one visitor can
-    /// take many tickets at no cost.
+    /// take many tickets at no cost. Those of a bundle count only for the bundle.
     pub(super) fn count_sales(&mut self, summary: &SaleSummary) {
         let old = self.popularity(summary.event);
-        if summary.sold <= old.sold_max {
+        let sold = summary.sold.saturating_sub(summary.from_bundles.unwrap_or(0));
+        if sold <= old.sold_max {
             return;
         }
         let is_paid = self
             .event(summary.event)
             .is_some_and(|event| event.terms.prices.iter().any(|price| *price > 0));
-        let units =
-            if is_paid { (summary.sold - old.sold_max).saturating_mul(SALE_UNITS) } else { 0 };
+        let units = if is_paid { (sold - old.sold_max).saturating_mul(SALE_UNITS) } else { 0 };
         self.set_popularity(
             summary.event,
-            Popularity { demand: old.demand.plus(units, self.now.at), sold_max: summary.sold },
+            Popularity { demand: old.demand.plus(units, self.now.at), sold_max: sold },
         );
     }
 

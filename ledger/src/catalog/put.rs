@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::bundles::{date_keys, is_same_offer};
 use super::overlaps::schedule_key;
 use super::series::series_key;
 use super::{CatalogLedger, check, hash_event, hash_performer, hash_summary, hash_venue};
@@ -104,6 +105,7 @@ impl CatalogLedger {
         // The order of refusals: missing references come before an outdated version.
         self.check_references(event, old.is_some())?;
         let version = next_version("event", old.as_ref().map(|old| old.version), event.version)?;
+        self.check_bundle(old.as_deref(), event)?;
         if let Some(old) = &old {
             check_change(old, event)?;
         }
@@ -119,8 +121,12 @@ impl CatalogLedger {
             news: 0,
             known_start: None,
             delivered_terms: 0,
+            last_doors_close: None,
             ..event.clone()
         };
+        if new.bundle().is_some() {
+            new.span_dates(&self.dates_of(event));
+        }
         self.set_book_fields(old.as_deref(), &mut new);
         new.topics = old.as_ref().map(|old| old.topics).unwrap_or_default();
         new.terms.version = old.as_ref().map_or(0, |old| old.terms.version);
@@ -132,8 +138,7 @@ impl CatalogLedger {
             None => None,
         };
         if let Some(old) = &old {
-            new.terms.version =
-                new.terms.version.saturating_add((is_public(old) && old.terms != new.terms).into());
+            new.count_correction(old);
             let has_moved = old.starts_at != new.starts_at;
             new.first_start =
                 old.first_start.or((provisioned && has_moved).then_some(old.starts_at));
@@ -151,7 +156,7 @@ impl CatalogLedger {
                 || shown(old) != shown(&new)
                 || old.terms.entry != new.terms.entry
                 || !has_same_performers(old, &new);
-            if old.status == EventStatus::Published && is_to_come && differs {
+            if old.mails_details() && is_to_come && differs {
                 new.mark_unannounced(old.starts_at).has_details = true;
             }
             if old.status != EventStatus::Cancelled && new.status == EventStatus::Cancelled {
@@ -171,6 +176,8 @@ impl CatalogLedger {
             event: event.id,
             what: change_kind(old.as_deref(), event),
         });
+        self.update_bundles_of(event.id, changes);
+        self.report_to_dates(event.id, changes);
         Ok(CatalogOutcome::Stored { id: event.id.0, version })
     }
 
@@ -192,24 +199,23 @@ impl CatalogLedger {
         Ok(())
     }
 
-    fn complete_plan(&self, hash: PlanHash) -> Result<&Arc<PlanIndex>, Rejection> {
+    pub(super) fn complete_plan(&self, hash: PlanHash) -> Result<&Arc<PlanIndex>, Rejection> {
         self.blobs.plan(hash).ok_or_else(|| not_found("plan"))
     }
 
     /// Inserts or replaces an event, and updates the indexes and the digest.
     pub(super) fn store_event(&mut self, event: Event) {
-        if let Some(old) = self.events.get(&event.id) {
-            self.digest.remove(hash_event(old));
-            self.schedule.remove(schedule_key(old));
-            if let Some(key) = series_key(old) {
-                self.series_order.remove(key);
-            }
+        if let Some(old) = self.shared_event(event.id) {
+            self.remove_version(&old);
         }
         self.digest.add(hash_event(&event));
         self.event_order.insert(event.id);
         self.schedule.insert(schedule_key(&event));
         if let Some(key) = series_key(&event) {
             self.series_order.insert(key);
+        }
+        for key in date_keys(&event) {
+            self.date_bundles.insert(key);
         }
         self.last_receipt_prefix = self.last_receipt_prefix.max(event.terms.receipt_prefix);
         if needs_provisioning(&event) {
@@ -223,6 +229,18 @@ impl CatalogLedger {
             self.unnotified.remove(event.id);
         }
         self.events.insert(event.id, Arc::new(event));
+    }
+
+    /// Removes an event from the digest, and from the indexes whose keys depend on its fields.
+    fn remove_version(&mut self, old: &Event) {
+        self.digest.remove(hash_event(old));
+        self.schedule.remove(schedule_key(old));
+        if let Some(key) = series_key(old) {
+            self.series_order.remove(key);
+        }
+        for key in date_keys(old) {
+            self.date_bundles.remove(key);
+        }
     }
 
     /// Ticket holders were notified of an event's changes. Has no effect if another change has
@@ -240,8 +258,7 @@ impl CatalogLedger {
     /// are notified.
     fn mark_venue_changed(&mut self, venue: VenueId) {
         let now = self.now.clock;
-        let is_concerned =
-            |event: &&Event| event.status == EventStatus::Published && event.expected_end() > now;
+        let is_concerned = |event: &&Event| event.mails_details() && event.expected_end() > now;
         let events: Vec<Event> = self.events_at(venue).filter(is_concerned).cloned().collect();
         for mut event in events {
             event.mark_unannounced(event.starts_at).has_details = true;
@@ -275,12 +292,8 @@ impl CatalogLedger {
                 detail: "only a draft can be deleted: cancel a published event instead".into(),
             });
         }
-        self.digest.remove(hash_event(&old));
+        self.remove_version(&old);
         self.events.remove(&event);
-        self.schedule.remove(schedule_key(&old));
-        if let Some(key) = series_key(&old) {
-            self.series_order.remove(key);
-        }
         for index in [&mut self.event_order, &mut self.unprovisioned, &mut self.unnotified] {
             index.remove(event);
         }
@@ -308,6 +321,9 @@ impl CatalogLedger {
             if old.as_ref() == Some(summary) {
                 continue;
             }
+            if !old.as_ref().is_some_and(|old| is_same_offer(old, summary)) {
+                self.report_to_dates(summary.event, changes);
+            }
             if let Some(old) = old {
                 self.digest.remove(hash_summary(&old));
             }
@@ -324,6 +340,17 @@ fn printed_fields(venue: &Venue) -> [&str; 4] {
 }
 
 impl Event {
+    /// Raises the version of the terms if the event's group must take them.
+    pub(super) fn count_correction(&mut self, old: &Self) {
+        let is_corrected = is_public(old) && old.terms != self.terms;
+        self.terms.version = self.terms.version.saturating_add(is_corrected.into());
+    }
+
+    /// Whether ticket holders are told of changed details. Those of a bundle hear from its dates.
+    fn mails_details(&self) -> bool {
+        self.status == EventStatus::Published && self.bundle().is_none()
+    }
+
     /// Until when changes matter to ticket holders. That includes a festival that has begun.
     fn expected_end(&self) -> Timestamp {
         self.expected_start().plus(self.duration.unwrap_or_default())
@@ -351,7 +378,7 @@ pub(super) fn needs_provisioning(event: &Event) -> bool {
 }
 
 /// Whether the event's group may have its sale.
-fn is_public(event: &Event) -> bool {
+pub(super) fn is_public(event: &Event) -> bool {
     event.provisioned || event.status != EventStatus::Draft
 }
 

@@ -19,6 +19,7 @@ use proptest::prelude::*;
 
 mod audited;
 mod backups;
+mod bundles;
 mod demand;
 mod events;
 mod members;
@@ -121,6 +122,7 @@ fn event(line: &Line<'_>) -> Event {
         is_undated: line.text("undated").is_some(),
         past_zones: Vec::new(),
         planned_local: None,
+        last_doors_close: None,
         questions: None,
     }
 }
@@ -146,6 +148,7 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         prices: vec![100],
         has_dynamic_pricing: false,
         presale: None,
+        from_bundles: Some(line.number("bundled", 0) as u32).filter(|count| *count > 0),
     };
     match line.verb {
         "plan" => plan_chunk(line.number("hash", 1) as u8),

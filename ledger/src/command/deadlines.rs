@@ -142,7 +142,12 @@ impl Event {
         let due = if waits && matches!(due, Due::At(_)) { Due::Unset } else { due };
         let time = due.time(self.expected_start());
         match deadline {
-            Deadline::Sale | Deadline::Transfers => time,
+            Deadline::Sale => match self.bundle() {
+                Some(bundle) if due == Due::Unset => bundle.until,
+                Some(bundle) => time.min(bundle.until),
+                None => time,
+            },
+            Deadline::Transfers => time,
             Deadline::Refunds => time.min(self.doors().open),
             Deadline::Exchanges => time.min(Due::Before(EXCHANGE_MARGIN).time(self.doors().open)),
         }

@@ -1,7 +1,10 @@
 //! Records that event groups send to user groups: tickets, orders, and the reasons for some
 //! e-mails.
 
+use alloc::sync::Arc;
+
 use crate::ids::{EventId, HoldId, OrderId, UserId};
+use crate::model::bundles::BundleOrigin;
 use crate::model::orders::{DisputeState, Receipt, TaxRate};
 use crate::model::tickets::TicketRecord;
 use crate::money::Currency;
@@ -41,6 +44,9 @@ pub struct OrderRecord {
     pub state: OrderState,
     #[n(12)]
     pub tax: TaxRate,
+    /// Set on a date's order from a bundle.
+    #[cbor(n(13), with = "crate::codec::shared", has_nil)]
+    pub bundle: Option<Arc<BundleOrigin>>,
 }
 
 /// A record that an event group sends to a user group. The receiver upserts by id and epoch (or

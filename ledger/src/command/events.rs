@@ -8,6 +8,7 @@ use core::ops::Range;
 use super::SaleTerms;
 use crate::cow::CowKey;
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
+use crate::model::bundles::BundleTerms;
 use crate::model::promos::Presale;
 use crate::model::questions::{Question, QuestionKind};
 use crate::model::tickets::{DELAY_MAX, Doors, Reentry};
@@ -136,6 +137,10 @@ pub struct Event {
     /// What the checkout asks; `None` = nothing. Answers refer to positions in this list.
     #[n(31)]
     pub questions: Option<Vec<Question>>,
+    /// For a bundle: when the doors of its last date close. That is far in the future while one
+    /// waits for a new date. Set only by the ledger.
+    #[n(32)]
+    pub last_doors_close: Option<Timestamp>,
 }
 
 /// What a notice about a changed event reports.
@@ -246,7 +251,13 @@ impl Event {
             series: None,
             planned_local: None,
             questions: None,
+            last_doors_close: None,
         }
+    }
+
+    /// `None` unless the event is a bundle.
+    pub fn bundle(&self) -> Option<&BundleTerms> {
+        self.terms.bundle.as_deref()
     }
 
     /// All questions, including those that are switched off.
@@ -299,7 +310,8 @@ impl Event {
 
     /// When the doors open, and when they close.
     pub fn doors(&self) -> Doors {
-        self.terms.entry.doors(self.expected_start(), self.duration)
+        let own = self.terms.entry.doors(self.expected_start(), self.duration);
+        Doors { close: self.last_doors_close.unwrap_or(own.close), ..own }
     }
 
     /// When the doors close, if the organiser has set that. Fans are not told the default.
@@ -359,8 +371,8 @@ impl Event {
     pub fn overlap(&self, other: &Self) -> Option<Range<Timestamp>> {
         let [own, others] = [self, other].map(Self::period);
         let shared = own.start.max(others.start)..own.end.min(others.end);
-        let have_dates = !self.is_undated && !other.is_undated;
-        (self.id != other.id && self.venue == other.venue && have_dates && !shared.is_empty())
+        let need_venue = [self, other].iter().all(|one| !one.is_undated && one.bundle().is_none());
+        (self.id != other.id && self.venue == other.venue && need_venue && !shared.is_empty())
             .then_some(shared)
     }
 
@@ -406,6 +418,9 @@ pub struct SaleSummary {
     pub has_dynamic_pricing: bool,
     #[n(12)]
     pub presale: Option<Presale>,
+    /// The part of `sold` that bundles have sold; `None` = nothing, or the event is archived.
+    #[n(13)]
+    pub from_bundles: Option<u32>,
 }
 
 /// The visitors of an event that a node has seen.

@@ -2,10 +2,10 @@
 //! compile until it is listed here. Never add one to a level that was released.
 
 use super::{
-    AccessCommand, AccountCommand, ArchiveCommand, BlockAction, CatalogCommand, ClusterCommand,
-    Delivery, EmailCommand, ErasureCommand, Event, GuestCommand, IncidentKind, KeyCommand,
-    PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction, SaleSummary,
-    SaleTerms, SeatCommand, SessionCommand,
+    AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
+    ClusterCommand, Delivery, EmailCommand, ErasureCommand, Event, GuestCommand, IncidentKind,
+    KeyCommand, PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction,
+    SaleSummary, SaleTerms, SeatCommand, SessionCommand,
 };
 use crate::level::Level;
 use crate::model::backup::BackupCommand;
@@ -45,6 +45,7 @@ levels!(SeatCommand {
     Self::Reservation { action, .. } => action.level(),
     Self::Ticket { action, .. } => action.level(),
     Self::Promo { action, .. } => action.level(),
+    Self::Bundle { action, .. } => action.level(),
     Self::Queue(command) => command.level(),
     Self::Archive(command) => command.level(),
     Self::Audited(audited) => audited.command.level(),
@@ -103,6 +104,10 @@ levels!(QueueCommand {
 } else {
     Self::Control { action, .. } => action.level(),
 });
+levels!(BundleAction {
+    2: Lend Lent Reduce Reduced Issue Issued Stop EndLoan LoanEnded DateCancelled
+       CancellationReported Renew;
+});
 levels!(ArchiveCommand { 1: Archive Recall Fence; });
 levels!(SessionCommand { 1: Open Rotate End EndAll; });
 levels!(PasswordCommand { 1: Set Rehash AskReset Reset; });
@@ -121,7 +126,9 @@ levels!(WebhookCommand { 1: Put Rotate Delete Seek Report MarkNotified; });
 levels!(MemberCommand { 1: Found Invite Join Runs Activate Drain Undrain Remove Gone; });
 levels!(BackupCommand { 1: Ask Note Restored Reconciled Shipped Activate; });
 levels!(QueueAction { 1: Pause Resume Drain Bypass Change Remove; });
-levels!(Delivery { 1: Ticket Order SeatsHeld WaitlistEnded; 2: ExchangeRefused; } else {
+levels!(Delivery { 1: SeatsHeld WaitlistEnded; 2: ExchangeRefused; } else {
+    Self::Ticket(ticket) => second_if(ticket.bundle.is_some()),
+    Self::Order(order) => second_if(order.bundle.is_some()),
     Self::Incident { incident, .. } => incident.kind.level(),
 });
 levels!(IncidentKind { 1: RefundFailed Dispute; 2: ExchangeRefused; });
@@ -136,7 +143,8 @@ impl Event {
 impl SaleTerms {
     /// The feature level that a command with these terms needs.
     pub fn level(&self) -> Level {
-        let own = second_if(self.exchange.is_some() || self.moves.is_some());
+        let own =
+            second_if(self.exchange.is_some() || self.moves.is_some() || self.bundle.is_some());
         self.pricing.iter().map(Policy::level).fold(own, Level::max)
     }
 }
@@ -155,7 +163,7 @@ impl Policy {
 }
 
 fn of_summaries(summaries: &[SaleSummary]) -> Level {
-    second_if(summaries.iter().any(|summary| summary.presale.is_some()))
+    second_if(summaries.iter().any(|one| one.presale.is_some() || one.from_bundles.is_some()))
 }
 
 fn second_if(has_new_field: bool) -> Level {

@@ -270,7 +270,7 @@ pub enum PaymentCommand {
         #[n(5)]
         sale: InPerson,
     },
-    /// Refund the next orders of a cancelled event.
+    /// Refund the next orders of a cancelled event, or their shares of a bundle's cancelled dates.
     #[n(7)]
     RefundNext {
         #[n(0)]

@@ -1,8 +1,8 @@
 //! Commands of an event group.
 
 use super::{
-    ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds, PaymentCommand,
-    QueueCommand, SaleAction, SaleTerms,
+    ArchiveCommand, Audited, BlobChunk, BlockAction, BundleAction, Choice, HoldBounds,
+    PaymentCommand, QueueCommand, SaleAction, SaleTerms,
 };
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
 use crate::level::Level;
@@ -354,6 +354,14 @@ pub enum SeatCommand {
     /// Commands of an event's queue.
     #[n(22)]
     Queue(#[n(0)] QueueCommand),
+    /// A step between a bundle and one of its dates.
+    #[n(29)]
+    Bundle {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        action: BundleAction,
+    },
     /// Move an event between memory and the archive.
     #[n(23)]
     Archive(#[n(0)] ArchiveCommand),

@@ -2,11 +2,13 @@
 
 use alloc::boxed::Box;
 use alloc::format;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::{BlockAction, Due, RefundPolicy};
 use crate::limits::{BLOCKED_RANGES_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
+use crate::model::bundles::BundleTerms;
 use crate::model::invalid_field::InvalidField;
 use crate::model::orders::{ExchangeTerms, TaxRate};
 use crate::model::pricing::{Policy, SaleDates, invalid_policies_field};
@@ -94,6 +96,9 @@ pub struct SaleTerms {
     /// Set only by the event's group, and current only while a price policy needs them.
     #[n(22)]
     pub dates: Option<Box<SaleDates>>,
+    /// Set if the event sells seats of other events.
+    #[cbor(n(23), with = "crate::codec::shared", has_nil)]
+    pub bundle: Option<Arc<BundleTerms>>,
 }
 
 impl SaleTerms {
@@ -122,6 +127,7 @@ impl SaleTerms {
             refunds_opened_at: None,
             opened_at: None,
             dates: None,
+            bundle: None,
             blocked: Vec::new(),
         }
     }
@@ -187,6 +193,11 @@ impl SaleTerms {
         }
         if let Some(InvalidField { pointer, detail }) = invalid_types_field(&self.ticket_types) {
             return malformed(&format!("/terms/ticket_types{pointer}"), &detail);
+        }
+        if let Some(InvalidField { pointer, detail }) =
+            self.bundle.as_deref().and_then(BundleTerms::invalid_field)
+        {
+            return malformed(&format!("/bundle{pointer}"), &detail);
         }
         if self.blocked.len() > BLOCKED_RANGES_MAX
             || !self.blocked.iter().flat_map(|(seats, _)| [seats.start, seats.end]).is_sorted()

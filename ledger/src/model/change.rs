@@ -263,6 +263,9 @@ pub enum EventChange {
     /// It was a draft, and is deleted.
     #[n(7)]
     Deleted,
+    /// One of its dates or bundles changed, which its page shows.
+    #[n(8)]
+    Related,
 }
 
 /// The position of a change in the history of its group. Its text form,

@@ -34,7 +34,7 @@ pub fn is_public(change: &Change) -> bool {
         | Change::Archive { .. } => false,
         Change::CatalogVenue { .. } | Change::CatalogPerformer { .. } => false,
         Change::CatalogEvent { what, .. } => {
-            !matches!(what, EventChange::Provisioned | EventChange::Figures)
+            !matches!(what, EventChange::Provisioned | EventChange::Figures | EventChange::Related)
         }
         _ => true,
     }

@@ -23,6 +23,7 @@ mod exchange;
 mod movements;
 mod receipt;
 mod refund;
+mod share;
 mod worth;
 
 use alloc::sync::Arc;
@@ -36,7 +37,9 @@ pub use movements::{Movement, Takings};
 pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
+pub use share::{Share, ShareTotals};
 
+use super::bundles::BundleOrigin;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
 use super::promos::Applied;
 use super::ticket_types::TypeNumber;
@@ -228,7 +231,7 @@ pub struct Order {
     #[cbor(n(11), with = "crate::codec::shared")]
     pub tickets: Arc<[Ticket]>,
     /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts, plus
-    /// those made at the provider.
+    /// those made at the provider, plus one per cancelled date of a bundle.
     #[cbor(n(13), decode_with = "crate::codec::exact")]
     pub refunds: Vec<Refund>,
     /// The latest disputes about the payment, oldest first; at most [`DISPUTES_MAX`].
@@ -255,6 +258,9 @@ pub struct Order {
     /// How often the buyer has changed its seats; `None` = never. Changes by staff do not count.
     #[n(21)]
     pub seat_changes: Option<u8>,
+    /// Set if it was issued for the order of a bundle, which has the money and the hold.
+    #[cbor(n(22), with = "crate::codec::shared", has_nil)]
+    pub bundle: Option<Arc<BundleOrigin>>,
 }
 
 /// A sale at the box office.
@@ -293,14 +299,17 @@ pub enum Tender {
     /// Not at all: the total of the order is zero.
     #[n(2)]
     Free,
-    /// Through the provider. All others are of the box office.
+    /// Through the provider.
     #[n(3)]
     Paypal,
+    /// With the order of a bundle. The total of the date's own order is zero.
+    #[n(4)]
+    Bundle,
 }
 
 impl Tender {
     pub fn is_in_person(self) -> bool {
-        self != Self::Paypal
+        matches!(self, Self::Cash | Self::Terminal | Self::Free)
     }
 
     /// For how long after a payment a refund can be promised; `None` = without a limit, as for
@@ -310,7 +319,7 @@ impl Tender {
     const fn refund_period(self) -> Option<Millis> {
         match self {
             Self::Paypal => Some(Millis::from_mins(179 * 24 * 60)),
-            Self::Cash | Self::Terminal | Self::Free => None,
+            Self::Cash | Self::Terminal | Self::Free | Self::Bundle => None,
         }
     }
 }
@@ -402,6 +411,34 @@ impl Attempt {
 }
 
 impl Order {
+    /// An order that awaits its payment, with only these fields set.
+    pub(crate) fn new(id: OrderId, hold: HoldId, user: UserId) -> Self {
+        Self {
+            id,
+            hold,
+            user,
+            total: 0,
+            promo: None,
+            refunded: 0,
+            state: OrderState::AwaitingPayment,
+            receipt: Default::default(),
+            revision: 0,
+            confirmed_at: Timestamp(0),
+            attempts: Vec::new(),
+            tickets: Arc::default(),
+            refunds: Vec::new(),
+            disputes: Vec::new(),
+            card: 0,
+            in_person: None,
+            tax: Default::default(),
+            adjustments: Vec::new(),
+            replaces: None,
+            online_tender: None,
+            seat_changes: None,
+            bundle: None,
+        }
+    }
+
     /// The order's record, as in snapshots.
     pub fn to_bytes(&self) -> Vec<u8> {
         codec::record(self)
@@ -415,6 +452,9 @@ impl Order {
 
     /// `None` = online, by card or free.
     pub fn tender(&self) -> Option<Tender> {
+        if self.bundle.is_some() {
+            return Some(Tender::Bundle);
+        }
         self.in_person.as_ref().map(|sale| sale.tender).or(self.online_tender)
     }
 

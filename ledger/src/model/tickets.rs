@@ -2,8 +2,10 @@
 //! group. The effects are in `seats/tickets/scan.rs` and `transfer.rs`.
 
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::bundles::BundleOrigin;
 use super::gates::SeriesGrant;
 use super::orders::Actor;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
@@ -553,6 +555,9 @@ pub struct TicketRecord {
     /// `None` = the full price.
     #[n(17)]
     pub ticket_type: Option<TypeNumber>,
+    /// Set on a date's ticket from a bundle.
+    #[cbor(n(18), with = "crate::codec::shared", has_nil)]
+    pub bundle: Option<Arc<BundleOrigin>>,
 }
 
 impl TicketRecord {

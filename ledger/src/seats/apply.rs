@@ -191,6 +191,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Captured { .. }
         | SeatCommand::Reprice { .. }
         | SeatCommand::SetDates { .. }
+        | SeatCommand::Bundle { .. }
         | SeatCommand::SetTerms { .. }
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
@@ -313,6 +314,7 @@ impl SeatLedger {
             | SeatCommand::Promo { .. }
             | SeatCommand::Reprice { .. }
             | SeatCommand::SetDates { .. }
+            | SeatCommand::Bundle { .. }
             | SeatCommand::SetPolicy { .. }
             | SeatCommand::SetTerms { .. }
             | SeatCommand::SetCapacity { .. }
@@ -349,7 +351,9 @@ impl SeatLedger {
             from: SaleState::Published,
             state: SaleState::Published,
         });
-        self.tx(event, changes).map_or(Ok(()), |mut tx| tx.block_as_in_original())
+        let Some(mut tx) = self.tx(event, changes) else { return Ok(()) };
+        tx.block_as_in_original()?;
+        tx.remove_places_outside_bundle()
     }
 
     /// Creates a sale on a stored plan. Events on the same plan share it and its index.

@@ -22,7 +22,8 @@ use super::event::EventSale;
 use super::payments::pay::wrong;
 use super::validate::event_of;
 use crate::command::{
-    ArchiveCommand, ArchiveFile, PaymentCommand, QueueCommand, SaleSummary, SeatCommand,
+    ArchiveCommand, ArchiveFile, BundleAction, PaymentCommand, QueueCommand, SaleSummary,
+    SeatCommand,
 };
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId, OrderId};
@@ -58,6 +59,21 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | PaymentCommand::CloseDebt { .. }
             | PaymentCommand::SellInPerson { .. }
             | PaymentCommand::Dispute { .. } => true,
+        },
+        SeatCommand::Bundle { action, .. } => match action {
+            // A date must remember both ends of a loan, and a bundle must refund the share.
+            BundleAction::Lend { .. }
+            | BundleAction::EndLoan { .. }
+            | BundleAction::DateCancelled { .. } => true,
+            BundleAction::Lent { .. }
+            | BundleAction::Reduce { .. }
+            | BundleAction::Reduced { .. }
+            | BundleAction::Issue { .. }
+            | BundleAction::Issued { .. }
+            | BundleAction::Renew { .. }
+            | BundleAction::Stop
+            | BundleAction::LoanEnded { .. }
+            | BundleAction::CancellationReported { .. } => false,
         },
         SeatCommand::Ticket { action, .. } => match action {
             TicketAction::Scan(_)
@@ -264,6 +280,7 @@ impl EventSale {
                 "the event is not settled: {ticket} is offered to someone"
             )));
         }
+        self.check_loans_settled()?;
         match self.orders().find_map(|order| Some((order.id, self.open_business(order)?))) {
             Some((order, what)) => Err(wrong(&format!("the event is not settled: {order} {what}"))),
             None => Ok(()),
@@ -279,9 +296,7 @@ impl EventSale {
             () if order.is_exchange_due() => "has an exchange in progress",
             () if order.owed() > 0 => "has a refund that is still owed: pay it, or write it off",
             () if order.has_undecided_dispute() => "has an undecided dispute",
-            () if self.head.state == SaleState::Cancelled && order.has_valid_ticket() => {
-                "must still be refunded"
-            }
+            () if self.is_refund_due(order) => "must still be refunded",
             () => return None,
         })
     }

@@ -10,7 +10,8 @@ use super::SeatLedger;
 use super::validate::event_of;
 use crate::audit::{AuditAction, Trail, Trails};
 use crate::command::{
-    ArchiveCommand, Audited, PaymentCommand, QueueCommand, ReservationAction, SeatCommand,
+    ArchiveCommand, Audited, BundleAction, PaymentCommand, QueueCommand, ReservationAction,
+    SeatCommand,
 };
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
@@ -88,6 +89,9 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
             };
             (AuditAction::ReservationChanged, text(*event), format!("{id}: {verb}"))
         }
+        SeatCommand::Bundle { event, action: BundleAction::Renew { renewals } } => {
+            (AuditAction::ReservationChanged, text(*event), format!("{} renewals", renewals.len()))
+        }
         SeatCommand::Void { tickets, reason, .. } => {
             let order = tickets.first().map(|&ticket| text(order_of(ticket).0)).unwrap_or_default();
             (AuditAction::OrderRefunded, order, describe_refund(outcome, tickets.len(), reason))
@@ -127,6 +131,7 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
         | SeatCommand::Reprice { .. }
         | SeatCommand::SetTerms { .. }
         | SeatCommand::SetDates { .. }
+        | SeatCommand::Bundle { .. }
         | SeatCommand::SetTypes { .. }
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse

@@ -64,10 +64,14 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
             Ok(Reply::first(tx.correct_terms(terms, *start)))
         }
         SeatCommand::SetDates { dates, moved, .. } => Ok(Reply::first(tx.set_dates(dates, moved))),
-        SeatCommand::SetCapacity { area, capacity, .. } => new(tx.set_capacity(*area, *capacity)),
+        SeatCommand::SetCapacity { area, capacity, .. } => {
+            tx.sale.check_not_borrowing()?;
+            new(tx.set_capacity(*area, *capacity))
+        }
         SeatCommand::SetTypes { hold, user, types, bounds, .. } => {
             new(tx.set_types(*hold, *user, types, bounds))
         }
+        SeatCommand::Bundle { action, .. } => new(tx.bundle_action(action)),
         SeatCommand::Queue(command) => tx.queue_command(command),
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }

@@ -1,5 +1,6 @@
 //! The sale of one event: its records, and queries on them.
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -14,6 +15,8 @@ use super::booking::reservations::Reservation;
 use super::booking::sale_round::SaleRound;
 use super::booking::seating_index::SeatingIndex;
 use super::booking::waitlist::Waitlist;
+use super::bundles::loans::Loans;
+use super::bundles::state::BundleBook;
 use super::hashes;
 use super::queue::Queue;
 use super::records::{AreaCell, Counts, Hold, UserCount};
@@ -55,6 +58,11 @@ pub struct EventSale {
     /// Those who used a personal code.
     pub(crate) members: Persons<MEMBER>,
     pub(crate) reservations: CowMap<HoldId, Reservation>,
+    /// The tickets of earlier bundles whose places this one has reserved.
+    pub(crate) renewed: CowSet<TicketId>,
+    pub(crate) loans: Loans,
+    /// Set if the event is a bundle.
+    pub(crate) bundle_book: Option<Box<BundleBook>>,
     // Everything below is derived from the fields above, and not part of snapshots.
     pub(crate) board: FreeSeats,
     pub(crate) sections: Vec<Counts>,
@@ -125,6 +133,9 @@ impl EventSale {
             persons: Persons::default(),
             members: Persons::default(),
             reservations: CowMap::new(),
+            renewed: CowSet::new(),
+            loans: Loans::default(),
+            bundle_book: terms.bundle.as_deref().map(|terms| Box::new(BundleBook::new(terms))),
             board: FreeSeats::taken(&seating),
             sections: Vec::new(),
             totals: Counts::default(),
@@ -182,7 +193,10 @@ impl EventSale {
         let opens_at = self.terms.opens_at;
         let is_open =
             state == SaleState::OnSale && opens_at.is_none_or(|opens_at| opens_at <= clock);
-        if is_open { Ok(()) } else { Err(Rejection::SaleNotOpen { state, opens_at }) }
+        if !is_open {
+            return Err(Rejection::SaleNotOpen { state, opens_at });
+        }
+        self.check_bundle_sells(clock)
     }
 
     /// A seat's state; `None` if the plan has no such seat.
@@ -211,9 +225,10 @@ impl EventSale {
         self.levels.get(usize::from(level.0)).copied().unwrap_or_default()
     }
 
-    /// Counters over all seats and places.
+    /// Counters over all seats and places. Those of a bundle cover only what it has borrowed.
     pub fn totals(&self) -> Counts {
-        self.totals
+        let blocked = self.totals.blocked.saturating_sub(self.seats_outside_bundle());
+        Counts { blocked, ..self.totals }
     }
 
     /// The lowest price at which something is free, in minor units; `None` if nothing is.
@@ -235,14 +250,15 @@ impl EventSale {
             from_price: self.from_price(),
             sold: self.totals.sold,
             held: self.totals.held,
-            capacity: self.totals.total(),
-            seats: self.plan_index().seat_count(),
+            capacity: self.totals().total(),
+            seats: self.plan_index().seat_count() - self.seats_outside_bundle(),
             state: self.state(),
             opens_at: self.terms.opens_at,
             has_queue: self.active_queue().is_some(),
             prices: self.prices(),
             has_dynamic_pricing: self.has_dynamic_pricing(),
             presale: self.presale(),
+            from_bundles: Some(self.bundle_tickets()).filter(|count| *count > 0),
         }
     }
 
@@ -328,7 +344,9 @@ impl EventSale {
     pub(crate) fn derive(&mut self) {
         self.dead = CowSet::new();
         self.revenue = 0;
+        self.loans.clear_counts();
         for (_, order) in self.orders.sorted() {
+            self.loans.count_tickets(order, 1);
             self.revenue = self.revenue.wrapping_add(order.net());
             self.movement_days.extend(order.movement_days());
             order
@@ -371,6 +389,7 @@ impl EventSale {
             tickets: order.tickets.len() as u32,
             confirmed_at: order.confirmed_at,
             state: order.state,
+            bundle: order.bundle.clone(),
         })
     }
 
@@ -406,6 +425,7 @@ impl EventSale {
             moved: false,
             offer: holder.and_then(|holder| holder.offer.as_deref().cloned()),
             ticket_type: ticket.ticket_type,
+            bundle: order.bundle.clone(),
         }
     }
 

@@ -11,7 +11,7 @@ use super::event::Head;
 use super::records::{AreaCell, Cell, Hold, UserCount};
 use crate::command::{Delivery, OrderRecord, SaleTerms};
 use crate::digest::RecordHasher;
-use crate::ids::{EventId, PlanHash, UserId};
+use crate::ids::{EventId, PlanHash, TicketId, UserId};
 use crate::model::orders::{Attempt, Order, Ticket, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::tickets::TicketRecord;
@@ -32,6 +32,7 @@ const CURSOR: u32 = 111;
 const DELIVERY: u32 = 113;
 const RESERVATION: u32 = 114;
 const BLOCKED: u32 = 115;
+const RENEWED: u32 = 192;
 const RESTORE: u32 = 199;
 
 pub(crate) fn restore(at: Timestamp) -> u128 {
@@ -49,6 +50,10 @@ pub(crate) fn terms(event: EventId, plan: PlanHash, terms: &SaleTerms) -> u128 {
 
 pub(crate) fn reservation(event: EventId, reservation: &Reservation) -> u128 {
     RecordHasher::new(RESERVATION).u128(event.0).record(reservation).finish()
+}
+
+pub(crate) fn renewed(event: EventId, ticket: TicketId) -> u128 {
+    RecordHasher::new(RENEWED).u128(event.0).u128(ticket.0).finish()
 }
 
 pub(crate) fn blocked(event: EventId, seat: SeatIndex) -> u128 {
@@ -152,6 +157,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         replaces,
         online_tender,
         seat_changes,
+        bundle,
     } = order;
     let hasher = RecordHasher::new(ORDER)
         .u64(event.0 as u64)
@@ -173,6 +179,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
     let hasher = records(records(records(hasher, refunds), disputes), adjustments);
     let hasher = records(records(hasher, replaces.as_deref()), online_tender);
     let hasher = seat_changes.map_or(hasher, |count| hasher.u32(count.into()));
+    let hasher = records(hasher, bundle.as_deref());
     records(records(hasher, promo.as_deref()), in_person.as_deref()).finish()
 }
 
@@ -238,12 +245,13 @@ fn order_record(order: &OrderRecord) -> u128 {
         tickets,
         confirmed_at,
         state,
+        bundle,
     } = order;
     let hasher =
         RecordHasher::new(ORDER_RECORD).u128(id.0).u128(user.0).u128(event.0).u64(*state as u64);
     let hasher =
         hasher.u64(u64::from(*revision) << 32 | u64::from(*tickets)).bytes(&currency.letters());
-    hasher
+    records(hasher, bundle.as_deref())
         .u64(*total)
         .u64(*discount)
         .u64(*refunded)
@@ -274,6 +282,7 @@ fn ticket_record(ticket: &TicketRecord) -> u128 {
         moved,
         offer,
         ticket_type,
+        bundle,
     } = ticket;
     let flags = u64::from(*epoch) << 32
         | u64::from(level.0) << 2
@@ -295,7 +304,7 @@ fn ticket_record(ticket: &TicketRecord) -> u128 {
         .bytes(row.as_bytes())
         .bytes(seat_name.as_bytes())
         .bytes(&currency.letters());
-    records(records(hasher, offer), ticket_type).finish()
+    records(records(records(hasher, offer), ticket_type), bundle.as_deref()).finish()
 }
 
 /// Adds values in their encoded form. It costs nothing if there are none.

@@ -35,6 +35,8 @@ macro_rules! must {
     };
 }
 
+mod bundles;
+mod loans;
 mod payments;
 mod prices;
 mod promos;
@@ -135,6 +137,7 @@ impl SeatLedger {
         );
         must!(fresh.exchanges == schedule.exchanges, "the open exchanges do not match the orders");
         must!(fresh.watched == schedule.watched, "the watched events do not match the sales");
+        must!(fresh.bundles == schedule.bundles, "the index of bundles does not match the sales");
         must!(fresh.offers == schedule.offers, "the index of offers does not match the tickets");
         must!(schedule.cancelled.is_empty(), "cancelled deadlines were not processed");
         let known: BTreeSet<_> = schedule.ended.iter().copied().collect();
@@ -182,6 +185,8 @@ impl EventSale {
         self.reservations()
             .for_each(|reservation| digest.add(hashes::reservation(event, reservation)));
         self.blocked.iter().for_each(|seat| digest.add(hashes::blocked(event, seat)));
+        self.renewed.iter().for_each(|ticket| digest.add(hashes::renewed(event, ticket)));
+        self.loans().for_each(|loan| digest.add(loan.hash(event)));
         self.book.add_hashes(event, &mut digest);
         self.promos.add_hashes(event, &mut digest);
         self.prices.add_hashes(event, &mut digest);
@@ -189,6 +194,7 @@ impl EventSale {
             .into_iter()
             .flat_map(|queue| queue.hashes(event))
             .for_each(|hash| digest.add(hash));
+        self.bundle_book.iter().for_each(|book| book.add_hashes(event, &mut digest));
         self.waitlist.add_hashes(event, &mut digest);
         self.persons.add_hashes(event, &mut digest);
         self.members.add_hashes(event, &mut digest);
@@ -244,11 +250,12 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
         );
         promos::check_order(sale, order).map_err(|what| format!("order {id}: {what}"))?;
         tickets::check_order(order).map_err(|what| format!("order {id}: {what}"))?;
+        loans::check_order(sale, order).map_err(|what| format!("order {id}: {what}"))?;
         payments::check(sale, order).map_err(|what| format!("order {id}: {what}"))?;
         claim_tickets(order, &mut cells, &mut areas)
             .map_err(|what| format!("order {id}: {what}"))?;
         let owned = order.tickets.iter().filter(|ticket| !ticket.void).count() as u32;
-        if owned > 0 {
+        if owned > 0 && order.is_limited() {
             users.entry(order.user).or_default().owned += owned;
         }
         for (card, count) in sale.card_use(order).into_iter().flatten() {
@@ -296,10 +303,12 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     );
     check_book(sale)?;
     check_reservations(sale)?;
+    loans::check(sale)?;
     promos::check(sale)?;
     prices::check(sale)?;
     sale.queue().map_or(Ok(()), queue::check)?;
     waitlist::check(sale)?;
+    bundles::check(sale)?;
     check_derived(sale)
 }
 
@@ -544,6 +553,7 @@ fn check_derived(sale: &EventSale) -> Check {
     must!(fresh.sections == sale.sections, "a section's counters are wrong");
     must!(fresh.revenue == sale.revenue, "the revenue is {}, not {}", fresh.revenue, sale.revenue);
     must!(fresh.levels == sale.levels, "a level's counters are wrong");
+    must!(fresh.loans == sale.loans, "the tickets of a loan do not match the orders");
     must!(fresh.board == sale.board, "the index of free seats does not match the seats");
     Ok(())
 }

@@ -298,6 +298,8 @@ impl Cell {
     pub(crate) const BLOCKED: Self = Self::new(SeatState::Blocked, 0);
     /// Blocked for one of the reservations, which list their seats.
     pub(crate) const RESERVED: Self = Self::new(SeatState::Blocked, u128::MAX);
+    /// Blocked for one of the loans to bundles, which list their seats.
+    pub(crate) const LENT: Self = Self::new(SeatState::Blocked, u128::MAX - 1);
 
     pub(crate) const fn new(state: SeatState, owner: u128) -> Self {
         Self { owner: [(owner >> 64) as u64, owner as u64], state }
@@ -318,7 +320,7 @@ pub struct Counts {
     pub held: u32,
     #[n(2)]
     pub sold: u32,
-    /// Off sale: blocked, killed, or kept for an allocation.
+    /// Off sale: blocked, killed, or kept for an allocation or a bundle.
     #[n(3)]
     pub blocked: u32,
 }

@@ -10,7 +10,7 @@ use super::deadlines::{Deadlines, Due};
 use super::event::EventSale;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId, TicketId};
 use crate::model::orders::{Attempt, Order};
-use crate::states::{AttemptState, HoldState, RefundState, SaleState};
+use crate::states::{AttemptState, HoldState, RefundState};
 use crate::time::{Steady, Timestamp};
 
 #[derive(Debug, Default)]
@@ -35,12 +35,14 @@ pub(crate) struct Schedule {
     pub(crate) owing: BTreeSet<(EventId, OrderId)>,
     /// Orders with an undecided dispute.
     pub(crate) disputed: BTreeSet<(EventId, OrderId)>,
-    /// Orders of cancelled events that still have valid tickets.
+    /// Orders that wait for the refund of a cancelled event, or for the share of a cancelled date.
     pub(crate) backlog: BTreeSet<(EventId, OrderId)>,
     /// Paid orders that must refund the tickets which they replace.
     pub(crate) exchanges: BTreeSet<(EventId, OrderId)>,
     /// Events with a queue, a waiting list or dynamic prices.
     pub(crate) watched: BTreeSet<EventId>,
+    /// Bundles and dates that have steps to take, now or at a later time.
+    pub(crate) bundles: BTreeSet<EventId>,
     /// Tickets by the e-mail address that they are offered to, even if the offer has expired.
     pub(crate) offers: BTreeSet<(String, EventId, TicketId)>,
 }
@@ -93,9 +95,7 @@ impl Schedule {
                     .for_each(|attempt| schedule.note_attempt(event, order.id, attempt));
                 schedule.note_refunds(event, order);
                 schedule.note_exchange(event, order);
-                if sale.head.state == SaleState::Cancelled && order.has_valid_ticket() {
-                    schedule.backlog.insert((event, order.id));
-                }
+                schedule.note_backlog(sale, order);
             }
         }
         due.sort_unstable();
@@ -116,6 +116,7 @@ impl Schedule {
         let is_watched =
             sale.queue().is_some() || sale.waitlist_len() > 0 || sale.has_dynamic_pricing();
         set(&mut self.watched, sale.id, is_watched);
+        set(&mut self.bundles, sale.id, sale.has_bundle_work());
     }
 
     /// Updates the entries of an attempt. The caller has removed its previous deadline.
@@ -126,6 +127,10 @@ impl Schedule {
         if attempt.is_live() {
             self.give_ups.insert(AttemptDeadline { at: attempt.deadline, event, order });
         }
+    }
+
+    pub(crate) fn note_backlog(&mut self, sale: &EventSale, order: &Order) {
+        set(&mut self.backlog, (sale.id, order.id), sale.is_refund_due(order));
     }
 
     pub(crate) fn note_exchange(&mut self, event: EventId, order: &Order) {

@@ -2,6 +2,7 @@
 //! seats, the counters and the indexes. The digest at the end verifies the result.
 
 mod archive;
+mod bundles;
 mod prices;
 mod promos;
 mod queue;
@@ -17,6 +18,7 @@ use super::archive::stubs;
 use super::booking::reservations::Reservation;
 use super::booking::sale_round::SaleRound;
 use super::booking::waitlist::{ListedPlace, WaitlistEntry};
+use super::bundles::loans::Loan;
 use super::event::EventSale;
 use super::records::{AreaCell, Cell, Hold};
 use super::schedule::Schedule;
@@ -47,6 +49,8 @@ const LISTED_PLACE: u8 = 74;
 const PERSON: u8 = 75;
 const RESERVATION: u8 = 76;
 const MEMBER: u8 = 77;
+const LOAN: u8 = 79;
+const RENEWED: u8 = 78;
 const AUDIT_ROOT: u8 = 60;
 const AUDIT_ENTRY: u8 = 61;
 
@@ -151,9 +155,15 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
         prices::LEVELS..=prices::CHANGES => prices::read(sale?, kind, bytes),
         promos::ALLOCATIONS..=promos::CODES => promos::read(sale?, kind, bytes),
         queue::QUEUE..=queue::BYPASSES => queue::read(sale?, kind, bytes),
+        bundles::BOOK..=bundles::LOG_ENTRY => bundles::read(sale?, kind, bytes),
         WAITLIST => read_waiting(sale?, read_record(bytes)?),
         LISTED_PLACE => read_listed_place(sale?, read_record(bytes)?),
         RESERVATION => read_reservation(sale?, read_record(bytes)?),
+        RENEWED => {
+            sale?.renewed.insert(read_record(bytes)?);
+            Ok(())
+        }
+        LOAN => read_loan(sale?, read_record(bytes)?),
         PERSON => read_person(&mut sale?.persons.of, read_record(bytes)?),
         MEMBER => read_person(&mut sale?.members.of, read_record(bytes)?),
         scans::GATES..=scans::SCANS => scans::read(&mut sale?.book, kind, bytes),
@@ -238,11 +248,14 @@ fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWrite
     if !off.blocked.is_empty() || !off.killed.is_empty() {
         writer.record(OFF_SALE, &off);
     }
+    sale.loans().for_each(|loan| writer.record(LOAN, loan));
     promos::write(&sale.promos, writer);
     prices::write(&sale.prices, writer);
     sale.holds.sorted().into_iter().for_each(|(_, hold)| writer.record(HOLD, hold));
     sale.orders.sorted().into_iter().for_each(|(_, order)| writer.record(ORDER, order));
     sale.reservations().for_each(|reservation| writer.record(RESERVATION, reservation));
+    sale.bundle_book.iter().for_each(|book| bundles::write(book, writer));
+    sale.renewed.iter().for_each(|ticket| writer.record(RENEWED, &ticket));
     scans::write(&sale.book, writer);
     sale.queue().into_iter().for_each(|queue| queue::write(queue, writer));
     sale.waitlist.buyers.sorted().into_iter().for_each(|(_, entry)| writer.record(WAITLIST, entry));
@@ -347,6 +360,17 @@ fn read_reservation(sale: &mut EventSale, reservation: Reservation) -> Result<()
         .map_or(Ok(()), |_| Err(CodecError::broken("a duplicate reservation")))
 }
 
+/// The orders follow, and take the seats that are sold.
+fn read_loan(sale: &mut EventSale, loan: Loan) -> Result<(), CodecError> {
+    if !loan.is_ended {
+        loan.places.seats.iter().try_for_each(|&seat| take_seat(sale, seat, Cell::LENT))?;
+    }
+    match sale.loans.0.insert(loan.bundle, loan) {
+        None => Ok(()),
+        Some(_) => Err(CodecError::broken("a duplicate loan")),
+    }
+}
+
 fn read_waiting(sale: &mut EventSale, entry: WaitlistEntry) -> Result<(), CodecError> {
     match sale.waitlist.set(entry.waiting.user, Some(entry)) {
         None => Ok(()),
@@ -377,8 +401,10 @@ fn read_order(sale: &mut EventSale, order: Order) -> Result<(), CodecError> {
             TicketPlace::Seat(seat) => take_seat(sale, seat, Cell::new(SeatState::Sold, id.0))?,
             TicketPlace::Area(area) => take_places(sale, area, SeatState::Sold, 1)?,
         }
-        let count = sale.users.get_or_insert_with(order.user, Default::default);
-        count.owned = count.owned.saturating_add(1);
+        if order.is_limited() {
+            let count = sale.users.get_or_insert_with(order.user, Default::default);
+            count.owned = count.owned.saturating_add(1);
+        }
     }
     match sale.orders.insert(order.id, order) {
         None => Ok(()),

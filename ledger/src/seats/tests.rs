@@ -1,6 +1,7 @@
 //! Round trips of all commands, replies and snapshots, and how damaged snapshots and unknown bytes
 //! are refused.
 
+mod bundles;
 mod clocks;
 mod corrections;
 mod counters;

@@ -36,6 +36,7 @@ pub(crate) struct Transaction<'a> {
 impl Transaction<'_> {
     /// Offers the seats that became free to the waiting list, and updates the schedule.
     pub(crate) fn finish(mut self) {
+        self.wind_down_bundle();
         self.offer_seats();
         self.schedule.note_sale(self.sale);
     }
@@ -279,7 +280,10 @@ impl Transaction<'_> {
         self.sale.movement_days.extend(order.movement_days());
         self.schedule.note_exchange(self.sale.id, &order);
         self.sale.prices.count_free_tickets(&order, 1);
-        self.sale.orders.insert(order.id, order);
+        self.sale.loans.count_tickets(&order, 1);
+        let id = order.id;
+        self.sale.orders.insert(id, order);
+        self.log_for_dates(id, 0);
     }
 
     /// Changes an order. Emits a `Change` if its state or its refunded amount is different.
@@ -287,13 +291,16 @@ impl Transaction<'_> {
         let event = self.sale.id;
         let paid =
             self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
+        let tickets = self.sale.tickets_for_dates(id);
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
         let before = (order.state, order.refunded);
         let net = order.net();
         self.digest.remove(hashes::order(event, order));
         self.sale.prices.count_free_tickets(order, -1);
+        self.sale.loans.count_tickets(order, -1);
         change(order);
         self.sale.prices.count_free_tickets(order, 1);
+        self.sale.loans.count_tickets(order, 1);
         order.cancel_unpaid_exchange();
         order.record_movements(self.now.at);
         self.schedule.note_exchange(event, order);
@@ -312,6 +319,7 @@ impl Transaction<'_> {
         let pays =
             self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
         self.sale.recount_card(paid, pays);
+        self.log_for_dates(id, tickets);
     }
 
     /// Changes an attempt of an order.

@@ -1,6 +1,7 @@
 //! Validation of commands: checks that do not depend on state that changes. A command that is
 //! refused here can never become valid, so the refusal is not remembered under the request's id.
 
+mod bundles;
 mod payments;
 mod promos;
 mod queue;
@@ -47,6 +48,7 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::Reprice { event, .. }
         | SeatCommand::SetTerms { event, .. }
         | SeatCommand::SetDates { event, .. }
+        | SeatCommand::Bundle { event, .. }
         | SeatCommand::SetCapacity { event, .. }
         | SeatCommand::SetTypes { event, .. }
         | SeatCommand::SetPolicy { event, .. } => Some(*event),
@@ -100,7 +102,8 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             check_order_slot(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
         }
-        SeatCommand::Confirm { event, order, reference, .. } => {
+        SeatCommand::Confirm { event, order, reference, tender, .. } => {
+            tender.map_or(Ok(()), payments::check_tender)?;
             check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)
         }
@@ -124,6 +127,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         }
         SeatCommand::Reservation { action, .. } => check_reservation(action, sale),
         SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action, sale),
+        SeatCommand::Bundle { action, .. } => bundles::check(action, sale),
         SeatCommand::Promo { action, .. } => promos::check(action, sale),
         SeatCommand::SetPolicy { policy, price, reason, .. } => {
             check_policy(policy, *price, reason)

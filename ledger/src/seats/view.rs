@@ -49,6 +49,13 @@ impl SeatLedger {
         watched.into_iter().filter_map(|event| self.event(event))
     }
 
+    /// The sales that can have [`EventSale::bundle_steps`], ordered by event id. Other sales add
+    /// nothing to the cost, except in a clone of the ledger.
+    pub fn bundle_events(&self) -> impl Iterator<Item = &EventSale> {
+        let events = self.with_schedule(|schedule| schedule.bundles.clone());
+        events.into_iter().filter_map(|event| self.event(event))
+    }
+
     /// A hold as its owner sees it. Ended holds are kept for a day.
     pub fn hold(&self, event: EventId, hold: HoldId) -> Option<HoldInfo> {
         self.event(event)?.hold(hold, self.now)
@@ -244,7 +251,7 @@ impl SeatLedger {
         })
     }
 
-    /// The first cancelled event with orders that still have to be refunded.
+    /// The first event with orders to refund, because it or one of its dates is cancelled.
     pub fn refund_backlog(&self) -> Option<EventId> {
         self.with_schedule(|schedule| schedule.backlog.first().map(|first| first.0))
     }

@@ -1,17 +1,23 @@
 //! Lines about several dates. `on=1` and `on=2` name the dates of one group, and `on=3` that of
-//! another. Both groups start at level 1. A line without `on` is about the case's own event.
+//! another. Bundles are `on=4`, in the group of date 3, and `on=5`, in a third one. All groups
+//! start at level 1. A line without `on` is about the case's own event.
 //!
-//! Besides those of `script.rs` and `dates/exchange.rs`, these lines take `on`:
+//! `season ...` raises all groups, and opens three dates with the words of `terms.rs`. `backup`
+//! copies all groups, and `restore` puts them back: with `on`, only that event's group.
+//!
+//! Besides those of `script.rs` and the files in `dates/`, these lines take `on`:
 //! - `date [start=9s] ...` creates the date on the case's plan, with the words of `terms.rs`.
-//! - `archive` archives it, and recalls it.
+//! - `archive` archives it, and recalls it. After `archive stay`, only a command recalls it.
 //! - `pay offer7 user=1` pays what the waiting list offers, as the order `o7`.
 
+mod bundles;
 pub mod exchange;
 
 use std::collections::BTreeMap;
 
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::time::Timestamp;
@@ -22,16 +28,25 @@ use crate::{archive, house, render, terms};
 pub type Date = u64;
 
 pub const DATES: [Date; 3] = [1, 2, 3];
+pub const BUNDLES: [Date; 2] = [4, 5];
+
+/// An event of each group.
+pub const GROUPS: [Date; 3] = [1, 3, 5];
 
 pub struct Dates {
-    pub groups: [Script; 3],
+    pub groups: [Script; 4],
     /// What the last line with `on` wrote to a log.
     pub entries: Vec<Entry>,
     /// The starts, which only the catalog knows.
     starts: BTreeMap<Date, Timestamp>,
     exchanges: exchange::Worker,
+    bundles: bundles::Worker,
+    /// The commands that bring back each archived event.
+    recalls: BTreeMap<Date, Vec<SeatCommand>>,
+    backup: Vec<SeatLedger>,
 }
 
+#[derive(Clone)]
 pub struct Entry {
     pub date: Date,
     pub command: SeatCommand,
@@ -42,6 +57,10 @@ pub fn event_of(date: Date) -> EventId {
     EventId(house::event().0 + u128::from(date))
 }
 
+pub fn number_of(event: EventId) -> Date {
+    (event.0 - house::event().0) as Date
+}
+
 pub fn group_of(date: Date) -> usize {
     date.div_ceil(2) as usize
 }
@@ -49,10 +68,14 @@ pub fn group_of(date: Date) -> usize {
 impl Dates {
     pub fn new(own: SeatLedger) -> Self {
         Self {
-            groups: [own, SeatLedger::default(), SeatLedger::default()].map(Script::new),
+            groups: [own, SeatLedger::default(), SeatLedger::default(), SeatLedger::default()]
+                .map(Script::new),
             entries: Vec::new(),
             starts: BTreeMap::new(),
             exchanges: exchange::Worker::default(),
+            bundles: bundles::Worker::default(),
+            recalls: BTreeMap::new(),
+            backup: Vec::new(),
         }
     }
 
@@ -64,8 +87,10 @@ impl Dates {
         self.ledger(date).event(event_of(date)).unwrap()
     }
 
+    /// The dates and bundles that are in memory.
     pub fn created(&self) -> Vec<Date> {
-        DATES.into_iter().filter(|date| self.ledger(*date).has_event(event_of(*date))).collect()
+        let all = DATES.into_iter().chain(BUNDLES);
+        all.filter(|date| self.ledger(*date).event(event_of(*date)).is_some()).collect()
     }
 
     pub fn start(&self, date: Date) -> Timestamp {
@@ -79,8 +104,39 @@ impl Dates {
     /// Runs a line and returns its reply as text.
     pub fn run(&mut self, line: &str) -> String {
         let words = Words::of(line.trim_start_matches("audited "));
-        let Some(date) = words.number("on") else { return self.groups[0].run(line) };
+        match (words.plain[0], words.number("on")) {
+            ("season", _) => self.open_season(line.trim_start_matches("season")),
+            ("backup", _) => {
+                self.backup = self.groups.iter().map(|one| one.ledger.clone()).collect()
+            }
+            ("restore", Some(date)) => self.restore(date),
+            ("restore", None) => GROUPS.into_iter().for_each(|date| self.restore(date)),
+            ("buy" | "worker" | "node", Some(date)) => return self.script(date).run(line),
+            (_, Some(date)) => return self.run_on(date, line, words),
+            (_, None) => return self.groups[0].run(line),
+        }
+        "done".into()
+    }
+
+    fn open_season(&mut self, terms: &str) {
+        for date in GROUPS {
+            self.run(&format!("raise on={date}"));
+        }
+        for date in DATES {
+            assert_eq!(self.run(&format!("date {terms} on={date}")), "done");
+            self.run(&format!("open on={date}"));
+        }
+    }
+
+    fn restore(&mut self, date: Date) {
+        self.groups[group_of(date)].ledger = house::through_snapshot(&self.backup[group_of(date)]);
+    }
+
+    fn run_on(&mut self, date: Date, line: &str, words: Words<'_>) -> String {
         self.entries.clear();
+        if let Some(reply) = self.run_steps(date, &words) {
+            return reply;
+        }
         if self.created().contains(&date)
             && let Some(reply) = self.script(date).ask(&words)
         {
@@ -88,20 +144,28 @@ impl Dates {
         }
 
         self.starts.extend(words.get("start").map(|start| (date, moment(start))));
-        let reply = match self.write(date, line, words) {
-            Ok(()) => self.entries.last().unwrap().reply.clone(),
-            Err(why) => Reply { outcome: SeatOutcome::Rejected(why), replayed: false },
-        };
+        match self.write(date, line, words) {
+            Ok(()) => render::reply(self.groups[0].sale(), &self.entries.last().unwrap().reply),
+            Err(why) => self.refusal(why),
+        }
+    }
+
+    fn refusal(&self, why: Rejection) -> String {
+        let reply = Reply { outcome: SeatOutcome::Rejected(why), replayed: false };
         render::reply(self.groups[0].sale(), &reply)
     }
 
     /// Does what a node does. It refuses some requests before they reach a log.
     fn write(&mut self, date: Date, line: &str, words: Words<'_>) -> Result<(), Rejection> {
         let commands = match words.plain[0] {
-            "date" => self.provision(&words),
+            "date" | "bundle" => self.provision(&words),
             "archive" => {
                 self.sale(date).check_settled(self.ledger(date).at())?;
-                archive::round_trip(self.ledger(date), event_of(date))
+                let mut commands = archive::round_trip(self.ledger(date), event_of(date));
+                if words.has("stay") {
+                    self.recalls.insert(date, commands.split_off(1));
+                }
+                commands
             }
             "replace" => return self.refund_replaced(date, line, &words),
             "replaced" => vec![self.end_exchange(&words)?],
@@ -118,8 +182,15 @@ impl Dates {
     }
 
     fn provision(&self, words: &Words<'_>) -> Vec<SeatCommand> {
-        let mut terms = terms::changed(house::terms(), words.plain[1..].iter().copied());
-        for word in words.named.iter().filter(|(name, _)| !["on", "start"].contains(name)) {
+        let (flags, places): (Vec<&str>, Vec<&str>) =
+            words.plain[1..].iter().partition(|word| word.starts_with(char::is_lowercase));
+        let mut terms = terms::changed(house::terms(), flags.into_iter());
+        terms.bundle = words.has("bundle").then(|| self.bundle_terms(&places, words).into());
+        for word in words
+            .named
+            .iter()
+            .filter(|(name, _)| !["on", "start", "dates", "from", "many"].contains(name))
+        {
             terms::change(&mut terms, *word);
         }
         let mut commands = house::provision(self.groups[0].sale().plan(), &terms);
@@ -142,7 +213,13 @@ impl Dates {
     }
 
     fn apply(&mut self, date: Date, line: &str, command: SeatCommand) -> SeatOutcome {
-        let reply = self.script(date).apply(line, &command);
+        let mut reply = self.script(date).apply(line, &command);
+        if SeatLedger::event_to_recall(&command, &reply.outcome).is_some() {
+            for piece in self.recalls.remove(&date).unwrap() {
+                self.script(date).apply(line, &piece);
+            }
+            reply = self.script(date).apply(line, &command);
+        }
         self.entries.push(Entry { date, command, reply: reply.clone() });
         reply.outcome
     }
@@ -154,4 +231,8 @@ impl Dates {
         script.event = event_of(date);
         script
     }
+}
+
+fn missing(what: &'static str) -> Rejection {
+    Rejection::NotFound { what: what.into() }
 }

@@ -4,6 +4,7 @@
 
 mod archive;
 mod blocks_random;
+mod bundles_random;
 mod dates;
 mod hostile;
 mod house;

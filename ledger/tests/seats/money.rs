@@ -112,10 +112,14 @@ fn report(order: &str, text: &str) -> RefundReport {
     }
 }
 
-/// `r1`, `k1` for `void key=k1`, `for2` for the exchange by `o2`, or `event` for a cancellation.
+/// `r1`, `k1` for `void key=k1`, `for2` for the exchange by `o2`, `event` for a cancellation, or
+/// `share2` for that of a bundle's second date.
 fn refund_of(order: &str, name: &str) -> RefundId {
     if name.starts_with('k') {
         return RefundId(number(name));
+    }
+    if name.starts_with("share") {
+        return RefundId::of_share(order_id(order), number(name) as usize - 1);
     }
     if name.starts_with("for") {
         return RefundId(order_id(name).0 | 0xfffe);

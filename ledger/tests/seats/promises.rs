@@ -2,15 +2,16 @@
 //! checks the promises of `docs/guarantees.md`. A failure shrinks to a case for the text tables.
 //!
 //! `PROMISES_SECONDS=1800` tries new seeds for that long, from `PROMISES_SEED` or else the time.
-//! `PROMISES_SEED` alone plays that one seed.
+//! `PROMISES_SEED` alone plays that one seed. Odd seeds have bundles.
 //!
 //! ```text
-//! generator -> actions -> theatre -> lines -> two ledgers -> steps -> checks
+//! generator -> actions -> theatre -> lines -> the ledgers -> steps -> checks
 //!                          |                                  |        ^
 //!                         workers <-> provider               books ----+
 //! ```
 
 mod books;
+mod bundle_worker;
 mod checks;
 mod coverage;
 mod generator;
@@ -25,7 +26,7 @@ use coverage::Coverage;
 use generator::Generator;
 use theatre::{Action, Theatre};
 
-const SEEDS: u64 = 20;
+const SEEDS: u64 = 24;
 const ACTIONS_PER_SEED: usize = 200;
 
 #[test]

@@ -1,5 +1,8 @@
 //! Shows replies, seats and records as short text.
 
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
 use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::{Change, TicketChange};
@@ -15,16 +18,24 @@ use boxoffice_ledger::seats::{
 use boxoffice_ledger::states::SeatState;
 use boxoffice_ledger::time::Timestamp;
 
+use crate::dates::DATES;
 use crate::house::START;
+use crate::script::order_id;
 
 const NUMBER: u128 = (1 << 68) - 1;
+
+/// The ids of the orders that dates issue for bundles are hashes, so their names need a table.
+static DATE_ORDERS: LazyLock<BTreeMap<OrderId, String>> = LazyLock::new(|| {
+    let names = (0..2000).flat_map(|order| DATES.map(|date| format!("o{order}@{date}")));
+    names.map(|name| (order_id(&name), name)).collect()
+});
 
 pub fn hold_name(hold: HoldId) -> String {
     format!("h{}", hold.0 & NUMBER)
 }
 
 pub fn order_name(order: OrderId) -> String {
-    format!("o{}", (order.0 & NUMBER) >> 16)
+    DATE_ORDERS.get(&order).cloned().unwrap_or_else(|| format!("o{}", (order.0 & NUMBER) >> 16))
 }
 
 pub fn ticket_name(ticket: TicketId) -> String {
@@ -157,6 +168,11 @@ pub fn reply(sale: &EventSale, reply: &Reply<SeatOutcome>) -> String {
             format!("joined from {first}{}", if *early { "" } else { " late" })
         }
         SeatOutcome::Entered(entered) => format!("entered {}", session(entered)),
+        SeatOutcome::Lent(None) => "cancelled".into(),
+        SeatOutcome::Lent(Some(lent)) => {
+            let all = [vec![seats(sale, &lent.seats)], areas(sale, &lent.areas)].concat();
+            format!("lent [{}]", all.join(" ").trim())
+        }
         SeatOutcome::Rejected(why) => format!("refused {}", rejection(sale, why)),
     };
     if reply.replayed { format!("again: {text}") } else { text }
@@ -334,12 +350,13 @@ fn ticket_word(what: TicketChange) -> &'static str {
 }
 
 /// `r1`, or `event/o1` for the refund that an order gets when its event is cancelled, or `x` for
-/// one that was made at the provider.
+/// one that was made at the provider. `share2` is the share of a bundle's second date.
 pub fn refund_name(refund: RefundId) -> String {
     match refund.0 & 0xffff {
         0xffff => format!("event/{}", order_name(OrderId(refund.0 & !0xffff))),
         0xfffe => format!("for/{}", order_name(OrderId(refund.0 & !0xffff))),
         _ if refund.made_at_ms() > 1 => "x".into(),
+        low @ 0xff00..0xff80 => format!("share{}", low - 0xff00 + 1),
         _ => format!("r{}", refund.0 & NUMBER),
     }
 }

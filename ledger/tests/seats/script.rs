@@ -16,7 +16,7 @@
 //! (default: a new key) and `body=2`. The actor is `user=1`, `staff=1`, or by default the system.
 //! `times=5` at the end of a line runs it five times; the last reply counts.
 //!
-//! `buy A1 Floor*3 [id=h1]` is a hold of user 1 and its payment. `worker` takes a price step, if
+//! `buy A1 Floor*3 [id=h1] [user=1]` is a hold and its payment. `worker` takes a price step, if
 //! one is due.
 //!
 //! `audited` before a command records it in the audit trail. `node hold ...` is a hold that arrives
@@ -40,6 +40,7 @@ use boxoffice_ledger::ids::{
 };
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::bundles::Places;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::model::origin::Origin;
@@ -107,6 +108,9 @@ pub fn hold_id(name: &str) -> HoldId {
 }
 
 pub fn order_id(name: &str) -> OrderId {
+    if let Some((order, date)) = name.split_once('@') {
+        return OrderId::of_date(order_id(order), crate::dates::event_of(date.parse().unwrap()));
+    }
     OrderId::for_tickets(
         1,
         if name.starts_with('x') { Slot::new(8) } else { SLOT },
@@ -201,20 +205,23 @@ impl Script {
         if line.starts_with("audited ") { audited(user_id(9), command) } else { command }
     }
 
-    fn advance(&mut self, words: &Words<'_>) {
+    pub fn advance(&mut self, words: &Words<'_>) {
         self.at = words.get("at").map_or(self.at.plus(Millis::from_secs(1)), moment);
     }
 
     /// Holds, pays and confirms, all at the line's time.
     fn buy(&mut self, choice: &str) -> String {
-        let id = Words::of(choice).get("id").map_or(self.next_key, number);
+        let words = Words::of(choice);
+        let id = words.get("id").map_or(self.next_key, number);
+        let user = words.number("user").unwrap_or(1);
+        let date = words.number("on").unwrap_or(0);
         let reply = self.run(&format!("hold {choice} user=1 id=h{id}"));
         let SeatOutcome::Hold(hold) = &self.outcome else { return reply };
         let total = hold.total;
         let at = render::time(self.at);
-        let mut reply = self.run(&format!("pay h{id} user=1 at={at}"));
+        let mut reply = self.run(&format!("pay h{id} user={user} at={at} on={date}"));
         if total > 0 {
-            reply = self.run(&format!("confirm o{id} p1 {total} at={at}"));
+            reply = self.run(&format!("confirm o{id} p1 {total} at={at} on={date}"));
         }
         if reply.starts_with("confirmed") { format!("paid {total}") } else { reply }
     }
@@ -513,9 +520,7 @@ impl Script {
     }
 
     fn seat_change(&self, words: &Words<'_>) -> TicketAction {
-        let Choice::Chosen { seats, areas } = self.choice(words) else {
-            unreachable!("seats and places")
-        };
+        let Places { seats, areas } = self.places(&words.plain[1..], words);
         TicketAction::ChangeSeats(SeatChange {
             tickets: words.get("tickets").unwrap().split('+').map(ticket_id).collect(),
             seats,
@@ -529,9 +534,7 @@ impl Script {
         if words.plain[0].starts_with("code") {
             return promo::action(words);
         }
-        let Choice::Chosen { seats, areas } = self.choice_of(&words.plain[2..], words) else {
-            unreachable!("seats and places")
-        };
+        let Places { seats, areas } = self.places(&words.plain[2..], words);
         promo::allocate(words, seats, areas)
     }
 
@@ -544,9 +547,7 @@ impl Script {
                 note: String::new(),
             };
         }
-        let Choice::Chosen { seats, areas } = self.choice_of(&words.plain[2..], words) else {
-            unreachable!("seats and places")
-        };
+        let Places { seats, areas } = self.places(&words.plain[2..], words);
         ReservationAction::Release { seats, areas }
     }
 
@@ -567,10 +568,12 @@ impl Script {
                 accessible: words.has("accessible"),
             };
         }
-        self.choice_of(&words.plain[1..], words)
+        let Places { seats, areas } = self.places(&words.plain[1..], words);
+        Choice::Chosen { seats, areas }
     }
 
-    fn choice_of(&self, names: &[&str], words: &Words<'_>) -> Choice {
+    /// In the order of their names.
+    pub fn places(&self, names: &[&str], words: &Words<'_>) -> Places {
         let sale = self.sale();
         let (areas, seats) = names.iter().partition::<Vec<&str>, _>(|name| name.contains('*'));
         let areas = areas.iter().map(|text| {
@@ -579,7 +582,7 @@ impl Script {
         });
         let many = words.number("from").zip(words.number("many")).unwrap_or_default();
         let run = (many.0..many.0 + many.1).map(|number| SeatIndex(number as u32));
-        Choice::Chosen {
+        Places {
             areas: areas.collect(),
             seats: seats.iter().map(|name| seat(sale, name)).chain(run).collect(),
         }

@@ -1,9 +1,9 @@
-//! Runs the tables in `tests/cases/seats`. A case is a block of lines: `case: what it shows`,
+//! Runs the tables in `tests/cases`. A case is a block of lines: `case: what it shows`,
 //! `house: ...` (see `house.rs`), optionally `terms: ...` (see `terms.rs`; `unopened` leaves the
 //! sale closed), then lines `command -> reply` (see `script.rs` and `dates.rs`).
 //!
 //! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the
-//! difference before you keep it.
+//! difference before you keep it. `CASES=hold` runs only `hold.txt`.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -81,11 +81,17 @@ pub fn run(text: &str, name: &str) -> (String, Vec<String>) {
 
 #[test]
 fn every_command_of_the_tables_gets_its_reply() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/seats");
-    let mut files: Vec<_> =
-        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let list = |folder| fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let folders = list(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases"));
+    let mut files: Vec<_> = folders.filter(|path| path.is_dir()).flat_map(list).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
+    assert!(files.len() > 5, "only {} tables", files.len());
+    if let Some(name) = std::env::var_os("CASES") {
+        files.retain(|path| path.file_stem() == Some(&name));
+        assert!(!files.is_empty(), "no table has the name {name:?}");
+    }
+
     let mut wrong = Vec::new();
     for path in &files {
         let (out, differ) =
@@ -95,6 +101,5 @@ fn every_command_of_the_tables_gets_its_reply() {
         }
         wrong.extend(differ);
     }
-    assert!(files.len() > 5, "only {} tables", files.len());
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

@@ -3,10 +3,12 @@
 //! `limit=4`, `lapses=3`, `ttl=8m`, `offer=60m`, `orphan`, `prices=1,2`, `pricing=fixed|tiers:...`
 //! (see `price.rs`), `opens=10s|now`, `by-hand=true`, `tax=190000`. Refunds: `refunds=buyer`,
 //! `until=10s`, `before=10s`, `keep=1000+50`. Entry: `times=2`, `out-then-in`, `daily`, `stay`,
-//! `stay-from=10s`. `exchange=200|off` is the fee.
+//! `stay-from=10s`. `exchange=200|off` is the fee. `ends=9s` is when a bundle stops selling.
 //!
 //! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`,
 //! `:accompanied` and `:off`.
+
+use std::sync::Arc;
 
 use boxoffice_ledger::command::{RefundWho, SaleTerms};
 use boxoffice_ledger::model::orders::ExchangeTerms;
@@ -59,6 +61,7 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
                 until: None,
             })
         }
+        ("ends", value) => Arc::make_mut(terms.bundle.as_mut().unwrap()).until = moment(value),
         ("tax", value) => terms.tax.0 = value.parse().unwrap(),
         ("orphan", _) => terms.orphan_rule = true,
         ("times", value) => terms.entry.reentry = Reentry::Times(value.parse().unwrap()),

@@ -179,11 +179,14 @@ impl Order {
             let parts = self.spread(amount, &[&named, &lacking, &left]);
             for (ordinal, part) in parts.into_iter().enumerate() {
                 if refund.state == RefundState::Failed {
-                    lacking[ordinal] = lacking[ordinal].max(part.min(named[ordinal]));
-                } else {
-                    lacking[ordinal] = (lacking[ordinal] - part).max(0);
-                    balances[ordinal].refunded += part;
+                    let more = part.min(named[ordinal]).min(left[ordinal] - lacking[ordinal]);
+                    lacking[ordinal] += more.max(0);
+                    continue;
                 }
+                // A refund for the ticket itself leaves its failed shares open.
+                let rest = if named[ordinal] > 0 { left[ordinal] } else { lacking[ordinal] };
+                lacking[ordinal] = lacking[ordinal].min(rest - part).max(0);
+                balances[ordinal].refunded += part;
             }
         }
 

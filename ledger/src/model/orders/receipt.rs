@@ -6,6 +6,7 @@ use core::fmt;
 
 use minicbor::{CborLen, Decode, Encode};
 
+use super::Order;
 use crate::ids::ALPHABET;
 
 /// The number of a receipt, such as `0XK3F9-12`. It is unique in the cluster.
@@ -23,6 +24,18 @@ impl Receipt {
     /// `None` until its order is confirmed.
     pub fn issued(self) -> Option<Self> {
         (self.serial > 0).then_some(self)
+    }
+}
+
+impl Order {
+    /// The receipt that its buyer has: its own, or that of the bundle for which it was issued.
+    pub fn buyers_receipt(&self) -> Receipt {
+        self.bundle.as_ref().map_or(self.receipt, |origin| origin.receipt)
+    }
+
+    /// Whether it got tickets, even if they are void by now.
+    pub fn was_confirmed(&self) -> bool {
+        self.receipt.issued().is_some() || self.bundle.is_some()
     }
 }
 

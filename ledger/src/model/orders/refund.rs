@@ -1,10 +1,11 @@
 //! Refunds. They belong to an order and its payment, never to a seat.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{DisputeState, Order};
+use super::{DisputeState, Order, Share, signed};
 use crate::ids::{AttemptId, EventId, OrderId, RefundId, UserId};
 use crate::money::Currency;
 use crate::states::{OrderState, RefundState};
@@ -30,7 +31,7 @@ pub enum Actor {
 }
 
 /// The most partial refunds without tickets per order. After that, only the full remaining amount
-/// can be refunded.
+/// can be refunded. Shares of cancelled dates do not count.
 pub const REFUNDS_MAX: usize = 100;
 
 /// A refund.
@@ -74,6 +75,9 @@ pub struct Refund {
     /// The order for which its tickets were exchanged.
     #[n(12)]
     pub replaced_by: Option<OrderId>,
+    /// Set if it is for a cancelled date of a bundle. Such a refund voids no ticket.
+    #[n(13)]
+    pub share: Option<Box<Share>>,
 }
 
 /// A refund as the provider reports it.
@@ -122,7 +126,14 @@ impl Refund {
             paid_elsewhere: 0,
             written_off: 0,
             replaced_by: None,
+            share: None,
         }
+    }
+
+    /// Whether it is neither for tickets nor for a date. Its amount pays earlier debts first, and
+    /// the rest is goodwill.
+    pub(crate) fn is_free_amount(&self) -> bool {
+        self.tickets.is_empty() && self.share.is_none()
     }
 
     /// Whether the provider must still be asked for it.
@@ -144,10 +155,14 @@ impl Refund {
         )
     }
 
-    /// Takes an amount for each ticket of the order, and sets those of other tickets to zero.
+    /// Takes an amount for each ticket of the order, and limits it to what this refund is for.
     pub(super) fn of_own_tickets(&self, amounts: &[i64]) -> Vec<i64> {
-        let own = |(ordinal, amount): (u16, &i64)| {
-            if self.tickets.contains(&ordinal) { *amount } else { 0 }
+        let own = |(ordinal, amount): (u16, &i64)| match &self.share {
+            Some(share) => {
+                share.parts.get(usize::from(ordinal)).map_or(0, |part| signed(*part).min(*amount))
+            }
+            None if self.tickets.contains(&ordinal) => *amount,
+            None => 0,
         };
         (0..).zip(amounts).map(own).collect()
     }
@@ -167,6 +182,11 @@ impl Order {
     /// The amount that can still be refunded, in minor units.
     pub fn refundable(&self) -> u64 {
         self.refund_limit().saturating_sub(self.refunded)
+    }
+
+    /// Its refunds are multiples of this amount, in minor units. A provider's step of 0 means 1.
+    pub(crate) fn refund_step(&self, of_provider: u64) -> u64 {
+        if self.in_person.is_some() { 1 } else { of_provider.max(1) }
     }
 
     /// What staff paid the buyer without the provider, in minor units.
@@ -202,7 +222,7 @@ impl Order {
     /// The debts that staff closed, less the amounts that they paid afterwards, in minor units.
     pub fn written_off(&self) -> u64 {
         let after = |sum: u64, refund: &Refund| {
-            let is_payout = refund.tickets.is_empty() && refund.state != RefundState::Failed;
+            let is_payout = refund.is_free_amount() && refund.state != RefundState::Failed;
             let paid = if is_payout { refund.amount + refund.paid_elsewhere } else { 0 };
             sum.saturating_add(refund.written_off).saturating_sub(paid)
         };

@@ -1,5 +1,6 @@
 //! A ticket's worth: its price, less its part of earlier refunds that named no ticket, such as
-//! goodwill. Refunds and exchanges start from it, so that no money goes back twice.
+//! goodwill or the share of a cancelled date. Refunds and exchanges start from it, so that no money
+//! goes back twice.
 //!
 //! Refunds are divided as in the reports. But the reports follow the money, and the worth follows
 //! what was granted: it does not change when a refund fails and is paid again.
@@ -33,7 +34,7 @@ impl Order {
 
             let mut amount = refund.owed;
             for (later, paid) in self.refunds.iter().zip(&mut granted).skip(index + 1).rev() {
-                if later.tickets.is_empty() {
+                if later.is_free_amount() {
                     let made_up = refund.amount.saturating_sub(amount).min(*paid);
                     *paid -= made_up;
                     amount += made_up;

@@ -96,6 +96,7 @@ impl Stub {
             prices: Vec::new(),
             has_dynamic_pricing: false,
             presale: None,
+            from_bundles: None,
         }
     }
 

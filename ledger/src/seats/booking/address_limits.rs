@@ -76,7 +76,7 @@ impl EventSale {
     /// The address or network that has no room for `count` more seats.
     pub(crate) fn full_origin(&self, origin: Origin, count: u32) -> Option<FullOrigin> {
         let share = |percent: u64| {
-            u32::try_from(u64::from(self.totals.total()) * percent / 100).unwrap_or(u32::MAX)
+            u32::try_from(u64::from(self.totals().total()) * percent / 100).unwrap_or(u32::MAX)
         };
         origin.keys().into_iter().zip(limits(origin.standing())?).zip(PERCENT_MAX).find_map(
             |((key, (least, percent)), most)| {

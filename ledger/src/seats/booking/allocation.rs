@@ -8,6 +8,7 @@ use super::free_seats::FreeSeats;
 use super::lifecycle::not_found;
 use super::promo_codes::refused;
 use super::promos::{Allocation, hash_allocation, hash_member, kept_for};
+use crate::model::bundles::Places;
 use crate::model::orders::TicketPlace;
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::{ALLOCATIONS_MAX, AllocationIndex, PromoReason};
@@ -21,21 +22,12 @@ use crate::states::SeatState;
 /// Areas, with a number of places of each.
 type AreaPlaces = [(AreaIndex, u32)];
 
-/// What is free in an allocation. Seat maps show it as not for sale.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FreePlaces {
-    /// Ascending.
-    pub seats: Vec<SeatIndex>,
-    /// The number of places in each area, ascending.
-    pub areas: Vec<(AreaIndex, u32)>,
-}
-
 impl EventSale {
-    /// Reads the seats of all allocations.
-    pub(crate) fn free_in_allocation(&self, number: AllocationIndex) -> Option<FreePlaces> {
+    /// Seat maps show these as not for sale. Reads the seats of all allocations.
+    pub(crate) fn free_in_allocation(&self, number: AllocationIndex) -> Option<Places> {
         let members = self.promos.members.sorted_where(|of| *of == number).into_iter();
         let is_free = |seat: &SeatIndex| self.cells.get(seat.0 as usize) == Some(kept_for(number));
-        Some(FreePlaces {
+        Some(Places {
             seats: members.map(|(&seat, _)| SeatIndex(seat)).filter(is_free).collect(),
             areas: self.promos.allocations.get(usize::from(number.0))?.areas.clone(),
         })
@@ -51,6 +43,7 @@ impl Transaction<'_> {
         seats: &[SeatIndex],
         areas: &AreaPlaces,
     ) -> Result<SeatOutcome, Rejection> {
+        self.sale.check_not_borrowing()?;
         let known = self.sale.promos.allocation(name);
         if known.is_none() && self.sale.promos.allocations.len() >= ALLOCATIONS_MAX {
             return Err(wrong("the event has the maximum number of allocations"));

@@ -17,12 +17,15 @@ use crate::seats::transaction::Transaction;
 use crate::states::{HoldState, SeatState};
 
 impl EventSale {
-    /// The record of a seat that nobody has: blocked, kept for its allocation, or on sale.
+    /// The record of a seat that nobody has: blocked, kept for its allocation, lent, or on sale.
     pub(crate) fn free_cell(&self, seat: SeatIndex) -> Cell {
         if self.blocked.contains(seat) {
             return Cell::BLOCKED;
         }
-        self.promos.members.get(&seat.0).map_or(Cell::FREE, |&allocation| kept_for(allocation))
+        match self.promos.members.get(&seat.0) {
+            Some(&allocation) => kept_for(allocation),
+            None => self.loans.of_seat(seat).map_or(Cell::FREE, |_| Cell::LENT),
+        }
     }
 }
 
@@ -66,6 +69,9 @@ impl Transaction<'_> {
         use SeatState::{Available, Blocked, Held, Killed};
         let mut conflicts = Vec::new();
         for &seat in seats {
+            if let Some(loan) = self.sale.loans.of_seat(seat) {
+                return Err(loan.refusal());
+            }
             match (action, self.sale.seat_state(seat).unwrap_or(Killed)) {
                 (BlockAction::Unblock, _) if self.sale.blocked.contains(seat) => {}
                 _ if self.sale.is_reserved(seat) => {

@@ -3,10 +3,10 @@
 
 use alloc::vec::Vec;
 
-use super::allocation::FreePlaces;
 use super::promo_codes::refused;
 use crate::ids::UserId;
 use crate::level::Level;
+use crate::model::bundles::Places;
 use crate::model::promos::{AllocationIndex, PromoReason, PromoTerms, Proof};
 use crate::model::queue::Identity;
 use crate::outcome::Rejection;
@@ -34,7 +34,7 @@ pub struct CodeView {
     /// The proofs that the queue accepts, if a hold needs an identity pass.
     pub identities: Option<Vec<Identity>>,
     /// `None` = it buys what is on sale.
-    pub allocation: Option<FreePlaces>,
+    pub allocation: Option<Places>,
 }
 
 /// A code that a buyer can use.

@@ -13,7 +13,7 @@ use crate::states::SeatState;
 
 impl EventSale {
     /// The terms with the current prices, policies and blocked seats. Tiers start at the first,
-    /// and scarcity at its base. Seats that are set aside count as blocked.
+    /// and scarcity at its base. Seats that are set aside count as blocked, and lent ones as free.
     pub fn current_terms(&self) -> SaleTerms {
         let mut terms = SaleTerms {
             prices: self.prices(),
@@ -30,8 +30,8 @@ impl EventSale {
         for seat in 0..self.plan().seat_count() {
             let action = match self.seat_state(SeatIndex(seat)) {
                 Some(SeatState::Killed) => BlockAction::Kill,
-                _ if self.free_cell(SeatIndex(seat)) != Cell::FREE => BlockAction::Block,
-                _ => continue,
+                _ if matches!(self.free_cell(SeatIndex(seat)), Cell::FREE | Cell::LENT) => continue,
+                _ => BlockAction::Block,
             };
             match terms.blocked.last_mut() {
                 Some((seats, last)) if (seats.end, *last) == (seat, action) => seats.end += 1,

@@ -28,7 +28,7 @@ impl EventSale {
 
     /// Whether someone relies on the terms, because seats are held or sold.
     pub fn has_buyers(&self) -> bool {
-        self.totals.held > 0 || self.totals.sold > 0
+        self.totals.held > 0 || self.sold_directly() > 0
     }
 }
 
@@ -69,6 +69,7 @@ impl Transaction<'_> {
             refunds_opened_at: old.refunds_opened_at,
             opened_at: old.opened_at,
             dates: old.dates.clone(),
+            bundle: self.sale.corrected_bundle(new),
             ..new.clone()
         };
         terms.ticket_types.extend(old.ticket_types.iter().skip(new.ticket_types.len()).cloned());
@@ -136,6 +137,7 @@ impl Transaction<'_> {
             return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
         let cell = *self.sale.areas.get(usize::from(area.0)).ok_or_else(|| not_found("area"))?;
+        self.sale.check_within_loans(area, capacity)?;
         let taken = cell.capacity.saturating_sub(cell.available);
         if capacity < taken {
             return Err(wrong(&format!(

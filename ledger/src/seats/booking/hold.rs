@@ -54,6 +54,10 @@ impl Transaction<'_> {
         promo: Option<&str>,
     ) -> Result<SeatOutcome, Rejection> {
         self.advance_sale_round();
+        self.sale.check_bundle_sells(self.now.clock)?;
+        if buyer.replaces.is_some() {
+            self.sale.check_not_bundle("tickets cannot be exchanged for a bundle")?;
+        }
         let is_in_person = buyer.bounds.is_in_person;
         let is_early =
             !is_in_person && promo.is_some() && self.sale.takes_presale_codes(self.now.clock);

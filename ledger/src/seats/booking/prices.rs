@@ -20,7 +20,7 @@ use crate::model::pricing::{
     ScarcityInputs, Tier, TierStart, Trail, tier_of,
 };
 use crate::seats::event::EventSale;
-use crate::seats::records::Hold;
+use crate::seats::records::{Counts, Hold};
 use crate::states::SaleState;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
@@ -89,6 +89,8 @@ pub(crate) struct Use {
     pub(crate) sold_free: u32,
     /// The part of `sold_free` that the counter or a code made free.
     pub(crate) complimentary: u32,
+    /// Sold places from bundles. They count for no price, and are not part of `sold_free`.
+    pub(crate) from_bundles: u32,
 }
 
 /// The price of a level, as everyone may see it.
@@ -236,6 +238,10 @@ impl PriceBook {
             || order.in_person.as_ref().is_some_and(|sale| sale.tender == Tender::Free);
         for ticket in order.tickets.iter().filter(|ticket| ticket.price == 0 && !ticket.void) {
             let Some(uses) = self.uses.get_mut(usize::from(ticket.level.0)) else { continue };
+            if order.bundle.is_some() {
+                uses.from_bundles = uses.from_bundles.saturating_add_signed(sign);
+                continue;
+            }
             uses.sold_free = uses.sold_free.saturating_add_signed(sign);
             if is_gift {
                 uses.complimentary = uses.complimentary.saturating_add_signed(sign);
@@ -352,7 +358,7 @@ impl EventSale {
 
     /// The places of a level that use up its tiers, under the rules of a feature level.
     pub(crate) fn taken_of_tiers(&self, level: LevelIndex, tiers: &[Tier], rules: Level) -> u32 {
-        let taken = self.level_counts(level).taken();
+        let taken = self.priced_counts(level).taken();
         if rules < Level::SECOND {
             return taken;
         }
@@ -361,6 +367,12 @@ impl EventSale {
         let has_free_tier = tiers.iter().any(|tier| tier.price == 0);
         let sold_free = if has_free_tier { uses.complimentary } else { uses.sold_free };
         taken.saturating_sub(uses.held_free).saturating_sub(sold_free)
+    }
+
+    /// The counters of a level without the tickets from bundles.
+    fn priced_counts(&self, level: LevelIndex) -> Counts {
+        let counts = self.level_counts(level);
+        Counts { sold: counts.sold.saturating_sub(self.uses(level).from_bundles), ..counts }
     }
 
     fn uses(&self, level: LevelIndex) -> Use {
@@ -384,7 +396,7 @@ impl EventSale {
             return None;
         }
         let uses = self.uses(level);
-        let counts = self.levels.get(usize::from(level.0))?;
+        let counts = self.priced_counts(level);
         let paid = counts.sold.saturating_sub(uses.sold_free);
         // A rush would be over before its first payment. But without a queue, any stranger could
         // raise the price with holds that cost nothing.
@@ -402,7 +414,7 @@ impl EventSale {
     pub(crate) fn price_inputs(&self, level: LevelIndex) -> Inputs {
         let place = usize::from(level.0);
         let uses = self.uses(level);
-        let counts = self.level_counts(level);
+        let counts = self.priced_counts(level);
         let before = self.prices.levels.get(place);
         Inputs {
             capacity: counts.available.saturating_add(counts.taken()),

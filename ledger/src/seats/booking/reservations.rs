@@ -46,6 +46,10 @@ pub struct Reservation {
     /// The live hold with which a seller is selling some of them.
     #[n(4)]
     pub hold: Option<HoldId>,
+    /// For a renewal, the account that bought the earlier bundle. The name is then empty, and the
+    /// note is the number of that receipt.
+    #[n(5)]
+    pub buyer: Option<UserId>,
 }
 
 impl Reservation {
@@ -82,6 +86,11 @@ impl EventSale {
     /// The open reservations, oldest first.
     pub fn reservations(&self) -> impl Iterator<Item = &Reservation> {
         self.reservations.sorted().into_iter().map(|(_, reservation)| reservation)
+    }
+
+    /// The account whose renewal a hold is selling.
+    pub fn subscriber_of(&self, hold: HoldId) -> Option<UserId> {
+        self.reservations.get(&self.holds.get(&hold)?.reservation()?)?.buyer
     }
 
     /// Whether a seat belongs to a reservation, also while a seller holds it.
@@ -124,6 +133,7 @@ impl Transaction<'_> {
         name: &str,
         note: &str,
     ) -> Result<(), Rejection> {
+        self.sale.check_bundle_sells(self.now.clock)?;
         let hold = self.active_hold(id, Actor::User(seller))?;
         let extras =
             hold.extras.as_deref().filter(|extras| extras.is_in_person && hold.promo.is_none());
@@ -135,7 +145,8 @@ impl Transaction<'_> {
         if extras.reservation.is_some() || self.sale.reservations.contains(&id) {
             return Err(StateReason::Reserved.refusal("the seats are already reserved"));
         }
-        if self.sale.reservations.len() >= RESERVATIONS_MAX {
+        let named = self.sale.reservations.sorted_where(|one| one.buyer.is_none());
+        if named.len() >= RESERVATIONS_MAX {
             return Err(StateReason::TooManyReservations.refusal(&format!(
                 "the event has {RESERVATIONS_MAX} reservations: sell or release one first"
             )));
@@ -148,9 +159,9 @@ impl Transaction<'_> {
             note: note.into(),
             places: places_of(hold).collect(),
             hold: Some(id),
+            buyer: None,
         };
-        self.digest.add(hashes::reservation(self.sale.id, &reservation));
-        self.sale.reservations.insert(id, reservation);
+        self.add_reservation(reservation);
         self.change_hold(id, |hold| hold.extras = Some(Arc::new(extras)));
         self.end_hold(id, HoldState::Released);
         Ok(())
@@ -203,8 +214,12 @@ impl Transaction<'_> {
         self.digest.remove(hashes::reservation(self.sale.id, &reservation));
         change(&mut reservation);
         if !reservation.places.is_empty() {
-            self.digest.add(hashes::reservation(self.sale.id, &reservation));
-            self.sale.reservations.insert(id, reservation);
+            self.add_reservation(reservation);
         }
+    }
+
+    pub(crate) fn add_reservation(&mut self, reservation: Reservation) {
+        self.digest.add(hashes::reservation(self.sale.id, &reservation));
+        self.sale.reservations.insert(reservation.id, reservation);
     }
 }

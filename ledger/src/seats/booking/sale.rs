@@ -16,6 +16,9 @@ impl Transaction<'_> {
         let state = self.sale.head.state;
         let had_opened = self.sale.has_opened(self.now.clock);
         let next = match (action, state) {
+            (SaleAction::Open | SaleAction::Resume, _) if self.sale.is_bundle_stopped() => {
+                return Err(Rejection::InvalidSaleTransition { state });
+            }
             (SaleAction::Open, Published | Closed) | (SaleAction::Resume, Paused | Closed) => {
                 OnSale
             }
@@ -51,11 +54,7 @@ impl Transaction<'_> {
                     None => self.end_hold(hold, HoldState::Revoked),
                 }
             }
-            let event = self.sale.id;
-            let orders = self.sale.orders.sorted().into_iter();
-            self.schedule.backlog.extend(
-                orders.filter(|(_, order)| order.has_valid_ticket()).map(|(&id, _)| (event, id)),
-            );
+            self.fill_backlog();
         }
         Ok(SeatOutcome::Sale(next))
     }

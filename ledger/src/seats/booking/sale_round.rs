@@ -105,7 +105,7 @@ impl EventSale {
 
     /// Whether a hold of ordinary seats would find nothing.
     pub fn is_sold_out(&self, now: Now) -> bool {
-        !self.next_round(now).is_open
+        !self.next_round(now).is_open && !self.is_borrowing()
     }
 
     /// The sale round that the next hold finds.

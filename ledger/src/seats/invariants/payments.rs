@@ -11,6 +11,7 @@ use crate::states::{AttemptState, OrderState, RefundState};
 
 pub(super) fn check(sale: &EventSale, order: &Order) -> Check {
     check_attempts(order)?;
+    check_shares(sale, order)?;
     must!(
         order.disputes.len() <= DISPUTES_MAX,
         "{} disputes, more than the limit",
@@ -54,6 +55,25 @@ fn check_attempts(order: &Order) -> Check {
         order.attempts.iter().all(|attempt| waits(attempt.state) == attempt.action.is_some()),
         "an attempt's action does not match its state"
     );
+    Ok(())
+}
+
+/// An order has at most one share for each date. Shares void nothing, and stay within the prices.
+fn check_shares(sale: &EventSale, order: &Order) -> Check {
+    let mut dates = BTreeSet::new();
+    for refund in &order.refunds {
+        let date = refund.share.as_ref().map(|share| share.date);
+        must!(date == sale.date_of_share(order.id, refund.id), "{} has the wrong date", refund.id);
+        let Some(date) = date else { continue };
+        must!(dates.insert(date), "the share of {date} was refunded twice");
+        must!(refund.tickets.is_empty(), "the share of {date} voided tickets");
+    }
+
+    for (ordinal, ticket) in order.tickets.iter().enumerate() {
+        let parts = order.refunds.iter().filter_map(|one| one.share.as_ref()?.parts.get(ordinal));
+        let sum = parts.copied().fold(0, u64::saturating_add);
+        must!(sum <= ticket.price, "the shares of ticket {ordinal} are more than its price");
+    }
     Ok(())
 }
 
@@ -129,7 +149,7 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
         "the tax of its movements does not add up"
     );
     must!(
-        order.receipt.serial > 0 && !order.tickets.is_empty(),
+        (order.receipt.serial > 0) == order.bundle.is_none() && !order.tickets.is_empty(),
         "confirmed without receipt or tickets"
     );
     let value = |void: bool| {

@@ -98,12 +98,17 @@ fn check_allocations(sale: &EventSale) -> Check {
         must!(count > 0, "an allocation has an area without places");
         *kept.entry(area).or_insert(0_u64) += u64::from(count);
     }
+    for loan in sale.loans.open() {
+        for &(area, _) in &loan.places.areas {
+            *kept.entry(area).or_insert(0) += u64::from(loan.unsold_in(area));
+        }
+    }
 
     for (area, kept) in kept {
         let blocked = sale.areas.get(usize::from(area.0)).map_or(0, |cell| cell.blocked);
         must!(
             kept <= u64::from(blocked),
-            "allocations have {kept} places of area {}, but only {blocked} are blocked",
+            "allocations and loans have {kept} places of area {}, but only {blocked} are blocked",
             area.0
         );
     }

@@ -26,7 +26,7 @@ use crate::seats::booking::lifecycle::not_found;
 use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
-use crate::time::{Millis, Now, Timestamp};
+use crate::time::{Millis, Now};
 
 /// The result of a rule that recognises repeats itself.
 pub(crate) type Decision = Result<Reply<SeatOutcome>, Rejection>;
@@ -435,8 +435,9 @@ impl Transaction<'_> {
     }
 
     /// Sends a new order and its tickets to the buyer's group.
-    fn deliver_sale(&mut self, id: OrderId) -> Result<SeatOutcome, Rejection> {
+    pub(crate) fn deliver_sale(&mut self, id: OrderId) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
+        self.schedule.note_backlog(self.sale, order);
         let mut records = Vec::with_capacity(order.tickets.len() + 1);
         records.push(self.sale.order_delivery(order));
         for (ordinal, ticket) in order.tickets.iter().enumerate() {
@@ -500,27 +501,10 @@ fn is_duplicate(attempt: &Attempt, reference: &str) -> bool {
 
 fn new_order(hold: &Hold, id: OrderId) -> Order {
     Order {
-        id,
-        hold: hold.id,
-        user: hold.user,
         total: hold.total(),
         promo: hold.promo.clone(),
-        refunded: 0,
-        state: OrderState::AwaitingPayment,
-        receipt: Default::default(),
-        revision: 0,
-        confirmed_at: Timestamp(0),
-        attempts: Vec::new(),
-        tickets: Arc::default(),
-        refunds: Vec::new(),
-        disputes: Vec::new(),
-        card: 0,
-        in_person: None,
-        tax: Default::default(),
-        adjustments: Vec::new(),
         replaces: hold.replaces(),
-        online_tender: None,
-        seat_changes: None,
+        ..Order::new(id, hold.id, hold.user)
     }
 }
 

@@ -19,6 +19,7 @@ use crate::model::orders::{
 };
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
+use crate::seats::event::EventSale;
 use crate::seats::transaction::Transaction;
 use crate::states::RefundState;
 use crate::time::Timestamp;
@@ -34,12 +35,17 @@ impl Transaction<'_> {
         for report in reports {
             let known = order.refunds.len();
             let owed = order.unpaid_refunds();
-            merge(&mut order, report, self.now.at, &mut void);
+            merge(self.sale, &mut order, report, self.now.at, &mut void);
+            let added = order.refunds.get(known);
+            // A share proves that tickets were still valid after the refunds before it.
+            if added.is_some_and(|added| added.share.is_some()) {
+                may_void_all.clear();
+                continue;
+            }
             // One that only pays a debt repeats an earlier refund, which has named its tickets.
             // What staff "paid in another way" does not count, because it may be this very refund.
             let takes_the_rest =
                 order.refunded_at_provider() >= order.total && report.amount > owed;
-            let added = order.refunds.get(known);
             let added = added.filter(|added| added.by == Actor::System || takes_the_rest);
             may_void_all.extend(added.map(|added| added.id));
         }
@@ -217,7 +223,13 @@ impl Transaction<'_> {
 }
 
 /// Merges one report into an order. Adds the tickets that it voids to `void`.
-fn merge(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u16>) {
+fn merge(
+    sale: &EventSale,
+    order: &mut Order,
+    report: &RefundReport,
+    at: Timestamp,
+    void: &mut Vec<u16>,
+) {
     if !order.refunds.iter().any(|known| *known.reference == report.reference) {
         match order
             .refunds
@@ -233,7 +245,7 @@ fn merge(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec
                 ours.code = Default::default();
                 ours.owed = 0;
             }
-            None => return add(order, report, at, void),
+            None => return add(sale, order, report, at, void),
         }
     }
     let Some(known) = order.refunds.iter_mut().find(|known| *known.reference == report.reference)
@@ -249,7 +261,13 @@ fn merge(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec
 
 /// Adds a refund that the order does not have: it was made at the provider, or by this cluster
 /// after the backup that it was restored from.
-fn add(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u16>) {
+fn add(
+    sale: &EventSale,
+    order: &mut Order,
+    report: &RefundReport,
+    at: Timestamp,
+    void: &mut Vec<u16>,
+) {
     let mut refund = match report.refund.filter(|id| order.refund(*id).is_none()) {
         Some(id) => {
             Refund::new(id, report.amount, Actor::System, "refunded after the restored backup", at)
@@ -265,15 +283,14 @@ fn add(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u
     };
     refund.reference = report.reference.as_str().into();
     refund.state = report.state;
-    refund.tickets = order.valid_ordinals();
+    refund.share = sale.lost_share(order, &refund);
+    refund.tickets = if refund.share.is_some() { Vec::new() } else { order.valid_ordinals() };
     refund.tickets.retain(|ordinal| report.tickets.contains(ordinal) && !void.contains(ordinal));
     void.extend(&refund.tickets);
     match report.state {
-        RefundState::Failed if refund.tickets.is_empty() => {
-            refund.code = report.code.as_str().into()
-        }
+        RefundState::Failed if refund.is_free_amount() => refund.code = report.code.as_str().into(),
         RefundState::Failed => refund.fail(&report.code),
-        _ if refund.tickets.is_empty() => order.make_up(report.amount),
+        _ if refund.is_free_amount() => order.make_up(report.amount),
         _ => (),
     }
     push_exact(&mut order.refunds, refund);

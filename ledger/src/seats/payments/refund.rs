@@ -16,16 +16,22 @@ use crate::model::change::{Change, TicketChange};
 use crate::model::orders::{Actor, DisputeState, Move, Order, Refund, TicketPlace, push_exact};
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
+use crate::seats::event::EventSale;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 
 /// The provider's code for a refund of a disputed payment.
 pub(super) const CHARGE_DISPUTED: &str = "charge_disputed";
 
-/// The id of the refund that an order gets when its event is cancelled. It ends with an ordinal
-/// that no ticket has.
-pub(crate) const fn refund_of_cancellation(order: OrderId) -> RefundId {
-    RefundId(order.0 | 0xffff)
+impl EventSale {
+    /// Whether the order waits for a refund, because the event or one of its dates is cancelled.
+    pub(crate) fn is_refund_due(&self, order: &Order) -> bool {
+        if self.head.state == SaleState::Cancelled {
+            order.has_valid_ticket()
+        } else {
+            self.next_share(order).is_some()
+        }
+    }
 }
 
 impl Transaction<'_> {
@@ -45,12 +51,26 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&wanted.order).ok_or_else(|| not_found("order"))?;
         let made_up = if ordinals.is_empty() { amount } else { wanted.owed(order) };
-        let mut refund = Refund {
+        let refund = Refund {
             tickets: ordinals.to_vec(),
             replaced_by,
             ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at)
         };
-        match (order.in_person.is_some(), wanted.actor) {
+        self.add_refund(wanted.order, refund, made_up, wanted.block)
+    }
+
+    /// Stores a new refund, and voids its tickets. `made_up` is the part of its amount that pays
+    /// earlier debts.
+    pub(crate) fn add_refund(
+        &mut self,
+        id: OrderId,
+        mut refund: Refund,
+        made_up: u64,
+        block: bool,
+    ) -> Result<SeatOutcome, Rejection> {
+        let order = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
+        let amount = refund.amount;
+        match (order.in_person.is_some(), refund.by) {
             _ if amount == 0 => (),
             // Staff hand the money back. The provider is never asked.
             (true, Actor::Staff(_)) => refund.state = RefundState::Done,
@@ -61,8 +81,8 @@ impl Transaction<'_> {
             (false, _) => (),
         }
 
-        let state = refund.state;
-        self.void(wanted.order, ordinals, wanted.block, |order| {
+        let Refund { id: refund_id, state, .. } = refund;
+        self.void(id, &refund.tickets.clone(), block, |order| {
             order.make_up(made_up);
             order.refunded = order.refunded.saturating_add(if state == RefundState::Failed {
                 0
@@ -72,17 +92,13 @@ impl Transaction<'_> {
             push_exact(&mut order.refunds, refund);
             order.state = order.state_by_refunds();
         });
-        self.emit_refund(wanted.order, wanted.refund, state);
-        Ok(SeatOutcome::Voided {
-            order: wanted.order,
-            refund: amount,
-            currency: self.sale.terms.currency,
-        })
+        self.emit_refund(id, refund_id, state);
+        Ok(SeatOutcome::Voided { order: id, refund: amount, currency: self.sale.terms.currency })
     }
 
     /// Voids tickets of a confirmed order, frees or blocks their seats, changes the order, and
     /// delivers the new records.
-    pub(super) fn void(
+    pub(crate) fn void(
         &mut self,
         id: OrderId,
         ordinals: &[u16],
@@ -98,11 +114,13 @@ impl Transaction<'_> {
             .map(|one| one.place)
             .collect();
         let allocation = order.promo.as_ref().and_then(|applied| applied.allocation);
+        let is_lent = self.sale.loans.of_order(order).is_some();
+        let is_limited = order.is_limited();
         let mut seats = Vec::new();
         for place in places {
             match place {
                 TicketPlace::Seat(seat) => seats.push(seat),
-                TicketPlace::Area(area) if block => {
+                TicketPlace::Area(area) if block || is_lent => {
                     self.move_places(area, SeatState::Sold, SeatState::Blocked, 1)
                 }
                 TicketPlace::Area(area) => self.free_places(area, SeatState::Sold, 1, allocation),
@@ -114,7 +132,7 @@ impl Transaction<'_> {
         self.free_seats(seats);
 
         let count = ordinals.len() as u32;
-        if count > 0 {
+        if count > 0 && is_limited {
             self.count_user(user, |has| has.owned = has.owned.saturating_sub(count));
         }
         self.change_order(id, |order| {
@@ -135,9 +153,7 @@ impl Transaction<'_> {
         self.drop_offers(id, ordinals);
         let Some(order) = self.sale.orders.get(&id) else { return };
         self.schedule.note_refunds(event, order);
-        if !order.has_valid_ticket() {
-            self.schedule.backlog.remove(&(event, id));
-        }
+        self.schedule.note_backlog(self.sale, order);
 
         let mut records = Vec::with_capacity(ordinals.len() + 1);
         records.push(self.sale.order_delivery(order));
@@ -150,9 +166,16 @@ impl Transaction<'_> {
         self.deliver_each(records);
     }
 
-    /// Refunds the next orders of a cancelled event in full.
+    /// Finds the orders to refund after the event or one of its dates was cancelled.
+    pub(crate) fn fill_backlog(&mut self) {
+        self.sale.orders().for_each(|order| self.schedule.note_backlog(self.sale, order));
+    }
+
+    /// Refunds the next orders of a cancelled event in full. Those of a bundle that goes on get one
+    /// share each.
     pub(crate) fn refund_next(&mut self, limit: u32, step: u64) -> Result<SeatOutcome, Rejection> {
-        if self.sale.head.state != SaleState::Cancelled {
+        let is_cancelled = self.sale.head.state == SaleState::Cancelled;
+        if !is_cancelled && self.sale.terms.bundle.is_none() {
             return Err(wrong("the event is not cancelled"));
         }
         let event = self.sale.id;
@@ -160,7 +183,11 @@ impl Transaction<'_> {
         let backlog = self.schedule.backlog.range(from..).take_while(|next| next.0 == event);
         let next: Vec<OrderId> = backlog.take(limit as usize).map(|next| next.1).collect();
         for order in next {
-            let refund = refund_of_cancellation(order);
+            if !is_cancelled {
+                self.refund_share(order, step)?;
+                continue;
+            }
+            let refund = RefundId::of_cancellation(order);
             let reason = "the event is cancelled";
             self.refund(&RefundRequest {
                 order,
@@ -291,9 +318,10 @@ impl Transaction<'_> {
         open.into_iter().for_each(|refund| self.emit_refund(id, refund, state));
     }
 
-    pub(super) fn schedule_refunds(&mut self, order: OrderId) {
+    pub(crate) fn schedule_refunds(&mut self, order: OrderId) {
         if let Some(order) = self.sale.orders.get(&order) {
             self.schedule.note_refunds(self.sale.id, order);
+            self.schedule.note_backlog(self.sale, order);
         }
     }
 

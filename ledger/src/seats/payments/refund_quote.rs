@@ -78,6 +78,15 @@ impl EventSale {
         }
 
         let ordinals = ordinals(order, wanted)?;
+        if let Some(loan) = self.loans.of_order(order).filter(|_| wanted.block) {
+            return Err(loan.refusal());
+        }
+        if wanted.block && self.is_bundle_stopped() {
+            return Err(StateReason::BundleTicket.refusal(
+                "the bundle has stopped, so its seats go to the dates: refund without `block`, \
+                 and block them there",
+            ));
+        }
         if matches!(wanted.actor, Actor::User(_)) {
             self.check_with_buyer(order, &ordinals, now)?;
             self.check_policy(order, wanted, now)?;
@@ -93,7 +102,7 @@ impl EventSale {
             return Err(StateReason::Disputed.refusal(detail));
         }
 
-        let amounts = order.refunds.iter().filter(|refund| refund.tickets.is_empty()).count();
+        let amounts = order.refunds.iter().filter(|refund| refund.is_free_amount()).count();
         if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.refundable() {
             return Err(StateReason::TooManyRefunds.refusal(
                 "the order has the maximum number of partial refunds: refund the whole \
@@ -150,6 +159,8 @@ impl EventSale {
         ordinals: &[u16],
         now: Now,
     ) -> Result<(), Rejection> {
+        order.check_not_from_bundle()?;
+        self.check_not_bundle("buyers cannot refund or exchange a bundle: ask the box office")?;
         for ticket in ordinals.iter().map(|&ordinal| TicketId::of_order(order.id, ordinal)) {
             self.check_unused(order, ticket, Some(order.user), now)?;
         }
@@ -243,7 +254,7 @@ impl EventSale {
         let worths = if level < Level::SECOND { prices.clone() } else { order.worths() };
         let price = sum_of(&prices, ordinals);
         let worth = sum_of(&worths, ordinals);
-        let step = if order.in_person.is_some() { 1 } else { wanted.step.max(1) };
+        let step = order.refund_step(wanted.step);
         match (wanted.amount, wanted.actor) {
             (Some(amount), _) if !amount.is_multiple_of(step) => {
                 let step = Money { amount: step, currency: self.terms.currency };

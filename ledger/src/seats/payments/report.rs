@@ -42,13 +42,14 @@ impl EventSale {
         self.movement_days.iter().copied()
     }
 
-    /// The takings of a period, by tender and tax rate. Reads all orders.
+    /// The takings of a period, by tender and tax rate. Tickets from bundles are left out, because
+    /// the bundles count them. Reads all orders.
     pub fn takings_in(
         &self,
         is_in_period: impl Fn(Timestamp) -> bool,
     ) -> BTreeMap<(Option<Tender>, TaxRate), Takings> {
         let mut sums = BTreeMap::<_, Takings>::new();
-        for order in self.orders() {
+        for order in self.orders().filter(|order| order.bundle.is_none()) {
             let tender = order.tender();
             for movement in order.movements().filter(|movement| is_in_period(movement.at)) {
                 *sums.entry((tender, order.tax)).or_default() += movement.takings;

@@ -207,7 +207,7 @@ impl Transaction<'_> {
     pub(crate) fn mark_sold_out(&mut self) {
         let is_new = self.sale.queue().is_some_and(|queue| queue.waitlist_from != Some(0));
         let has_sold_all = |sale: &EventSale| {
-            sale.users_holding() == 0 && sale.totals.sold > 0 && sale.ordinary_free() == 0
+            sale.users_holding() == 0 && sale.sold_directly() > 0 && sale.ordinary_free() == 0
         };
         if is_new && has_sold_all(self.sale) && self.check_on_sale(None).is_ok() {
             self.change_queue(|queue| queue.waitlist_from = Some(0));

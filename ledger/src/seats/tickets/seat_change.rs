@@ -7,12 +7,12 @@ use alloc::vec::Vec;
 use core::iter::repeat_n;
 
 use crate::ids::TicketId;
+use crate::model::bundles::Places;
 use crate::model::orders::{Actor, Order, SEAT_CHANGES_MAX, TicketPlace, order_of};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::AllocationIndex;
 use crate::model::tickets::SeatChange;
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
-use crate::seats::booking::allocation::FreePlaces;
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
 use crate::seats::records::Cell;
@@ -53,7 +53,9 @@ impl EventSale {
             Some(_) => return Err(missing()),
         }
 
+        self.check_not_bundle("the seats of a bundle cannot change: refund it, and sell another")?;
         self.check_not_cancelled()?;
+        order.check_not_from_bundle()?;
         for &id in tickets {
             let (_, ticket) =
                 self.issued(id).filter(|(of, _)| of.id == order.id).ok_or_else(missing)?;
@@ -79,7 +81,7 @@ impl EventSale {
 
     /// Where tickets from an allocation can move; `None` = among the seats on sale. Reads the seats
     /// of all allocations.
-    pub fn free_in_allocation_of(&self, tickets: &[TicketId]) -> Option<FreePlaces> {
+    pub fn free_in_allocation_of(&self, tickets: &[TicketId]) -> Option<Places> {
         self.free_in_allocation(self.allocation_of(tickets)?)
     }
 

@@ -24,10 +24,13 @@ use crate::seats::transaction::Transaction;
 use crate::states::SaleState;
 use crate::time::Now;
 
+const USE_A_DATE: &str = "a bundle has no codes, gates or transfers: use those of its dates";
+
 impl EventSale {
     /// # Errors
     /// If the event's terms, the ticket's use or its payment rule out a transfer.
     pub fn check_transferable(&self, ticket: TicketId, now: Now) -> Result<(), Rejection> {
+        self.check_not_bundle(USE_A_DATE)?;
         let terms = self.terms.entry;
         if !terms.transfer {
             return Err(
@@ -57,6 +60,9 @@ impl EventSale {
 impl Transaction<'_> {
     /// Runs a command about a ticket or a gate.
     pub(crate) fn ticket_action(&mut self, action: &TicketAction) -> Decision {
+        if !matches!(action, TicketAction::EraseReasons { .. } | TicketAction::ChangeSeats(_)) {
+            self.sale.check_not_bundle(USE_A_DATE)?;
+        }
         let moved = match action {
             TicketAction::Scan(scan) => return self.scan(scan),
             TicketAction::SetGate { gate, users, is_closed } => {

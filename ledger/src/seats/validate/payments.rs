@@ -9,7 +9,7 @@ use crate::limits::{
     PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_CHARS_MAX,
     REPORTS_MAX,
 };
-use crate::model::orders::{RefundReport, order_of};
+use crate::model::orders::{RefundReport, Tender, order_of};
 use crate::outcome::Rejection;
 
 /// Most orders that one entry refunds.
@@ -44,7 +44,8 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             check_refund(*order, tickets, *amount)
         }
-        PaymentCommand::SellInPerson { event, hold, order, .. } => {
+        PaymentCommand::SellInPerson { event, hold, order, sale, .. } => {
+            check_tender(sale.tender)?;
             super::check_hold_slot(*event, *hold).and(super::new_order(*event, *order))
         }
         PaymentCommand::RefundReplaced { tickets, .. } => check_tickets(tickets),
@@ -90,4 +91,11 @@ fn check_refund(
         return Err(malformed(format!("/tickets/{place}"), "the ticket belongs to another order"));
     }
     check_tickets(tickets)
+}
+
+pub(super) fn check_tender(tender: Tender) -> Result<(), Rejection> {
+    if tender == Tender::Bundle {
+        return Err(malformed("/tender", "a hold cannot be paid with a bundle"));
+    }
+    Ok(())
 }

@@ -9,7 +9,7 @@ use boxoffice_ledger::model::orders::{Exchange, order_of};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::seats::{OpenExchange, RefundRequest};
 
-use super::{Date, Dates, event_of};
+use super::{Date, Dates, event_of, missing};
 use crate::script::{Words, order_id, ticket_id};
 
 /// The commands that the worker has sent or will send, by new order. Late copies repeat them.
@@ -95,8 +95,4 @@ impl Dates {
         let wanted = RefundRequest::of_buyer(buyer, tickets, Some(self.start(date)), 0);
         self.sale(date).quote_exchange(&wanted, self.start(date), self.ledger(date).now())
     }
-}
-
-fn missing(what: &'static str) -> Rejection {
-    Rejection::NotFound { what: what.into() }
 }

@@ -1,10 +1,10 @@
 //! What buyers were told, and what went through the till. Amounts are in minor units.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use boxoffice_ledger::command::{PaymentCommand, RefundPolicy, SeatCommand};
-use boxoffice_ledger::ids::{HoldId, OrderId, PersonId};
+use boxoffice_ledger::ids::{HoldId, OrderId, PersonId, TicketId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, Movement, Order, Refund, order_of};
@@ -26,6 +26,10 @@ pub struct Books {
     pub accounts: BTreeMap<OrderId, Account>,
     /// What the counter took less what it handed back, by date and day.
     pub till: BTreeMap<(Date, u64), i64>,
+    /// Tickets from bundles that staff have refunded on a single date.
+    pub taken_back: BTreeSet<TicketId>,
+    /// The number of standing places that staff have blocked with a refund, by date.
+    pub blocked_places: BTreeMap<Date, u32>,
 }
 
 /// What the checkout showed last.
@@ -121,10 +125,20 @@ impl Books {
                 }),
                 Some(SeatOutcome::Done),
             ) => self.record_chargeback(step, *order, dates.ledger(step.date).level()),
+            (SeatCommand::Void { tickets, block: true, .. }, Some(SeatOutcome::Voided { .. })) => {
+                let standing =
+                    tickets.iter().filter(|id| step.after.ticket(**id).unwrap().seat.is_none());
+                *self.blocked_places.entry(step.date).or_default() += standing.count() as u32;
+            }
             _ => (),
         }
         for (order, refund) in step.new_refunds() {
-            self.record_refund(step, order, refund, dates.ledger(step.date).level());
+            if order.bundle.is_none() {
+                self.record_refund(step, order, refund, dates.ledger(step.date).level());
+            } else if matches!(refund.by, Actor::Staff(_)) {
+                self.taken_back
+                    .extend(refund.tickets.iter().map(|at| TicketId::of_order(order.id, *at)));
+            }
         }
     }
 

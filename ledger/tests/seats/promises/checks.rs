@@ -1,5 +1,6 @@
 //! One module for each promise. `docs/guarantees.md` must list every exception that they make.
 
+pub mod bundles;
 mod codes;
 mod fees;
 mod limits;
@@ -51,7 +52,7 @@ pub struct Step<'a> {
 }
 
 /// The money of an order by the books of the provider and the till, in minor units.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Balance {
     paid: u64,
     refunded: u64,
@@ -66,6 +67,7 @@ pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     shares::check_step(theatre, step)?;
     limits::check_step(theatre, step)?;
     codes::check_step(step)?;
+    bundles::check_step(theatre, step)?;
     reports::check_step(step)
 }
 
@@ -76,7 +78,11 @@ pub fn when_settled(theatre: &Theatre) -> Checked {
         fees::check_settled(theatre, order)?;
         shares::check_settled(theatre, order)?;
     }
-    theatre.dates.created().into_iter().try_for_each(|date| reports::check_settled(theatre, date))
+    for date in theatre.dates.created() {
+        bundles::check_settled(theatre, date)?;
+        reports::check_settled(theatre, date)?;
+    }
+    Ok(())
 }
 
 impl Step<'_> {
@@ -101,13 +107,14 @@ impl Step<'_> {
                 actor: Actor::Staff(_),
                 ..
             }) => tickets.is_empty(),
+            _ if refund.share.is_some() => false,
             command => matches!(command, SeatCommand::Payment(PaymentCommand::RefundNext { .. })),
         };
         refund.amount.saturating_sub(if pays_debt { order.owed() } else { 0 })
     }
 
     /// Each before and after.
-    fn changed_orders(&self) -> impl Iterator<Item = (&Order, &Order)> {
+    pub fn changed_orders(&self) -> impl Iterator<Item = (&Order, &Order)> {
         self.before
             .orders()
             .filter(|old| !old.tickets.is_empty())
@@ -122,6 +129,9 @@ impl Step<'_> {
 
 impl Balance {
     fn of(theatre: &Theatre, order: &Order) -> Self {
+        if order.bundle.is_some() {
+            return Self::default();
+        }
         let account = &theatre.books.accounts[&order.id];
         let payment = theatre.provider.payments.get(&order.id);
         Self {

@@ -4,14 +4,17 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use boxoffice_ledger::command::{
-    ArchiveCommand, PaymentCommand, QueueCommand, ReservationAction, SeatCommand,
+    ArchiveCommand, BundleAction, PaymentCommand, QueueCommand, ReservationAction, SeatCommand,
 };
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::PriceCause;
 use boxoffice_ledger::model::promos::PromoAction;
 use boxoffice_ledger::model::tickets::TicketAction;
+use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::EventSale;
 use strum::VariantNames;
+
+use super::checks::Step;
 
 /// Kinds of commands, such as `PaymentCommand::Refund`.
 pub type Coverage = BTreeSet<String>;
@@ -27,6 +30,28 @@ const LEFT_OUT: [(&str, &str, &str); 3] = [
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 
+/// Where bundles must meet other features. See [`situations_of`].
+const WITH_BUNDLES: [&str; 18] = [
+    "SeatCommand::Confirm at a bundle",
+    "SeatCommand::SetTypes at a bundle",
+    "PaymentCommand::SellInPerson at a bundle",
+    "ReservationAction::Create at a bundle",
+    "QueueCommand::JoinWaitlist at a bundle",
+    "ArchiveCommand::Recall at a bundle",
+    "PaymentCommand::Refund voids a bundle",
+    "PaymentCommand::RefundNext voids a bundle",
+    "PaymentCommand::RefundsReported voids a bundle",
+    "PaymentCommand::CaptureFailed voids a bundle",
+    "PaymentCommand::Dispute voids a bundle",
+    "PaymentCommand::RefundNext refunds a share",
+    "PaymentCommand::RefundNext owes a share",
+    "PaymentCommand::Refund voids a date's ticket",
+    "PaymentCommand::RefundNext voids a date's ticket",
+    "BundleAction::Issue voids a date's ticket",
+    "BundleAction::Issue voids a friend's ticket",
+    "SeatCommand::Confirm beside a bundle",
+];
+
 pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
     let mut kinds = match command {
         SeatCommand::Audited(audited) => kinds_of(&audited.command),
@@ -36,10 +61,35 @@ pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
         SeatCommand::Ticket { action, .. } => vec![kind(action)],
         SeatCommand::Promo { action, .. } => vec![kind(action)],
         SeatCommand::Reservation { action, .. } => vec![kind(action)],
+        SeatCommand::Bundle { action, .. } => vec![kind(action)],
         _ => Vec::new(),
     };
     kinds.push(kind(command));
     kinds
+}
+
+/// The kind of a command, with each thing that it did to a bundle or its tickets.
+pub fn situations_of(step: &Step<'_>) -> Vec<String> {
+    if matches!(step.outcome, None | Some(SeatOutcome::Rejected(_))) {
+        return Vec::new();
+    }
+    let is_bundle = step.after.bundle().is_some();
+    let mut effects = Vec::from_iter(is_bundle.then_some("at a bundle"));
+    effects.extend((step.after.bundle_tickets() > 0).then_some("beside a bundle"));
+    for (old, new) in step.changed_orders().filter(|(old, _)| is_bundle || old.bundle.is_some()) {
+        let pairs = old.tickets().zip(new.tickets.iter());
+        effects.extend(pairs.filter(|((_, was), is)| was.void != is.void).map(|((id, _), _)| {
+            match step.before.holder_of(old, id) {
+                _ if is_bundle => "voids a bundle",
+                holder if holder == old.user => "voids a date's ticket",
+                _ => "voids a friend's ticket",
+            }
+        }));
+    }
+    for (_, refund) in step.new_refunds().filter(|(_, one)| one.share.is_some() && one.amount > 0) {
+        effects.push(if refund.owed > 0 { "owes a share" } else { "refunds a share" });
+    }
+    effects.iter().map(|effect| format!("{} {effect}", kinds_of(step.command)[0])).collect()
 }
 
 /// Why the price of the seats has changed in between.
@@ -66,6 +116,8 @@ pub fn check(mut covered: Coverage) {
         all::<TicketAction>(),
         all::<PromoAction>(),
         all::<ReservationAction>(),
+        all::<BundleAction>(),
+        WITH_BUNDLES.map(String::from).to_vec(),
         ["Scarcity", "TierExhausted", "TierEnded", "Rescheduled"]
             .map(qualified::<PriceCause>)
             .to_vec(),

@@ -1,6 +1,7 @@
 //! Chooses what happens next. It reads the sale, so that most actions succeed. Each seed has its
 //! own mix of moves, so that rare ones meet.
 
+mod bundles;
 mod buyers;
 mod payments;
 mod staff;
@@ -14,7 +15,7 @@ use fastrand::Rng;
 use super::ACTIONS_PER_SEED;
 use super::checks::Checked;
 use super::theatre::{Action, Theatre};
-use crate::dates::{DATES, Date};
+use crate::dates::{BUNDLES, DATES, Date};
 use crate::house::START;
 use crate::render::{seat_name, ticket_name};
 
@@ -50,12 +51,16 @@ const MOVES: [(usize, Move); 21] = [
 
 pub struct Generator {
     rng: Rng,
+    has_bundles: bool,
 }
 
 struct Turn<'a> {
     theatre: &'a Theatre,
     rng: &'a mut Rng,
+    /// A date or a bundle.
     date: Date,
+    /// Whether it acts only on orders that the date has issued for bundles.
+    is_from_bundle: bool,
     /// Names the hold, order, attempt or refund that the turn makes.
     number: usize,
     actions: Vec<Action>,
@@ -63,7 +68,7 @@ struct Turn<'a> {
 
 impl Generator {
     pub fn new(seed: u64) -> Self {
-        Self { rng: Rng::with_seed(seed) }
+        Self { rng: Rng::with_seed(seed), has_bundles: seed % 2 == 1 }
     }
 
     /// Plays a season, from the opening to the cancellation of all dates, and notes its actions.
@@ -72,21 +77,36 @@ impl Generator {
         for (weight, next) in MOVES {
             moves.extend(vec![next; weight * self.rng.choice([0, 1, 1, 3]).unwrap()]);
         }
-        self.turn(staff::open_season, theatre, played)?;
+        if self.has_bundles {
+            moves.extend(bundles::MOVES.into_iter().flat_map(|(weight, next)| vec![next; weight]));
+            bundles::OPENING.into_iter().try_for_each(|next| self.turn(next, theatre, played))?;
+        } else {
+            self.turn(staff::open_season, theatre, played)?;
+        }
         for _ in 0..10 * ACTIONS_PER_SEED {
             if played.len() < ACTIONS_PER_SEED {
                 let next = *self.rng.choice(&moves).unwrap();
                 self.turn(next, theatre, played)?;
             }
         }
-        self.turn(staff::end_season, theatre, played)
+        let end = if self.has_bundles { bundles::end_season } else { staff::end_season };
+        self.turn(end, theatre, played)
     }
 
     fn turn(&mut self, next: Move, theatre: &mut Theatre, played: &mut Vec<Action>) -> Checked {
         // Most turns are about one date, so that they meet.
         let date = if self.rng.bool() { DATES[0] } else { self.rng.choice(DATES).unwrap() };
-        let mut turn =
-            Turn { theatre, rng: &mut self.rng, date, number: played.len(), actions: Vec::new() };
+        let mut turn = Turn {
+            theatre,
+            rng: &mut self.rng,
+            date,
+            is_from_bundle: false,
+            number: played.len(),
+            actions: Vec::new(),
+        };
+        if self.has_bundles && turn.one_in(2) {
+            bundles::choose_bundle(&mut turn);
+        }
         next(&mut turn);
         turn.actions.into_iter().try_for_each(|action| {
             played.push(action.clone());
@@ -121,7 +141,9 @@ impl<'a> Turn<'a> {
     /// Prefers the oldest, so that much happens to one order.
     fn order(&mut self, fits: impl Fn(&Order) -> bool) -> Option<&'a Order> {
         let count = self.pick([1, usize::MAX]);
-        let orders: Vec<_> = self.sale().orders().filter(|order| fits(order)).take(count).collect();
+        let all =
+            self.sale().orders().filter(|order| !self.is_from_bundle || order.bundle.is_some());
+        let orders: Vec<_> = all.filter(|order| fits(order)).take(count).collect();
         self.rng.choice(orders)
     }
 

@@ -3,7 +3,7 @@
 use super::checks::Broken;
 use super::theatre::{Action, Theatre};
 
-/// The text of a case for `tests/cases/seats`, with the replies that the ledger gives today.
+/// The text of a case for `tests/cases`, with the replies that the ledger gives today.
 pub fn to_case(mut actions: Vec<Action>, broken: &Broken) -> String {
     let fails = |actions: &[Action]| {
         replay(actions).is_some_and(|(_, other)| other.promise == broken.promise)
@@ -49,6 +49,7 @@ fn with_fewest_words(action: &Action, fails: impl Fn(Action) -> bool) -> Action 
     let verb = line.split(' ').next().unwrap();
     let (optional, needed): (Vec<_>, Vec<_>) = line.split(' ').partition(|word| match verb {
         "date" | "correct" => *word != verb,
+        "bundle" => word.contains('='),
         _ => ["promo=", "expect=", "until="].iter().any(|name| word.starts_with(name)),
     });
     let with = |words: &[&str]| Action::Request(*date, [&needed, words].concat().join(" "));

@@ -12,11 +12,12 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 
 use super::books::Books;
+use super::bundle_worker::Message;
 use super::checks::{self, Broken, Checked, Step, require};
 use super::coverage::{self, Coverage};
 use super::provider::{Incident, Provider};
 use super::workers::Luck;
-use crate::dates::{Date, Dates, Entry, event_of, group_of};
+use crate::dates::{BUNDLES, DATES, Date, Dates, Entry, GROUPS, event_of, group_of};
 use crate::house::{self, START, through_snapshot};
 use crate::tables::check_snapshot;
 
@@ -32,6 +33,12 @@ pub enum Action {
     /// A message about an order arrives late, or again. The number counts back from the newest.
     Repeat(OrderId, usize),
     AtProvider(OrderId, Incident),
+    /// The worker takes all steps that are planned for a bundle.
+    WorkOnBundle(Date),
+    /// It takes the step with this name, and so many of its two commands arrive.
+    TakeStep(Date, String, usize),
+    /// A command of a step arrives late, or again. The number counts back from the newest.
+    RepeatStep(usize),
     /// The workers finish everything, and staff read the reports.
     Settle,
     /// The worker takes the price steps that are due.
@@ -53,9 +60,11 @@ pub struct Theatre {
     pub coverage: Coverage,
     /// Every line that the workers have sent, whether or not it has arrived.
     pub messages: BTreeMap<OrderId, Vec<String>>,
+    /// The same for the steps of bundles.
+    pub step_messages: Vec<Message>,
     /// Each line with its reply, and comments for what happens at the provider.
     pub history: Vec<String>,
-    followers: [SeatLedger; 3],
+    followers: [SeatLedger; 4],
 }
 
 impl Theatre {
@@ -66,6 +75,7 @@ impl Theatre {
             books: Books::default(),
             coverage: Coverage::new(),
             messages: BTreeMap::new(),
+            step_messages: Vec::new(),
             history: Vec::new(),
             followers: Default::default(),
         }
@@ -101,9 +111,17 @@ impl Theatre {
         match action {
             Action::Request(_, line) if self.is_at_first_level() && needs_raise(line) => Ok(()),
             Action::Request(date, line) if line.starts_with("date ") => self.run(*date, line),
+            Action::Request(bundle, line)
+                if line.starts_with("bundle ") && dates.starts_with(&DATES) =>
+            {
+                self.run(*bundle, line)
+            }
             Action::Request(date, _) | Action::Cancel(date) | Action::Archive(date)
                 if !dates.contains(date) =>
             {
+                Ok(())
+            }
+            Action::Request(_, line) if line.starts_with("renew") && !dates.ends_with(&BUNDLES) => {
                 Ok(())
             }
             Action::Request(date, line) => self.run(*date, line),
@@ -113,13 +131,16 @@ impl Theatre {
                 self.at_provider(*order, *incident);
                 Ok(())
             }
+            Action::WorkOnBundle(bundle) => self.work_on_bundle(*bundle),
+            Action::TakeStep(bundle, name, arriving) => self.take_step(*bundle, name, *arriving),
+            Action::RepeatStep(age) => self.repeat_step(*age),
             Action::Reprice => dates.into_iter().try_for_each(|date| self.reprice(date)),
             Action::Settle => self.settle(),
             Action::Wait(seconds) => {
                 let line = format!("pulse at={}s", self.seconds() + seconds);
                 dates.into_iter().try_for_each(|date| self.run(date, &line))
             }
-            Action::Raise => [1, 3].into_iter().try_for_each(|date| self.run(date, "raise")),
+            Action::Raise => GROUPS.into_iter().try_for_each(|date| self.run(date, "raise")),
             Action::Restart => {
                 for (group, follower) in self.dates.groups.iter().zip(&mut self.followers).skip(1) {
                     check_snapshot(group, "a restart");
@@ -137,7 +158,7 @@ impl Theatre {
         let reply = self.dates.run(&line);
         self.history.push(format!("{line} -> {reply}"));
 
-        let entries = std::mem::take(&mut self.dates.entries);
+        let entries = self.dates.entries.clone();
         let Some(Entry { date, command, reply }) = entries.last() else { return Ok(()) };
         let before = self.followers[group_of(*date)].frozen(event_of(*date));
         self.replicate(*date, &entries)?;
@@ -156,6 +177,7 @@ impl Theatre {
             after: &after,
         };
         self.coverage.extend(coverage::price_causes_of(&before, &after));
+        self.coverage.extend(coverage::situations_of(&step));
         self.books.record(&self.dates, &step);
         checks::after_step(self, &step)
     }
@@ -177,7 +199,7 @@ impl Theatre {
 
 /// Whether nodes refuse the line at level 1.
 fn needs_raise(line: &str) -> bool {
-    ["exchange=", "replaces=", "presale", "reseat", "dates", "scarcity", "Early"]
+    ["exchange=", "replaces=", "presale", "reseat", "dates", "scarcity", "Early", "bundle"]
         .iter()
         .any(|word| line.contains(word))
 }

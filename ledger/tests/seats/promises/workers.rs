@@ -9,7 +9,7 @@ use boxoffice_ledger::states::AttemptState;
 use super::checks::{self, Broken, Checked, require};
 use super::provider::Payment;
 use super::theatre::Theatre;
-use crate::dates::{Date, event_of};
+use crate::dates::{BUNDLES, Date, event_of};
 use crate::render::{attempt_name, order_name, refund_name};
 use crate::script::user_id;
 
@@ -62,6 +62,7 @@ impl Theatre {
         for _ in 0..50 {
             let lines = self.history.len();
             self.provider.payments.values_mut().for_each(Payment::settle);
+            BUNDLES.into_iter().try_for_each(|bundle| self.work_on_bundle(bundle))?;
             for date in self.dates.created() {
                 if self.dates.ledger(date).refund_backlog() == Some(event_of(date)) {
                     self.run(date, "refundnext")?;

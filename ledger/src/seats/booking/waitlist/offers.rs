@@ -153,7 +153,8 @@ impl Transaction<'_> {
         let usual =
             Millis(left.map_or(0, |left| left.0 / OFFER_PARTS)).clamp(OFFER_TIMES.0, OFFER_TIMES.1);
         let totals = &self.sale.totals;
-        let is_mostly_sold = totals.sold > totals.held.saturating_add(totals.available);
+        let is_mostly_sold =
+            self.sale.sold_directly() > totals.held.saturating_add(totals.available);
         let longest = if is_mostly_sold {
             left.map_or(Millis(u64::MAX), |left| left.max(terms.hold_ttl))
         } else {

@@ -122,7 +122,7 @@ fn held(step: &Step<'_>, hold: &HoldInfo) -> u32 {
 }
 
 fn online(sale: &EventSale) -> impl Iterator<Item = &Order> {
-    sale.orders().filter(|order| order.in_person.is_none())
+    sale.orders().filter(|order| order.in_person.is_none() && order.bundle.is_none())
 }
 
 fn valid(order: &Order) -> u32 {

@@ -15,6 +15,7 @@ fn check_level(step: &Step<'_>, level: LevelIndex) -> Checked {
     let new = step.after.price_view(level).unwrap();
     let is_selling = old.taken > 0
         && step.before.state() == SaleState::OnSale
+        && step.before.bundle().is_none_or(|terms| step.now.clock < terms.until)
         && step.before.terms().opens_at.is_none_or(|opens_at| opens_at <= step.now.clock);
     let keeps_bounds = match step.command {
         // The entry may first end the level's last hold.

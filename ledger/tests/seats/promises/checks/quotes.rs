@@ -154,8 +154,9 @@ fn check_terms(step: &Step<'_>) -> Checked {
                 && now.deadline(start) >= then.deadline(start)
         }
     };
-    let has_buyers =
-        [step.before.totals(), step.after.totals()].iter().all(|all| all.held + all.sold > 0);
+    let has_buyers = [step.before, step.after]
+        .iter()
+        .all(|sale| sale.totals().held + sale.totals().sold > sale.bundle_tickets());
     require!(
         is_no_worse || !has_buyers,
         "a buyer's terms of refund never get worse",

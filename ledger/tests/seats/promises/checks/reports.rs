@@ -32,7 +32,7 @@ pub fn check_settled(theatre: &Theatre, date: Date) -> Checked {
     let mut exported = Takings::default();
     let mut by_tender = BTreeMap::new();
     let mut by_day = BTreeMap::<_, Takings>::new();
-    for order in sale.orders().filter(|order| order.receipt.issued().is_some()) {
+    for order in sale.orders().filter(|order| !order.tickets.is_empty()) {
         let row = order.takings();
         let balance = Balance::of(theatre, order);
         let is_equal =

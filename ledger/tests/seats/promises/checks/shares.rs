@@ -8,7 +8,12 @@ use crate::render::order_name;
 
 pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     for (order, refund) in step.new_refunds().filter(|_| !step.has_chosen_amount()) {
-        let share = if theatre.books.accounts[&order.id].has_old_goodwill {
+        let share = if refund.share.is_some() {
+            let valid = (0..).zip(order.tickets.iter()).filter(|(_, ticket)| !ticket.void);
+            worth(order, &valid.map(|(ordinal, _)| ordinal).collect::<Vec<_>>())
+        } else if order.bundle.is_some() {
+            0
+        } else if theatre.books.accounts[&order.id].has_old_goodwill {
             price(order, &refund.tickets)
         } else {
             worth(order, &refund.tickets)

@@ -1,8 +1,9 @@
 //! Promise 1: a ticket becomes void only by an action that names it, its whole order or its event.
+//! And no seat has two valid tickets.
 
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::TicketId;
-use boxoffice_ledger::model::orders::{DisputeState, Order, order_of};
+use boxoffice_ledger::model::orders::{DisputeState, Order, TicketPlace, order_of};
 use boxoffice_ledger::states::{RefundState, SaleState};
 
 use super::{Checked, Step, Theatre, require};
@@ -18,6 +19,20 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
                 ticket_name(id)
             );
         }
+    }
+    check_places(step)
+}
+
+fn check_places(step: &Step<'_>) -> Checked {
+    let tickets = step.after.orders().flat_map(|order| order.tickets.iter());
+    let places: Vec<_> = tickets.filter(|one| !one.void).map(|one| one.place).collect();
+    for place in &places {
+        let count = places.iter().filter(|other| *other == place).count() as u32;
+        let room = match place {
+            TicketPlace::Seat(_) => 1,
+            TicketPlace::Area(area) => step.after.area_counts()[usize::from(area.0)].total(),
+        };
+        require!(count <= room, "no seat has two valid tickets", "{place:?} has {count}");
     }
     Ok(())
 }
@@ -42,8 +57,12 @@ fn is_named(theatre: &Theatre, step: &Step<'_>, ticket: TicketId) -> bool {
     if let Some(offer) = theatre.books.exchange_of(step.command) {
         return offer.tickets.contains(&ticket);
     }
-    let own = order_of(ticket).0;
+    let (own, ordinal) = order_of(ticket);
     match step.command {
+        SeatCommand::Bundle { .. } => {
+            let origin = theatre.order(own).bundle.as_ref();
+            origin.is_some_and(|of| theatre.order(of.order).tickets[usize::from(ordinal)].void)
+        }
         SeatCommand::Void { tickets, .. } => tickets.contains(&ticket),
         SeatCommand::Payment(command) => match command {
             PaymentCommand::Refund { order, tickets, amount: None, .. } if tickets.is_empty() => {

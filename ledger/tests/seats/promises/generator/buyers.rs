@@ -5,7 +5,7 @@ use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::states::{HoldState, SeatState};
 
-use super::{BUYERS, DATES, Turn, payments};
+use super::{BUYERS, Turn, payments};
 use crate::render::{hold_name, order_name, seat_name};
 use crate::script::{order_id, ticket_id, user_id};
 
@@ -24,7 +24,7 @@ pub(super) fn exchange(turn: &mut Turn<'_>) -> Option<()> {
     turn.sale().terms().exchange.as_ref()?;
     let order = turn.order(is_returnable)?;
     let tickets = turn.tickets(order);
-    turn.date = turn.pick(DATES);
+    turn.date = turn.rng.choice(turn.theatre.dates.created())?;
     check_out(
         turn,
         number_of(order.user)?,

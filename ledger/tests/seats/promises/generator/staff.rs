@@ -26,47 +26,57 @@ const POLICIES: [&str; 4] = [
     "tiers:Early/600s=4000,Regular/2=5000,Door=5500",
 ];
 
-/// One season in five begins at level 1.
+/// Without bundles, one season in three begins at level 1.
 pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
-    let is_raised = !turn.one_in(5);
+    let is_raised = !turn.one_in(3);
+    open_dates(turn, is_raised)
+}
+
+pub(super) fn open_dates(turn: &mut Turn<'_>, is_raised: bool) -> Option<()> {
     turn.actions.extend(is_raised.then_some(Action::Raise));
     for date in DATES {
         turn.date = date;
-        let has_presale = is_raised && turn.one_in(4);
-        let policy = if is_raised { turn.pick(POLICIES) } else { "fixed" };
-        let moving = format!("prices=4000,3000 pricing={policy}|fixed");
-        let terms = [
-            turn.pick([
-                "prices=10000,3000",
-                "prices=10000,3000",
-                "prices=4000,0",
-                "prices=4000,3333 pricing=tiers:2=4000,rest=5500|fixed",
-                "pricing=demand|fixed",
-                &moving,
-                &moving,
-                &moving,
-            ]),
-            turn.pick(["", "", "limit=2", "limit=4"]),
-            turn.pick(["", "keep=0+500", "keep=333+20", "refunds=staff"]),
-            turn.pick(["", "tax=88750", "orphan", "out-then-in"]),
-            if is_raised { turn.pick(["exchange=200", "exchange=200", "exchange=0"]) } else { "" },
-            if has_presale { "opens=80s" } else { "" },
-        ];
-        turn.request(format!("date start=200000s {} {TYPES}", terms.join(" ")));
-        turn.request("dates v=1 start=200000s");
-        turn.request("open");
-        if has_presale && turn.one_in(2) {
-            presell_with_queue(turn);
-        }
-        let code = if has_presale {
-            turn.pick(["FANS presale since=0s tickets=6", "FANS presale personal since=0s each=2"])
-        } else {
-            turn.rng.choice(&CODES[..3])?
-        };
-        turn.request(format!("code {code}"));
-        if is_raised {
-            turn.request("code CLASS personal each=1");
-        }
+        open_sale(turn, "date", is_raised)?;
+    }
+    Some(())
+}
+
+/// `create` is the line that creates it, without the usual terms.
+pub(super) fn open_sale(turn: &mut Turn<'_>, create: &str, is_raised: bool) -> Option<()> {
+    let has_presale = is_raised && turn.one_in(4);
+    let policy = if is_raised { turn.pick(POLICIES) } else { "fixed" };
+    let moving = format!("prices=4000,3000 pricing={policy}|fixed");
+    let terms = [
+        turn.pick([
+            "prices=10000,3000",
+            "prices=10000,3000",
+            "prices=4000,0",
+            "prices=4000,3333 pricing=tiers:2=4000,rest=5500|fixed",
+            "pricing=demand|fixed",
+            &moving,
+            &moving,
+            &moving,
+        ]),
+        turn.pick(["", "", "limit=2", "limit=4"]),
+        turn.pick(["", "keep=0+500", "keep=333+20", "refunds=staff"]),
+        turn.pick(["", "tax=88750", "orphan", "out-then-in"]),
+        if is_raised { turn.pick(["exchange=200", "exchange=200", "exchange=0"]) } else { "" },
+        if has_presale { "opens=80s" } else { "" },
+    ];
+    turn.request(format!("{create} start=200000s {} {TYPES}", terms.join(" ")));
+    turn.request("dates v=1 start=200000s");
+    turn.request("open");
+    if has_presale && turn.one_in(2) {
+        presell_with_queue(turn);
+    }
+    let code = if has_presale {
+        turn.pick(["FANS presale since=0s tickets=6", "FANS presale personal since=0s each=2"])
+    } else {
+        turn.rng.choice(&CODES[..3])?
+    };
+    turn.request(format!("code {code}"));
+    if is_raised {
+        turn.request("code CLASS personal each=1");
     }
     Some(())
 }
@@ -107,7 +117,7 @@ pub(super) fn reserve(turn: &mut Turn<'_>) -> Option<()> {
         return Some(());
     };
     let name = hold_name(reservation.id);
-    let seat = seat_name(turn.sale(), reservation.seats().next()?);
+    let seat = reservation.seats().next().map_or("Floor*1".into(), |at| seat_name(turn.sale(), at));
     if turn.one_in(2) {
         turn.request(format!("unreserve {name} {seat}"));
     } else {

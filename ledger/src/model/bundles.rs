@@ -1,0 +1,177 @@
+//! Bundles: events that sell one seat for several dates. These are their terms, and what they send
+//! to their dates. The rules are in `seats/bundles`.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use minicbor::{CborLen, Decode, Encode};
+
+use super::invalid_field::InvalidField;
+use super::orders::{Receipt, TicketPlace};
+use super::plan::{AreaIndex, SeatIndex};
+use crate::digest::RecordHasher;
+use crate::ids::{EventId, HoldId, OrderId, TicketId, UserId};
+use crate::limits::{BUNDLE_DATES_RANGE, BUNDLE_SEATS_MAX};
+use crate::time::Timestamp;
+
+/// Seats, and places in areas.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Places {
+    /// Ascending.
+    #[n(0)]
+    pub seats: Vec<SeatIndex>,
+    /// The number of places in each area, ascending by area. None is zero.
+    #[n(1)]
+    pub areas: Vec<(AreaIndex, u32)>,
+}
+
+/// What makes an event a bundle. After publishing, only `until` can change.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct BundleTerms {
+    /// Events with the bundle's plan. A date's share of the price depends on its position here.
+    #[n(0)]
+    pub dates: Vec<EventId>,
+    /// What it asks each date to lend.
+    #[n(1)]
+    pub places: Places,
+    /// When it stops selling for good, and returns its unsold seats.
+    #[n(2)]
+    pub until: Timestamp,
+}
+
+/// The bundle and its order, for which a date has issued tickets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct BundleOrigin {
+    #[n(0)]
+    pub event: EventId,
+    #[n(1)]
+    pub order: OrderId,
+    /// That of the bundle's order.
+    #[n(2)]
+    pub receipt: Receipt,
+}
+
+/// The state of a bundle's order, as its dates receive it.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct BundleOrder {
+    /// Its id at the bundle. See [`OrderId::of_date`].
+    #[n(0)]
+    pub id: OrderId,
+    #[n(1)]
+    pub hold: HoldId,
+    #[n(2)]
+    pub user: UserId,
+    /// In order of their ordinals, including void ones.
+    #[n(3)]
+    pub tickets: Vec<BundleTicket>,
+    #[n(4)]
+    pub receipt: Receipt,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct BundleTicket {
+    #[n(0)]
+    pub place: TicketPlace,
+    #[n(1)]
+    pub void: bool,
+    /// The name of its type, because each event numbers its own; `None` = the full price.
+    #[n(2)]
+    pub ticket_type: Option<String>,
+}
+
+impl BundleTerms {
+    /// The first field that is invalid whatever the dates and the plan are.
+    pub(crate) fn invalid_field(&self) -> Option<InvalidField> {
+        let Self { dates, places, .. } = self;
+        let (pointer, detail) = if !BUNDLE_DATES_RANGE.contains(&dates.len()) {
+            let (min, max) = BUNDLE_DATES_RANGE.into_inner();
+            ("/dates", format!("choose {min} to {max} dates"))
+        } else if BTreeSet::from_iter(dates).len() < dates.len() {
+            ("/dates", "list each date once".into())
+        } else if places.count() == 0 {
+            ("/seats", "choose seats, or places in an area".into())
+        } else if places.seats.len() > BUNDLE_SEATS_MAX {
+            ("/seats", format!("choose at most {BUNDLE_SEATS_MAX} seats"))
+        } else if !places.is_normalised() {
+            ("/seats", "list each seat and area once, and at least one place of each area".into())
+        } else {
+            return None;
+        };
+        Some(InvalidField { pointer: pointer.into(), detail })
+    }
+}
+
+/// A valid ticket of a bundle, as a later one reads it to renew it.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Subscription {
+    #[n(0)]
+    pub ticket: TicketId,
+    #[n(1)]
+    pub buyer: UserId,
+    #[n(2)]
+    pub receipt: Receipt,
+    /// The label of its seat, or the name of its area.
+    #[n(3)]
+    pub label: String,
+    #[n(4)]
+    pub is_area: bool,
+}
+
+/// A [`Subscription`], with its place in the plan of the later bundle.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Renewal {
+    #[n(0)]
+    pub ticket: TicketId,
+    #[n(1)]
+    pub buyer: UserId,
+    #[n(2)]
+    pub receipt: Receipt,
+    #[n(3)]
+    pub place: TicketPlace,
+}
+
+impl OrderId {
+    /// The id of the order that a date issues for the order of a bundle. It has the time of that
+    /// order and the slot of the date. The rest is a hash of both ids.
+    pub fn of_date(bundle_order: Self, date: EventId) -> Self {
+        const DATE_ORDER: u32 = 153;
+        let hash = RecordHasher::new(DATE_ORDER).u128(bundle_order.0).u128(date.0).finish();
+        Self::for_tickets(bundle_order.made_at_ms(), date.slot(), hash)
+    }
+}
+
+impl Places {
+    /// The number of seats and places together.
+    pub fn count(&self) -> u32 {
+        self.areas
+            .iter()
+            .fold(self.seats.len() as u32, |sum, (_, count)| sum.saturating_add(*count))
+    }
+
+    pub fn has_seat(&self, seat: SeatIndex) -> bool {
+        self.seats.binary_search(&seat).is_ok()
+    }
+
+    /// The number of places in an area; 0 if it is not listed.
+    pub fn in_area(&self, area: AreaIndex) -> u32 {
+        self.areas.iter().find(|(known, _)| *known == area).map_or(0, |&(_, count)| count)
+    }
+
+    /// The seats that both have, and the lower number of places in each area.
+    pub(crate) fn intersection(&self, other: &Self) -> Self {
+        let areas = self.areas.iter().map(|&(area, count)| (area, count.min(other.in_area(area))));
+        Self {
+            seats: self.seats.iter().copied().filter(|&seat| other.has_seat(seat)).collect(),
+            areas: areas.filter(|(_, count)| *count > 0).collect(),
+        }
+    }
+
+    /// Whether both lists ascend without duplicates, and every area has a place.
+    pub(crate) fn is_normalised(&self) -> bool {
+        self.seats.is_sorted_by(|left, right| left < right)
+            && self.areas.is_sorted_by(|left, right| left.0 < right.0)
+            && self.areas.iter().all(|(_, count)| *count > 0)
+    }
+}

@@ -1,0 +1,66 @@
+//! Validation of the commands between a bundle and its dates.
+
+use alloc::format;
+
+use super::{check_areas, check_seats, malformed};
+use crate::command::BundleAction;
+use crate::limits::{BUNDLE_SEATS_MAX, HOLD_ITEMS_MAX, ISSUE_TICKETS_MAX, RENEWALS_MAX};
+use crate::model::bundles::{BundleOrder, Places};
+use crate::model::orders::TicketPlace;
+use crate::outcome::Rejection;
+use crate::seats::event::EventSale;
+
+pub(super) fn check(action: &BundleAction, sale: Option<&EventSale>) -> Result<(), Rejection> {
+    match action {
+        BundleAction::Lend { places, .. } | BundleAction::Reduce { to: places, .. } => {
+            check_is_date(sale)?;
+            check_places(places, sale)
+        }
+        BundleAction::Issue { orders, .. } => {
+            check_is_date(sale)?;
+            check_orders(orders, sale)
+        }
+        BundleAction::EndLoan { .. } | BundleAction::CancellationReported { .. } => {
+            check_is_date(sale)
+        }
+        BundleAction::Lent { places, .. } => check_places(places, sale),
+        BundleAction::Renew { renewals } if renewals.len() > RENEWALS_MAX => {
+            Err(malformed("/renewals", format!("at most {RENEWALS_MAX}")))
+        }
+        BundleAction::Renew { .. }
+        | BundleAction::Reduced { .. }
+        | BundleAction::Issued { .. }
+        | BundleAction::Stop
+        | BundleAction::LoanEnded { .. }
+        | BundleAction::DateCancelled { .. } => Ok(()),
+    }
+}
+
+fn check_is_date(sale: Option<&EventSale>) -> Result<(), Rejection> {
+    match sale.and_then(EventSale::bundle) {
+        Some(_) => Err(malformed("/event", "a bundle cannot be the date of a bundle")),
+        None => Ok(()),
+    }
+}
+
+fn check_places(places: &Places, sale: Option<&EventSale>) -> Result<(), Rejection> {
+    if places.seats.len() > BUNDLE_SEATS_MAX || !places.is_normalised() {
+        let detail = format!("at most {BUNDLE_SEATS_MAX} seats, ascending, without duplicates");
+        return Err(malformed("/places", detail));
+    }
+    check_seats(&places.seats, sale)?;
+    check_areas(&places.areas, sale)
+}
+
+fn check_orders(orders: &[BundleOrder], sale: Option<&EventSale>) -> Result<(), Rejection> {
+    let tickets = || orders.iter().flat_map(|order| &order.tickets);
+    let fits = |order: &BundleOrder| (1..=HOLD_ITEMS_MAX as usize).contains(&order.tickets.len());
+    if tickets().count() > ISSUE_TICKETS_MAX || !orders.iter().all(fits) {
+        let detail = format!("1 to {HOLD_ITEMS_MAX} tickets each, and {ISSUE_TICKETS_MAX} in all");
+        return Err(malformed("/orders", detail));
+    }
+    tickets().try_for_each(|ticket| match ticket.place {
+        TicketPlace::Seat(seat) => check_seats(&[seat], sale),
+        TicketPlace::Area(area) => check_areas(&[(area, 1)], sale),
+    })
+}
