@@ -9,6 +9,7 @@ mod archive;
 mod backup;
 mod booking;
 mod brand;
+mod bundles;
 mod catalog;
 mod changes;
 mod cluster;
@@ -33,6 +34,7 @@ pub use booking::sale::*;
 pub use booking::seat_map::*;
 pub use booking::waitlist::*;
 pub use brand::*;
+pub use bundles::*;
 pub use catalog::events::*;
 pub use catalog::import::*;
 pub use catalog::reads::*;
@@ -68,6 +70,7 @@ pub trait Backend:
     + Catalog
     + Booking
     + BoxOffice
+    + Bundles
     + Orders
     + Questions
     + Refunds

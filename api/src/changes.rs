@@ -74,7 +74,7 @@ pub fn kind(change: &Change) -> Option<&'static str> {
             EventChange::Postponed => "event.postponed",
             EventChange::Cancelled => "event.cancelled",
             EventChange::Deleted => "event.deleted",
-            EventChange::Provisioned | EventChange::Figures => return None,
+            EventChange::Provisioned | EventChange::Figures | EventChange::Related => return None,
         },
         Change::Sale { .. } => "sale.state_changed",
         Change::Price { .. } => "price.changed",

@@ -6,6 +6,7 @@ pub mod archive;
 pub mod backup;
 pub mod booking;
 mod brand;
+mod bundles;
 pub mod catalog;
 mod changes;
 mod cluster;
@@ -39,6 +40,7 @@ fn collect() -> Routes {
             catalog::event_edit::routes,
             catalog::managed_events::routes,
             booking::sale::routes,
+            bundles::routes,
             booking::seat_map::routes,
             catalog::layout::routes,
             booking::watch_socket::routes,
@@ -56,6 +58,7 @@ fn collect() -> Routes {
         &[
             booking::hold::routes,
             booking::reservations::routes,
+            booking::renewals::routes,
             payments::questions::routes,
             payments::pay::routes,
             payments::orders::routes,

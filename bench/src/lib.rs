@@ -13,6 +13,7 @@
 //! - At the end, the seat map of every node is compared with the acknowledged sales.
 
 pub mod booking;
+mod bundle;
 mod demo;
 mod figures;
 pub mod http;
@@ -74,6 +75,10 @@ enum Benchmark {
         after_help = "Example:\n  boxoffice-bench purchase --orders 1500 --rate 50 --stripe-limits"
     )]
     Purchase(purchase::PurchaseArgs),
+    /// Start a cluster, and measure how long the buyer of a bundle waits for the tickets of all its
+    /// dates.
+    #[command(after_help = "Example:\n  boxoffice-bench bundle --dates 17 --clients 16")]
+    Bundle(bundle::BundleArgs),
     /// Sell every seat of an event, one seat for each booking.
     #[command(after_help = "Example:\n  boxoffice-bench book --config node.toml --seats 50000 \
                             --clients 64,256")]
@@ -182,6 +187,7 @@ pub fn main() -> ExitCode {
 fn run(benchmark: &Benchmark) -> anyhow::Result<ExitCode> {
     match benchmark {
         Benchmark::Purchase(args) => purchase::run(args).map(exit_code),
+        Benchmark::Bundle(args) => bundle::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Book(args) => book(args),
         Benchmark::Overload(args) => booking::overload::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Visit(args) => visit::run(args).map(|()| ExitCode::SUCCESS),

@@ -166,7 +166,12 @@ pub async fn create_event(
     for (name, value) in more.as_object().into_iter().flatten() {
         event[name] = value.clone();
     }
-    let event = client.post("/event", &event, &new_key()).await?;
+    publish(client, &event).await
+}
+
+/// Sends this body to `POST /event`. Returns the event's id.
+pub async fn publish(client: &Client, event: &serde_json::Value) -> anyhow::Result<String> {
+    let event = client.post("/event", event, &new_key()).await?;
     Ok(event["id"].as_str().context("the event has no id")?.to_owned())
 }
 

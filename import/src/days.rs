@@ -59,14 +59,24 @@ pub fn last_of_several(event: &Event, zone: &str) -> Option<Date> {
     event.duration.map(|_| of(event, zone)).filter(|days| days.is_several()).map(|days| days.last)
 }
 
+/// The days under which lists and searches find an event; `None` while it waits for a new date. A
+/// bundle has only its first day, or a season would match every day of the year.
+pub fn listed(event: &Event, zone: &str) -> Option<Days> {
+    let end = event.ends_at().filter(|_| event.bundle().is_none());
+    (!event.is_undated).then(|| Days::new(event.starts_at, end, zone))
+}
+
 /// The end of an event, if it has several days. Lists and searches have it until then, even if its
 /// sale has ended.
 pub fn runs_until(event: &Event, zone: &str) -> Option<Timestamp> {
-    event.ends_at().filter(|_| !event.is_undated && of(event, zone).is_several())
+    event.ends_at().filter(|_| listed(event, zone).is_some_and(Days::is_several))
 }
 
 /// When lists and searches stop counting an event as upcoming.
 pub fn listed_until(event: &Event, zone: &str) -> Timestamp {
+    if event.bundle().is_some() {
+        return event.sales_end();
+    }
     event.over_at().max(runs_until(event, zone).unwrap_or(Timestamp(0)))
 }
 

@@ -40,6 +40,8 @@ pub struct Feed {
 pub struct Wakers {
     /// The outbox has a new entry.
     pub outbox: Notify,
+    /// Tickets were issued or voided, perhaps those of a bundle.
+    pub bundles: Notify,
     /// A payment attempt or a refund changed.
     pub attempts: Notify,
     /// The catalog changed.
@@ -246,6 +248,7 @@ impl Feed {
         }
         if outbox {
             wakers.outbox.notify_one();
+            wakers.bundles.notify_one();
         }
         if attempts {
             wakers.attempts.notify_one();

@@ -8,6 +8,7 @@ pub mod archive;
 pub mod backup;
 pub mod base;
 pub mod booking;
+pub mod bundles;
 pub mod catalog;
 pub mod changes;
 pub mod cluster;

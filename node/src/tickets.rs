@@ -40,6 +40,8 @@ pub struct Printed<'a> {
     pub ticket: &'a TicketRecord,
     /// The name on the ticket, if its event asks for names.
     pub name: Option<&'a str>,
+    /// The name of the bundle for which it was issued.
+    pub bundle: Option<&'a str>,
     pub event: &'a Event,
     pub venue: &'a Venue,
     /// The seating plan.
@@ -61,6 +63,7 @@ impl<'a> Printed<'a> {
             texts,
             ticket: &view.ticket,
             name: view.name.as_deref(),
+            bundle: view.bundle.as_ref().map(|bundle| bundle.name.as_str()),
             event,
             venue,
             plan,

@@ -329,6 +329,25 @@ pub struct EventView {
     pub sale: Option<SaleView>,
     /// Base URL of images, without a trailing slash; empty = this node serves them.
     pub media_base: Arc<str>,
+    /// The dates of a bundle, ascending by start, with undated ones last. Empty for other events.
+    pub dates: Vec<BundleDate>,
+    /// The bundles with this date whose sale has not ended. Set only when one event is read.
+    pub bundles: Vec<BundleOffer>,
+}
+
+#[derive(Clone, Debug)]
+pub struct BundleDate {
+    pub event: Arc<Event>,
+    pub venue: Arc<Venue>,
+}
+
+/// A bundle as the pages of its dates offer it.
+#[derive(Clone, Debug)]
+pub struct BundleOffer {
+    pub event: Arc<Event>,
+    pub sale: SaleView,
+    /// Without cancelled ones.
+    pub date_count: usize,
 }
 
 /// The start or end of a time range.
@@ -424,6 +443,10 @@ pub struct TicketView {
     pub name: Option<String>,
     /// Whether it has a code, and this node can sign a wallet file for it.
     pub has_wallet_file: bool,
+    /// The bundle for which its date has issued it.
+    pub bundle: Option<Arc<Event>>,
+    /// Whether the reader may know the order of that bundle: its buyer and staff may.
+    pub shows_bundle_order: bool,
 }
 
 /// A page of a user's tickets.

@@ -91,22 +91,15 @@ pub struct Table<I> {
     /// The account whose name a record shows.
     pub user: fn(&Found<I>, I) -> Option<UserId>,
     pub row: fn(&Found<I>, I, &People, &Cells) -> Option<Row>,
-    /// The event's questions of this kind add a column each, after those of `header`.
+    /// The questions of this kind add a column each, after those of `header`.
     pub per: Per,
     /// The order that has the answers for a record.
     pub order: fn(I) -> OrderId,
     pub answer: AnswerOf<I>,
 }
 
-/// Finds the answer for a record to the question at a position.
-type AnswerOf<I> = for<'a> fn(&'a SaleAnswers, I, u8, &'a People) -> Option<&'a str>;
-
-impl<I> Table<I> {
-    /// The questions that have a column, with their positions in the event.
-    fn questions<'a>(&self, view: &'a EventView) -> Vec<(u8, &'a Question)> {
-        (0_u8..).zip(view.event.questions()).filter(|(_, asked)| asked.per == self.per).collect()
-    }
-}
+/// Finds the answer for a record to a question.
+type AnswerOf<I> = for<'a> fn(&'a SaleAnswers, I, &Question, &'a People) -> Option<&'a str>;
 
 /// One cell for each column.
 pub type Row = Vec<String>;
@@ -171,9 +164,8 @@ pub fn response<I: Copy + Send + Sync + 'static>(
     table: &'static Table<I>,
 ) -> Response {
     let name = format!("{}-{}", table.name, found.event.event.id);
-    let view = found.event.clone();
     // Programs find a column by its title, so a question must not take that of another.
-    let titles = Vec::from_iter(table.questions(&view).into_iter().map(|(_, asked)| {
+    let titles = Vec::from_iter(found.questions(table.per).into_iter().map(|asked| {
         let suffix = if table.header.contains(&asked.label.as_str()) { " (answer)" } else { "" };
         format!("{}{suffix}", asked.label)
     }));
@@ -194,10 +186,10 @@ pub fn response<I: Copy + Send + Sync + 'static>(
 
         let begun = Instant::now();
         let cells = Cells { view: &found.event, dialect };
-        let questions = table.questions(&found.event);
+        let questions = found.questions(table.per);
         let row = |id: I| {
             let mut row = (table.row)(&found, id, &people, &cells)?;
-            for &(question, _) in &questions {
+            for question in &questions {
                 row.push((table.answer)(&answers, id, question, &people).unwrap_or("").into());
             }
             Some(row)

@@ -1,7 +1,7 @@
 //! An event as an iCalendar entry (RFC 5545). Times are in UTC, which calendars convert to their
 //! owner's time zone, so no VTIMEZONE is needed.
 
-use boxoffice_ledger::command::EventStatus;
+use boxoffice_ledger::command::{Event, EventStatus, Venue};
 use boxoffice_ledger::time::Timestamp;
 
 use super::texts::Texts;
@@ -10,12 +10,31 @@ use crate::backend::EventView;
 /// Longest line in bytes, without its line break.
 const LINE_BYTES_MAX: usize = 75;
 
-/// The calendar of one event.
+/// The calendar of one event, or of the dates of a bundle.
 pub fn entry(view: &EventView, texts: &Texts) -> String {
-    let event = &view.event;
     let mut out = String::with_capacity(1024);
-    let venue = [view.venue.name.as_str(), &view.venue.city, &view.venue.country];
-    let place = venue.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ");
+    for line in [
+        "BEGIN:VCALENDAR",
+        "VERSION:2.0",
+        "PRODID:-//boxoffice//events//EN",
+        "CALSCALE:GREGORIAN",
+        "METHOD:PUBLISH",
+    ] {
+        fold(&mut out, line);
+    }
+    if view.dates.is_empty() {
+        out += &component(&view.event, &view.venue, texts);
+    }
+    out.extend(view.dates.iter().map(|date| component(&date.event, &date.venue, texts)));
+    fold(&mut out, "END:VCALENDAR");
+    out
+}
+
+/// One `VEVENT`.
+fn component(event: &Event, venue: &Venue, texts: &Texts) -> String {
+    let mut out = String::new();
+    let parts = [venue.name.as_str(), &venue.city, &venue.country];
+    let place = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ");
 
     // An entry needs a start, so one without a date keeps its old start. Many calendars do not show
     // the status.
@@ -24,16 +43,7 @@ pub fn entry(view: &EventView, texts: &Texts) -> String {
         _ if event.is_undated => ("TENTATIVE", texts.get("page-postponed") + ": "),
         _ => ("CONFIRMED", String::new()),
     };
-    for line in [
-        "BEGIN:VCALENDAR",
-        "VERSION:2.0",
-        "PRODID:-//boxoffice//events//EN",
-        "CALSCALE:GREGORIAN",
-        "METHOD:PUBLISH",
-        "BEGIN:VEVENT",
-    ] {
-        fold(&mut out, line);
-    }
+    fold(&mut out, "BEGIN:VEVENT");
     fold(&mut out, &format!("UID:{}", event.id));
 
     // The creation time, which is the same on every node. SEQUENCE rises when the event or its
@@ -42,7 +52,7 @@ pub fn entry(view: &EventView, texts: &Texts) -> String {
         &mut out,
         &format!("DTSTAMP:{}", utc(Timestamp(event.id.made_at_ms().saturating_mul(1000)))),
     );
-    fold(&mut out, &format!("SEQUENCE:{}", event.version.saturating_add(view.venue.version)));
+    fold(&mut out, &format!("SEQUENCE:{}", event.version.saturating_add(venue.version)));
     fold(&mut out, &format!("DTSTART:{}", utc(event.starts_at)));
     fold(&mut out, &format!("DTEND:{}", utc(event.period().end)));
     fold(&mut out, &format!("STATUS:{status}"));
@@ -55,9 +65,7 @@ pub fn entry(view: &EventView, texts: &Texts) -> String {
         }
     }
 
-    for line in ["END:VEVENT", "END:VCALENDAR"] {
-        fold(&mut out, line);
-    }
+    fold(&mut out, "END:VEVENT");
     out
 }
 

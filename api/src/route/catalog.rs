@@ -1,6 +1,7 @@
 //! Routes of events, venues, seating plans, performers and search.
 
 mod event_body;
+mod event_bundles;
 pub mod event_edit;
 pub mod event_list;
 pub mod event_terms;

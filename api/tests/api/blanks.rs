@@ -13,7 +13,8 @@ const CLEARED: [(&str, &str); 3] = [
         "createEvent changeEvent",
         "/announcement /series /ends_at /tax_ppm /offer_ttl_s /on_sale_at /sales_end_at /organiser \
          /min_age /entry/doors_after_s /entry/transfer_until /refunds/until \
-         /refunds/until_hours_before /exchange /exchange/until /exchange/until_hours_before",
+         /refunds/until_hours_before /exchange /exchange/until /exchange/until_hours_before \
+         /bundle/until",
     ),
     ("changeBrand", "/color /logo"),
     ("changePromo", "/uses_max /tickets_max /per_user_max /budget /from /until"),
@@ -21,7 +22,10 @@ const CLEARED: [(&str, &str); 3] = [
 
 /// The lists that mean "none" when they are empty, by operations.
 const NONE: [(&str, &str); 5] = [
-    ("createEvent changeEvent", "/images /performers /pricing /ticket_types /questions"),
+    (
+        "createEvent changeEvent",
+        "/images /performers /pricing /ticket_types /questions /bundle/seats /bundle/areas",
+    ),
     ("setHoldAnswers setOrderAnswers", "/tickets"),
     ("importEvents", "/events/0/performers"),
     ("createHold changeSeats allocate releaseReservation", "/seats /areas"),

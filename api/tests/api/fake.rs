@@ -9,6 +9,7 @@
 mod archive;
 mod backend;
 pub mod backup;
+mod bundles;
 pub mod changes;
 mod events;
 mod guests;
@@ -348,6 +349,8 @@ impl Fake {
             performers,
             sale: Some(sale()),
             media_base: "".into(),
+            dates: Vec::new(),
+            bundles: Vec::new(),
         }
     }
 
@@ -379,6 +382,7 @@ impl Fake {
             moved: false,
             offer: None,
             ticket_type: None,
+            bundle: None,
         };
         vec![TicketView {
             ticket: record,
@@ -388,6 +392,8 @@ impl Fake {
             code: None,
             name: None,
             has_wallet_file: false,
+            bundle: None,
+            shows_bundle_order: false,
         }]
     }
 

@@ -16,6 +16,7 @@ use crate::http::socket::Socket;
 const RETRIES: (Duration, Duration) = (Duration::from_secs(60), Duration::from_millis(200));
 /// How often the checkout reads a hold whose payment is pending.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+const TICKETS: &str = "/user/ticket?limit=100&expand=event";
 
 /// A browser with its own connection and cookies.
 pub struct Browser<'a> {
@@ -47,7 +48,7 @@ impl<'a> Browser<'a> {
     ///
     /// # Errors
     /// The code of a refusal, or what else went wrong.
-    pub async fn buy(mut self, card: u32, asks_bank: bool) -> anyhow::Result<(Instant, Instant)> {
+    pub async fn buy(&mut self, card: u32, asks_bank: bool) -> anyhow::Result<(Instant, Instant)> {
         let event = &self.sale.event;
         let id = self.hold().await?;
         let hold = format!("/event/{event}/hold/{id}");
@@ -73,6 +74,18 @@ impl<'a> Browser<'a> {
         }
         let sold_at = Instant::now();
         self.show_order(&order).await.map(|_| (pressed_at, sold_at))
+    }
+
+    /// Reloads "Your tickets" until it has both seats on each of these dates.
+    pub(crate) async fn wait_for_tickets(&mut self, dates: &[String]) -> anyhow::Result<()> {
+        poll("the tickets of all dates", async || {
+            let page: Value = serde_json::from_slice(&self.get(TICKETS).await?)?;
+            let tickets = page["data"].as_array().context("a response has no data")?;
+            let count =
+                |date: &str| tickets.iter().filter(|one| one["event"]["id"] == date).count();
+            Ok(dates.iter().all(|date| count(date) == 2))
+        })
+        .await
     }
 
     /// From the event's page to the id of a guest's hold.
@@ -130,7 +143,6 @@ impl<'a> Browser<'a> {
     /// The page after a payment, to which the bank leads too. Returns whether the order is
     /// confirmed.
     async fn show_order(&mut self, order: &str) -> anyhow::Result<bool> {
-        const TICKETS: &str = "/user/ticket?limit=100&expand=event";
         self.open_page(&format!("/tickets?order={order}&event={}", self.sale.event)).await?;
         self.get(TICKETS).await?;
         let is_confirmed =
@@ -215,6 +227,19 @@ impl<'a> Browser<'a> {
             .filter_map(|line| line.strip_prefix(start).map(str::to_owned))
             .collect()
     }
+}
+
+/// Asks five times a second until something is done, for up to a minute.
+pub(crate) async fn poll(
+    what: &str,
+    mut is_done: impl AsyncFnMut() -> anyhow::Result<bool>,
+) -> anyhow::Result<()> {
+    let since = Instant::now();
+    while !is_done().await? {
+        anyhow::ensure!(since.elapsed() < RETRIES.0, "timed out waiting for {what}");
+        sleep(RETRIES.1).await;
+    }
+    Ok(())
 }
 
 fn field(body: &[u8], name: &str) -> anyhow::Result<String> {

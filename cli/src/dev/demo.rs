@@ -1,6 +1,7 @@
 //! The demo: two dozen events of all kinds, with sales in different states. Each start gives
 //! a new date to the shows whose date has passed. Past events stay, with their orders.
 
+mod bundle;
 mod crowd;
 mod list;
 pub mod rush;
@@ -44,10 +45,11 @@ struct Stored {
     date_unknown: Option<bool>,
     on_sale_at: Option<Timestamp>,
     previous_start: Option<Value>,
+    bundle: Option<Value>,
 }
 
 /// Returns an upcoming event for each show, and creates those that are missing. The prices of the
-/// first one follow scarcity.
+/// first one follow scarcity. Also creates a bundle, unless one is upcoming.
 ///
 /// # Errors
 /// When the cluster refuses, or the list cannot be written.
@@ -63,6 +65,21 @@ pub async fn seed(
     let mut upcoming: Vec<Stored> =
         serde_json::from_value(all_pages(&client, "/user/event?when=upcoming&").await?.into())?;
     upcoming.retain(|event| event.starts_at > Timestamp::now() || event.date_unknown == Some(true));
+    let has_bundle = upcoming.iter().any(|event| event.bundle.is_some());
+    let events = seed_shows(data, &client, &programme, upcoming).await?;
+    // Somebody may have cancelled one of its dates, which must not keep `dev` from starting.
+    if !has_bundle && let Err(error) = bundle::create(&client, &programme, &events).await {
+        stderr::print(&format!("cannot create {}: {error:#}", programme.bundle.name));
+    }
+    Ok(events)
+}
+
+async fn seed_shows(
+    data: &Path,
+    client: &Client,
+    programme: &Programme,
+    upcoming: Vec<Stored>,
+) -> anyhow::Result<Vec<DemoEvent>> {
     let mut dates: BTreeSet<(String, Timestamp)> =
         upcoming.iter().map(|event| (event.name.clone(), event.starts_at)).collect();
 
@@ -91,7 +108,7 @@ pub async fn seed(
     list::write(data, &events)?;
     let shows: Vec<&Show> = missing.iter().map(|(_, show, _)| *show).collect();
     stderr::print("preparing the demo's venues and seating plans ...");
-    let catalog = &Catalog::prepare(&client, &programme, &shows).await?;
+    let catalog = &Catalog::prepare(client, programme, &shows).await?;
     stderr::print(&format!("creating {} of the demo's {} events ...", shows.len(), events.len()));
     let now = Timestamp::now();
     let creations = stream::iter(missing).map(|(place, show, found)| {
@@ -200,10 +217,7 @@ impl<'a> Catalog<'a> {
     ) -> anyhow::Result<Stored> {
         let (venue, venue_id, plan) = self.venue(show)?;
         let opens = show.opens_in_s.map(|seconds| now + seconds.seconds());
-        let prices: Vec<u64> =
-            std::iter::successors(Some(show.price), |price| Some(price * 4 / 5 / 100 * 100))
-                .take(plan.levels)
-                .collect();
+        let prices = level_prices(show.price, plan.levels);
         let doors_before_minutes: i64 = match show.category.as_str() {
             "club" => 0,
             "theatre" | "classical" => 45,
@@ -323,6 +337,12 @@ async fn prepare_venue(
         }
     };
     Ok((id, plan))
+}
+
+/// Each level costs a fifth less than the one before.
+fn level_prices(best: u64, levels: usize) -> Vec<u64> {
+    let prices = std::iter::successors(Some(best), |price| Some(price * 4 / 5 / 100 * 100));
+    prices.take(levels).collect()
 }
 
 /// A seats.io chart with these areas, and a price level for each.

@@ -296,7 +296,7 @@ impl Orders {
             sales_end: event.sales_end(),
             starts_at: start,
             starts_local: local_time(start, zone),
-            last_day: (!event.is_undated).then(|| days::of(event, zone).last_midnight()),
+            last_day: days::listed(event, zone).map(days::Days::last_midnight),
             runs_until: days::runs_until(event, zone),
             over_at: days::listed_until(event, zone),
             // An event without sales figures has sold nothing.

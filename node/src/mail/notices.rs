@@ -16,17 +16,18 @@ use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::FluentArgs;
 
-use super::{Button, Compose, Email, MailedTicket, exchanges};
+use super::{Button, Compose, Email, MailedTicket, bundles, exchanges};
 use crate::brand::Brand;
 use crate::texts::{Texts, args};
 use crate::tickets::{Printed, Symbol, pdf, png, type_name};
 
 /// The id of an e-mail's text, its own variables, and the lines that follow it.
-type Content = (&'static str, FluentArgs<'static>, String);
+pub(super) type Content = (&'static str, FluentArgs<'static>, String);
 
 /// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has
 /// the same news. `tickets` is the link to their tickets. `sold` is the order of a refund or an
-/// exchange, from the event's group. `other` is the other event of that exchange.
+/// exchange, from the event's group. `other` is the other event of that exchange, or the bundle
+/// that the order comes from.
 pub fn render(
     texts: &Texts,
     notice: &Notice,
@@ -60,8 +61,15 @@ pub fn render(
                 let dates = exchanges::dates(texts, other, Some(event));
                 (id, args, dates + &exchanges::amounts(texts, event, old) + &receipt)
             }
+            None if event.event.bundle().is_some() => with_receipt("ordered-bundle", order)?,
+            None if ledger.order(notice.user, order)?.bundle.is_some() => {
+                bundles::date_tickets(texts, event)
+            }
             None => with_receipt("ordered", order)?,
         },
+        NoticeKind::Refunded { .. } if sold.is_some_and(|sold| sold.bundle.is_some()) => {
+            bundles::date_refunded(texts, ledger, event, other?, sold?)?
+        }
         NoticeKind::Refunded { order, amount, tax } => {
             // A payout at the box office comes after the e-mail about the cancellation.
             let is_cancelled =
@@ -79,7 +87,9 @@ pub fn render(
             } else {
                 let outcome = refunded(texts, event, &order, &own, amount, tax, sold);
                 let id = if is_cancelled { "refunded-cancelled" } else { "refunded" };
-                (id, args!(outcome), format!("{}\n{receipt}", facts(texts, event)))
+                let shares = sold.map(|sold| bundles::shares(texts, event, sold));
+                let lines = shares.unwrap_or_default() + &facts(texts, event);
+                (id, args!(outcome), format!("{lines}\n{receipt}"))
             }
         }
         NoticeKind::RefundFailed { amount, .. } => {
@@ -280,13 +290,13 @@ fn refunded(
         sold.map_or((false, 0), |sold| (sold.in_person.is_some(), sold.owed()));
     // The refund of a cancelled event is not part of `amount` if the provider cannot pay it.
     let unpaid = sold.and_then(|sold| {
-        sold.refunds.iter().find(|refund| refund.by == Actor::System && refund.amount > 0)
+        sold.refunds.iter().rfind(|refund| refund.by == Actor::System && refund.amount > 0)
     });
     let paid = amount_with_tax(texts, order, amount, tax);
     let back = match (amount, unpaid) {
         (0, _) if order.total == 0 => texts.get("back-free"),
         (0, Some(refund)) if is_in_person => {
-            texts.format("back-collect", &args!(amount = money(refund.amount)))
+            texts.format("back-collect", &args!(amount = money(refund.amount.max(owed))))
         }
         (0, Some(refund)) if &*refund.code == "charge_disputed" => texts.get("back-disputed"),
         (0, _) => texts.get("back-nothing"),
@@ -298,10 +308,20 @@ fn refunded(
             &args!(amount = paid),
         ),
     };
+    returned(texts, event, tickets, back)
+}
+
+/// Which of an order's tickets are still valid. `back` is a sentence about the money.
+pub(super) fn returned(
+    texts: &Texts,
+    event: &EventView,
+    tickets: &[TicketRecord],
+    back: String,
+) -> String {
     let void = tickets.iter().filter(|ticket| ticket.void).count();
     let moved = tickets.iter().any(|ticket| ticket.moved);
     match void {
-        0 if !moved => return texts.format("returned-none", &args!(back)),
+        0 if !moved => return texts.format(bundles::returned_none(event), &args!(back)),
         void if void == tickets.len() => return texts.format("returned-all", &args!(back)),
         _ => {}
     }
@@ -341,6 +361,9 @@ pub fn ordered(
             .as_ref()
             .map(|who| texts.format("organiser", &args!(name = &*who.name, email = &*who.email))),
     );
+    if event.event.bundle().is_some() {
+        lines.extend([String::new(), bundles::dates(texts, event)]);
+    }
     lines.push(String::new());
     lines.extend(ledger.tickets_in(user, id).iter().map(line));
     lines.push(if tax.ppm().is_some() && total > 0 {
@@ -427,11 +450,11 @@ pub fn mailed(
 }
 
 /// Name, dates and venue of an event.
-fn facts(texts: &Texts, event: &EventView) -> String {
+pub(super) fn facts(texts: &Texts, event: &EventView) -> String {
     let venue = &event.venue;
     let city = if venue.city.is_empty() { String::new() } else { format!(", {}", venue.city) };
     let address = venue.address.as_ref().map(|address| format!("\n{address}")).unwrap_or_default();
-    let end = event.event.ends_at().filter(|_| !event.event.is_undated);
+    let end = event.event.ends_at().filter(|_| !event.event.is_undated && event.dates.is_empty());
     let when = match end {
         Some(end) => {
             let ends = texts.format("ends", &args!(at = date(texts, event, end)));
@@ -488,6 +511,8 @@ mod tests {
             performers: Vec::new(),
             sale: None,
             media_base: "".into(),
+            dates: Vec::new(),
+            bundles: Vec::new(),
         }
     }
 

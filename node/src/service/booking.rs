@@ -5,6 +5,7 @@ pub mod hold;
 mod prices;
 pub mod prices_worker;
 mod promos;
+mod renewals;
 mod seat_map_history;
 mod waitlist;
 

@@ -4,6 +4,7 @@
 mod brand;
 pub mod calendar;
 pub mod events;
+mod order_tickets;
 pub mod payable;
 mod questions;
 pub mod records;

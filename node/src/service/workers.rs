@@ -10,8 +10,8 @@ use tokio::task::JoinSet;
 
 use super::base::workers::Worker;
 use super::{
-    Service, accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments,
-    queue, tickets,
+    Service, accounts, archive, backup, booking, bundles, catalog, changes, cluster, mail, media,
+    payments, queue, tickets,
 };
 
 /// Starts all workers of this node.
@@ -62,6 +62,7 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     for &group in service.replicas.events.keys() {
         all.start_in(group, Worker::Outbox, tickets::outbox_worker::run);
         all.start_in(group, Worker::Payments, payments::reconcile_worker::run);
+        all.start_in(group, Worker::Bundles, bundles::steps_worker::run);
         all.start_in(group, Worker::Summaries, catalog::summaries_worker::run);
         all.start_in(group, Worker::Prices, booking::prices_worker::run);
         all.start_in(group, Worker::QueueSteps, queue::steps_worker::run);

@@ -54,8 +54,9 @@ pub fn draw(tickets: &[Printed<'_>], site: &Site, brand: &Brand) -> Option<Vec<u
         canvas.end_page();
     }
     let texts = first.texts;
-    let title =
-        texts.format("ticket-title", &args!(name = &first.event.name, place = first.place()));
+    let has_many_dates = tickets.iter().any(|other| other.event.id != first.event.id);
+    let name = first.bundle.filter(|_| has_many_dates).unwrap_or(&first.event.name);
+    let title = texts.format("ticket-title", &args!(name, place = first.place()));
     canvas.finish(&title, &texts.language())
 }
 
@@ -146,8 +147,12 @@ pub(super) fn type_and_price(printed: &Printed<'_>) -> Vec<String> {
     let Printed { texts, ticket, event, .. } = *printed;
     let kind = type_name(ticket, event).map(|name| texts.format("ticket-type", &args!(name)));
     let price = texts.money(Money { amount: ticket.price, currency: ticket.currency });
-    let id = if ticket.price == 0 { "ticket-free" } else { "ticket-price" };
-    kind.into_iter().chain([texts.format(id, &args!(price))]).collect()
+    let price = match printed.bundle {
+        Some(name) => texts.format("ticket-bundle", &args!(name)),
+        None if ticket.price == 0 => texts.get("ticket-free"),
+        None => texts.format("ticket-price", &args!(price)),
+    };
+    kind.into_iter().chain([price]).collect()
 }
 
 /// The ticket's outline, perforation and colour, around texts that reach down to `end`. Returns the

@@ -43,6 +43,7 @@ fn ticket() -> TicketRecord {
         moved: false,
         offer: None,
         ticket_type: None,
+        bundle: None,
     }
 }
 
@@ -93,6 +94,7 @@ fn event() -> Event {
         is_undated: false,
         past_zones: Vec::new(),
         planned_local: None,
+        last_doors_close: None,
         questions: None,
     }
 }
@@ -272,6 +274,7 @@ fn an_independent_reader_reads_the_drawing() {
     let plan = plan();
     let code = keyring(1, 1).sign(&pass());
     let printed = Printed {
+        bundle: None,
         name: None,
         texts: &english(),
         ticket: &ticket,
@@ -341,6 +344,7 @@ fn any_name_and_any_place_give_a_small_page() {
     ] {
         let page = pdf::draw(
             &[Printed {
+                bundle: None,
                 name: None,
                 texts: &english(),
                 ticket,
@@ -368,6 +372,7 @@ fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
     let plan = plan();
     let page = |texts: &Texts, event: &Event| {
         let printed = Printed {
+            bundle: None,
             name: None,
             texts,
             ticket: &ticket,
@@ -402,6 +407,21 @@ fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
             && !undated.contains("July 2027")
             && !undated.contains("Doors open")
     );
+}
+
+#[test]
+fn a_ticket_from_a_bundle_names_it_instead_of_a_price() {
+    let printed = Printed {
+        bundle: Some("The Season"),
+        name: None,
+        texts: &english(),
+        ticket: &TicketRecord { price: 0, ..ticket() },
+        event: &event(),
+        venue: &venue(),
+        plan: &plan(),
+        symbol: &Symbol::of("code").unwrap(),
+    };
+    assert_eq!(pdf::type_and_price(&printed), ["Part of The Season"]);
 }
 
 #[test]

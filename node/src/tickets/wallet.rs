@@ -123,6 +123,7 @@ fn fields(printed: &Printed<'_>, site: &Site) -> Value {
         ("details", "wallet-event", format!("{}\n{starts}", event.name).as_str()),
         ("venue", "wallet-venue", format!("{}\n{address}", venue.name).trim_end()),
         ("ticket", "wallet-ticket", format!("{}\n{}", printed.place(), ticket.id).as_str()),
+        ("bundle", "wallet-bundle", printed.bundle.unwrap_or_default()),
         ("changes", "wallet-changes", texts.get("wallet-changes.text").as_str()),
         ("seller", "wallet-seller", texts.seller_lines(site).join("\n").as_str()),
     ]);

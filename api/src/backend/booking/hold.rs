@@ -1,15 +1,19 @@
 //! Holds: seats that are set aside while a buyer pays.
 
+use std::collections::BTreeSet;
+
 use boxoffice_ledger::command::{Choice, ReservationAction};
 use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
+use boxoffice_ledger::model::bundles::Subscription;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::Reservation;
+use boxoffice_ledger::seats::{RenewalObstacle, Reservation};
 use boxoffice_macros::async_trait;
 
 use crate::backend::{
-    BackendResult, Caller, Context, HoldView, InPersonSale, Payment, Read, SaleRound, WriteContext,
-    Written,
+    BackendResult, Caller, Context, HoldView, InPersonSale, Page, Payment, People, Person, Read,
+    SaleRound, WriteContext, Written,
 };
 
 /// What a buyer wants to hold, and on which terms.
@@ -33,6 +37,42 @@ pub struct HoldInput {
     pub reservation: Option<HoldId>,
     /// The tickets of one order that its purchase refunds.
     pub replaces: Vec<TicketId>,
+}
+
+/// A reservation must meet all conditions that are set.
+#[derive(Clone, Debug)]
+pub struct ReservationFilter {
+    /// Parts of its name, address or note.
+    pub text: Option<String>,
+    /// Its own, or that of the hold that sells it.
+    pub id: Option<HoldId>,
+    /// It has one of these.
+    pub seats: Option<BTreeSet<SeatIndex>>,
+    pub after: Option<HoldId>,
+    pub limit: usize,
+}
+
+#[derive(Clone, Debug)]
+pub struct ReservationView {
+    pub reservation: Reservation,
+    /// The subscriber of a renewal, or else the caller, who has no address.
+    pub person: Person,
+}
+
+/// What became of the valid tickets of an earlier bundle.
+#[derive(Clone, Debug)]
+pub struct Renewals {
+    /// Seats and places, including those that earlier requests reserved.
+    pub reserved: usize,
+    pub skipped: Vec<SkippedRenewal>,
+    /// The buyers of the earlier bundle.
+    pub people: People,
+}
+
+#[derive(Clone, Debug)]
+pub struct SkippedRenewal {
+    pub subscription: Subscription,
+    pub reason: RenewalObstacle,
 }
 
 #[async_trait]
@@ -89,14 +129,20 @@ pub trait BoxOffice: Send + Sync + 'static {
         sale: InPersonSale,
     ) -> BackendResult<Written<Payment>>;
 
-    /// The open reservations of an event, oldest first. With a text, those whose name or note
-    /// matches it.
+    /// The open reservations of an event, oldest first.
     async fn reservations(
         &self,
         cx: Context,
         event: EventId,
-        text: Option<String>,
-    ) -> BackendResult<Read<Vec<Reservation>>>;
+        filter: ReservationFilter,
+    ) -> BackendResult<Read<Page<ReservationView>>>;
+    /// Reserves the seats of the bundle `from` for its buyers. It may fail after some of them.
+    async fn renew(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        from: EventId,
+    ) -> BackendResult<Written<Renewals>>;
     /// Creates a reservation from the hold with this id, or releases some of it.
     async fn change_reservation(
         &self,

@@ -5,8 +5,10 @@ use std::sync::Arc;
 
 use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId, UserId};
-use boxoffice_ledger::model::orders::order_of;
-use boxoffice_ledger::model::questions::{Answer, Field, Form, Submission};
+use boxoffice_ledger::model::orders::{Order, order_of};
+use boxoffice_ledger::model::questions::{
+    Answer, Field, Form, Per, Question, QuestionKind, Submission,
+};
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_macros::async_trait;
 
@@ -33,6 +35,8 @@ pub struct AnswersView {
 pub struct SaleAnswers {
     pub event: Arc<Event>,
     pub sale: Arc<EventSale>,
+    /// See [`Found::bundles`].
+    pub bundles: Vec<Arc<Event>>,
     /// By buyer and hold.
     pub known: BTreeMap<(UserId, HoldId), Vec<Answer>>,
     pub unreachable: BTreeSet<UserId>,
@@ -54,7 +58,7 @@ pub trait Questions: Send + Sync + 'static {
         of: AnswersOf,
         sent: Submission,
     ) -> BackendResult<Written<AnswersView>>;
-    /// Asks no group if the event has no questions. The caller must have checked the right to see
+    /// Asks no group about orders without questions. The caller must have checked the right to see
     /// the answers.
     async fn sale_answers(
         &self,
@@ -66,6 +70,23 @@ pub trait Questions: Send + Sync + 'static {
 }
 
 impl<I> Found<I> {
+    /// The questions of this kind that the event asks, and then the further ones of its bundles.
+    pub fn questions(&self, per: Per) -> Vec<&Question> {
+        let events = std::iter::once(&self.event.event).chain(&self.bundles);
+        let mut all: Vec<&Question> = Vec::new();
+        for asked in events.flat_map(|event| event.questions()) {
+            if asked.per == per && !all.iter().any(|known| known.is_same_as(asked)) {
+                all.push(asked);
+            }
+        }
+        all
+    }
+
+    /// Whether any ticket of the sale can have a name.
+    pub fn asks_names(&self) -> bool {
+        self.questions(Per::Ticket).iter().any(|asked| asked.kind == QuestionKind::Name)
+    }
+
     /// Loads the answers for these orders of the sale. An order may be listed several times.
     pub async fn answers(
         &self,
@@ -79,38 +100,46 @@ impl<I> Found<I> {
 }
 
 impl SaleAnswers {
+    /// The event at whose checkout the buyer has answered: the order's bundle, if it has one.
+    pub fn asking_event(&self, order: &Order) -> Option<&Event> {
+        let Some(origin) = &order.bundle else { return Some(&self.event) };
+        self.bundles.iter().map(Arc::as_ref).find(|bundle| bundle.id == origin.event)
+    }
+
     /// The answer to a question that is asked once for an order.
-    pub fn of_order(&self, order: OrderId, question: u8) -> Option<&str> {
-        self.text(order, Field { ticket: None, question })
+    pub fn of_order(&self, order: OrderId, question: &Question) -> Option<&str> {
+        self.text(self.sale.order_ref(order)?, None, question)
     }
 
     /// The answer for a ticket. A transferred one has only a name: that of its holder in `people`.
     pub fn of_ticket<'a>(
         &'a self,
         ticket: TicketId,
-        question: u8,
+        question: &Question,
         people: &'a People,
     ) -> Option<&'a str> {
         let (id, ordinal) = order_of(ticket);
         let order = self.sale.order_ref(id)?;
         let holder = self.sale.holder_of(order, ticket);
         if holder == order.user {
-            return self.text(id, Field { ticket: Some(ordinal), question });
+            return self.text(order, Some(ordinal), question);
         }
         let name = people.get(&holder)?.name.as_str();
-        (self.event.name_question() == Some(question) && !name.is_empty()).then_some(name)
+        (question.kind == QuestionKind::Name && !name.is_empty()).then_some(name)
     }
 
     /// The name on a ticket.
     pub fn name<'a>(&'a self, ticket: TicketId, people: &'a People) -> Option<&'a str> {
-        self.of_ticket(ticket, self.event.name_question()?, people)
+        let event = self.asking_event(self.sale.order_ref(order_of(ticket).0)?)?;
+        self.of_ticket(ticket, event.questions().get(usize::from(event.name_question()?))?, people)
     }
 
-    fn text(&self, order: OrderId, field: Field) -> Option<&str> {
-        let order = self.sale.order_ref(order)?;
+    fn text(&self, order: &Order, ticket: Option<u16>, wanted: &Question) -> Option<&str> {
+        let mut asked = (0_u8..).zip(self.asking_event(order)?.questions());
+        let (question, _) = asked.find(|(_, asked)| asked.is_same_as(wanted))?;
         if self.unreachable.contains(&order.user) {
             return Some("?");
         }
-        field.text_in(self.known.get(&(order.user, order.hold))?)
+        Field { ticket, question }.text_in(self.known.get(&(order.user, order.hold))?)
     }
 }

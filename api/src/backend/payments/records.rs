@@ -3,9 +3,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::model::orders::{Takings, TaxRate, Tender};
-use boxoffice_ledger::model::tickets::TicketState;
+use boxoffice_ledger::model::orders::{ShareTotals, Takings, TaxRate, Tender};
+use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::time::Timestamp;
@@ -25,7 +26,7 @@ use crate::wire::Text;
 pub struct RecordQuery<I, S> {
     /// A part of a name or an e-mail address, a receipt number, an id or a seat.
     pub text: Option<String>,
-    /// `None` = all tickets, or all orders that got a receipt.
+    /// `None` = all tickets, or all orders that were confirmed.
     pub state: Option<S>,
     /// The last record of the previous page.
     pub after: Option<I>,
@@ -38,6 +39,8 @@ pub struct RecordQuery<I, S> {
 pub struct Found<I> {
     pub event: EventView,
     pub sale: Arc<EventSale>,
+    /// The bundles to which the event has ever lent seats.
+    pub bundles: Vec<Arc<Event>>,
     /// When the copy was taken.
     pub at: Timestamp,
     pub ids: Vec<I>,
@@ -45,6 +48,12 @@ pub struct Found<I> {
 }
 
 impl<I: ToString> Found<I> {
+    /// The bundle for which a ticket of the sale was issued.
+    pub fn bundle_of(&self, ticket: &TicketRecord) -> Option<&Event> {
+        let origin = ticket.bundle.as_ref()?;
+        self.bundles.iter().map(Arc::as_ref).find(|bundle| bundle.id == origin.event)
+    }
+
     /// The cursor of the next page, if there is one.
     pub fn next_cursor(&self) -> Option<String> {
         self.ids.last().filter(|_| self.has_more).map(I::to_string)
@@ -106,6 +115,13 @@ pub struct MonthLine {
     pub takings: Takings,
 }
 
+/// What a bundle would refund if one of its dates were cancelled.
+#[derive(Clone, Debug)]
+pub struct ShareQuote {
+    pub bundle: EventView,
+    pub totals: ShareTotals,
+}
+
 /// The routes check the role. Exports need a coordinator.
 #[async_trait]
 pub trait Records: Send + Sync + 'static {
@@ -146,6 +162,13 @@ pub trait Records: Send + Sync + 'static {
     ) -> BackendResult<Read<(EventView, Report)>>;
     /// Reads only the events with movements in the month, and fails if one cannot be read.
     async fn takings(&self, cx: Context, month: u32) -> BackendResult<Read<MonthTakings>>;
+    /// One for each published bundle with this date. Fails if one cannot be read.
+    async fn shares(
+        &self,
+        cx: Context,
+        caller: Caller,
+        date: EventId,
+    ) -> BackendResult<Read<Vec<ShareQuote>>>;
     /// The waiting list, in its order.
     async fn waiting_buyers(
         &self,
@@ -161,8 +184,8 @@ pub trait Records: Send + Sync + 'static {
         event: EventId,
         what: &str,
     ) -> BackendResult<()>;
-    /// The valid tickets of an order that its buyer still has, with their codes. It counts as an
-    /// export.
+    /// The valid tickets of an order that its buyer still has, with their codes. For a bundle,
+    /// those of all its coming dates. It counts as an export.
     async fn print_order(
         &self,
         write: WriteContext,

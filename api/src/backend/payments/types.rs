@@ -153,6 +153,9 @@ pub struct RefundView {
     /// The order for which the tickets were exchanged.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replaced_by: Option<Text<OrderId>>,
+    /// The cancelled date of a bundle whose share of the price this is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cancelled_date: Option<Text<EventId>>,
     pub requested_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_code: Option<String>,
@@ -178,6 +181,7 @@ impl RefundView {
                 .collect(),
             reason: refund.reason.to_string(),
             replaced_by: refund.replaced_by.map(Text),
+            cancelled_date: refund.share.as_ref().map(|share| Text(share.date)),
             state: Named(refund.state),
             requested_at: Rfc3339(refund.requested_at),
             failure_code: non_empty(&refund.code),

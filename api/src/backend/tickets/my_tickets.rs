@@ -1,7 +1,7 @@
 //! Orders and tickets of the caller.
 
 use boxoffice_ledger::command::OrderRecord;
-use boxoffice_ledger::ids::TicketId;
+use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
@@ -44,4 +44,19 @@ pub trait Tickets: Send + Sync + 'static {
         ticket: TicketId,
         drawing: TicketFormat,
     ) -> BackendResult<Read<Bytes>>;
+    /// The valid tickets that the caller still has of an own order, with their codes. For a bundle,
+    /// those of all its coming dates; it fails rather than leave a date out.
+    async fn own_order_tickets(
+        &self,
+        cx: Context,
+        caller: Caller,
+        order: OrderId,
+    ) -> BackendResult<Vec<TicketView>>;
+    /// One PDF of these tickets, in the caller's language. Not found if there are none.
+    async fn draw_own_pdf(
+        &self,
+        cx: Context,
+        caller: Caller,
+        tickets: Vec<TicketView>,
+    ) -> BackendResult<Bytes>;
 }

@@ -3,22 +3,24 @@
 
 use axum::extract::State;
 use boxoffice_ledger::command::ReservationAction;
-use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::ids::{EventId, HoldId, UserId};
 use boxoffice_ledger::limits::{PERSON_NAME_CHARS_MAX, REASON_CHARS_MAX};
+use boxoffice_ledger::model::plan::SeatIndex;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::resolve::{resolve_areas, resolve_seats};
 use super::seat_map::{AreaOut, SeatOut};
-use crate::backend::WriteContext;
-use crate::endpoint::extract::{Json, Linearizable, Path, Query};
+use crate::backend::{ReservationFilter, ReservationView, WriteContext};
+use crate::endpoint::extract::{Json, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{EVENTS, Routes, SELLER};
 use crate::http::check::Check;
 use crate::http::error::Code::{
     HoldEnded, HoldExpired, PaymentInProgress, SeatUnavailable, WrongState,
 };
+use crate::http::error::HttpProblem;
 use crate::http::json::{LINE, ListOut, PlacesBody, SeatRef, Text};
 use crate::http::refusal::from_failure;
 use crate::route::payments::records::search_text;
@@ -40,7 +42,8 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/reservation", SELLER, EVENTS, list)
         .summary("listReservations", "Find the reservations of an event")
         .description("To sell one, send its id as `reservation` to POST /event/{id}/hold.")
-        .response(200, "The open reservations, oldest first.")
+        .response(200, "The open reservations, oldest first. Without `limit` and `cursor`, all.")
+        .paged()
         .read();
     routes
         .post("/event/{id}/reservation/{hold}/release", SELLER, EVENTS, release)
@@ -83,21 +86,26 @@ async fn list(
     Linearizable(cx): Linearizable,
     Path(event): Path<EventId>,
     Query(query): Query<ReservationQuery>,
+    paging: Paging,
 ) -> JsonResult<ListOut<ReservationOut<'static>>> {
-    let found = app.backend.reservations(cx, event, search_text(query.q)?).await?;
+    let found = app.backend.reservations(cx, event, query.filter(&paging)?).await?;
     let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
     let layout = &*price_list.layout;
-    Ok(JsonResponse::list(&found, |one| ReservationOut {
-        object: "reservation",
-        id: Text(one.id),
-        name: &one.name,
-        note: &one.note,
-        seats: one.seats().map(|seat| SeatOut::named(seat, layout.place(seat))).collect(),
-        areas: one
-            .areas()
-            .map(|(area, quantity)| AreaOut::named(area, quantity, Some(layout)))
-            .collect(),
-        hold: one.hold.map(Text),
+    Ok(JsonResponse::page(&found, &paging, |ReservationView { reservation: one, person }| {
+        ReservationOut {
+            object: "reservation",
+            id: Text(one.id),
+            name: &person.name,
+            buyer: one.buyer.map(Text),
+            email: Some(&*person.email).filter(|email| !email.is_empty()),
+            note: &one.note,
+            seats: one.seats().map(|seat| SeatOut::named(seat, layout.place(seat))).collect(),
+            areas: one
+                .areas()
+                .map(|(area, quantity)| AreaOut::named(area, quantity, Some(layout)))
+                .collect(),
+            hold: one.hold.map(Text),
+        }
     }))
 }
 
@@ -123,8 +131,31 @@ async fn release(
 
 #[derive(Deserialize, JsonSchema)]
 struct ReservationQuery {
-    /// Parts of the name or the note, without case and accents.
+    /// Parts of the name, the address or the note, without case and accents.
     q: Option<String>,
+    /// The id of a reservation, or of the hold that is selling it.
+    #[schemars(with = "Option<Text<HoldId>>")]
+    hold: Option<String>,
+    /// Indexes of seats, separated by commas. Finds the reservations that have any of them.
+    #[schemars(pattern("^[0-9]{1,9}(,[0-9]{1,9})*$"))]
+    seats: Option<String>,
+}
+
+impl ReservationQuery {
+    fn filter(self, paging: &Paging) -> HttpResult<ReservationFilter> {
+        let invalid = |pointer, detail| HttpProblem::field(pointer, "invalid", detail);
+        let id = self.hold.as_deref().map(HoldId::parse).transpose();
+        let indexes =
+            |list: String| list.split(',').map(|one| one.parse().map(SeatIndex)).collect();
+        let seats: Result<_, _> = self.seats.map(indexes).transpose();
+        Ok(ReservationFilter {
+            text: search_text(self.q)?,
+            id: id.map_err(|_invalid| invalid("?hold", "must be the id of a hold"))?,
+            seats: seats.map_err(|_invalid| invalid("?seats", "must be indexes, such as 4,5"))?,
+            after: paging.position(|cursor| HoldId::parse(cursor).ok())?,
+            limit: if paging.is_requested { paging.limit } else { usize::MAX },
+        })
+    }
 }
 
 /// Body of `POST /event/{id}/hold/{hold}/reserve`.
@@ -154,6 +185,14 @@ struct ReservationOut<'a> {
     id: Text<HoldId>,
     /// Empty once the event has been archived, like the note.
     name: &'a str,
+    /// For a renewal, the account that bought the earlier bundle. It gets the new order, unless the
+    /// payment has another `email`, or none and another `name`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    buyer: Option<Text<UserId>>,
+    /// The address of that account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    email: Option<&'a str>,
+    /// For a renewal, the number of the earlier receipt.
     note: &'a str,
     seats: Vec<SeatOut<'a>>,
     areas: Vec<AreaOut<'a>>,

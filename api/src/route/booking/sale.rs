@@ -62,7 +62,7 @@ pub fn routes(routes: &mut Routes) {
         .summary("cancelEvent", "Cancel the event")
         .description(
             "Cannot be undone. Every paid order is refunded. GET /event/{id}/sale shows \
-             the progress.",
+             the progress. Bundles refund this date's share: see GET /event/{id}/shares.",
         )
         .request(json!({"reason": "The singer is ill."}))
         .response(200, "The new state of the sale.")

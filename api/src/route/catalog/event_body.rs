@@ -1,6 +1,7 @@
 //! The body of `POST /event` and `PATCH /event/{id}`. Both apply it to an event, a blank or an
 //! existing one, and collect all problems.
 
+mod bundle;
 mod deadlines;
 mod place;
 mod questions;
@@ -66,6 +67,10 @@ pub struct EventBody {
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, pattern(SERIES))]
     series: Option<Option<String>>,
+    /// Makes a new event a bundle, such as a season ticket: one seat for several dates. It has
+    /// their venue, plan, currency and times, and by default their tax, category, organiser,
+    /// colours and minimum age. Buyers cannot refund or exchange it.
+    bundle: Option<bundle::BundleBody>,
     /// The id of a venue, or a venue as in POST /venue. That is created unless you or the operators
     /// have one with its name in its city.
     #[schemars(with = "Option<place::VenueSchema>")]
@@ -127,7 +132,7 @@ pub struct EventBody {
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, extend("format" = "date-time"))]
     on_sale_at: Option<Option<String>>,
-    /// When the online sale ends; by default, at the start of the event.
+    /// When the online sale ends; by default, at the start of the event, or at `bundle.until`.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, extend("format" = "date-time"))]
     sales_end_at: Option<Option<String>>,
@@ -185,7 +190,7 @@ impl EventBody {
     /// new plan. `venue` is that of an existing event.
     ///
     /// # Errors
-    /// Only those of the backend.
+    /// Those of the backend, and 422 if the dates of a bundle are unknown.
     pub async fn apply(
         self,
         app: &App,
@@ -195,6 +200,9 @@ impl EventBody {
     ) -> HttpResult<(EventInput, Problems)> {
         let mut check = Check::default();
         self.check_presence(&mut check, &event);
+        let first_date = bundle::apply_dates(app, write, &self, &mut event).await?;
+        let venue = first_date.as_ref().map(|date| &*date.venue).or(venue);
+        let derived = event.bundle().map(|_| event.clone());
         let old_plan = event.plan;
         let place = place::resolve(app, write, &mut check, &self, &mut event, venue).await?;
         let hash = |plan| PlanHash(*blake3::hash(&encode_plan(plan)).as_bytes());
@@ -210,6 +218,9 @@ impl EventBody {
         let read = event.clone();
         self.apply_times(app, &mut check, &mut event, venue, place.zone.as_ref());
         let moved = event.clone();
+        if let Some(bundle) = &self.bundle {
+            bundle.apply(&mut check, &mut event, place.layout.as_deref());
+        }
         self.apply_prices(app, &mut check, &mut event, place.plan());
         terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
         if let Some(entry) = &self.entry {
@@ -217,6 +228,9 @@ impl EventBody {
         }
         let earlier = deadlines::Earlier { read: &read, moved: &moved };
         deadlines::apply(&self, &mut check, &mut event, earlier, app.now());
+        if let Some(derived) = &derived {
+            bundle::check_derived(&mut check, derived, &event, &self);
+        }
         self.check_sale_times(&mut check, &event, app.now());
         if self.copy_of.is_some() && self.pricing.is_none() {
             let from = event.terms.opens_at.unwrap_or(app.now());
@@ -243,19 +257,22 @@ impl EventBody {
     }
 
     fn check_presence(&self, check: &mut Check, event: &Event) {
+        let is_copy = self.copy_of.is_some();
+        let is_bundle = self.bundle.is_some() || event.bundle().is_some();
+        // The price of one date is not that of a bundle.
+        let copies_prices = is_copy && is_bundle == event.bundle().is_some();
         let required = [
-            ("/name", self.name.is_some()),
-            ("/venue", self.venue.is_some()),
-            ("/starts_at", self.starts_at.is_some() || self.starts_local.is_some()),
-            ("/currency", self.currency.is_some()),
-            ("/prices", self.prices.is_some()),
+            ("/name", self.name.is_some() || is_copy),
+            ("/venue", self.venue.is_some() || is_copy || is_bundle),
+            ("/starts_at", self.starts_at.is_some() || self.starts_local.is_some() || is_bundle),
+            ("/currency", self.currency.is_some() || is_copy || is_bundle),
+            ("/prices", self.prices.is_some() || copies_prices),
+            ("/bundle", self.bundle.is_some() || !is_bundle),
         ];
         if event.version == 0 {
             required
                 .iter()
-                .filter(|(pointer, is_given)| {
-                    !is_given && (self.copy_of.is_none() || *pointer == "/starts_at")
-                })
+                .filter(|(_, is_given)| !is_given)
                 .for_each(|(pointer, _)| check.add_problem(*pointer, "missing", "is required"));
         } else if self.copy_of.is_some() {
             check.add_problem("/copy_of", "invalid", "is allowed only for a new event");
@@ -356,7 +373,8 @@ impl EventBody {
                 .map(|text| check.timestamp("/ends_at", text).since(event.starts_at));
             let is_wrong = duration
                 .is_some_and(|duration| duration == Millis(0) || duration > EVENT_DURATION_MAX);
-            if is_wrong && has_start(check) && !check.has_problem("/ends_at") {
+            let is_new = duration != event.duration;
+            if is_wrong && is_new && has_start(check) && !check.has_problem("/ends_at") {
                 check.add_problem(
                     "/ends_at",
                     "out_of_range",
@@ -376,7 +394,8 @@ impl EventBody {
         }
 
         let end = event.sales_end();
-        let has_moved = self.starts_at.is_some() || self.starts_local.is_some();
+        let has_moved =
+            (self.starts_at.is_some() || self.starts_local.is_some()) && event.bundle().is_none();
         let must_sell =
             event.status != EventStatus::Cancelled && has_moved && event.starts_at > now;
         if must_sell && end <= now {
@@ -394,12 +413,12 @@ impl EventBody {
                     "the sale would end before it opens",
                 ),
                 (None, None) => check.add_problem(
-                    "/starts_at",
+                    if event.bundle().is_some() { "/bundle/until" } else { "/starts_at" },
                     "too_early",
                     "the sale would end before it opens",
                 ),
             }
-        } else if end > event.doors().close {
+        } else if end > event.doors().close && event.bundle().is_none() {
             check.add_problem(
                 "/sales_end_at",
                 "too_late",

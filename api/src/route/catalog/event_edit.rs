@@ -39,7 +39,8 @@ pub fn routes(routes: &mut Routes) {
         .description(
             "Requires `name`, `venue`, `starts_at` or `starts_local`, `currency` and `prices`, and \
              `plan` unless the venue has one. The venue and the performers are created if they do \
-             not exist. All invalid values are reported together, and nothing is created then.",
+             not exist. All invalid values are reported together, and nothing is created then. \
+             A bundle requires only `name`, `bundle` and `prices`.",
         )
         .request(json!({
             "name": "An Evening of Quartets",

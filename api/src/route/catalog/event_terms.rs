@@ -10,6 +10,7 @@ use serde::Serialize;
 use crate::http::json::{MoneyOut, Named, Rfc3339, money};
 
 /// The rules for entry to an event. Without a date, the doors have no times, and are closed.
+/// A bundle has no doors: the rules of its dates apply.
 #[derive(Serialize, JsonSchema)]
 pub struct EntryTermsOut {
     reentry: Named<Reentry>,
@@ -31,12 +32,13 @@ impl EntryTermsOut {
     pub fn new(event: &Event) -> Self {
         let terms = &event.terms.entry;
         let Doors { open, close } = event.doors();
+        let shown = |time| event.known_time(time).filter(|_| event.bundle().is_none()).map(Rfc3339);
         let times = if let Reentry::Times(times) = terms.reentry { Some(times) } else { None };
         Self {
             reentry: Named(terms.reentry),
             times,
-            doors_open_at: event.known_time(open).map(Rfc3339),
-            doors_close_at: event.known_time(close).map(Rfc3339),
+            doors_open_at: shown(open),
+            doors_close_at: shown(close),
             doors_after_s: terms.doors_after.map(|after| after.0 / 1000),
             transfer: terms.transfer,
             transfer_until: event.known_deadline(Deadline::Transfers).map(Rfc3339),

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantNames};
 
 use super::event_body::OrganiserJson;
+use super::event_bundles::{BundleOfferOut, BundleTermsOut};
 use super::event_terms::{
     EntryTermsOut, ExchangeTermsOut, QuestionOut, RefundPolicyOut, TicketTypeOut,
 };
@@ -40,7 +41,7 @@ pub fn routes(routes: &mut Routes) {
     let calendar: SchemaOf = |_| {
         json!({
             "type": "string",
-            "description": "An iCalendar file (RFC 5545) with one event.",
+            "description": "An iCalendar file (RFC 5545) with the event, or a bundle's dates.",
         })
     };
     routes
@@ -126,8 +127,9 @@ async fn show(
 
 /// A representation of this event, for the page cache.
 pub fn rendered(found: &Read<EventView>, body: Vec<u8>) -> Rendered {
-    let EventView { event, sale, .. } = &found.value;
-    let until = sale.as_ref().and_then(|sale| sale.until);
+    let EventView { event, sale, bundles, .. } = &found.value;
+    let sales = sale.iter().chain(bundles.iter().map(|offer| &offer.sale));
+    let until = sales.filter_map(|sale| sale.until).min();
     let shows = [found.revision.index, sale.as_ref().map_or(0, |sale| sale.index)];
     Rendered {
         body,
@@ -159,6 +161,13 @@ pub struct EventOut<'a> {
     /// they match. Left out if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     more_dates: Option<usize>,
+    /// Present if the event is a bundle, such as a season ticket. It then starts with its first
+    /// date, ends with its last, and has no doors.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bundle: Option<BundleTermsOut<'a>>,
+    /// Only from GET /event/{id}: the bundles with this date whose sale has not ended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    bundles: Vec<BundleOfferOut<'a>>,
     state: Named<PublicStatus>,
     starts_at: Rfc3339,
     time_zone: &'a str,
@@ -350,6 +359,8 @@ impl<'a> EventOut<'a> {
             category: &event.category,
             series: event.series.as_deref(),
             more_dates: None,
+            bundle: BundleTermsOut::of(view),
+            bundles: view.bundles.iter().map(BundleOfferOut::new).collect(),
             state: Named(PublicStatus::of(event)),
             starts_at: Rfc3339(event.starts_at),
             time_zone: &view.venue.time_zone,

@@ -1,11 +1,11 @@
 //! An event in the vocabulary of schema.org, for search engines and link previews.
 
-use boxoffice_ledger::command::EventStatus;
+use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::money::{Decimal, Money};
 use serde_json::{Value, json};
 
 use super::events::{LocalTime, present_prices};
-use crate::backend::{EventView, SaleStage};
+use crate::backend::{BundleDate, EventView, SaleStage};
 
 /// The JSON-LD document of an event. `base` is the public address of the site, without a trailing
 /// slash.
@@ -21,7 +21,7 @@ pub fn document(view: &EventView, base: &str) -> Value {
         .collect();
     let mut out = json!({
         "@context": "https://schema.org",
-        "@type": kind(&event.category),
+        "@type": if event.bundle().is_some() { "EventSeries" } else { kind(&event.category) },
         "@id": format!("{base}/event/{}", event.id),
         "url": path,
         "identifier": event.id.to_string(),
@@ -29,7 +29,7 @@ pub fn document(view: &EventView, base: &str) -> Value {
         "image": preview_url(view, base),
         "startDate": LocalTime::new(event.starts_at, &venue.time_zone).to_string(),
         "eventAttendanceMode": "https://schema.org/OfflineEventAttendanceMode",
-        "eventStatus": status(view),
+        "eventStatus": status(event),
         "location": {
             "@type": "Place",
             "name": venue.name,
@@ -64,7 +64,22 @@ pub fn document(view: &EventView, base: &str) -> Value {
     if let Some(age) = event.min_age {
         out["typicalAgeRange"] = format!("{age}-").into();
     }
+    if !view.dates.is_empty() {
+        out["subEvent"] = view.dates.iter().map(|date| sub_event(date, base)).collect();
+    }
     out
+}
+
+fn sub_event(BundleDate { event, venue }: &BundleDate, base: &str) -> Value {
+    json!({
+        "@type": kind(&event.category),
+        "@id": format!("{base}/event/{}", event.id),
+        "url": format!("{base}/e/{}", event.id),
+        "name": event.name,
+        "startDate": LocalTime::new(event.starts_at, &venue.time_zone).to_string(),
+        "eventStatus": status(event),
+        "location": {"@type": "Place", "name": venue.name, "address": venue.city},
+    })
 }
 
 /// The absolute URL of the picture for link previews: the event's main image, or else its poster.
@@ -93,12 +108,12 @@ fn kind(category: &str) -> &'static str {
     }
 }
 
-fn status(view: &EventView) -> &'static str {
-    match view.event.status {
+fn status(event: &Event) -> &'static str {
+    match event.status {
         EventStatus::Cancelled => "https://schema.org/EventCancelled",
         // With this status, `startDate` is the old start.
-        _ if view.event.is_undated => "https://schema.org/EventPostponed",
-        _ if view.event.previous_start.is_some() => "https://schema.org/EventRescheduled",
+        _ if event.is_undated => "https://schema.org/EventPostponed",
+        _ if event.previous_start.is_some() => "https://schema.org/EventRescheduled",
         _ => "https://schema.org/EventScheduled",
     }
 }

@@ -36,7 +36,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("listOrders", "List the caller's orders")
         .description(
             "The list is the account's copy of the orders. Retrieve an order for its hold, promo \
-             code, payment and single refunds, and for what is owed, written off or charged back.",
+             code, payment and single refunds, and for what is owed, written off or charged back. \
+             A bundle is one order: those that its dates have issued are not listed.",
         )
         .response(200, "A page of orders, newest first.")
         .read()
@@ -100,6 +101,9 @@ pub struct OrderOut {
     payment_method: Option<Named<PaymentMethod>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     replaces: Option<ExchangeView>,
+    /// Only if a date has issued it for a bundle. It then has no money, receipt or answers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bundle: Option<OrderBundleOut>,
     /// All refunds except failed ones, including those made at the payment provider.
     refunded: MoneyOut,
     /// The amount of lost disputes.
@@ -125,6 +129,14 @@ pub struct OrderOut {
     attempts: Vec<AttemptView>,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
+}
+
+/// A bundle, and the order that has paid for it.
+#[derive(Serialize, JsonSchema)]
+struct OrderBundleOut {
+    event: Text<EventId>,
+    order: Text<OrderId>,
+    receipt: Text<Receipt>,
 }
 
 /// Those for which [`Tender::is_in_person`] holds.
@@ -158,6 +170,7 @@ impl OrderOut {
             in_person: None,
             payment_method: None,
             replaces: None,
+            bundle: None,
             refunded: money(order.refunded),
             charged_back: None,
             owed: None,
@@ -191,6 +204,12 @@ impl OrderOut {
         let refunds = order.refunds.iter().map(|one| RefundView::new(order.id, one, currency));
         Self {
             state: Named(order.state),
+            confirmed_at: order.was_confirmed().then_some(Rfc3339(order.confirmed_at)),
+            bundle: order.bundle.as_ref().map(|origin| OrderBundleOut {
+                event: Text(origin.event),
+                order: Text(origin.order),
+                receipt: Text(origin.receipt),
+            }),
             payment: Progress::of(order),
             refunded: money(order.refunded, currency),
             charged_back: unless_zero(order.disputed(DisputeState::Lost)),
@@ -226,6 +245,7 @@ impl OrderOut {
             confirmed_at: paid.at,
             state: OrderState::Confirmed,
             tax: paid.tax,
+            bundle: None,
         };
         Self {
             hold: Some(Text(paid.hold)),

@@ -44,11 +44,13 @@ pub fn routes(routes: &mut Routes) {
         .description(
             "For printing them at the box office. With `Accept: application/pdf`, the response has \
              a page for each ticket, or is 404 if none is valid. It is recorded in the audit \
-             trail.",
+             trail. The order of a bundle has the tickets of all coming dates, and is refused with \
+             `tickets_pending` until they are issued.",
         )
         .response(200, "The valid tickets that the buyer has not transferred.")
         .json::<ListOut<TicketOut>>()
-        .media("application/pdf", PDF);
+        .media("application/pdf", PDF)
+        .problems(&[WrongState]);
     routes
         .post("/order/{id}/resend", SELLER, EVENTS, resend)
         .summary("resendOrder", "Mail an order to its buyer again")
@@ -66,7 +68,7 @@ struct OrderQuery {
     /// a ticket, without case and accents. Or a receipt number (`#12` finds nothing else), the id
     /// of an order, ticket or payment, or a seat such as `B 12`.
     q: Option<String>,
-    /// By default, all orders that got a receipt.
+    /// By default, all orders that were confirmed.
     state: Option<Variant<OrderState>>,
 }
 
@@ -197,8 +199,8 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
     let order = found.sale.order_ref(id)?;
     let buyer = people.get(&order.user).cloned().unwrap_or_default();
     let takings = order.takings();
-    let (receipt, time) = if order.receipt.serial > 0 {
-        (order.receipt.to_string(), cells.time(order.confirmed_at))
+    let (receipt, time) = if order.was_confirmed() {
+        (order.buyers_receipt().to_string(), cells.time(order.confirmed_at))
     } else {
         Default::default()
     };

@@ -1,4 +1,4 @@
-//! The takings of an event or of a month, for coordinators.
+//! The takings of an event or of a month, and what bundles would refund for a cancelled date.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::orders::InPersonTenders;
 use super::records::payment_name;
-use crate::backend::{Caller, Context, MonthLine, PersonOut, TakingsOut};
+use crate::backend::{Caller, Context, MonthLine, PersonOut, ShareQuote, TakingsOut};
 use crate::endpoint::export::{self, Cells, Dialect, Export, Row};
 use crate::endpoint::extract::{Linearizable, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
@@ -23,7 +23,7 @@ use crate::http::json::{Named, Rfc3339, Text};
 use crate::route::catalog::event_terms::type_name;
 use crate::route::catalog::events::{PublicStatus, last_day};
 use crate::state::App;
-use crate::wire::{CurrencyCode, decimals};
+use crate::wire::{CurrencyCode, MoneyOut, decimals, money};
 use crate::zones;
 
 /// How long the takings of a month may take. They can need many files of the archive.
@@ -38,6 +38,15 @@ pub fn routes(routes: &mut Routes) {
              the orders.",
         )
         .response(200, "The report. Amounts are in minor units.")
+        .read();
+    routes
+        .get("/event/{id}/shares", COORDINATOR, EVENTS, shares)
+        .summary("getShares", "Ask what bundles would refund if the event were cancelled")
+        .description(
+            "This comes on top of the `net` in the event's own report. If a bundle cannot be read, \
+             the request fails.",
+        )
+        .response(200, "The amounts at this moment.")
         .read();
     routes
         .get("/takings", COORDINATOR, EVENTS, of_month)
@@ -209,6 +218,22 @@ async fn show(
     Ok(JsonResponse::read(&read, out))
 }
 
+async fn shares(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<SharesOut> {
+    let read = app.backend.shares(cx, caller, event).await?;
+    let bundles = read.value.iter().map(|ShareQuote { bundle, totals }| ShareLine {
+        event: Text(bundle.event.id),
+        name: bundle.event.name.clone(),
+        online: money(totals.online, bundle.event.terms.currency),
+        in_person: money(totals.in_person, bundle.event.terms.currency),
+    });
+    Ok(JsonResponse::read(&read, SharesOut { object: "shares", bundles: bundles.collect() }))
+}
+
 fn lines<K>(sums: &BTreeMap<K, Takings>, name: impl Fn(&K) -> Option<String>) -> Vec<ReportLine> {
     sums.iter()
         .map(|(key, &takings)| ReportLine { key: name(key), takings: takings.into() })
@@ -234,7 +259,8 @@ struct SalesReportOut {
     by_level: Vec<ReportLine>,
     /// By the name of the type; null for the full price.
     by_ticket_type: Vec<ReportLine>,
-    /// By `online` (cards and free orders), `paypal`, `cash`, `terminal` or `free`.
+    /// By `online` (cards and free orders), `paypal`, `cash`, `terminal`, `free` or `bundle`. The
+    /// last has tickets but no money, which is in the report of the bundle.
     by_payment: Vec<ReportLine>,
     /// By the `tax_ppm` of the orders, such as `70000`; `0` without a tax.
     by_tax_rate: Vec<ReportLine>,
@@ -260,6 +286,25 @@ struct SellerLine {
     takings: TakingsOut,
 }
 
+/// A date's shares of the prices that buyers paid for bundles.
+#[derive(Serialize, JsonSchema)]
+struct SharesOut {
+    #[schemars(extend("const" = "shares"))]
+    object: &'static str,
+    /// One for each published bundle with this date.
+    bundles: Vec<ShareLine>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct ShareLine {
+    event: Text<EventId>,
+    name: String,
+    /// What the payment provider would be asked to refund.
+    online: MoneyOut,
+    /// What the box office would owe.
+    in_person: MoneyOut,
+}
+
 /// The takings of a month.
 #[derive(Serialize, JsonSchema)]
 struct MonthTakingsOut<'a> {
@@ -268,7 +313,8 @@ struct MonthTakingsOut<'a> {
     month: String,
     /// No earlier month has takings. Null if nothing was ever sold.
     first_month: Option<String>,
-    /// One for each event, kind of payment and tax rate, by the start of the event.
+    /// One for each event, kind of payment and tax rate, by the start of the event. A bundle counts
+    /// once, and not again on its dates.
     lines: Vec<MonthLineOut<'a>>,
 }
 

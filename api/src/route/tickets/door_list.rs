@@ -3,7 +3,7 @@
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, TicketId};
-use boxoffice_ledger::model::orders::Receipt;
+use boxoffice_ledger::model::orders::{Order, Receipt};
 use boxoffice_ledger::model::tickets::TicketState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -70,7 +70,7 @@ async fn list(
                 .or(people.get(&record.user).map(|holder| &holder.name))
                 .map_or("", String::as_str),
             receipt: Text(
-                sale.order_ref(record.order).map(|order| order.receipt).unwrap_or_default(),
+                sale.order_ref(record.order).map(Order::buyers_receipt).unwrap_or_default(),
             ),
             section: &record.section,
             row: &record.row,
@@ -91,7 +91,7 @@ struct DoorListEntryOut<'a> {
     state: Named<TicketState>,
     /// The name on the ticket, or else that of its holder; empty if it is unknown.
     name: &'a str,
-    /// The receipt number of its order.
+    /// The receipt number of its order, or of its bundle's order.
     receipt: Text<Receipt>,
     /// The section or area.
     section: &'a str,

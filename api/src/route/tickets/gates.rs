@@ -45,7 +45,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("getGate", "Retrieve the data for offline scans")
         .response(200, "Public keys, entry rules and revoked codes.")
         .read()
-        .etag();
+        .etag()
+        .problems(&[WrongState]);
     routes
         .post("/event/{id}/gate", COORDINATOR, EVENTS, set::<EventId>)
         .step_up(StepUp::Unless(adds_nobody::<EventId>))

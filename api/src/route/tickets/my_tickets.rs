@@ -5,6 +5,7 @@ use axum::http::{HeaderValue, header};
 use axum::response::IntoResponse;
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::model::tickets::{LastScan, TicketOffer, TicketRecord, TicketState};
 use schemars::JsonSchema;
@@ -12,8 +13,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::backend::{
-    Caller, EventView, People, PersonOut, TicketFilter, TicketFormat, TicketKey, TicketView, When,
-    WriteContext,
+    Caller, EventView, Found, People, PersonOut, TicketFilter, TicketFormat, TicketKey, TicketView,
+    When, WriteContext,
 };
 use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
@@ -61,6 +62,17 @@ pub fn routes(routes: &mut Routes) {
         .media(WALLET_FILE, |_| json!({"type": "string", "contentMediaType": WALLET_FILE}))
         .read()
         .header("Content-Disposition", false)
+        .problems(&[WrongState]);
+    routes
+        .get("/order/{id}/tickets.pdf", GUEST, TICKETS, download)
+        .summary("downloadOrderTickets", "Download the tickets of an order")
+        .description(
+            "For its buyer. The order of a bundle has the tickets of all coming dates, and is \
+             refused with `tickets_pending` until they are issued. It is 404 if no ticket is \
+             valid.",
+        )
+        .response(200, "A page for each valid ticket that the buyer has not transferred.")
+        .media("application/pdf", PDF)
         .problems(&[WrongState]);
     routes
         .post("/user/ticket/{id}/reissue", GUEST, NO_SCOPE, reissue)
@@ -175,6 +187,18 @@ async fn show(
     Ok(response)
 }
 
+async fn download(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(order): Path<OrderId>,
+) -> HttpResult {
+    let tickets = app.backend.own_order_tickets(cx, caller, order).await?;
+    // As few as e-mails, because a season can have hundreds of pages.
+    app.limits.mail(&format!("download {order}"))?;
+    Ok(with_media_type("application/pdf", app.backend.draw_own_pdf(cx, caller, tickets).await?))
+}
+
 async fn reissue(
     State(app): State<App>,
     write: WriteContext,
@@ -203,6 +227,12 @@ pub struct TicketOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     event_summary: Option<EventSummary<'a>>,
     order: Text<OrderId>,
+    /// Whether its event is a bundle. It then has no code: each date issues a ticket for it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_bundle: bool,
+    /// Only if it was issued for a bundle. Its `price` is then 0: the bundle's order has the money.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bundle: Option<TicketBundleOut<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     seat: Option<SeatOut<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -246,6 +276,27 @@ pub struct LastScanOut<'a> {
 impl<'a> LastScanOut<'a> {
     pub fn new(scan: &'a LastScan) -> Self {
         Self { at: Rfc3339(scan.at), gate: &scan.gate, manual: scan.is_by_hand }
+    }
+}
+
+/// The bundle for which a date has issued a ticket.
+#[derive(Serialize, JsonSchema)]
+struct TicketBundleOut<'a> {
+    event: Text<EventId>,
+    /// Empty while this node does not know the bundle.
+    name: &'a str,
+    /// Only for its buyer, and for staff.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    order: Option<Text<OrderId>>,
+}
+
+impl<'a> TicketBundleOut<'a> {
+    fn of(ticket: &TicketRecord, bundle: Option<&'a Event>, shows_order: bool) -> Option<Self> {
+        ticket.bundle.as_ref().map(|origin| Self {
+            event: Text(origin.event),
+            name: bundle.map_or("", |bundle| &bundle.name),
+            order: shows_order.then_some(Text(origin.order)),
+        })
     }
 }
 
@@ -295,6 +346,11 @@ impl<'a> TicketOut<'a> {
             code: view.code.as_deref(),
             name: view.name.as_deref(),
             has_wallet_file: view.has_wallet_file,
+            bundle: TicketBundleOut::of(
+                &view.ticket,
+                view.bundle.as_deref(),
+                view.shows_bundle_order,
+            ),
             ..Self::common(&view.ticket, view.state, view.event.as_ref(), expand_event)
         }
     }
@@ -304,7 +360,7 @@ impl<'a> TicketOut<'a> {
         ticket: &'a TicketRecord,
         state: TicketState,
         last_scan: Option<&'a LastScan>,
-        event: &'a EventView,
+        found: &'a Found<TicketId>,
         people: &People,
         name: Option<&'a str>,
     ) -> Self {
@@ -312,7 +368,8 @@ impl<'a> TicketOut<'a> {
             name,
             holder: Some(PersonOut::new(ticket.user, people)),
             last_scan: last_scan.map(LastScanOut::new),
-            ..Self::common(ticket, state, Some(event), false)
+            bundle: TicketBundleOut::of(ticket, found.bundle_of(ticket), true),
+            ..Self::common(ticket, state, Some(&found.event), false)
         }
     }
 
@@ -346,6 +403,8 @@ impl<'a> TicketOut<'a> {
             event,
             event_summary: summary,
             order: Text(ticket.order),
+            is_bundle: view.is_some_and(|found| found.event.bundle().is_some()),
+            bundle: None,
             seat: SeatOut::of_ticket(ticket),
             area: AreaOut::of_ticket(ticket),
             level: ticket.level.0,

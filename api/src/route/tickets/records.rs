@@ -14,7 +14,7 @@ use strum::VariantNames;
 
 use super::my_tickets::TicketOut;
 use crate::backend::{
-    BackendResult, Caller, Context, EventView, Failure, Found, People, PersonOut, RecordQuery,
+    BackendResult, Caller, Context, Failure, Found, People, PersonOut, RecordQuery,
 };
 use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
@@ -114,7 +114,7 @@ async fn list(
     };
     let read = app.backend.find_tickets(cx, caller, event, query).await?;
     let StaffTickets { tickets, people } = StaffTickets::load(&app, cx, &read.value).await?;
-    let data = tickets.iter().map(|ticket| ticket.out(&read.value.event, &people)).collect();
+    let data = tickets.iter().map(|ticket| ticket.out(&read.value, &people)).collect();
     let next = read.value.next_cursor();
     Ok(JsonResponse::read(&read, json::list(data, next.clone()))
         .next_page(&paging, next.as_deref())
@@ -130,7 +130,7 @@ async fn show(
     let read = app.backend.find_ticket(cx, caller, ticket).await?;
     let StaffTickets { tickets, people } = StaffTickets::load(&app, cx, &read.value).await?;
     let ticket = tickets.first().ok_or(Failure::NotFound("ticket"))?;
-    Ok(JsonResponse::read(&read, ticket.out(&read.value.event, &people)))
+    Ok(JsonResponse::read(&read, ticket.out(&read.value, &people)))
 }
 
 async fn waiting(
@@ -173,7 +173,7 @@ impl StaffTickets {
         let mut tickets: Vec<StaffTicket> = found.ids.iter().filter_map(ticket).collect();
         let users = tickets.iter().map(|ticket| ticket.record.user).collect();
         let people = app.backend.people(cx, users).await?;
-        if found.event.event.name_question().is_some() {
+        if found.asks_names() {
             let orders = tickets.iter().map(|ticket| ticket.record.order).collect();
             let answers = found.answers(&*app.backend, cx, orders).await?;
             for ticket in &mut tickets {
@@ -194,9 +194,9 @@ pub struct StaffTicket {
 }
 
 impl StaffTicket {
-    fn out<'a>(&'a self, event: &'a EventView, people: &People) -> TicketOut<'a> {
+    fn out<'a>(&'a self, found: &'a Found<TicketId>, people: &People) -> TicketOut<'a> {
         let Self { record, state, last_scan, name } = self;
-        TicketOut::for_staff(record, *state, last_scan.as_ref(), event, people, name.as_deref())
+        TicketOut::for_staff(record, *state, last_scan.as_ref(), found, people, name.as_deref())
     }
 
     fn new(sale: &EventSale, id: TicketId, now: Timestamp) -> Option<Self> {
@@ -245,6 +245,7 @@ static TICKETS: Table<TicketId> = Table {
         "price",
         "scanned_at",
         "gate",
+        "bundle",
     ],
     user: |found, id| Some(found.sale.holder_of(found.sale.order_ref(order_of(id).0)?, id)),
     row,
@@ -258,11 +259,12 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
     let StaffTicket { record, state, last_scan, .. } = StaffTicket::new(sale, id, found.at)?;
     let (scanned_at, gate) =
         last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();
+    let bundle = found.bundle_of(&record).map(|bundle| bundle.name.clone()).unwrap_or_default();
     let holder = people.get(&record.user).cloned().unwrap_or_default();
     Some(vec![
         id.to_string(),
         record.order.to_string(),
-        sale.order_ref(record.order)?.receipt.to_string(),
+        sale.order_ref(record.order)?.buyers_receipt().to_string(),
         cells.time(record.issued_at),
         state.into_str().into(),
         holder.name,
@@ -276,5 +278,6 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
         cells.amount(record.price),
         scanned_at,
         gate,
+        bundle,
     ])
 }

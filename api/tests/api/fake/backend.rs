@@ -320,6 +320,7 @@ impl Refunds for Fake {
             failure_code: None,
             provider_id: None,
             replaced_by: None,
+            cancelled_date: None,
         })
     }
 }
@@ -407,6 +408,7 @@ fn paid_order(id: OrderId, user: UserId) -> Order {
         online_tender: None,
         seat_changes: None,
         replaces: None,
+        bundle: None,
     }
 }
 
@@ -434,6 +436,7 @@ impl Tickets for Fake {
             tickets: 2,
             confirmed_at: EXPIRES,
             state: OrderState::Confirmed,
+            bundle: None,
         };
         self.read(cx, Page { items: vec![record], next: None })
     }
@@ -466,6 +469,24 @@ impl Tickets for Fake {
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         let found = found.ok_or(Failure::NotFound("ticket"))?;
         self.read(cx, TicketView { code: Some("CODE".into()), ..found })
+    }
+
+    async fn own_order_tickets(
+        &self,
+        _: Context,
+        _: Caller,
+        _: OrderId,
+    ) -> BackendResult<Vec<TicketView>> {
+        self.stub()
+    }
+
+    async fn draw_own_pdf(
+        &self,
+        _: Context,
+        _: Caller,
+        _: Vec<TicketView>,
+    ) -> BackendResult<bytes::Bytes> {
+        self.stub()
     }
 
     async fn draw_ticket(

@@ -7,7 +7,7 @@ use boxoffice_ledger::command::{Event, ReservationAction};
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::questions::Submission;
 use boxoffice_ledger::model::tickets::TicketState;
-use boxoffice_ledger::seats::{EventSale, Reservation, WaitlistView};
+use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_macros::async_trait;
 
@@ -65,6 +65,15 @@ impl Records for Fake {
         self.stub()
     }
 
+    async fn shares(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+    ) -> BackendResult<Read<Vec<ShareQuote>>> {
+        self.stub()
+    }
+
     async fn waiting_buyers(
         &self,
         _: Context,
@@ -107,8 +116,17 @@ impl BoxOffice for Fake {
         &self,
         _: Context,
         _: EventId,
-        _: Option<String>,
-    ) -> BackendResult<Read<Vec<Reservation>>> {
+        _: ReservationFilter,
+    ) -> BackendResult<Read<Page<ReservationView>>> {
+        self.stub()
+    }
+
+    async fn renew(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: EventId,
+    ) -> BackendResult<Written<Renewals>> {
         self.stub()
     }
 

@@ -15,6 +15,21 @@ pub struct Programme {
     /// By the key with which shows refer to them.
     pub venues: BTreeMap<String, Venue>,
     pub shows: Vec<Show>,
+    pub bundle: Bundle,
+}
+
+/// A season ticket for all shows at a venue.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Bundle {
+    pub name: String,
+    pub description: String,
+    pub venue: String,
+    pub palette: String,
+    /// The number of seats that it borrows.
+    pub seats: usize,
+    /// As for a show.
+    pub price: u64,
 }
 
 #[derive(Deserialize)]

@@ -10,9 +10,10 @@ use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
-    AccountCommand, ArchiveCommand, Audited, CatalogCommand, Choice, Delivery, PaymentCommand,
-    QueueCommand, SeatCommand,
+    AccountCommand, ArchiveCommand, Audited, BundleAction, CatalogCommand, Choice, Delivery,
+    PaymentCommand, QueueCommand, SeatCommand,
 };
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::model::webhooks::WebhookCommand;
@@ -200,12 +201,33 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         SeatCommand::SetCapacity { event, capacity, .. } => {
             vec![("event", event.to_string()), ("capacity", capacity.to_string())]
         }
+        SeatCommand::Bundle { event, action } => return named(action, of_bundle(*event, action)),
         SeatCommand::Archive(command) => return named(command, of_archive(command)),
         SeatCommand::OutboxAck { acks } => vec![("targets", acks.len().to_string())],
         SeatCommand::Raise(level) => vec![("level", level.0.to_string())],
         _ => Vec::new(),
     };
     named(command, about)
+}
+
+fn of_bundle(event: EventId, action: &BundleAction) -> Pairs {
+    let mut about = vec![("event", event.to_string())];
+    match action {
+        BundleAction::Lend { bundle, .. }
+        | BundleAction::Reduce { bundle, .. }
+        | BundleAction::Issue { bundle, .. }
+        | BundleAction::EndLoan { bundle }
+        | BundleAction::CancellationReported { bundle } => {
+            about.push(("bundle", bundle.to_string()))
+        }
+        BundleAction::Lent { date, .. }
+        | BundleAction::Reduced { date }
+        | BundleAction::Issued { date, .. }
+        | BundleAction::LoanEnded { date }
+        | BundleAction::DateCancelled { date } => about.push(("date", date.to_string())),
+        BundleAction::Renew { .. } | BundleAction::Stop => {}
+    }
+    about
 }
 
 fn of_archive(command: &ArchiveCommand) -> Pairs {
@@ -278,7 +300,7 @@ fn of_queue(command: &QueueCommand) -> Pairs {
     about
 }
 
-fn of_ticket(event: boxoffice_ledger::ids::EventId, action: &TicketAction) -> Pairs {
+fn of_ticket(event: EventId, action: &TicketAction) -> Pairs {
     let mut about = vec![("event", event.to_string())];
     match action {
         TicketAction::SetGate { gate, .. }

@@ -8,9 +8,10 @@ use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
+use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::{TILE, Tree};
-use boxoffice_ledger::model::orders::{Exchange, Order, order_of};
+use boxoffice_ledger::model::orders::{Exchange, Order, ShareTotals, order_of};
 use boxoffice_ledger::model::queue::pack;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
@@ -27,8 +28,8 @@ use crate::process::blocking::compute;
 use crate::service::base::reads::read_at;
 use crate::service::base::replies::{
     Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, GroupTakings, KeptList,
-    MapState, OrderBatch, PendingRefund, SaleFacts, StepOutcome, TicketEpoch, TypedTicket,
-    WaitlistEntry,
+    LoanCounts, MapState, OrderBatch, PendingRefund, SaleFacts, StepOutcome, TicketEpoch,
+    TypedTicket, WaitlistEntry,
 };
 use crate::service::base::wire::Streamed;
 use crate::service::views::records::unreadable;
@@ -177,12 +178,31 @@ impl Local<'_> {
         found.map_or_else(|| self.done(None), |found| Ok(found.map(Some)))
     }
 
+    pub async fn order_tickets(
+        self,
+        event: EventId,
+        order: OrderId,
+    ) -> BackendResult<Read<Vec<TicketRecord>>> {
+        let of_sale = |sale: &EventSale| -> Option<Vec<TicketRecord>> {
+            sale.order_ref(order)?.tickets().map(|(id, _)| sale.ticket(id)).collect()
+        };
+        self.seats(|ledger| ledger.event(event).and_then(of_sale).unwrap_or_default()).await
+    }
+
     pub async fn gates(self, event: EventId) -> BackendResult<Read<Vec<Gate>>> {
         let found = self
             .service
             .find_in_memory(self.cx, event, |ledger| Some(ledger.event(event)?.gates().to_vec()))
             .await?;
         found.ok_or(Failure::NotFound("event"))
+    }
+
+    pub async fn loan(
+        self,
+        date: EventId,
+        bundle: EventId,
+    ) -> BackendResult<Read<Option<LoanCounts>>> {
+        self.seats(|ledger| ledger.event(date)?.loan(bundle).map(LoanCounts::from)).await
     }
 
     pub async fn grants(self, event: EventId) -> BackendResult<Read<Grants>> {
@@ -251,6 +271,14 @@ impl Local<'_> {
         self.service.takings_in_group(self.cx, self.group, month).await
     }
 
+    pub async fn quote_shares(
+        self,
+        bundle: EventId,
+        date: EventId,
+    ) -> BackendResult<Read<ShareTotals>> {
+        self.service.shares_of_bundle(self.cx, bundle, date).await
+    }
+
     pub async fn orders_after(
         self,
         event: EventId,
@@ -271,6 +299,13 @@ impl Local<'_> {
                 orders: orders.take_while(|order| has_room(order)).cloned().collect(),
             }
         }))
+    }
+
+    pub async fn subscriptions(self, event: EventId) -> BackendResult<Read<Vec<Subscription>>> {
+        let Read { value: sale, revision, age_ms } =
+            self.service.frozen_sale(self.cx, event).await?;
+        let value = self.service.scan_sale(self.cx, move || sale.subscriptions()).await?;
+        Ok(Read { value, revision, age_ms })
     }
 
     pub async fn undelivered(self, user: UserId) -> BackendResult<Read<Vec<Delivery>>> {

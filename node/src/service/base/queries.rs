@@ -13,10 +13,11 @@ use boxoffice_ledger::ids::{
     SessionId, TicketId, UserId,
 };
 use boxoffice_ledger::level::Level;
+use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::Tree;
-use boxoffice_ledger::model::orders::{Exchange, Order};
+use boxoffice_ledger::model::orders::{Exchange, Order, ShareTotals};
 use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -30,9 +31,9 @@ use super::ask::Ask;
 use super::replies::{
     AccountState, Activity, AddressChange, AddressOwner, ArchiveCounts, Contact, CurrentTerms,
     EndedHolds, Figures, FoundOrder, Grants, GroupMembers, GroupTakings, JournalRange, KeptList,
-    MapState, OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome, TicketEpoch,
-    TokenState, TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders, WirePlace,
-    WireResponse,
+    LoanCounts, MapState, OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome,
+    TicketEpoch, TokenState, TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders,
+    WirePlace, WireResponse,
 };
 use super::wire;
 use super::wire::Streamed;
@@ -265,4 +266,12 @@ queries! {
     96 fn needed_accounts(accounts: Vec<(UserId, String)>) -> Read<Vec<UserId>>;
     /// What became of the holds of these checkouts, in memory or archived. Needs feature level 2.
     104 fn ended_holds(event: EventId, keys: Vec<AnswersKey>) -> Read<EndedHolds>;
+    /// What a date in memory has lent to a bundle. Needs feature level 2.
+    110 fn loan(date: EventId, bundle: EventId) -> Read<Option<LoanCounts>>;
+    /// The valid tickets of a bundle, in memory or archived. Needs feature level 2.
+    118 fn subscriptions(event: EventId) -> Read<Vec<Subscription>>;
+    /// What a bundle would refund if this date were cancelled.
+    120 fn quote_shares(bundle: EventId, date: EventId) -> Read<ShareTotals>;
+    /// All tickets of an order of an event in memory, by position. Needs feature level 2.
+    115 fn order_tickets(event: EventId, order: OrderId) -> Read<Vec<TicketRecord>>;
 }

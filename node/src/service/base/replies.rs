@@ -13,7 +13,7 @@ use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::seats::{Counts, WaitlistView};
+use boxoffice_ledger::seats::{Counts, Loan, WaitlistView};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Now, Steady, Timestamp};
 use boxoffice_raft::log::EntryId;
@@ -45,6 +45,30 @@ pub struct EndedHolds {
     /// Those that did not become an order of this buyer.
     #[n(1)]
     pub lapsed: Vec<AnswersKey>,
+}
+
+/// A loan without its list of seats.
+#[derive(Clone, Copy, Encode, Decode)]
+pub struct LoanCounts {
+    #[n(0)]
+    pub is_ended: bool,
+    #[n(1)]
+    pub lent: u32,
+    #[n(2)]
+    pub issued: u32,
+    #[n(3)]
+    pub unsold: u32,
+}
+
+impl From<&Loan> for LoanCounts {
+    fn from(loan: &Loan) -> Self {
+        Self {
+            is_ended: loan.is_ended,
+            lent: loan.places.count(),
+            issued: loan.tickets(),
+            unsold: loan.unsold(),
+        }
+    }
 }
 
 /// The members of a group.

@@ -37,8 +37,8 @@ impl RetentionClock {
 }
 
 impl Service {
-    /// Use this instead of [`Service::clock`] to decide that something is old enough to be deleted.
-    /// It is never later.
+    /// Use this instead of [`Service::clock`] to decide that something is old enough to be deleted,
+    /// or ends for good. It is never later.
     pub fn retention_clock(&self) -> Timestamp {
         self.base.retention.lock().now(self.clock(), self.steady(CATALOG))
     }

@@ -27,6 +27,7 @@ pub enum Worker {
     ArchiveFiles,
     Archiving,
     Backups,
+    Bundles,
     CatalogNews,
     Draws,
     Erasures,

@@ -1,12 +1,12 @@
-//! Sales at the box office. Staff hold the seats, and one entry sells them to a new guest. The
-//! payment provider is not involved.
+//! Sales at the box office. Staff hold the seats, and one entry sells them to a new guest, or to
+//! the subscriber who renews them. The payment provider is not involved.
 
 use boxoffice_api::backend::{
-    BackendResult, BoxOffice, Context, HoldInput, InPersonSale, Payment, Person, Read,
-    WriteContext, Written,
+    BackendResult, BoxOffice, Context, HoldInput, InPersonSale, Page, Payment, People, Person,
+    Read, Renewals, ReservationFilter, ReservationView, WriteContext, Written,
 };
 use boxoffice_ledger::command::{HoldBounds, PaymentCommand, ReservationAction, Role, SeatCommand};
-use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Request, Slot, UserId};
 use boxoffice_ledger::model::orders::InPerson;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
 use boxoffice_ledger::seats::{Reservation, SeatLedger};
@@ -51,6 +51,44 @@ impl Service {
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
 
+    /// The account whose renewal a hold sells, unless it is closed, or the seller has entered
+    /// another person. An address decides that, or without one the name.
+    async fn subscriber(
+        &self,
+        cx: Context,
+        event: EventId,
+        hold: HoldId,
+        entered: &Person,
+    ) -> BackendResult<Option<UserId>> {
+        let user = self.seats(event)?.read().event(event).and_then(|sale| sale.subscriber_of(hold));
+        let Some(user) = user else { return Ok(None) };
+        let Some(account) = self.account_now(cx, user).await? else { return Ok(None) };
+        let is_same = if entered.email.is_empty() {
+            entered.name.is_empty() || entered.name == account.name
+        } else {
+            *entered.email == *account.email
+        };
+        Ok((is_same && account.erasure.is_none() && !account.is_suspended).then_some(user))
+    }
+
+    /// Creates a guest. A retry of the request gets the same one.
+    async fn guest_at_counter(
+        &self,
+        cx: Context,
+        request: Request,
+        Person { name, email }: Person,
+    ) -> BackendResult<UserId> {
+        let seed = new_id::request(b"buyer", request.id.0, &request.fingerprint.to_le_bytes()).id.0;
+        let slot = if email.is_empty() {
+            self.slot_in_own_shard(seed as u16)
+        } else {
+            new_id::slot_of_email(&email)
+        };
+        let buyer = UserId(new_id::in_slot(seed, slot));
+        self.guest_write(cx, buyer, self.new_guest(buyer, email, name, None, None)).await?;
+        Ok(buyer)
+    }
+
     /// The next slot whose accounts this node has, if there is one, so that an anonymous sale needs
     /// no other shard.
     fn slot_in_own_shard(&self, from: u16) -> Slot {
@@ -78,15 +116,11 @@ impl BoxOffice for Service {
 
         // Booking needs no such proof, but this issues tickets without a payment.
         self.check_access_remains(cx).await?;
-        let InPersonSale { tender, buyer: Person { name, email } } = sale;
-        let seed = new_id::request(b"buyer", request.id.0, &request.fingerprint.to_le_bytes()).id.0;
-        let slot = if email.is_empty() {
-            self.slot_in_own_shard(seed as u16)
-        } else {
-            new_id::slot_of_email(&email)
+        let InPersonSale { tender, buyer } = sale;
+        let buyer = match self.subscriber(cx, event, hold, &buyer).await? {
+            Some(subscriber) => subscriber,
+            None => self.guest_at_counter(cx, request, buyer).await?,
         };
-        let buyer = UserId(new_id::in_slot(seed, slot));
-        self.guest_write(cx, buyer, self.new_guest(buyer, email, name, None, None)).await?;
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let sale = InPerson { seller: caller.user, tender };
         let command = SeatCommand::Payment(PaymentCommand::SellInPerson {
@@ -116,19 +150,34 @@ impl BoxOffice for Service {
         &self,
         cx: Context,
         event: EventId,
-        text: Option<String>,
-    ) -> BackendResult<Read<Vec<Reservation>>> {
+        filter: ReservationFilter,
+    ) -> BackendResult<Read<Page<ReservationView>>> {
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
-        let query = text.as_deref().map(NameQuery::new);
+        let ReservationFilter { text, id, seats, after, limit } = filter;
+        // A search needs the names of all subscribers, and a page only its own.
+        let most = if text.is_some() { usize::MAX } else { limit.saturating_add(1) };
         let fits = move |one: &&Reservation| {
-            query
-                .as_ref()
-                .is_none_or(|query| query.matches(&[one.name.as_str(), one.note.as_str()]))
+            Some(one.id) > after
+                && id.is_none_or(|id| one.id == id || one.hold == Some(id))
+                && seats.as_ref().is_none_or(|seats| one.seats().any(|seat| seats.contains(&seat)))
         };
-        let value = self
-            .scan_sale(cx, move || sale.reservations().filter(fits).cloned().collect::<Vec<_>>())
-            .await?;
+        let select = move || Vec::from_iter(sale.reservations().filter(fits).take(most).cloned());
+        let found = self.scan_sale(cx, select).await?;
+
+        let people =
+            self.find_people(cx, found.iter().filter_map(|one| one.buyer).collect()).await?;
+        let value =
+            self.scan_sale(cx, move || page_of(found, &people, text.as_deref(), limit)).await?;
         Ok(Read { value, revision, age_ms })
+    }
+
+    async fn renew(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        from: EventId,
+    ) -> BackendResult<Written<Renewals>> {
+        self.renew_subscriptions(write, event, from).await
     }
 
     async fn change_reservation(
@@ -146,4 +195,27 @@ impl BoxOffice for Service {
         )
         .await
     }
+}
+
+/// The first reservations that match a text.
+fn page_of(
+    reservations: Vec<Reservation>,
+    people: &People,
+    text: Option<&str>,
+    limit: usize,
+) -> Page<ReservationView> {
+    let query = text.map(NameQuery::new);
+    let views = reservations.into_iter().map(|reservation| {
+        let subscriber = reservation.buyer.and_then(|buyer| people.get(&buyer)).cloned();
+        let caller = || Person { name: reservation.name.clone(), email: String::new() };
+        ReservationView { person: subscriber.unwrap_or_else(caller), reservation }
+    });
+    let mut matching = views.filter(|ReservationView { reservation, person }| {
+        query
+            .as_ref()
+            .is_none_or(|query| query.matches(&[&person.name, &person.email, &reservation.note]))
+    });
+    let items: Vec<_> = matching.by_ref().take(limit).collect();
+    let next = matching.next().and(items.last()).map(|last| last.reservation.id.to_string());
+    Page { items, next }
 }

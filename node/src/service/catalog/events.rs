@@ -148,26 +148,19 @@ impl Events for Service {
             let CurrentTerms { terms, area_capacities, .. } =
                 self.ask_event(linearizable(cx), id).current_terms(id).await?.value;
             let terms = self.with_moved_tiers(&event, terms);
-            event.terms = SaleTerms {
-                prices: terms.prices,
-                pricing: terms.pricing,
-                blocked: terms.blocked,
-                ..event.terms
-            };
-            let mut plan = Plan::clone(
-                self.replicas
-                    .catalog
-                    .read()
-                    .plan(event.plan)
-                    .ok_or(Failure::NotFound("layout"))?
-                    .plan(),
-            );
-            plan.areas
-                .iter_mut()
-                .zip(area_capacities)
-                .for_each(|(area, capacity)| area.capacity = capacity);
-            plan.areas.retain(|area| area.capacity > 0);
-            event.plan = self.store_plan(cx, &plan).await?;
+            event.terms.prices = terms.prices;
+            event.terms.pricing = terms.pricing;
+            // The seats and capacities of a bundle are only what its dates have lent.
+            if event.bundle().is_none() {
+                event.terms.blocked = terms.blocked;
+                let mut plan = Plan::clone(self.find_layout(cx, event.plan).await?.plan());
+                plan.areas
+                    .iter_mut()
+                    .zip(area_capacities)
+                    .for_each(|(area, capacity)| area.capacity = capacity);
+                plan.areas.retain(|area| area.capacity > 0);
+                event.plan = self.store_plan(cx, &plan).await?;
+            }
         }
         event.terms.opens_at = event.terms.opens_at.filter(|opens_at| *opens_at > self.clock());
         (event.announcement, event.cancel_reason) = Default::default();
@@ -224,7 +217,7 @@ impl Events for Service {
     ) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
-        if event.starts_at <= self.clock() {
+        if event.starts_at <= self.clock() && event.bundle().is_none() {
             let refusal = invalid(
                 "/starts_at",
                 "in_the_past",
@@ -278,7 +271,8 @@ impl Events for Service {
                 let venue = self.replicas.catalog.read().venue(event.venue).cloned();
                 let zone = venue.ok_or(Failure::NotFound("venue"))?.time_zone;
                 zones::move_start(&mut event, start, &zone, &zone);
-                self.start_error(&event)
+                // The catalog refuses to postpone a bundle, and gives the better reason.
+                self.start_error(&event).filter(|_| event.bundle().is_none())
             }
             None => {
                 event.is_undated = true;
@@ -341,11 +335,12 @@ impl Events for Service {
         if matches!(action, SaleAction::Open | SaleAction::Resume)
             && event.sales_end() <= self.clock()
         {
-            let refusal = invalid(
-                "/sales_end_at",
-                "in_the_past",
-                "the sale has ended: PATCH /event/{id} with a later sales_end_at first",
-            );
+            let detail = if event.bundle().is_some_and(|terms| terms.until <= self.clock()) {
+                "the bundle has stopped for good: create a new one"
+            } else {
+                "the sale has ended: PATCH /event/{id} with a later sales_end_at first"
+            };
+            let refusal = invalid("/sales_end_at", "in_the_past", detail);
             self.refuse_if_new(cx, self.event_group(id), request, refusal).await?;
         }
 
@@ -413,7 +408,8 @@ impl Service {
         Ok(())
     }
 
-    /// The buyers with a valid ticket and without an address. Only the box office sells to those.
+    /// The buyers with a valid ticket and without an address. Only the box office sells to those,
+    /// but a date does not know where a bundle was sold.
     async fn unreachable_buyers(
         &self,
         cx: Context,
@@ -422,8 +418,9 @@ impl Service {
         let sale = self.frozen_sale(cx, id).await?.value;
         let sold_in_person = move || -> Vec<_> {
             sale.orders()
-                .filter(|order| order.in_person.is_some() && order.has_valid_ticket())
-                .map(|order| (order.user, order.id, order.receipt))
+                .filter(|order| order.in_person.is_some() || order.bundle.is_some())
+                .filter(|order| order.has_valid_ticket())
+                .map(|order| (order.user, order.id, order.buyers_receipt()))
                 .collect()
         };
         let orders = self.scan_sale(cx, sold_in_person).await?;

@@ -324,12 +324,13 @@ fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
         starts_at_us: start.0,
         starts_local_us: local_time(start, zone).0,
         over_at_us: days::listed_until(event, zone).0,
-        days: (!event.is_undated).then(|| days::of(event, zone)),
+        days: days::listed(event, zone),
         runs_until_us: days::runs_until(event, zone).map(|end| end.0),
         currency: event.terms.currency.letters(),
         from_price: summary.and_then(|summary| summary.from_price),
         availability: summary.map_or(Availability::SoldOut, |summary| {
-            Availability::of(summary.available, venue.map_or(0, |venue| venue.capacity))
+            let house = venue.filter(|_| event.bundle().is_none()).map(|venue| venue.capacity);
+            Availability::of(summary.available, house.unwrap_or(summary.capacity))
         }),
         on_sale_from_us: None,
         sales_end_us: Some(event.sales_end().0),

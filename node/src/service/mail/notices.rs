@@ -274,9 +274,12 @@ impl Service {
         Ok(found.map(|found| found.order))
     }
 
-    /// For a notice about one order of an exchange: the event of the other order.
+    /// For a notice about one order of an exchange: the event of the other order. For one about a
+    /// date's order from a bundle: that bundle.
     fn other_event(&self, group: GroupId, notice: &Notice, sold: &Order) -> Option<EventView> {
-        let event = if let NoticeKind::Refunded { amount, .. } = notice.news {
+        let event = if let Some(bundle) = &sold.bundle {
+            bundle.event
+        } else if let NoticeKind::Refunded { amount, .. } = notice.news {
             let new = exchanges::refund(sold, amount)?.replaced_by?;
             self.account_ledger(group).ok()?.read().order(notice.user, new)?.event
         } else {

@@ -8,9 +8,10 @@ use boxoffice_api::wire::{Named, money};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::level::Level;
+use boxoffice_ledger::model::bundles::Places;
 use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::outcome::{Rejection, StateReason};
-use boxoffice_ledger::seats::{EventSale, FreePlaces, RefundRequest};
+use boxoffice_ledger::seats::{EventSale, RefundRequest};
 
 use super::seat_change::seat_change_actor;
 use crate::service::Service;
@@ -86,7 +87,7 @@ impl Service {
         Ok(read)
     }
 
-    fn with_seat_labels(&self, event: EventId, free: &FreePlaces) -> Option<FreeInAllocation> {
+    fn with_seat_labels(&self, event: EventId, free: &Places) -> Option<FreeInAllocation> {
         let catalog = self.replicas.catalog.read();
         let plan = catalog.plan(catalog.event(event)?.plan)?;
         let areas = free.areas.iter().filter(|(_, quantity)| *quantity > 0);

@@ -201,7 +201,10 @@ impl Service {
             () if is_erased => {
                 Some(Rejection::WrongState { detail: "the buyer's data is erased".into() })
             }
-            () if order.receipt.issued().is_none() => {
+            () if order.bundle.is_some() => {
+                Some(StateReason::FromBundle.refusal("answer on the order of the bundle"))
+            }
+            () if !order.was_confirmed() => {
                 Some(StateReason::Void.refusal("the order is not paid: answer on its hold"))
             }
             () if is_staff => None,
@@ -216,18 +219,29 @@ impl Service {
             }
             () => None,
         };
-        // A new name hands the ticket to somebody else, as a transfer does.
-        let may_transfer = event.terms.entry.transfer
-            && event.deadline(Deadline::Transfers).is_none_or(|until| now < until);
         let form = Form {
             questions: event.questions().to_vec(),
             tickets: order.tickets.len() as u16,
             locked_tickets,
             answers: Vec::new(),
-            may_change_names: is_staff || may_transfer,
+            may_change_names: is_staff || self.may_buyers_rename(&event),
             may_skip: is_staff,
         };
         Ok(sale.map(|_| Subject { key, order: Some(id), form, transferred, refusal }))
+    }
+
+    /// A new name hands a ticket to somebody else, as a transfer does. On a bundle, it does that on
+    /// every date.
+    fn may_buyers_rename(&self, event: &Event) -> bool {
+        let now = self.clock();
+        let may_transfer = |event: &Event| {
+            event.terms.entry.transfer
+                && event.deadline(Deadline::Transfers).is_none_or(|until| now < until)
+        };
+        let Some(bundle) = event.bundle() else { return may_transfer(event) };
+        let catalog = self.replicas.catalog.read();
+        let dates = bundle.dates.iter().filter_map(|&date| catalog.event(date));
+        dates.filter(|date| date.status != EventStatus::Cancelled).all(may_transfer)
     }
 
     /// Reads this node's catalog, so that a sale goes on without the catalog's quorum.

@@ -4,13 +4,15 @@
 
 mod matcher;
 pub mod report;
+mod shares;
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, EventView, Failure, Found, Freshness, MonthTakings, People,
-    Read, RecordQuery, Records, Report, TicketFormat, TicketView, WriteContext, Written,
+    Read, RecordQuery, Records, Report, ShareQuote, TicketFormat, TicketView, WriteContext,
+    Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -49,7 +51,7 @@ impl Records for Service {
         self.find_records(cx, event, text, limit, move |sale, matcher| {
             let fits = |order: &Order| {
                 after.is_none_or(|after| order.id < after)
-                    && state.map_or(order.receipt.serial > 0, |state| order.state == state)
+                    && state.map_or(order.was_confirmed(), |state| order.state == state)
                     && matcher.is_none_or(|matcher| matcher.is_order(sale, order))
             };
             sale.first_orders(limit.saturating_add(1), |order| Reverse(order.id), fits)
@@ -99,6 +101,7 @@ impl Records for Service {
         let sale = self.frozen_sale(cx, id).await?;
         Ok(sale.map(|sale| Found {
             event,
+            bundles: self.bundles_of_sale(&sale),
             sale,
             at: self.clock(),
             ids: vec![ticket],
@@ -124,6 +127,16 @@ impl Records for Service {
 
     async fn takings(&self, cx: Context, month: u32) -> BackendResult<Read<MonthTakings>> {
         self.takings_of_month(cx, month).await
+    }
+
+    async fn shares(
+        &self,
+        cx: Context,
+        caller: Caller,
+        date: EventId,
+    ) -> BackendResult<Read<Vec<ShareQuote>>> {
+        self.event_of_records(cx, caller, date).await?;
+        self.shares_of_date(cx, date).await
     }
 
     async fn waiting_buyers(
@@ -158,20 +171,8 @@ impl Records for Service {
         let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
         let found =
             self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
-        let sale = self.frozen_sale(cx, found.event).await?.value;
         self.audit_or_log(write, found.event, &format!("printed {order}")).await?;
-        let tickets = found
-            .order
-            .tickets()
-            .filter_map(|(id, _)| sale.ticket(id))
-            .filter(|ticket| ticket.user == found.order.user);
-        let views = self.ticket_views(cx, tickets.collect(), false).await;
-        let views = self.with_names(cx, views).await;
-        Ok(views
-            .into_iter()
-            .map(|view| self.with_code(view))
-            .filter(|view| view.code.is_some())
-            .collect())
+        self.printable_tickets(cx, found.event, &found.order).await
     }
 
     async fn draw_pdf(&self, cx: Context, tickets: Vec<TicketView>) -> BackendResult<Bytes> {
@@ -283,16 +284,23 @@ impl Service {
             }
             None => People::new(),
         };
+        let found = Found {
+            event,
+            sale: Arc::clone(&sale),
+            bundles: self.bundles_of_sale(&sale),
+            at: self.clock(),
+            ids: Vec::new(),
+            has_more: false,
+        };
         let mut orders = Vec::new();
-        if text.is_some() && event.event.name_question().is_some() {
+        if text.is_some() && found.asks_names() {
             let sale = Arc::clone(&sale);
             let ids = move || Vec::from_iter(sale.orders().map(|order| order.id));
             orders = self.scan_sale(cx, ids).await?;
         }
-        let answers =
-            self.find_answers(cx, Arc::clone(&event.event), Arc::clone(&sale), orders).await;
+        let event = Arc::clone(&found.event.event);
+        let answers = self.find_answers(cx, event, Arc::clone(&sale), orders).await;
 
-        let at = self.clock();
         let find = move || {
             let mut ids = select(
                 &sale,
@@ -300,7 +308,7 @@ impl Service {
             );
             let has_more = ids.len() > limit;
             ids.truncate(limit);
-            Found { event, sale, at, ids, has_more }
+            Found { ids, has_more, ..found }
         };
         Ok(Read { value: self.scan_sale(cx, find).await?, revision, age_ms })
     }

@@ -240,7 +240,7 @@ impl Service {
         }
     }
 
-    /// Refunds the next orders of a cancelled event.
+    /// Refunds the next orders of a cancelled event, or of a bundle with a cancelled date.
     pub(super) async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
         let currency = self
             .seats(event)

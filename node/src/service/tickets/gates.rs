@@ -15,6 +15,7 @@ use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, Role, SeatCo
 use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::model::gates::{Gate, GateAccess, GateChange, SeriesGrant};
 use boxoffice_ledger::model::tickets::TicketAction;
+use boxoffice_ledger::outcome::StateReason;
 
 use crate::service::Service;
 use crate::service::base::access::check_role;
@@ -63,7 +64,8 @@ impl Service {
         }
         match owner.clone() {
             GateOwner::Event(event) => {
-                self.event_to_manage(cx, caller, event).await?;
+                let known = self.event_to_manage(cx, caller, event).await?;
+                self.check_has_gates(cx, &known).await?;
                 let action = action_of(gate, change);
                 self.staff_write(write, event, SeatCommand::Ticket { request, event, action }).await
             }
@@ -96,7 +98,10 @@ impl Service {
         };
         let found = self.find(cx, &self.replicas.catalog, select).await?;
         let door = found.ok_or(Failure::NotFound("event"))?.value;
-        let Some(user) = by else { return Ok(door) };
+        let Some(user) = by else {
+            self.check_has_gates(cx, &door.view.event).await?;
+            return Ok(door);
+        };
 
         // Another node may have just added the gate, or the date to its series.
         for cx in [cx, linearizable(cx)] {
@@ -111,6 +116,14 @@ impl Service {
         let door = found.value.ok_or(Failure::NotFound("event"))?;
         let has_access = self.has_gate_access(cx, &door.series_gates, user, needed).await;
         has_access.then_some(door).ok_or(Failure::NotFound("event"))
+    }
+
+    async fn check_has_gates(&self, cx: Context, event: &Event) -> BackendResult<()> {
+        if event.bundle().is_none() {
+            return Ok(());
+        }
+        let refusal = StateReason::BundleTicket.refusal("a bundle has no gates: scan at its dates");
+        Err(Failure::Rejected(refusal, self.fresh(cx, CATALOG).await?.0))
     }
 
     /// Like [`Service::door_event`], for a whole series.

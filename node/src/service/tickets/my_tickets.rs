@@ -2,8 +2,8 @@
 //! outboxes have not delivered them.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, Page, Read, TicketFilter, TicketFormat,
-    TicketPage, TicketView, Tickets, When,
+    BackendResult, Caller, Context, EventView, Failure, Freshness, Page, Read, TicketFilter,
+    TicketFormat, TicketPage, TicketView, Tickets, When,
 };
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -88,7 +88,7 @@ impl Tickets for Service {
         )
         .await;
         let complete = complete && first.is_none() && second.is_none();
-        let items = waiting.into_iter().chain(items).map(|view| self.with_code(view)).collect();
+        let items = waiting.into_iter().chain(items).map(|view| self.for_holder(view)).collect();
         let items = self.with_names(Context { freshness: Freshness::Local, ..cx }, items).await;
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
@@ -113,7 +113,7 @@ impl Tickets for Service {
                 None => self.ticket_view(cx, view.ticket.clone(), false).await?.state,
             };
         }
-        Ok(read.map(|view| self.with_code(view)))
+        Ok(read.map(|view| self.for_holder(view)))
     }
 
     async fn draw_ticket(
@@ -125,12 +125,17 @@ impl Tickets for Service {
     ) -> BackendResult<Read<Bytes>> {
         let Read { value: view, revision, age_ms } = self.ticket(cx, caller, id).await?;
         if view.code.is_none() {
+            let is_bundle = |view: &EventView| view.event.bundle().is_some();
             let refusal = match view.state {
                 TicketState::Offered => StateReason::Offered.refusal(
                     "the ticket is offered to someone else: withdraw the offer to get a new code",
                 ),
                 TicketState::Transferred => {
                     StateReason::Transferred.refusal("the ticket now belongs to someone else")
+                }
+                TicketState::Issued if view.event.as_ref().is_some_and(is_bundle) => {
+                    StateReason::BundleTicket
+                        .refusal("a bundle has no code: use the tickets of its dates")
                 }
                 _ => StateReason::Void.refusal("the ticket is void"),
             };
@@ -145,6 +150,30 @@ impl Tickets for Service {
         let texts = self.languages.of(language);
         Ok(Read { value: self.draw(cx, texts, vec![view], drawing).await?, revision, age_ms })
     }
+
+    async fn own_order_tickets(
+        &self,
+        cx: Context,
+        caller: Caller,
+        order: OrderId,
+    ) -> BackendResult<Vec<TicketView>> {
+        let found = self.find_order(cx, order, Some(caller.user)).await?;
+        let own = found.filter(|found| found.value.order.user == caller.user);
+        let own = own.ok_or(Failure::NotFound("order"))?.value;
+        self.printable_tickets(cx, own.event, &own.order).await
+    }
+
+    async fn draw_own_pdf(
+        &self,
+        cx: Context,
+        caller: Caller,
+        tickets: Vec<TicketView>,
+    ) -> BackendResult<Bytes> {
+        let cx = Context { freshness: Freshness::Local, ..cx };
+        let account = self.ask_user(cx, caller.user).account(caller.user).await?.value.account;
+        let texts = self.languages.of(account.and_then(|account| account.language));
+        self.draw(cx, texts, tickets, TicketFormat::Pdf).await
+    }
 }
 
 /// Tickets that are on their way to an account.
@@ -155,6 +184,14 @@ pub struct Undelivered {
 }
 
 impl Service {
+    /// Adds what only the holder may see. Runs in the holder's shard.
+    fn for_holder(&self, view: TicketView) -> TicketView {
+        let accounts = self.account_ledger(self.user_group(view.ticket.user));
+        let shows_bundle_order = view.ticket.bundle.is_some()
+            && accounts.is_ok_and(|accounts| accounts.read().is_from_own_bundle(&view.ticket));
+        self.with_code(TicketView { shows_bundle_order, ..view })
+    }
+
     fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {
         if filter.event.is_some_and(|event| event != ticket.event) {
             return false;

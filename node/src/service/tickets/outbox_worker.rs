@@ -226,6 +226,7 @@ mod tests {
             tickets: 1,
             confirmed_at: Timestamp(1),
             state: OrderState::Confirmed,
+            bundle: None,
         })
     }
 

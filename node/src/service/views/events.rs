@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Failure, Freshness, Read, SaleRound, SaleStage,
-    SeatMap, SectionCount,
+    BackendResult, BundleDate, Caller, Context, EventView, Failure, Freshness, Read, SaleRound,
+    SaleStage, SeatMap, SectionCount,
 };
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus, Role};
@@ -30,7 +30,7 @@ impl Service {
         let visible =
             found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
         let sale = self.newest_sale(cx, id).await?;
-        Ok(visible.map(|view| EventView { sale, ..view }))
+        Ok(visible.map(|view| EventView { sale, bundles: self.bundle_offers(id), ..view }))
     }
 
     /// An event with its venue and performers, without its sale.
@@ -39,7 +39,22 @@ impl Service {
         let venue = catalog.shared_venue(event.venue)?;
         let performers =
             event.performers.iter().filter_map(|id| catalog.shared_performer(*id)).collect();
-        Some(EventView { sale: None, event, venue, performers, media_base: self.images.base() })
+        let date = |id: &EventId| {
+            let event = catalog.shared_event(*id)?;
+            Some(BundleDate { venue: catalog.shared_venue(event.venue)?, event })
+        };
+        let mut dates: Vec<_> =
+            event.bundle().into_iter().flat_map(|terms| &terms.dates).filter_map(date).collect();
+        dates.sort_by_key(|date| date.event.expected_start());
+        Some(EventView {
+            sale: None,
+            event,
+            venue,
+            performers,
+            dates,
+            bundles: Vec::new(),
+            media_base: self.images.base(),
+        })
     }
 
     /// The event of a sale. It exists, so a catalog that lacks it is behind.

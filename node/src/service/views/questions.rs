@@ -26,8 +26,10 @@ impl Service {
     pub async fn with_names(&self, cx: Context, mut views: Vec<TicketView>) -> Vec<TicketView> {
         let cx = with_half_the_time(cx);
         let mut lookups = Vec::new();
-        for TicketView { event, ticket, name, .. } in &mut views {
-            if let Some(view) = event.as_ref().filter(|view| view.event.name_question().is_some()) {
+        for TicketView { event, ticket, name, bundle, .. } in &mut views {
+            if let Some(view) = event.as_ref()
+                && bundle.as_ref().unwrap_or(&view.event).name_question().is_some()
+            {
                 lookups.push(async move {
                     *name = self.name_on_ticket(cx, &view.event, ticket).await;
                 });
@@ -38,19 +40,25 @@ impl Service {
     }
 
     /// The buyer's answer, or after a transfer the name of the new holder. `None` if the event asks
-    /// for no names, none was given, or a group does not respond.
+    /// for no names, none was given, or a group does not respond. A ticket from a bundle has the
+    /// name that was given for the bundle.
     pub async fn name_on_ticket(
         &self,
         cx: Context,
         event: &Event,
         ticket: &TicketRecord,
     ) -> Option<String> {
+        let bundle = self.bundle_of_ticket(ticket);
+        let (event, answered) = match &ticket.bundle {
+            Some(origin) => (bundle.as_deref()?, origin.order),
+            None => (event, ticket.order),
+        };
         let question = event.name_question().filter(|_| !ticket.moved)?;
         let user = ticket.user;
         let local = Context { freshness: Freshness::Local, ..cx };
         // This read also brings the replica up to date for the next ones.
         let reviewed =
-            self.ask_user(with_half_the_time(cx), user).answers_of_order(user, ticket.order).await;
+            self.ask_user(with_half_the_time(cx), user).answers_of_order(user, answered).await;
         let set = match reviewed.ok().and_then(|read| read.value) {
             Some(set) => set,
             None => {
@@ -81,6 +89,12 @@ impl Service {
         None
     }
 
+    /// The bundles to which a date has ever lent seats.
+    pub fn bundles_of_sale(&self, sale: &EventSale) -> Vec<Arc<Event>> {
+        let catalog = self.replicas.catalog.read();
+        sale.loans().filter_map(|loan| catalog.shared_event(loan.bundle)).collect()
+    }
+
     /// The answers for these orders of a sale, with one series of queries for each user group.
     pub async fn find_answers(
         &self,
@@ -89,16 +103,18 @@ impl Service {
         sale: Arc<EventSale>,
         mut orders: Vec<OrderId>,
     ) -> SaleAnswers {
-        let mut found =
-            SaleAnswers { event, sale, known: BTreeMap::new(), unreachable: BTreeSet::new() };
-        if found.event.questions().is_empty() {
-            return found;
-        }
-
+        let mut found = SaleAnswers {
+            bundles: self.bundles_of_sale(&sale),
+            event,
+            sale,
+            known: BTreeMap::new(),
+            unreachable: BTreeSet::new(),
+        };
         orders.dedup();
         let keys = orders.into_iter().filter_map(|id| {
             let order = found.sale.order_ref(id)?;
-            Some(AnswersKey { user: order.user, event: found.event.id, hold: order.hold })
+            let event = found.asking_event(order).filter(|event| !event.questions().is_empty())?;
+            Some(AnswersKey { user: order.user, event: event.id, hold: order.hold })
         });
         let groups = by_group(keys, |key| self.user_group(key.user));
         let read =

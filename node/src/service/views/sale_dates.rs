@@ -39,7 +39,8 @@ pub fn set_dates(event: &Event, terms: &SaleTerms, dates: SaleDates) -> SeatComm
     SeatCommand::SetDates { event: event.id, dates, moved }
 }
 
-/// Tiers move as those of a draft would.
+/// Tiers move as those of a draft would. Those of a bundle stay: its start moves by weeks when only
+/// its first date is cancelled.
 fn move_tiers(event: &Event, terms: &SaleTerms, dates: &SaleDates) -> SaleTerms {
     let old = terms.dates.as_deref().unwrap_or(dates);
     let mut draft = Event {
@@ -48,7 +49,7 @@ fn move_tiers(event: &Event, terms: &SaleTerms, dates: &SaleDates) -> SaleTerms 
         terms: terms.clone(),
         ..event.clone()
     };
-    if (old.start, &old.zone) != (dates.start, &dates.zone) {
+    if (old.start, &old.zone) != (dates.start, &dates.zone) && event.bundle().is_none() {
         zones::move_start(&mut draft, dates.start, &old.zone, &dates.zone);
     }
     SaleTerms { pricing: draft.terms.pricing, ..terms.clone() }

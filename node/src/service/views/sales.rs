@@ -4,8 +4,8 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Failure, Freshness, HoldView, ManagedEvent,
-    Progress, Read, SaleRound, SaleStage, SaleView,
+    BackendResult, BundleOffer, Caller, Context, EventView, Failure, Freshness, HoldView,
+    ManagedEvent, Progress, Read, SaleRound, SaleStage, SaleView,
 };
 use boxoffice_ledger::command::{Event, EventStatus, SaleSummary};
 use boxoffice_ledger::ids::{EventId, HoldId};
@@ -81,6 +81,32 @@ impl Service {
         }
     }
 
+    /// The bundles of a date whose sale has not ended. Their figures are the catalog's, so that the
+    /// date's page depends on no other group.
+    pub(super) fn bundle_offers(&self, date: EventId) -> Vec<BundleOffer> {
+        let catalog = self.replicas.catalog.read();
+        let published: Vec<_> = catalog
+            .bundles_of(date)
+            .filter(|bundle| bundle.status == EventStatus::Published)
+            .filter_map(|bundle| {
+                let dates = catalog.dates_of(bundle).into_iter();
+                let count = dates.filter(|date| date.status == EventStatus::Published).count();
+                Some((catalog.shared_event(bundle.id)?, catalog.summary(bundle.id)?.clone(), count))
+            })
+            .collect();
+        drop(catalog);
+        published
+            .into_iter()
+            .filter(|(_, summary, _)| summary.capacity > 0)
+            .map(|(event, summary, date_count)| BundleOffer {
+                event,
+                date_count,
+                sale: self.sale_of(summary, 0),
+            })
+            .filter(|offer| !matches!(offer.sale.stage, SaleStage::Closed | SaleStage::Cancelled))
+            .collect()
+    }
+
     /// An event with its revenue and its open incidents.
     pub async fn with_figures(
         &self,
@@ -116,6 +142,7 @@ impl Service {
             presale,
             prices,
             has_dynamic_pricing,
+            from_bundles: _,
         } = summary;
         let (stage, until) = SaleStage::at(state, opens_at, self.sale_end(event), self.clock());
         SaleView {

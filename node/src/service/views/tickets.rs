@@ -8,6 +8,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_api::bugs;
 use boxoffice_ledger::accounts::Account;
+use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::model::plan::Plan;
@@ -72,6 +73,8 @@ impl Service {
                 states.get(&ticket.id).copied().flatten().unwrap_or_else(|| ticket.state(now));
             TicketView {
                 event: self.event_view(ticket.event),
+                bundle: self.bundle_of_ticket(&ticket),
+                shows_bundle_order: false,
                 ticket,
                 pending,
                 state,
@@ -83,9 +86,18 @@ impl Service {
         (tickets.into_iter().map(view).collect(), failure)
     }
 
-    /// Adds the code, if the ticket admits. Only its owner may see the result.
+    /// The bundle for which a date has issued this ticket.
+    pub(super) fn bundle_of_ticket(&self, ticket: &TicketRecord) -> Option<Arc<Event>> {
+        let origin = ticket.bundle.as_ref()?;
+        self.replicas.catalog.read().shared_event(origin.event)
+    }
+
+    /// Adds the code, if the ticket admits. Only its owner may see the result. A bundle's own
+    /// ticket gets none, and so no drawing or wallet file either.
     pub fn with_code(&self, mut view: TicketView) -> TicketView {
-        if let Some(EventView { event, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
+        if let Some(EventView { event, .. }) = view.event.as_ref().filter(|_| admits(view.state))
+            && event.bundle().is_none()
+        {
             view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.doors())));
             view.has_wallet_file = self.wallet_signer().is_some();
         }
@@ -97,7 +109,7 @@ impl Service {
         self.wallet.as_ref()?.signer(boxoffice_tls::now_s())
     }
 
-    /// Draws tickets of one event, which must have their codes. Only a PDF has more than the first.
+    /// Draws tickets of one plan, which must have their codes. Only a PDF has more than the first.
     pub async fn draw(
         &self,
         cx: Context,

@@ -22,12 +22,14 @@
 //! - `exchange-drops-worth`: the hold of an exchange forgets what the old tickets are worth, so a
 //!   cheaper seat pays out the difference
 //! - `seat-change-forgotten`: a change of seats is acknowledged and never happens
+//! - `bundle-assumes-loan`: a bundle records the seats that it asked for instead of those that a
+//!   date has lent, so it sells seats that the date has sold
 
 use std::io;
 use std::sync::Arc;
 
 use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::command::{AccountCommand, QueueCommand, SeatCommand};
+use boxoffice_ledger::command::{AccountCommand, BundleAction, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{PersonId, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::tickets::TicketAction;
@@ -111,6 +113,12 @@ fn change_for_seats(seats: &Replica<SeatLedger>, command: &[u8], leads: bool) ->
                 SeatLedger::encode_command(&SeatCommand::Pulse).into(),
                 Some(SeatLedger::encode_reply(&reply).into()),
             ))
+        }
+        SeatCommand::Bundle { event, action: BundleAction::Lent { places, .. } }
+            if has("bundle-assumes-loan") =>
+        {
+            *places = seats.read().event(*event)?.bundle()?.places.clone();
+            Some((SeatLedger::encode_command(&command).into(), None))
         }
         SeatCommand::Release { event, hold, .. } if has("ack-before-commit") => {
             let reply = Reply {

@@ -104,6 +104,7 @@ ticket-map = Dein Platz
 ticket-map-arrow = Der Pfeil zeigt zu Bühne oder Spielfeld.
 ticket-type = Ticketart: { $name }
 ticket-price = Preis: { $price }
+ticket-bundle = Enthalten in { $name }
 ticket-free = Preis: kostenlos
 ticket-id = Ticket { $id } (Ausgabe { $issue })
 ticket-order = Bestellung { $id }
@@ -118,6 +119,7 @@ ticket-replacement = { "\uFFFD" } steht für ein Zeichen, das diese Seite nicht 
 
 ## Wallet files
 
+wallet-bundle = Enthalten in
 wallet-type = Ticketart
 wallet-date = Termin
 wallet-name = Für
@@ -222,6 +224,23 @@ state-transferred = { $place }: weitergegeben
 state-valid = { $place }: bleibt gültig
 refund-failed = Wir konnten { $amount } nicht auf dein Zahlungsmittel erstatten. { $back }
     .subject = Deine Erstattung für { $name } ist fehlgeschlagen
+
+## Bundles. The variable "bundle" is the name of one.
+
+ordered-bundle = { ordered } Jeder Termin hat eigene Tickets. Über den Link unten kannst du sie auf dem Handy zeigen oder ausdrucken.
+    .subject = { ordered.subject }
+bundle-date-list = { $count } Termine:
+bundle-date-cancelled = { $date } (abgesagt)
+bundle-date-tickets = Hier sind deine Tickets für diesen Termin.
+    .subject = { ordered.subject }
+bundle-date-void = Deine Tickets für diesen Termin gelten nicht mehr.
+bundle-date-share = { bundle-date-void } Du bekommst seinen Anteil am Preis von „{ $bundle }“ zurück. Der Betrag steht in einer eigenen E-Mail.
+bundle-date-only = Das betrifft nur diesen Termin von „{ $bundle }“.
+bundle-date-returned = { $outcome }
+    .subject = Tickets storniert: { $name }, { $start }
+bundle-shares = Deine bisherigen Erstattungen für abgesagte Termine:
+returned-some-dates = { $back } Für die Termine, die stattfinden, bleiben deine Tickets gültig.
+returned-all-dates = { $back } Alle Termine sind abgesagt.
 
 ## Changes of an event. The variable "stays" is one of the first two sentences.
 

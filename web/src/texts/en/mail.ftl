@@ -90,6 +90,7 @@ ticket-map = Your place
 ticket-map-arrow = The arrow points to the stage or pitch.
 ticket-type = Ticket type: { $name }
 ticket-price = Price: { $price }
+ticket-bundle = Part of { $name }
 ticket-free = Price: free
 ticket-id = Ticket { $id } (issue { $issue })
 ticket-order = Order { $id }
@@ -104,6 +105,7 @@ ticket-replacement = { "\uFFFD" } stands for a character that this page cannot s
 
 ## Wallet files
 
+wallet-bundle = Part of
 wallet-type = Ticket type
 wallet-date = Date
 wallet-name = For
@@ -208,6 +210,23 @@ state-transferred = { $place }: transferred to someone else
 state-valid = { $place }: stays valid
 refund-failed = We could not refund { $amount } to your payment method. { $back }
     .subject = Your refund for { $name } failed
+
+## Bundles. The variable "bundle" is the name of one.
+
+ordered-bundle = { ordered } Each date has its own tickets. You can show them on your phone or print them with the link below.
+    .subject = { ordered.subject }
+bundle-date-list = { $count } dates:
+bundle-date-cancelled = { $date } (cancelled)
+bundle-date-tickets = Here are your tickets for this date.
+    .subject = { ordered.subject }
+bundle-date-void = Your tickets for this date are no longer valid.
+bundle-date-share = { bundle-date-void } You get back this date's share of what you paid for { $bundle }. A separate e-mail has the amount.
+bundle-date-only = This affects only this date of { $bundle }.
+bundle-date-returned = { $outcome }
+    .subject = Tickets returned: { $name }, { $start }
+bundle-shares = Your refunds for cancelled dates so far:
+returned-some-dates = { $back } Your tickets stay valid for the dates that take place.
+returned-all-dates = { $back } All dates are cancelled.
 
 ## Changes of an event. The variable "stays" is one of the first two sentences.
 

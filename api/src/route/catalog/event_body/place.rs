@@ -28,7 +28,7 @@ pub struct Place {
     pub new_plan: Option<Plan>,
     /// About the new plan.
     pub warnings: Problems,
-    layout: Option<Arc<Layout>>,
+    pub layout: Option<Arc<Layout>>,
 }
 
 #[derive(JsonSchema)]
@@ -189,7 +189,7 @@ async fn uploaded_plan(check: &mut Check, object: &Value) -> HttpResult<Option<I
     Ok(None)
 }
 
-fn found<T>(result: BackendResult<T>) -> BackendResult<Option<T>> {
+pub fn found<T>(result: BackendResult<T>) -> BackendResult<Option<T>> {
     match result {
         Err(Failure::NotFound(_)) => Ok(None),
         other => other.map(Some),

@@ -43,6 +43,7 @@ fn ticket() -> TicketRecord {
         moved: false,
         offer: None,
         ticket_type: None,
+        bundle: None,
     }
 }
 
@@ -61,6 +62,7 @@ fn record() -> OrderRecord {
         tickets: 1,
         confirmed_at: AT,
         state: OrderState::Confirmed,
+        bundle: None,
     }
 }
 

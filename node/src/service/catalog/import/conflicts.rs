@@ -63,7 +63,7 @@ pub fn overlaps(
             .events_at(draft.venue)
             .chain(drafts.iter().filter(|other| other.venue == draft.venue))
             .filter(|other| other.status != EventStatus::Cancelled && !other.is_undated)
-            .filter(|other| other.id != draft.id)
+            .filter(|other| other.id != draft.id && other.bundle().is_none())
             .find(may_overlap)?;
         let venue = catalog.venue(draft.venue)?;
         let label = |event: &Event| {

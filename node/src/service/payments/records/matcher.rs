@@ -92,6 +92,13 @@ impl Matcher {
     fn is_whole_order(&self, order: &Order) -> bool {
         self.users.contains(&order.user)
             || self.order == Some(order.id)
+            || order.bundle.as_ref().is_some_and(|origin| {
+                self.order == Some(origin.order)
+                    || origin
+                        .receipt
+                        .to_string()
+                        .eq_ignore_ascii_case(self.text.trim_start_matches('#'))
+            })
             || order.receipt.issued().is_some_and(|receipt| self.receipt == Some(receipt.serial))
             || order.attempts.iter().any(|attempt| *attempt.reference == *self.text)
     }
