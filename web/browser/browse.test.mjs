@@ -5,9 +5,18 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 
-import { CONTINUE, PAY, typeGuest } from "./buying.mjs";
-import { asStaff, BASE_URL, buy, call, createEvent, createPerson, eventually } from "./cluster.mjs";
-import { assertAccessible, heading, PHONE, scenario } from "./harness.mjs";
+import { CONTINUE, continueAsGuest, PAY, typeGuest } from "./buying.mjs";
+import {
+  asStaff,
+  BASE_URL,
+  buy,
+  call,
+  createEvent,
+  createPerson,
+  eventually,
+  hall,
+} from "./cluster.mjs";
+import { assertAccessible, heading, PHONE, press, scenario } from "./harness.mjs";
 
 /** A word that no other event has. */
 const newWord = () =>
@@ -183,4 +192,37 @@ scenario("the dates of a long series open at the current one, with their names",
     await page.locator(".event-dates a span:first-of-type").allTextContents(),
     dates.map(({ name }) => name),
   );
+});
+
+scenario("a sold-out date leads to its bundle, which explains a cancelled date", async (device) => {
+  const first = await createEvent({ plan: hall(2, 4) });
+  const dates = [first.id];
+  for (const days of [37, 44]) {
+    const starts_at = new Date(Date.now() + days * 86_400_000).toISOString();
+    dates.push((await asStaff("POST", "/event", { copy_of: first.id, starts_at })).id);
+  }
+  const bundle = { dates, seats: [...Array(8).keys()] };
+  const { id } = await asStaff("POST", "/event", { name: "Residency", prices: 15_000, bundle });
+  await eventually(
+    "the loans",
+    async () => (await asStaff("GET", `/event/${id}/bundle`)).phase === "selling",
+  );
+  await asStaff("POST", `/event/${dates[1]}/cancel`, {});
+
+  const page = await device(PHONE);
+  await page.goto(`/e/${first.id}`);
+  await heading(page, "Sold out");
+  await page.getByText("2 dates · from €150").waitFor();
+  await assertAccessible(page);
+  await page.click(".bundle-offers a");
+  await heading(page, "Included dates");
+  assert.match(await page.innerText(".included-dates li:nth-child(2)"), /Cancelled/);
+  assert.doesNotMatch(await page.innerText(".facts"), /Doors|Starts|cannot be transferred/);
+  await assertAccessible(page);
+
+  await press(page, "Choose seats");
+  await page.click(".offer");
+  await continueAsGuest(page);
+  assert.match(await page.innerText(".terms"), /same seat.*1 of the 3 dates is cancelled/);
+  await assertAccessible(page);
 });

@@ -148,19 +148,23 @@ export async function buy({ token }, event, seats, types) {
   });
 }
 
-/** Waits for an e-mail to an address that matches a pattern, and returns the match. */
-export function mailed(address, pattern) {
-  return eventually(`an e-mail to ${address} with ${pattern}`, async () => {
-    const names = (await readdir(MAIL_DIR).catch(() => [])).filter((name) => name.endsWith(".eml"));
-    for (const name of names.sort().reverse()) {
-      const text = await readFile(join(MAIL_DIR, name), "utf8");
-      const found =
-        text.includes(`To: ${address}\r\n`) &&
-        pattern.exec(text.replaceAll("=\r\n", "").replaceAll("=3D", "="));
-      if (found) return found;
-    }
-  });
+/** The e-mails that an address has got so far, newest first. */
+export async function mailsTo(address) {
+  const names = (await readdir(MAIL_DIR).catch(() => [])).filter((name) => name.endsWith(".eml"));
+  const mails = [];
+  for (const name of names.sort().reverse()) {
+    const text = await readFile(join(MAIL_DIR, name), "utf8");
+    if (text.includes(`To: ${address}\r\n`))
+      mails.push(text.replaceAll("=\r\n", "").replaceAll("=3D", "="));
+  }
+  return mails;
 }
+
+/** Waits for an e-mail to an address that matches a pattern, and returns the match. */
+export const mailed = (address, pattern) =>
+  eventually(`an e-mail to ${address} with ${pattern}`, async () =>
+    (await mailsTo(address)).map((text) => pattern.exec(text)).find(Boolean),
+  );
 
 /** The path of a mailed link, such as `/#/reset/{token}`. */
 export const mailedLink = async (address, kind) =>

@@ -33,6 +33,14 @@ export async function setOffline(page, isOffline) {
   await context.setOffline(isOffline);
 }
 
+/** Scans a code, and waits for an answer with this text. */
+export async function present(phone, code, text) {
+  await Promise.all([
+    phone.locator(".gate-answer", { hasText: text }).waitFor(),
+    typeCode(phone, code),
+  ]);
+}
+
 /** The arguments with which Chromium's camera shows a file. */
 export const cameraArgs = (file) => [
   "--use-fake-device-for-media-stream",

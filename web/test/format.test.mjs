@@ -5,10 +5,12 @@ import { test } from "node:test";
 
 import {
   announcement,
+  bundleRefundText,
   countdown,
   holdCountdown,
   isoDay,
   isOnToday,
+  isOver,
   longDate,
   money,
   refundText,
@@ -173,4 +175,18 @@ test("a date is named unless most dates have its name", () => {
     names.map((name) => ({ name })).map((date, _, all) => ownName(date, all));
   assert.deepEqual(named("Premiere", "Hamlet", "Hamlet"), ["Premiere", "", ""]);
   assert.deepEqual(named("v Leeds", "v York"), ["v Leeds", "v York"]);
+});
+
+test("a bundle counts the dates that take place, and is on only on their days", () => {
+  const date = (day, state) => ({ starts_at: `2020-03-${day}T19:00Z`, time_zone: "UTC", state });
+  const dates = [date(10, "published"), date(12, "cancelled"), date(14, "published")];
+  const span = { ends_at: "2020-03-14T22:00Z", last_day: "2020-03-14" };
+  const event = { ...dates[0], ...span, entry: {}, refunds: { who: "staff" }, bundle: { dates } };
+  const noon = (day) => Date.parse(`2020-03-${day}T12:00Z`);
+  assert.match(startText(event), /^2 dates, Tue 10 Mar 2020 – Sat\s14/);
+  assert.match(bundleRefundText(event), /^1 of the 3 dates is cancelled/);
+  assert.equal([10, 11, 12, 14].filter((day) => isOnToday(event, noon(day))).join(), "10,14");
+  assert.deepEqual([isOver(event, noon(14)), isOver(event, noon(15))], [false, true]);
+  dates[0].date_unknown = true;
+  assert.equal(isOver(event, noon(15)), false);
 });

@@ -11,6 +11,7 @@ import {
   PATIENCE,
   storedTickets,
   storeTickets,
+  withBundles,
 } from "../src/shop/tickets/stored.js";
 import { Store } from "./store.mjs";
 
@@ -62,7 +63,10 @@ test("stored tickets are only shown to their owner", () => {
 });
 
 test("a complete list replaces the stored one, page by page", async () => {
-  const api = apiOf({ data: [ticket("a")], next_cursor: "x" }, { data: [ticket("b")] });
+  const api = apiOf(
+    { data: [ticket("a")], next_cursor: "x" },
+    { data: [ticket("a"), ticket("b")] },
+  );
   const { tickets, isComplete } = await fetchTickets(api, [ticket("gone")]);
   assert.deepEqual([ids(tickets), isComplete], [["a", "b"], true]);
   assert.match(api.paths[1], /cursor=x$/);
@@ -130,4 +134,51 @@ test("valid tickets come first, also within an event", () => {
     byEvent(tickets, 0).map((group) => ids(group.tickets)),
     [["valid", "offered", "given"], ["refunded"], ["cancelled"]],
   );
+});
+
+/** A bundle's own ticket, and then one for each date. */
+function season(dates, seat = "") {
+  const event = { id: "season", starts_at: dates[0].starts_at, entry: {}, bundle: { dates } };
+  const bundle = { event: "season", order: "ord_1" };
+  const issued = dates.map((date) => ticket(date.id + seat, date, { bundle }));
+  return [ticket(`own${seat}`, event, { order: "ord_1" }), ...issued];
+}
+const MAY = ["2031-05-01", "2031-05-08", "2031-05-15"];
+const noonOf = (day) => Date.parse(`${day}T12:00:00Z`);
+
+test("a bundle is one item at its next date, and a friend's date is another", () => {
+  const gift = ticket("gift", eventOn("2031-05-04"), { bundle: { event: "season" } });
+  const all = [gift, ...season(MAY.map((day) => eventOn(day)))];
+  const listOn = (day) => withBundles(all, noonOf(day)).map((one) => (one.next ?? one).event.id);
+  assert.deepEqual(listOn(MAY[0]), [MAY[0], "2031-05-04"]);
+  assert.deepEqual(listOn("2031-05-02"), ["2031-05-04", MAY[1]]);
+  assert.ok(withBundles(all, noonOf("2031-05-16")).every(({ isPast }) => isPast));
+});
+
+test("the next date may be pending, but not cancelled or given away", () => {
+  const dates = [eventOn(MAY[0], { state: "cancelled" }), eventOn(MAY[1]), eventOn(MAY[2])];
+  const [own, , second] = season(dates);
+  const [item] = withBundles([own, { ...second, state: "transferred" }], 0);
+  assert.deepEqual(
+    item.dates.map(({ isPending }) => isPending),
+    [false, false, true],
+  );
+  assert.equal(item.next.event.id, MAY[2]);
+  assert.equal(withBundles([{ ...own, state: "void" }, second], 0)[0].next, undefined);
+});
+
+test("of two dates with open doors, the later one is next", () => {
+  const dates = ["09", "11", "19"].map((hour) =>
+    eventOn(MAY[0], { id: hour, entry: { doors_open_at: `${MAY[0]}T${hour}:00:00Z` } }),
+  );
+  assert.equal(withBundles(season(dates), noonOf(MAY[0]))[0].next.event.id, "11");
+});
+
+test("the tickets of a bundle share their stored events", () => {
+  const store = new Store();
+  const dates = [eventOn(MAY[0], { name: "Derby", description: "" })];
+  const family = [..."abcd"].map((seat) => season(dates, seat)[1]);
+  storeTickets(store, "ada", family);
+  assert.equal(store.getItem("boxoffice.tickets").match(/Derby/g).length, 1);
+  assert.deepEqual(storedTickets(store, "ada"), family);
 });

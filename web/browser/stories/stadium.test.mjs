@@ -10,7 +10,7 @@ const dev = await startDev(ADMIN);
 after(dev.stop);
 const { CONTINUE, useStripe } = await import("../buying.mjs");
 const { newEmail } = await import("../cluster.mjs");
-const { setOffline, typeCode } = await import("../gates.mjs");
+const { present, setOffline } = await import("../gates.mjs");
 const { assertAccessible, heading, PHONE, press, scan, scenario } = await import("../harness.mjs");
 const { becomeAdmin, closed, fill, inMinutes, newEvent, payByCard, see, tab, typeRows } =
   await import("./steps.mjs");
@@ -130,14 +130,6 @@ async function addGate(page, phone, name, sections) {
   await press(page, "Close");
   await see(phone, "ready to work offline");
   await see(phone, `Only ${sections.join(", ")}`);
-}
-
-/** Scans a code, and waits for an answer with this text. */
-async function present(phone, code, text) {
-  await Promise.all([
-    phone.locator(".gate-answer", { hasText: text }).waitFor(),
-    typeCode(phone, code),
-  ]);
 }
 
 async function reopen(phone, match) {

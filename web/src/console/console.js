@@ -8,6 +8,7 @@ import { chooseLanguage, language, LANGUAGES, t } from "../shared/texts.js";
 import { Lazy } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
 import { Brand } from "./brand.js";
+import { NewBundle } from "./bundles/create.js";
 import { Cluster } from "./cluster.js";
 import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
@@ -26,6 +27,7 @@ export const assets = [
   ...[
     "buy.ftl",
     "console.ftl",
+    "console-bundles.ftl",
     "console-editor.ftl",
     "console-event.ftl",
     "console-queue.ftl",
@@ -63,6 +65,7 @@ export default function Console({ params }) {
     if (current === "brand") return html`<${Brand} />`;
     if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
     if (!session.hasRole("coordinator")) return html`<${Events} />`;
+    if (page === "bundle" && id) return html`<${NewBundle} id=${id} />`;
     return html`
       <${{ new: Editor, takings: Takings, venues: Venues, team: Team }[page] ?? Events} />
     `;

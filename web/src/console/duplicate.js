@@ -49,7 +49,7 @@ async function addDates({ id, draft }, { dates, names, hasNames, publish, isSeri
     await (draft?.send({ series }) ??
       write("PATCH", `/event/${id}`, { series }, { version: event.version }));
   const atVenue = (await readAll("/user/event?when=upcoming")).filter(
-    ({ venue }) => venue.id === event.venue,
+    ({ venue, bundle }) => venue.id === event.venue && !bundle,
   );
   const errors = /** @type {Record<string, string>} */ ({});
   for (const [at, start] of dates.entries()) {

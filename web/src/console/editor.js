@@ -106,7 +106,7 @@ function useDefaults({ form, set }) {
   const lists = [useList("/user/event?when=upcoming"), useList("/user/event?when=past")];
   const events = lists
     .flatMap((list) => list.data?.data ?? [])
-    .filter(({ state }) => state !== "draft");
+    .filter(({ state, bundle }) => state !== "draft" && !bundle);
   events.sort((a, b) => Date.parse(b.starts_at) - Date.parse(a.starts_at));
   const lastAt = (/** @type {string} */ id) => events.find(({ venue }) => venue.id === id);
   const currency =
@@ -154,7 +154,9 @@ export function Editor({ event, layout }) {
     <${Head} title=${t(event ? "c-state-draft" : "c-new-event")}>
       ${event?.series && html`<${SeriesActions} event=${event} draft=${draft} form=${form} />`}
       ${draft.event && html`
-        <${Duplicate} id=${draft.event.id} draft=${draft} publish=${publish} />
+        ${!form.bundle && html`
+          <${Duplicate} id=${draft.event.id} draft=${draft} publish=${publish} />
+        `}
         <${Ask} label=${t("c-delete-draft")} send=${remove}>
           <p>${t("c-delete-draft-text", { name: form.name })}</p>
         <//>
@@ -166,20 +168,27 @@ export function Editor({ event, layout }) {
         <${DraftDemandWarning} binding=${binding} draft=${draft} />
         <div class="fields">
           ${field("name", "c-event-name", { wide: true, maxlength: 200, required: true })}
-          ${field("start", "c-start", {
-            ...time,
-            required: true,
-            hint: t("c-zone-text", { zone: form.venue.time_zone }),
-          })}
-          ${field("end", "c-end", { ...time, unit: t("c-optional") })}
+          ${!form.bundle && html`
+            ${field("start", "c-start", {
+              ...time,
+              required: true,
+              hint: t("c-zone-text", { zone: form.venue.time_zone }),
+            })}
+            ${field("end", "c-end", { ...time, unit: t("c-optional") })}
+          `}
         </div>
-        <h2>${t("c-venue")}</h2>
-        <${VenueFields} binding=${binding} venues=${draft.venues} />
-        <h2>${t("c-plan")}</h2>
-        <${PlanFields}
-          binding=${binding}
-          venuePlan=${draft.venues.find(({ id }) => id === form.venue.id)?.layout}
-        />
+        ${!form.bundle && html`
+          <h2>${t("c-venue")}</h2>
+          <${VenueFields} binding=${binding} venues=${draft.venues} />
+          <h2>${t("c-plan")}</h2>
+          <${PlanFields}
+            binding=${binding}
+            venuePlan=${draft.venues.find(({ id }) => id === form.venue.id)?.layout}
+          />
+        `}
+        ${event?.bundle && html`
+          <p>${t("c-bundle-draft", { count: event.bundle.dates.length })}</p>
+        `}
         <h2>${t("c-prices")}</h2>
         <${PriceFields} binding=${binding} />
         <div>
@@ -332,7 +341,7 @@ function PriceFields({ binding: { form, field, set } }) {
   const named = (/** @type {(typeof levels)[0]} */ { name, at, places }) => ({
     ...input,
     label: html`<i class="level-color" style=${{ background: colors[at] }} />${name}`,
-    hint: places && t("c-level-places", { places }),
+    hint: !form.bundle && places && t("c-level-places", { places }),
   });
   const choose = (
     /** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } },
@@ -348,6 +357,7 @@ function PriceFields({ binding: { form, field, set } }) {
       ${field("currency", "c-currency", {
         options: currencies().map((code) => [code]),
         onInput: choose,
+        disabled: Boolean(form.bundle),
       })}
     </div>
   `;

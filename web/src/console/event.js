@@ -82,7 +82,7 @@ export function OneEvent({ id, tab = "", item }) {
   `;
   if (!event || (mayManage && !status.data)) return failure;
   const tabs = mayManage ? TABS : SELLER_TABS;
-  const names = Object.keys(tabs);
+  const names = Object.keys(tabs).filter((name) => name !== "door" || !event.bundle);
   const current = names.includes(tab) ? tab : names[0];
   return html`
     <${EventHead} event=${event} names=${names} current=${current} />
@@ -127,7 +127,10 @@ function EventHead({ event, names, current }) {
       <div class="actions">
         <a class="link" href="/e/${event.id}">${t("c-in-shop")}</a>
         <${AllDates} event=${event} tab=${current} />
-        ${session.hasRole("coordinator") && html`<${Duplicate} id=${event.id} />`}
+        ${session.hasRole("coordinator") && !event.bundle && html`<${Duplicate} id=${event.id} />`}
+        ${session.hasRole("coordinator") && event.series && html`
+          <a class="button outline" href="/console/bundle/${event.id}">${t("c-bundle-create")}</a>
+        `}
       </div>
     </div>
     <nav class="tabs" ref=${tabs} aria-label=${t("c-event")}>${names.map(link)}</nav>

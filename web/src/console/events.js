@@ -140,7 +140,11 @@ function cellsOf(event, more) {
       </i>
     `;
   return [
-    [event.date_unknown ? t("c-no-date") : startText(event), more],
+    [
+      event.date_unknown ? t("c-no-date") : startText(event),
+      more,
+      event.bundle && html`<div class="soft">${t("c-bundle")}</div>`,
+    ],
     html`
       <a class="row-link" href="/console/e/${event.id}">
         <i class="swatch" style=${colorsOf(event)} />

@@ -21,6 +21,7 @@ export const dayOf = (event) => isoDay(event.starts_at, event.time_zone);
  */
 function openEnded(events) {
   const dates = events
+    .filter((event) => !event.bundle)
     .filter((event) => !event.date_unknown && !["cancelled", "over"].includes(stateOf(event)))
     .sort(byStart);
   return dates.flatMap((first) => {

@@ -92,7 +92,9 @@ function Card({ event, heading }) {
   const { starts_at: start, time_zone: zone } = event;
   const isToday = isOnToday(event, api.now());
   const text =
-    isToday && !event.last_day ? t("today-at", { time: timeOf(start, zone) }) : startText(event);
+    isToday && !event.last_day && !event.bundle
+      ? t("today-at", { time: timeOf(start, zone) })
+      : startText(event);
   const date = isToday ? html`<b>${text}</b>` : text;
   const open = (/** @type {Event & {currentTarget: HTMLElement}} */ { currentTarget }) => {
     rememberEvent(event);

@@ -139,19 +139,24 @@ export const isUndated = ({ date_unknown, state }) =>
 /**
  * @typedef {Pick<
  *   Schema<"Event">,
- *   "starts_at" | "last_day" | "time_zone" | "date_unknown" | "state"
+ *   "starts_at" | "last_day" | "time_zone" | "date_unknown" | "state" | "bundle"
  * >} Dated
  */
 
 /**
  * The start of an event, and its last day if it has several: `Fri 14 Mar, 14:00 – Sun 16 Mar`.
+ * A bundle has no single time: `3 dates, Fri 14 Mar – Sun 16 Mar`.
  * @param {Dated} event
  */
 export function startText(event, format = shortDate) {
   if (isUndated(event)) return t("date-unknown");
-  const start = format(event.starts_at, event.time_zone);
-  if (!event.last_day) return start;
   const width = format === longDate ? "long" : "short";
+  const count = event.bundle?.dates.filter(({ state }) => state !== "cancelled").length;
+  const first = () => t("date-day", dayParts(width, event.starts_at, event.time_zone, Date.now()));
+  const start = count
+    ? `${t("count-dates", { count })}, ${first()}`
+    : format(event.starts_at, event.time_zone);
+  if (!event.last_day) return start;
   const last = t("date-day", dayParts(width, event.last_day, "UTC", Date.now()));
   // A line breaks between the two days, and not within the last one.
   return `${start} – ${last.replaceAll(" ", "\u00a0")}`;
@@ -161,8 +166,11 @@ export function startText(event, format = shortDate) {
  * Whether today is one of an event's days at its venue.
  * @param {Dated} event
  * @param {number} now
+ * @returns {boolean}
  */
 export function isOnToday(event, now) {
+  if (event.bundle)
+    return event.bundle.dates.some((date) => date.state !== "cancelled" && isOnToday(date, now));
   const [first, today] = [event.starts_at, now].map((at) => isoDay(at, event.time_zone));
   return !isUndated(event) && first <= today && today <= (event.last_day ?? first);
 }
@@ -249,13 +257,14 @@ export function saleState(event, now) {
 
 /**
  * Whether an event has ended, and its doors have closed.
- * @param {Pick<Schema<"Event">, "entry" | "starts_at" | "ends_at">} event
+ * @param {Pick<Schema<"Event">, "entry" | "starts_at" | "ends_at" | "bundle">} event
  * @param {number} now
  */
 export const isOver = (event, now) =>
-  [event.entry.doors_close_at, event.ends_at ?? event.starts_at].every(
-    (end) => end && Date.parse(end) < now,
-  );
+  Date.parse(event.ends_at ?? event.starts_at) < now &&
+  (event.bundle
+    ? !event.bundle.dates.some(isUndated)
+    : Date.parse(event.entry.doors_close_at ?? "") < now);
 
 /**
  * What a fan should know about a sale, in a few words; null if there are simply tickets.
@@ -323,6 +332,25 @@ export function refundText(
     until: until ? shortDate(until, zone, now) : relative,
     kept,
   });
+}
+
+/**
+ * What the buyer of a bundle gets; empty for other events.
+ * @param {Pick<Schema<"Event">, "bundle" | "sale">} event
+ */
+export const bundleText = ({ bundle, sale }) =>
+  bundle ? t(sale?.seats === 0 ? "bundle-same-area" : "bundle-same-seat") : "";
+
+/**
+ * The refund terms of a bundle; empty for other events.
+ * @param {Pick<Schema<"Event">, "bundle" | "refunds">} event
+ */
+export function bundleRefundText({ bundle, refunds }) {
+  if (!bundle) return "";
+  const count = bundle.dates.filter(({ state }) => state === "cancelled").length;
+  const due = count > 0 ? t("bundle-share-due", { count, all: bundle.dates.length }) : "";
+  const other = t(refunds.who === "staff" ? "bundle-refunds-staff" : "bundle-refunds-nobody");
+  return `${due} ${t("bundle-share")} ${other}`.trim();
 }
 
 /**

@@ -9,6 +9,7 @@ import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
  * @typedef {Pick<
  *   Schema<"Event">,
  *   "name" | "category" | "colors" | "images" | "starts_at" | "time_zone" | "date_unknown"
+ *   | "bundle"
  * >} Pictured
  * @typedef {{event: Pictured, width: number, random: () => number, isBanner: boolean}} Canvas
  */
@@ -293,7 +294,7 @@ function names(canvas) {
  * @param {Canvas} canvas
  */
 function date(canvas) {
-  if (canvas.event.date_unknown) return seats(canvas);
+  if (canvas.event.date_unknown || canvas.event.bundle) return seats(canvas);
   const part = (/** @type {Intl.DateTimeFormatOptions} */ options) =>
     datePart(canvas.event.starts_at, canvas.event.time_zone, options);
   return stack(

@@ -7,6 +7,8 @@ import { withExchange } from "../shared/exchange.js";
 import {
   areaText,
   announcement,
+  bundleRefundText,
+  bundleText,
   exchangeText,
   holdCountdown,
   money,
@@ -454,7 +456,9 @@ function Terms({ event, hold }) {
     href && html` <a class="link" href=${href} target="_blank" rel="noopener">${text}</a>`;
   return html`
     <p class="hint terms">
-      ${hold.total.amount > 0 && refundText(refunds, time_zone, api.now())}${" "}
+      ${bundleText(event)}${" "}
+      ${hold.total.amount > 0 &&
+        (bundleRefundText(event) || refundText(refunds, time_zone, api.now()))}${" "}
       ${hold.replaces && refunds.who === "buyer" && t("exchange-no-better")}${" "}
       ${exchangeText(event, api.now())}${" "}
       ${min_age ? t("pay-age", { age: min_age }) : ""}

@@ -3,6 +3,8 @@
 import { ApiError } from "../shared/api.js";
 import { exchangedTickets } from "../shared/exchange.js";
 import {
+  bundleRefundText,
+  bundleText,
   exchangeText,
   isOver,
   isUndated,
@@ -36,6 +38,8 @@ export const assets = ["shop/event/event.css", "event.ftl"];
 
 /** How often prices and the state of the sale are read again, in milliseconds. */
 const REFRESH = 5000;
+
+const loadBundles = () => import("./event/bundles.js");
 
 /** @param {ViewProps} props */
 export default function Event({ params }) {
@@ -91,7 +95,11 @@ export default function Event({ params }) {
             `}
           <${Announcement} text=${event.announcement} />
           <${Step} event=${event} code=${code} levels=${levels} onPrices=${setLive} />
+          ${hasPrices && event.bundle && html`<p>${bundleText(event)}</p>`}
           ${hasPrices && html`<${Types} event=${event} />`}
+          ${event.bundles && event.state !== "cancelled" && exchangedTickets().length === 0 && html`
+            <${Lazy} key="offers" load=${loadBundles} name="BundleOffers" event=${event} />
+          `}
           ${corrected.length > 0 && html`
             <${Lazy}
               load=${() => import("./event/history.js")}
@@ -107,6 +115,9 @@ export default function Event({ params }) {
         <div class="event-about">
           ${event.description && html`
             <div class="description"><${Paragraphs} text=${event.description} /></div>
+          `}
+          ${event.bundle && html`
+            <${Lazy} key="dates" load=${loadBundles} name="IncludedDates" event=${event} />
           `}
           ${moving.length > 0 && html`
             <${Lazy}
@@ -218,7 +229,7 @@ function Types({ event: { ticket_types: types = [], prices } }) {
 
 /** @param {{event: FullEvent}} props */
 function Facts({ event }) {
-  const { entry, venue, organiser, time_zone: zone } = event;
+  const { bundle, entry, venue, organiser, time_zone: zone } = event;
   const sameDay = (/** @type {string} */ at) =>
     Math.abs(Date.parse(at) - Date.parse(event.starts_at)) < 12 * 3_600_000;
   const time = (/** @type {string} */ at) => (sameDay(at) ? timeOf(at, zone) : shortDate(at, zone));
@@ -232,6 +243,8 @@ function Facts({ event }) {
     isComing &&
     hasDate &&
     html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;
+  const isPaid = event.prices.some(({ amount }) => amount > 0);
+  const salesEnd = event.sale?.state !== "closed" && event.sales_end_at;
   const facts = {
     performers:
       event.performers.length > 0 &&
@@ -241,18 +254,19 @@ function Facts({ event }) {
         `,
       ),
     doors: entry.doors_open_at && time(entry.doors_open_at),
-    starts: html`${startText({ ...event, last_day: undefined })} ${calendar}`,
-    ends: hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),
+    dates: bundle && html`${startText(event)} ${calendar}`,
+    sale: bundle && isComing && salesEnd && t("sale-until", { date: longDate(salesEnd, zone) }),
+    starts: !bundle && html`${startText({ ...event, last_day: undefined })} ${calendar}`,
+    ends: !bundle && hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),
     reentry: isComing && reentryText(entry),
     venue: html`${venue.name}<br />${venue.address ?? venue.city}`,
     age: event.min_age && t("min-age", { age: event.min_age }),
     limit: isComing && event.per_user_limit > 0 && t("per-person", { count: event.per_user_limit }),
     refunds:
-      isComing &&
-      event.prices.some(({ amount }) => amount > 0) &&
-      refundText(event.refunds, zone, api.now()),
+      isComing && isPaid && (bundleRefundText(event) || refundText(event.refunds, zone, api.now())),
     exchange: isComing && exchangeText(event, api.now()),
-    transfer: isComing && (entry.transfer ? transfers : t("transfer-never")),
+    transfer:
+      isComing && (entry.transfer ? transfers : t(bundle ? "transfer-dates" : "transfer-never")),
     organiser:
       organiser &&
       html`

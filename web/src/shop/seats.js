@@ -56,7 +56,7 @@ function Page({ id, found: { data: event, error, reload }, code, old, instead })
   const [isList, setIsList] = useState(false);
   const title = t(event?.sale?.seats ? "seats-title" : "choose-tickets");
   useTitle(event && `${title}: ${event.name}`);
-  const hasMap = sale !== undefined && sale.model.count > 0;
+  const hasMap = sale !== undefined && sale.model.count > 0 && event?.sale?.seats !== 0;
   return html`
     <div class="picker">
       <header class="buy-top">

@@ -67,7 +67,7 @@ function OfferedEvent({ query }) {
 }
 
 /** @param {{event: Schema<"Event">, venue?: {name: string, city: string}}} props */
-const StubHead = ({ event, venue }) => html`
+export const StubHead = ({ event, venue }) => html`
   <${Poster} event=${event} width=${640} />
   <div class="stub-head">
     <h2><a href="/e/${event.id}">${event.name}</a></h2>
@@ -85,16 +85,22 @@ const GuestHint = () => html`
 /** @param {ViewProps & {user: Schema<"Account">, offer: string}} props */
 function Own({ user, offer, params, query }) {
   const mine = useTickets(user.id);
-  const groups = byEvent(mine.tickets ?? [], api.now());
+  const { groups } = mine;
   if (params.id) {
-    const group = groups.find(({ tickets }) => tickets.some(({ id }) => id === params.id));
+    const has = (/** @type {Group} */ { tickets }, id = params.id) =>
+      tickets.some((ticket) => ticket.id === id);
+    // A bundle's own ticket has no code, so it opens the next date.
+    const first = groups.find((one) => has(one))?.next?.tickets[0]?.id ?? params.id;
+    const admitting = mine.tickets?.filter(({ event }) => !event.bundle) ?? [];
+    const group = byEvent(admitting, api.now()).find((one) => has(one, first));
     if (group)
       return html`
         <${Lazy}
           load=${() => import("./tickets/pass.js")}
           name="Passes"
           group=${group}
-          first=${params.id}
+          key=${group.event.id}
+          first=${first}
           mine=${mine}
         />
       `;
@@ -114,6 +120,14 @@ function Own({ user, offer, params, query }) {
   const title = t(isEmpty ? "no-tickets" : "your-tickets");
   const coming = groups.filter(({ isPast }) => !isPast);
   const past = groups.filter(({ isPast }) => isPast);
+  const item = (/** @type {Group} */ group) => html`
+    <${group.dates ? BundleTickets : EventTickets}
+      key=${group.event.id}
+      group=${group}
+      isNext=${group === coming[0] && !order}
+      mine=${mine}
+    />
+  `;
   return html`
     ${order && html`
       <${Lazy}
@@ -142,11 +156,9 @@ function Own({ user, offer, params, query }) {
           mine=${mine}
         />
       `}
-      ${coming.map((group, index) => html`
-        <${EventTickets} key=${group.event.id} group=${group} isNext=${index === 0 && !order} />
-      `)}
+      ${coming.map(item)}
       ${past.length > 0 && html`<h2 class="soft">${t("past-events")}</h2>`}
-      ${past.map((group) => html`<${EventTickets} key=${group.event.id} group=${group} />`)}
+      ${past.map(item)}
     </div>
     ${isEmpty && html`
       <${Lazy} load=${() => import("../shared/cards.js")} name="LoadedRow" row="weekend" />
@@ -187,15 +199,21 @@ function Status({ mine }) {
  * Says whether the tickets open without a network.
  * @param {{mine: MyTickets}} props
  */
-export const Saved = ({ mine: { offline } }) => html`
-  <p role="status" class=${offline === "unsaved" ? "notice" : "saved"}>${t(`device-${offline}`)}</p>
-`;
+export function Saved({ mine: { offline, groups } }) {
+  if (offline !== "unsaved")
+    return html`<p role="status" class="saved">${t(`device-${offline}`)}</p>`;
+  // The e-mail about a bundle has no codes.
+  const text = groups.some(({ next }) => next) ? "device-unsaved-dates" : "device-unsaved";
+  return html`<p role="status" class="notice">${t(text)}</p>`;
+}
 
 /**
  * The link that corrects the names and answers of a ticket's order, if its event asks for any.
+ * Those of a bundle are corrected once, and not on its dates.
  * @param {{ticket: Ticket, mine: MyTickets}} props
  */
 export const EditAnswers = (props) =>
+  !props.ticket.bundle &&
   props.ticket.event.questions?.some(({ active }) => active) &&
   html`<${Lazy} load=${() => import("./tickets/answers.js")} name="OwnAnswers" ...${props} />`;
 
@@ -214,8 +232,31 @@ export const stateOf = ({ pending, state, offer, code }) =>
     ? t("ticket-pending")
     : t(`ticket-${state}`, { to: offer?.to ?? "" });
 
+/** @param {object} props */
+const BundleTickets = (props) => html`
+  <${Lazy} load=${() => import("./tickets/bundle.js")} name="BundleTickets" ...${props} />
+`;
+
 /** @param {{group: Group, isNext?: boolean}} props */
-function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
+const EventTickets = ({ group: { event, summary, tickets, isPast }, isNext }) => html`
+  <section class="stub">
+    <${StubHead} event=${event} venue=${summary && { name: summary.venue, city: summary.city }} />
+    <${TicketLines} tickets=${tickets} isPast=${isPast} isNext=${isNext} />
+  </section>
+`;
+
+/**
+ * The price, or the name of the bundle that includes the ticket.
+ * @param {Ticket} ticket
+ */
+export const priceOf = ({ price, bundle }) =>
+  bundle ? t("ticket-part-of", { name: bundle.name }) : money(price);
+
+/**
+ * The tickets of one date, and the button that opens them.
+ * @param {{tickets: Ticket[], isPast?: boolean, isNext?: boolean, hasPrices?: boolean}} props
+ */
+export function TicketLines({ tickets, isPast, isNext, hasPrices = true }) {
   const owned = tickets.filter(isOwned);
   const line = (/** @type {Ticket} */ ticket) => html`
     <li key=${ticket.id}>
@@ -223,7 +264,7 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
         <b>${ticket.awaitedUntil ? t("place-awaited") : placeOf(ticket)}</b>${" "}
         ${ticket.name && html`<span>${ticket.name}</span>`}
         ${ticket.ticket_type && html`<span>${ticket.ticket_type}</span>`}
-        <span class="soft figures">${money(ticket.price)}</span>
+        ${hasPrices && html`<span class="soft figures">${priceOf(ticket)}</span>`}
         <span class=${ticket.state === "issued" && !ticket.pending && !isPast ? "good" : "soft"}>
           ${stateOf(ticket)}
         </span>
@@ -231,14 +272,11 @@ function EventTickets({ group: { event, summary, tickets, isPast }, isNext }) {
     </li>
   `;
   return html`
-    <section class="stub">
-      <${StubHead} event=${event} venue=${summary && { name: summary.venue, city: summary.city }} />
-      <ul>${tickets.map(line)}</ul>
-      ${owned.length > 0 && !isPast && html`
-        <a class=${isNext ? "button" : "button outline"} href="/tickets/${owned[0].id}">
-          ${t("open-tickets", { count: owned.length })}
-        </a>
-      `}
-    </section>
+    <ul>${tickets.map(line)}</ul>
+    ${owned.length > 0 && !isPast && html`
+      <a class=${isNext ? "button" : "button outline"} href="/tickets/${owned[0].id}">
+        ${t("open-tickets", { count: owned.length })}
+      </a>
+    `}
   `;
 }

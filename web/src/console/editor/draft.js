@@ -8,7 +8,7 @@ import { t } from "../../shared/texts.js";
 import { write } from "../data.js";
 import { Invalid } from "../values.js";
 import { finishPlan } from "./plan.js";
-import { bodyOf, storedPlan } from "./form.js";
+import { bodyOf, requestOf, storedPlan } from "./form.js";
 import { upgradedPolicy } from "./policy.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -98,7 +98,7 @@ export class Draft {
     const stored = storedPlan(form.plan);
     if (!stored || wrong()) return wrong() ?? {};
     const body = {
-      ...bodyOf(form).body,
+      ...requestOf(form),
       plan: stored.id,
       venue: await this.saveVenue(form.venue),
       draft: true,

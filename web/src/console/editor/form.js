@@ -60,6 +60,8 @@ export const blankForm = (zone, palette = "petrol") => ({
   /** The last complete start, while another one is being typed. */
   lastStart: "",
   end: "",
+  /** Null unless the event is a bundle. */
+  bundle: /** @type {{until: string} | null} */ (null),
   description: "",
   category: "concert",
   performers: "",
@@ -387,8 +389,18 @@ export function bodyOf(form) {
     tax_ppm: parse.percent("tax", form.tax, false, 4) ?? 0,
     questions: questionsBody(form.questions, parse),
     ...terms,
+    ...(form.bundle && { bundle: { until: parse.time("bundle/until", form.bundle.until) } }),
   };
   return { body, errors: parse.errors };
+}
+
+/**
+ * That body without the fields that a bundle takes from its dates.
+ * @param {EventForm} form
+ */
+export function requestOf(form) {
+  const { starts_at, ends_at, entry, ...own } = bodyOf(form).body;
+  return { ...own, ...(form.bundle ? {} : { starts_at, ends_at, entry }) };
 }
 
 /** The fields of the form whose names differ from those of the API. */
@@ -440,6 +452,7 @@ export function formOf(event, layout) {
   const blank = blankForm(zone, event.palette);
   const { currency } = event.prices[0];
   const decimals = decimalsOf(currency);
+  const until = event.bundle?.until ?? event.starts_at;
   const isStanding = layout.sections.length === 0 && layout.areas.length === 1;
   const capacity = isStanding ? layout.areas[0].capacity : undefined;
   const source = isStanding ? JSON.stringify({ standing: { capacity } }) : "kept";
@@ -454,6 +467,7 @@ export function formOf(event, layout) {
     name: event.name,
     start: localOf(event.starts_at, zone),
     end: event.date_unknown ? "" : localOf(event.ends_at, zone),
+    bundle: event.bundle ? { until: until === event.starts_at ? "" : localOf(until, zone) } : null,
     description: event.description,
     category: event.category,
     performers: event.performers.map(({ name }) => name).join("\n"),
@@ -489,9 +503,7 @@ export function formOf(event, layout) {
       opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand",
       opens: localOf(event.on_sale_at, zone),
       ends:
-        event.sales_end_at === event.starts_at || event.date_unknown
-          ? ""
-          : localOf(event.sales_end_at, zone),
+        event.sales_end_at === until || event.date_unknown ? "" : localOf(event.sales_end_at, zone),
       limit: unscaled(event.per_user_limit || null),
       minutes: minutes(event.hold_ttl_s),
       offer: minutes(event.offer_ttl_s),

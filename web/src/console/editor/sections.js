@@ -187,19 +187,23 @@ function Types({ binding: { form, field, set }, fixed }) {
 const hoursHint = (form, deadline, usual) =>
   t(form.timed?.includes(deadline) ? "c-deadline-timed" : usual);
 
-/** @param {{binding: Binding, published?: EventForm, hasOpened?: boolean}} props */
-export function Terms({ binding, published, hasOpened = false }) {
+/**
+ * @param {{binding: Binding, published?: EventForm, hasOpened?: boolean, hasStopped?: boolean}}
+ *   props only a bundle stops
+ */
+export function Terms({ binding, published, hasOpened = false, hasStopped = false }) {
   const { form, field } = binding;
-  const { sale, refunds, exchange, entry } = form;
+  const { sale, refunds } = form;
   const { body } = bodyOf(form);
   const names = form.types.filter(({ name, active }) => name && active).map(({ name }) => name);
   const date = (/** @type {string | null} */ at) => (at ? longDate(at, form.venue.time_zone) : "…");
   const saleText = [
     !hasOpened && t(`c-opening-${sale.opening}-text`, { date: date(body.on_sale_at) }),
-    body.sales_end_at ? t("c-sale-ends-at", { date: date(body.sales_end_at) }) : t("c-sale-ends"),
+    body.sales_end_at
+      ? t("c-sale-ends-at", { date: date(body.sales_end_at) })
+      : t(form.bundle ? "c-bundle-sale-ends" : "c-sale-ends"),
     t("c-sale-limit", { limit: body.per_user_limit }),
   ];
-  const reentries = optionsOf("reentry", ["none", "out_then_in", "daily", "times"]);
   return html`
     <${Fold}
       name="types"
@@ -225,7 +229,16 @@ export function Terms({ binding, published, hasOpened = false }) {
             options: optionsOf("opening", ["now", "at", "hand"]),
           })}
         ${!hasOpened && sale.opening === "at" && field("sale/opens", "c-opens", TIME)}
-        ${field("sale/ends", "c-ends", { ...TIME, hint: t("c-ends-text") })}
+        ${field("sale/ends", "c-ends", {
+          ...TIME,
+          hint: t(form.bundle ? "c-bundle-ends-text" : "c-ends-text"),
+        })}
+        ${form.bundle &&
+          field("bundle/until", "c-bundle-until", {
+            ...TIME,
+            disabled: hasStopped,
+            hint: t("c-bundle-until-text", { date: date(body.starts_at) }),
+          })}
         ${field("sale/minutes", "c-minutes", WHOLE)}
         ${field("sale/limit", "c-limit", {
           ...WHOLE,
@@ -244,7 +257,7 @@ export function Terms({ binding, published, hasOpened = false }) {
     <${Fold} name="refunds" text=${t(`c-who-${refunds.who}-text`)}>
       <div class="fields">
         ${field("refunds/who", "c-who", {
-          options: optionsOf("who", ["staff", "buyer", "nobody"]),
+          options: optionsOf("who", ["staff", ...(form.bundle ? [] : ["buyer"]), "nobody"]),
           hint: t("c-who-hint"),
         })}
         ${refunds.who === "buyer" && [
@@ -257,6 +270,19 @@ export function Terms({ binding, published, hasOpened = false }) {
         ]}
       </div>
     <//>
+    ${!form.bundle && html`<${DateTerms} binding=${binding} />`}
+  `;
+}
+
+/**
+ * The terms that a bundle leaves to its dates.
+ * @param {{binding: Binding}} props
+ */
+function DateTerms({ binding: { form, field } }) {
+  const { exchange, entry } = form;
+  const { body } = bodyOf(form);
+  const reentries = optionsOf("reentry", ["none", "out_then_in", "daily", "times"]);
+  return html`
     <${Fold} name="exchange" text=${t(exchange.on ? "c-exchange-on-text" : "c-exchange-off-text")}>
       <div class="fields">
         ${field("exchange/on", "c-exchange-on", { type: "checkbox", hint: t("c-exchange-hint") })}
@@ -342,7 +368,7 @@ export function BuyersView({ form }) {
           line(levels.length > 1 ? level.name : t("c-ticket"), price(body.prices[level.at])),
         )}${" "}
         ${types}
-        ${doors && line(t("c-doors"), doors)}
+        ${doors && !form.bundle && line(t("c-doors"), doors)}
       </ul>
     </section>
   `;

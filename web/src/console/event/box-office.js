@@ -9,13 +9,13 @@ import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { CodeEntry, useCode } from "../../shared/sale/code-entry.js";
 import { Stepper } from "../../shared/sale/parts.js";
-import { read, useRead, write } from "../data.js";
+import { read, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
 import { Answers } from "./answers.js";
 import { Difference, ExchangeNotice, useExchange } from "./exchange.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
-import { placeOf, placesOf, printTickets } from "./print.js";
-import { Collect, Reservations, Reserve } from "./reservations.js";
+import { placeOf, placesOf, PrintTickets } from "./print.js";
+import { Collect, nameOf, Reservations, Reserve, useReservations } from "./reservations.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {{order: Schema<"Order">, email?: string, isMove?: boolean}} Sold */
@@ -74,12 +74,14 @@ export function BoxOffice({ event, item }) {
   const { sale, error, load } = useStaffSale(event, exchange.movable, code);
   const { hold, setHold, error: holdError, resume } = useHold(event.id);
   const [sold, setSold] = useState(/** @type {Sold | null} */ (null));
-  /** @type {import("../data.js").Read<Schema<"ListOfReservation">>} */
-  const list = useRead(`/event/${event.id}/reservation`, 10_000);
-  const reservations = list.data?.data ?? [];
   const [shownId, show] = useState(item);
-  // The name of the reservation that is being sold. After a reload, the list has it.
-  const [name, setName] = useState(/** @type {string | undefined} */ (undefined));
+  const { list, touched, current } = useReservations(
+    event.id,
+    sale?.selection.chosen,
+    hold?.id ?? shownId,
+  );
+  // The reservation that is being sold. After a reload, it is read again.
+  const [selling, setSelling] = useState(/** @type {typeof current} */ (undefined));
   const [said, setSaid] = useState("");
   // Seats that were not paid go back on sale, or to their reservation, when the seller leaves.
   const open = useRef(hold);
@@ -107,7 +109,7 @@ export function BoxOffice({ event, item }) {
     setSold(null),
     setSaid(""),
     show(""),
-    setName(shown?.name)
+    setSelling(shown)
   );
   const moved = (/** @type {Schema<"Order">} */ order) => (
     exchange.end(),
@@ -120,14 +122,11 @@ export function BoxOffice({ event, item }) {
     code.enter(""),
     setSaid(t("c-reserved-for", { name }))
   );
-  const shown = hold ? undefined : reservations.find(({ id }) => id === shownId);
-  const touched = reservations.filter(({ seats }) =>
-    seats.some(({ index }) => sale.selection.chosen.has(index)),
-  );
-  const link = (/** @type {Schema<"Reservation">} */ { id, name }) => html`
+  const shown = hold ? undefined : current;
+  const link = (/** @type {Schema<"Reservation">} */ one) => html`
     <p>
-      <button type="button" class="link" onClick=${() => show(id)}>
-        ${t("c-reserved-for", { name })}
+      <button type="button" class="link" onClick=${() => show(one.id)}>
+        ${t("c-reserved-for", { name: nameOf(one) })}
       </button>
     </p>
   `;
@@ -138,7 +137,7 @@ export function BoxOffice({ event, item }) {
     ${touched.map(link)}
     <${Choice} sale=${sale} held=${held} moved=${moved} exchange=${exchange} />
   `;
-  const caller = name ?? reservations.find((one) => one.hold === hold?.id)?.name;
+  const caller = selling ?? current;
   if (hold)
     side = html`
       <${Payment} ...${{ event, hold, setHold, paid, cancel, reserved, caller, exchange }} />
@@ -149,7 +148,7 @@ export function BoxOffice({ event, item }) {
     ${!hold && html`
       <${Reservations}
         event=${event}
-        own=${reservations}
+        list=${list}
         show=${(/** @type {string} */ id) => (list.reload(), show(id))}
       />
     `}
@@ -263,7 +262,7 @@ function Choice({ sale, held, moved, exchange }) {
  *   paid: (sold: Sold) => void,
  *   cancel: () => Promise<void>,
  *   reserved: (name: string) => void,
- *   caller?: string,
+ *   caller?: Schema<"Reservation">,
  *   exchange: import("./exchange.js").Exchange,
  * }} props `caller` reserved the held seats
  */
@@ -326,7 +325,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
       label: t("field-name"),
       unit: t("c-optional"),
       maxlength: 120,
-      defaultValue: caller ?? exchange.begun?.order.buyer.name,
+      defaultValue: caller?.name ?? exchange.begun?.order.buyer.name,
       wide: true,
     },
     {
@@ -334,8 +333,8 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
       type: "email",
       label: t("field-email"),
       unit: t("c-optional"),
-      hint: t("c-email-text"),
-      defaultValue: exchange.begun?.order.buyer.email,
+      hint: t(caller?.buyer ? "c-renewal-account" : "c-email-text"),
+      defaultValue: caller?.email ?? exchange.begun?.order.buyer.email,
       wide: true,
     },
   ];
@@ -387,7 +386,7 @@ function Receipt({ event, sold: { order, email, isMove }, next }) {
       ${email && html`<br />${t("c-mailed-to", { email })}`}
     </p>
     ${event.questions && html`<${Answers} event=${event} order=${order} isBrief />`}
-    <${Action} look="button" run=${() => printTickets(order)}>${t("c-print")}<//>
+    <${PrintTickets} look="button" event=${event} order=${order} />
     <button type="button" class="button outline" onClick=${next}>${t("c-next-sale")}</button>
   `;
 }

@@ -1,17 +1,19 @@
 // One order: its tickets, scans, payments and refunds, and what staff can do about it.
 
 import { ApiError } from "../../shared/api.js";
-import { money, shortDate, taxText } from "../../shared/format.js";
+import { money, shortDate, startText, taxText } from "../../shared/format.js";
+import { navigate } from "../../shared/router.js";
 import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { announce, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
-import { useList, useRead, write } from "../data.js";
-import { Action, Ask, Figures, reasonField, Table } from "../parts.js";
+import { hasStopped } from "../bundles/loans.js";
+import { read, useList, useRead, write } from "../data.js";
+import { Action, Ask, Figures, reasonField, State, Table } from "../parts.js";
 import { Invalid, Parser } from "../values.js";
 import { Answers } from "./answers.js";
 import { BeginExchange, RefundWarning } from "./exchange.js";
-import { placeOf, printTickets } from "./print.js";
+import { placeOf, PrintTickets } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {Schema<"Ticket">} Ticket */
@@ -28,6 +30,10 @@ const isPaidToStaff = (order) => order.in_person === "cash" || order.in_person =
  */
 const returned = ({ refunded, refunds = [] }) =>
   refunds.reduce((sum, one) => sum + (one.paid_elsewhere?.amount ?? 0), refunded.amount);
+
+/** @param {Schema<"Order">} order */
+export const paymentOf = (order) =>
+  t(`c-payment-${order.bundle ? "bundle" : (order.in_person ?? order.payment_method ?? "online")}`);
 
 /** @param {{event: FullEvent, id: string}} props */
 export function Order({ event, id }) {
@@ -53,7 +59,7 @@ export function Order({ event, id }) {
     [t("c-state"), t(`c-order-${order.state}`)],
     [
       t("c-by-payment"),
-      t(`c-payment-${order.in_person ?? order.payment_method ?? "online"}`),
+      paymentOf(order),
       order.discount ? `${order.promo}: −${exact(order.discount)}` : order.promo,
     ],
   ];
@@ -72,7 +78,7 @@ export function Order({ event, id }) {
         </div>
         <div class="actions">
           ${isValid && buyer.email && html`<${Action} run=${resend}>${t("c-resend")}<//>`}
-          ${isValid && html`<${Action} run=${() => printTickets(order)}>${t("c-print")}<//>`}
+          ${isValid && html`<${PrintTickets} event=${event} order=${order} />`}
           ${session.hasRole("admin") && (buyer.name || buyer.email) && html`
             <${EraseGuest} id=${buyer.id} />
           `}
@@ -83,13 +89,43 @@ export function Order({ event, id }) {
         <${Owed} order=${order} owed=${order.owed} />
       `}
       ${order.replaces && html`<${Replaced} ...${order.replaces} />`}
-      <${Figures} items=${figures} />
+      ${order.bundle
+        ? html`<${FromBundle} ...${tickets.data.data[0]?.bundle} ...${order.bundle} />`
+        : html`<${Figures} items=${figures} />`}
       <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
       ${(order.in_person || session.hasRole("coordinator")) && html`<${RefundAmount} order=${order} />`}
-      ${event.questions && html`<${Answers} event=${event} order=${order} />`}
-      <${Movements} order=${order} zone=${event.time_zone} />
+      ${event.questions && !order.bundle && html`<${Answers} event=${event} order=${order} />`}
+      ${event.bundle && at && html`<${Dates} id=${id} dates=${event.bundle.dates} />`}
+      <${Movements} order=${order} event=${event} />
     </div>
   `;
+}
+
+/** @param {Schema<"OrderBundle"> & {name?: string}} props */
+const FromBundle = ({ event, order, receipt, name = "" }) => html`
+  <p class="notice">
+    ${t("c-order-from-bundle", { name })}${" "}
+    <a class="link" href="/console/e/${event}/orders/${order}">${t("c-order", { receipt })}</a>
+  </p>
+`;
+
+/**
+ * Leads from a bundle's order to that of each date, which has the holders and the scans.
+ * @param {{id: string, dates: NonNullable<FullEvent["bundle"]>["dates"]}} props
+ */
+function Dates({ id, dates }) {
+  const open = async (/** @type {string} */ date) => {
+    const [order] = (await read(`/event/${date}/order?q=${id}`)).data;
+    if (!order) throw new Error(t("c-date-not-issued"));
+    navigate(`/console/e/${date}/orders/${order.id}`);
+  };
+  const line = (/** @type {(typeof dates)[number]} */ date) => html`
+    <div>
+      <${Action} look="link" run=${() => open(date.id)}>${startText(date)} · ${date.name}<//>
+      ${date.state === "cancelled" && html`${" "}<${State} event=${date} />`}
+    </div>
+  `;
+  return html`<div class="stack"><h3>${t("c-tickets-by-date")}</h3>${dates.map(line)}</div>`;
 }
 
 /** @param {Schema<"Exchange">} props */
@@ -228,16 +264,20 @@ function Tickets({ event, order, tickets }) {
         <p class="hint">${t(reason === "disputed" ? "c-refund-disputed" : "c-refund-own")}</p>
       `}
       <${Failure} error=${options.error} retry=${options.reload} />
-      ${valid.length > 0 && !mayRefund && html`<p class="hint">${t("c-refund-online")}</p>`}
+      ${valid.length > 0 && !mayRefund && !order.bundle && html`
+        <p class="hint">${t("c-refund-online")}</p>
+      `}
       ${(immovable === "used" || immovable === "offered") && html`
         <p class="hint">${t(`c-move-${immovable}`)}</p>
       `}
       ${valid.length > 0 && (amount || options.data?.seats_changeable) && html`
         <div class="actions">
           ${amount && html`
-            <${RefundTickets} ...${subject} count=${chosen.length} done=${untick} />
+            <${RefundTickets} ...${subject} event=${event} count=${chosen.length} done=${untick} />
           `}
-          <${BeginExchange} ...${subject} event=${event} />
+          ${!event.bundle && !order.bundle && html`
+            <${BeginExchange} ...${subject} event=${event} />
+          `}
           ${valid.length > 1 && chosen.length === 0 && html`
             <p class="hint">${t("c-tick-text")}</p>
           `}
@@ -252,24 +292,29 @@ function Tickets({ event, order, tickets }) {
  *   order: Schema<"Order">,
  *   tickets: string[],
  *   options: Schema<"OrderOptions">,
+ *   event: FullEvent,
  *   count: number,
  *   done: () => void,
  * }} props `count` is the number of ticked tickets
  */
-function RefundTickets({ order, tickets, options, count, done }) {
+function RefundTickets({ order, tickets, options, event, count, done }) {
   const amount = exact(options.refund);
   const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
     await write("POST", `/order/${order.id}/refund`, { tickets, reason, block: Boolean(block) });
     done();
   };
+  const reason = { ...reasonField(), required: false };
+  const mayBlock = session.hasRole("coordinator") && !hasStopped(event);
   const fields = [
-    { ...reasonField(), required: false },
-    session.hasRole("coordinator") && {
-      name: "block",
-      type: "checkbox",
-      label: t("c-keep-off-sale"),
-    },
+    reason,
+    mayBlock && { name: "block", type: "checkbox", label: t("c-keep-off-sale") },
   ];
+  if (order.bundle) {
+    const label = t("c-take-back", { count: tickets.length });
+    return html`
+      <${Ask} label=${label} fields=${[reason]} send=${refund}><p>${t("c-take-back-text")}</p><//>
+    `;
+  }
   const online = options.refund_warning ? "c-refund-voids" : "c-refund-text";
   const text = order.in_person ? "c-refund-by-hand" : online;
   return html`
@@ -322,8 +367,8 @@ function RefundAmount({ order }) {
   `;
 }
 
-/** @param {{order: Schema<"Order">, zone: string}} props */
-function Movements({ order, zone }) {
+/** @param {{order: Schema<"Order">, event: FullEvent}} props */
+function Movements({ order, event: { bundle, time_zone: zone } }) {
   const { attempts = [], refunds = [], disputes = [] } = order;
   // What waits at the box office has not moved yet.
   const paid = refunds.filter((one) => one.failure_code !== "in_person");
@@ -331,6 +376,11 @@ function Movements({ order, zone }) {
     if (refund.written_off) return "c-order-refund_written_off";
     if (refund.paid_elsewhere) return "c-refund-elsewhere";
     return isPaidToStaff(order) ? "c-refund-by-staff" : `c-refund-${refund.state}`;
+  };
+  const reasonOf = (/** @type {Schema<"Refund">} */ refund) => {
+    const date = bundle?.dates.find(({ id }) => id === refund.cancelled_date);
+    if (date) return t("c-share-reason", { date: shortDate(date.starts_at, date.time_zone) });
+    return refund.replaced_by ? t("c-exchange-reason") : refund.reason;
   };
   const lines = [
     ...attempts.map((one) => [
@@ -343,7 +393,7 @@ function Movements({ order, zone }) {
     ...paid.map((one) => [
       one.requested_at,
       t(labelOf(one)),
-      one.failure_code ?? (one.replaced_by ? t("c-exchange-reason") : one.reason),
+      one.failure_code ?? reasonOf(one),
       one.provider_id,
       one.written_off ? exact(one.written_off) : `−${exact(one.paid_elsewhere ?? one.amount)}`,
     ]),

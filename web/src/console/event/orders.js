@@ -9,7 +9,7 @@ import { read, useList, useLoad } from "../data.js";
 import { saveCsv } from "../export.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
-import { Order } from "./order.js";
+import { Order, paymentOf } from "./order.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
@@ -147,7 +147,7 @@ function OtherDates({ event, query }) {
  * @param {Schema<"Order">} order
  */
 const cellsOf = (event, order) => [
-  order.receipt,
+  order.receipt ?? order.bundle?.receipt,
   html`
     <a class="row-link" href="/console/e/${event.id}/orders/${order.id}">
       ${order.buyer.name || t("c-no-name")}
@@ -156,7 +156,7 @@ const cellsOf = (event, order) => [
   html`<span class="soft">${order.buyer.email}</span>`,
   order.confirmed_at && shortDate(order.confirmed_at, event.time_zone),
   t(`c-order-${order.state}`),
-  t(`c-payment-${order.in_person ?? order.payment_method ?? "online"}`),
+  paymentOf(order),
   order.tickets.length,
   money(order.total, { exact: true }),
 ];

@@ -5,6 +5,7 @@ import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
+import { Loans } from "../bundles/loans.js";
 import { Chart } from "../chart.js";
 import { useRead } from "../data.js";
 import { netTickets } from "../month.js";
@@ -54,6 +55,7 @@ export function Overview({ event, status }) {
       <${Incidents} event=${event.id} incidents=${status.incidents} />
       ${refunds && html`<${Refunds} refunds=${refunds} report=${report} />`}
       <${Figures} items=${figures} />
+      <${Loans} event=${event} />
       <${Failure} error=${error} retry=${reload} />
       ${report?.orders === 0 && html`
         <p class="lead">${t("c-no-sales")} <a class="link" href=${url}>${url}</a></p>

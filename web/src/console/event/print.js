@@ -4,8 +4,10 @@ import { placesText, sectionText } from "../../shared/sale/parts.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { download } from "../../shared/ui.js";
+import { html } from "../../vendor/preact.js";
+import { Action } from "../parts.js";
 
-/** @import { Schema } from "../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 
 /**
  * `Stalls, Row 6, seat 14`, or the name of an area.
@@ -26,11 +28,18 @@ export const placesOf = ({ seats, areas = [] }) => [
   ...areas.flatMap((area) => Array(area.quantity).fill({ area })),
 ];
 
+/** @param {{event: FullEvent, order: Schema<"Order">, look?: string}} props */
+export const PrintTickets = ({ event, order, look }) => html`
+  <${Action} look=${look} run=${() => printTickets(order)}>
+    ${t(event.bundle ? "c-print-dates" : "c-print")}
+  <//>
+`;
+
 /**
  * Prints the valid tickets of an order, or else downloads them.
  * @param {{id: string, receipt?: string}} order
  */
-export async function printTickets({ id, receipt }) {
+async function printTickets({ id, receipt }) {
   const pdf = await api
     .post(`/order/${id}/print`, undefined, { accept: "application/pdf" })
     .catch((error) => {

@@ -4,19 +4,52 @@
 import { ApiError } from "../../shared/api.js";
 import { dateLabel, isOver } from "../../shared/format.js";
 import { rowsOf } from "../../shared/sale/parts.js";
-import { api } from "../../shared/shop.js";
+import { api, session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
-import { read, useLoad, write } from "../data.js";
-import { Action, Ask, Input, State, Table } from "../parts.js";
+import { hasStopped } from "../bundles/loans.js";
+import { read, useList, useLoad, useRead, write } from "../data.js";
+import { Action, Ask, Input, ListEnd, State, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
 import { placeOf, placesOf } from "./print.js";
+import { Renewals } from "./renewals.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {Schema<"Reservation">} Reservation */
 
 const TYPING_PAUSE = 250;
+const REFRESH = 10_000;
+/** A longer list of seats would not fit into a URL. */
+const QUERY_SEATS_MAX = 200;
+
+/** @param {Reservation} reservation */
+export const nameOf = ({ name, email }) => name || email || t("c-no-name");
+
+/**
+ * An event's reservations. Renewals make thousands, so `list` has only the first ones.
+ * @param {string} event
+ * @param {Set<number>} [chosen] `touched` are those with one of these seats
+ * @param {string} [id] `current` is the one with this id, or the one that this hold sells
+ */
+export function useReservations(event, chosen = new Set(), id = "") {
+  const path = `/event/${event}/reservation`;
+  /** @type {ReturnType<typeof useList<Reservation>>} */
+  const list = useList(path, { everyMs: REFRESH });
+  /** @returns {Reservation[]} */
+  const useNarrowed = (/** @type {string | false} */ url) => {
+    const narrowed = useRead((list.data?.has_more && url) || null, REFRESH);
+    return (narrowed.data ?? list.data)?.data ?? [];
+  };
+  const bySeats = chosen.size > QUERY_SEATS_MAX ? path : `${path}?seats=${[...chosen]}`;
+  const touched = useNarrowed(chosen.size > 0 && bySeats).filter((one) =>
+    one.seats.some(({ index }) => chosen.has(index)),
+  );
+  const current = useNarrowed(id && `${path}?hold=${encodeURIComponent(id)}`).find((one) =>
+    [one.id, one.hold].includes(id),
+  );
+  return { list, touched, current };
+}
 
 /**
  * Gives the refusals with these codes a text of their own.
@@ -27,6 +60,9 @@ const explain = (text, codes) => (/** @type {unknown} */ error) =>
   Promise.reject(
     error instanceof ApiError && codes.includes(error.code) ? new Error(t(text)) : error,
   );
+
+/** @param {Reservation} reservation */
+const noteOf = ({ buyer, note }) => (buyer ? t("c-renewal-of", { receipt: note }) : note);
 
 /** @param {Reservation} reservation */
 const seatsText = ({ seats, areas }) =>
@@ -81,9 +117,8 @@ function useSearch(event, typed) {
   return useLoad(text ? `reservations ${event.id} ${text}` : null, async (isWanted) => {
     const found = /** @type {{date: FullEvent, one: Reservation}[]} */ ([]);
     const search = async (/** @type {FullEvent} */ date) => {
-      for (const one of (await read(`/event/${date.id}/reservation?q=${encodeURIComponent(text)}`))
-        .data)
-        found.push({ date, one });
+      const path = `/event/${date.id}/reservation?limit=100&q=${encodeURIComponent(text)}`;
+      for (const one of (await read(path)).data) found.push({ date, one });
     };
     const others = (await datesOf(event.series)).filter(
       (date) => date.sale && date.id !== event.id && !isOver(date, api.now()),
@@ -94,10 +129,14 @@ function useSearch(event, typed) {
 
 /**
  * The list and its search.
- * @param {{event: FullEvent, own: Reservation[], show: (id: string) => void}} props
- *   `own` are of this date
+ * @param {{
+ *   event: FullEvent,
+ *   list: ReturnType<typeof useList<Reservation>>,
+ *   show: (id: string) => void,
+ * }} props `list` is of this date
  */
-export function Reservations({ event, own, show }) {
+export function Reservations({ event, list, show }) {
+  const own = list.data?.data ?? [];
   const [typed, setTyped] = useState("");
   const { data, error, reload } = useSearch(event, typed.trim());
   /** @type {{date: FullEvent, one: Reservation}[] | undefined} */
@@ -108,24 +147,33 @@ export function Reservations({ event, own, show }) {
     date.id === event.id
       ? html`
           <button type="button" class="link" onClick=${() => show(one.id)}>
-            ${one.name || t("c-no-name")}
+            ${nameOf(one)}
           </button>
         `
       : html`<a class="link" href="/console/e/${date.id}/sell/${one.id}">${one.name}</a>`,
-    dateText(date, event),
+    event.bundle ? one.email : dateText(date, event),
     seatsText(one),
-    one.note,
+    noteOf(one),
   ]);
-  const head = [t("field-name"), t("c-date"), t("c-places"), t("c-reservation-note")];
+  const head = [
+    t("field-name"),
+    t(event.bundle ? "field-email" : "c-date"),
+    t("c-places"),
+    t("c-reservation-note"),
+  ];
   const mustCall = event.state === "cancelled" && own.length > 0;
+  const isOpenBundle = Boolean(event.bundle) && event.state !== "cancelled" && !hasStopped(event);
+  const counted = event.bundle ? "c-reservations-of-bundle" : "c-reservations-count";
+  const count = t(list.data?.has_more ? "c-reservations-more" : counted, { count: own.length });
   return html`
     <details class="fold reservations" open=${mustCall}>
       <summary>
         <b>${t("c-reservations")}</b>
-        <span class="soft">${t("c-reservations-count", { count: own.length })}</span>
+        <span class="soft">${count}</span>
       </summary>
       <div class="stack">
         ${mustCall && html`<p class="notice">${t("c-reservations-cancelled")}</p>`}
+        ${isOpenBundle && session.hasRole("coordinator") && html`<${Renewals} event=${event} />`}
         <${Input}
           type="search"
           name="caller"
@@ -140,6 +188,7 @@ export function Reservations({ event, own, show }) {
         ${rows.length > 0 && html`
           <${Table} label=${t("c-reservations")} main=${0} head=${head} rows=${rows} />
         `}
+        ${!typed.trim() && !list.error && html`<${ListEnd} list=${list} />`}
         ${rows.length === 0 && !error && html`
           <p class="soft" role="status">${t(found ? "c-no-reservation" : "c-searching")}</p>
         `}
@@ -158,7 +207,7 @@ export function Reservations({ event, own, show }) {
  * }} props
  */
 export function Collect({ event, reservation, held, close }) {
-  const { id, name, note, hold } = reservation;
+  const { id, hold } = reservation;
   const path = `/event/${event.id}`;
   const places = placesOf(reservation);
   const [ticks, setTicks] = useState(places.map(() => true));
@@ -202,9 +251,9 @@ export function Collect({ event, reservation, held, close }) {
     <${Action} run=${release}>${t("c-release-reserved", { count: chosen.length })}<//>
   `;
   return html`
-    <${Dialog} title=${name || t("c-no-name")} close=${close}>
+    <${Dialog} title=${nameOf(reservation)} close=${close}>
       <div class="stack">
-        <p class="soft">${dateText(event)}<br />${note}</p>
+        <p class="soft">${dateText(event)}<br />${noteOf(reservation)}</p>
         ${hold
           ? html`<p>${t("c-being-sold")}</p><${Action} run=${resume}>${t("c-resume-sale")}<//>`
           : choice}

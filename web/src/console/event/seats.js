@@ -6,10 +6,12 @@ import { BLOCKED, FREE } from "../../shared/map/state.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
+import { Loans } from "../bundles/loans.js";
 import { useList, useRead, write } from "../data.js";
 import { Ask, ListEnd, reasonField, Section, Table } from "../parts.js";
 import { Parser } from "../values.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
+import { nameOf, useReservations } from "./reservations.js";
 
 /** @import { Schema } from "../../types.js" */
 /** @import { StaffSale } from "./picker.js" */
@@ -35,6 +37,7 @@ export function Seats({ event, status }) {
       </div>
     `}
     ${sale.model.areas.length > 0 && html`<${Areas} sale=${sale} />`}
+    <${Loans} event=${event} />
     <${Waiting} event=${event} waiting=${status.waiting} />
   `;
 }
@@ -48,11 +51,7 @@ function Selected({ sale }) {
     name,
     seats: own.map(({ index }) => index).filter((seat) => selection.chosen.has(seat)),
   }));
-  /** @type {import("../data.js").Read<Schema<"ListOfReservation">>} */
-  const reservations = useRead(`/event/${event.id}/reservation`, 10_000);
-  const reserved = (reservations.data?.data ?? []).filter((one) =>
-    one.seats.some(({ index }) => selection.chosen.has(index)),
-  );
+  const reserved = useReservations(event.id, selection.chosen).touched;
   const isKept = new Set([
     ...allocated.flatMap((one) => one.seats),
     ...reserved.flatMap((one) => one.seats.map(({ index }) => index)),
@@ -83,9 +82,9 @@ function Selected({ sale }) {
     <div class="stack side-panel">
       <${Chosen} sale=${sale} />
       ${selection.chosen.size === 0 && html`<p class="soft">${t("c-select-text")}</p>`}
-      ${reserved.map(({ id, name }) => html`
-        <a class="link" href="/console/e/${event.id}/sell/${id}">
-          ${t("c-reserved-for", { name })}
+      ${reserved.map((one) => html`
+        <a class="link" href="/console/e/${event.id}/sell/${one.id}">
+          ${t("c-reserved-for", { name: nameOf(one) })}
         </a>
       `)}
       ${command(t("c-block", { count: free.length }), "block", { action: "block", seats: free }, [

@@ -5,10 +5,11 @@ import { longDate, startText } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, Failure, useAction } from "../../shared/ui.js";
 import { html, useLayoutEffect, useState } from "../../vendor/preact.js";
+import { hasStopped } from "../bundles/loans.js";
 import { read, useList, useRead, write } from "../data.js";
 import { showRefusal, VenueFields } from "../editor.js";
 import { useBinding } from "../editor/binding.js";
-import { bodyOf, changesOf, formOf } from "../editor/form.js";
+import { bodyOf, changesOf, formOf, requestOf } from "../editor/form.js";
 import { About, Fold, Terms } from "../editor/sections.js";
 import { schedule } from "../overlap.js";
 import { netTickets } from "../month.js";
@@ -51,15 +52,20 @@ export function Settings({ event, status: { state }, isFresh }) {
   const layout = useRead(`/layout/${event.layout}/compact`);
   if (state === "cancelled")
     return html`<p class="lead">${t("c-sale-cancelled")}</p><${Announce} event=${event} />`;
+  const moves = hasStopped(event) ? [] : MOVES[state];
   const move = (/** @type {string} */ verb) => async () => {
     await write("POST", `/event/${event.id}/${verb === "reopen" ? "open" : verb}`);
     announce(t("command-done"));
   };
   return html`
-    <${Section} title=${t("c-fold-sale")} text=${t(`c-sale-${state}`)}>
+    <${Section}
+      title=${t("c-fold-sale")}
+      text=${t(hasStopped(event) ? "c-bundle-stopped" : `c-sale-${state}`)}
+    >
       <div class="actions">
-        ${MOVES[state].map((verb) => html`<${Action} run=${move(verb)}>${t(`c-move-${verb}`)}<//>`)}
+        ${moves.map((verb) => html`<${Action} run=${move(verb)}>${t(`c-move-${verb}`)}<//>`)}
       </div>
+      ${event.bundle && moves.length > 0 && html`<p class="hint">${t("c-bundle-keeps")}</p>`}
     <//>
     <${Announce} event=${event} />
     <${Prices} event=${event} />
@@ -79,7 +85,7 @@ export function Settings({ event, status: { state }, isFresh }) {
 
 /** @param {EventForm} form */
 function correctable(form) {
-  const { prices, pricing, currency, ...body } = bodyOf(form).body;
+  const { prices, pricing, currency, ...body } = requestOf(form);
   return { ...body, venue: form.venue.id };
 }
 
@@ -117,6 +123,7 @@ function Details({ event, layout, hasOpened }) {
     const path = `/event/${event.id}`;
     if (
       !isConfirmed &&
+      !event.bundle &&
       MAILED.some((name) => name in changes) &&
       (await read(`${path}/sale`)).sold > 0
     )
@@ -139,13 +146,17 @@ function Details({ event, layout, hasOpened }) {
     <div class="stack" ref=${binding.root}>
       <div class="fields">
         ${field("name", "c-event-name", { wide: true, maxlength: 200 })}
-        ${field("start", "c-start", {
-          ...time,
-          hint: t("c-start-text", { zone: form.venue.time_zone }),
-        })}${" "}
-        ${field("end", "c-end", time)}
+        ${!event.bundle && html`
+          ${field("start", "c-start", {
+            ...time,
+            hint: t("c-start-text", { zone: form.venue.time_zone }),
+          })}${" "}
+          ${field("end", "c-end", time)}
+        `}
       </div>
-      <${VenueFields} binding=${binding} venues=${venues.data?.data ?? []} mustExist />
+      ${!event.bundle && html`
+        <${VenueFields} binding=${binding} venues=${venues.data?.data ?? []} mustExist />
+      `}
       <div>
         <${Fold}
           name="about"
@@ -153,7 +164,12 @@ function Details({ event, layout, hasOpened }) {
         >
           <${About} binding=${binding} />
         <//>
-        <${Terms} binding=${binding} published=${base} hasOpened=${hasOpened} />
+        <${Terms}
+          binding=${binding}
+          published=${base}
+          hasOpened=${hasOpened}
+          hasStopped=${hasStopped(event)}
+        />
       </div>
       <div class=${isChanged ? "save-bar" : "actions"}>
         <${Failure} error=${binding.unplaced.join(" ")} />
@@ -223,29 +239,34 @@ function CallOff({ event }) {
   };
   const hint = t("c-new-start-text", { zone: event.time_zone });
   return html`
-    <${Section} title=${t("c-call-off")} text=${t("c-call-off-text")}>
+    <${Section}
+      title=${t("c-call-off")}
+      text=${t(event.bundle ? "c-bundle-call-off" : "c-call-off-text")}
+    >
       <div class="actions">
-        <${Ask}
-          label=${t(event.date_unknown ? "c-set-date" : "c-postpone")}
-          send=${postpone}
-          fields=${[
-            {
-              name: "starts_at",
-              type: "datetime-local",
-              label: t("c-new-start"),
-              hint,
-              wide: true,
-            },
-            field,
-          ]}
-          after=${preview ||
-            (event.announcement && html`
-              <p class="notice">${t("c-announcement-stays", { text: event.announcement })}</p>
-            `)}
-        >
-          <${Affected} event=${event} />
-          <${Scanned} id=${event.id} />
-        <//>
+        ${!event.bundle && html`
+          <${Ask}
+            label=${t(event.date_unknown ? "c-set-date" : "c-postpone")}
+            send=${postpone}
+            fields=${[
+              {
+                name: "starts_at",
+                type: "datetime-local",
+                label: t("c-new-start"),
+                hint,
+                wide: true,
+              },
+              field,
+            ]}
+            after=${preview ||
+              (event.announcement && html`
+                <p class="notice">${t("c-announcement-stays", { text: event.announcement })}</p>
+              `)}
+          >
+            <${Affected} event=${event} />
+            <${Scanned} id=${event.id} />
+          <//>
+        `}
         <${Ask}
           look="button outline signal"
           label=${t("c-cancel-event")}
@@ -297,7 +318,28 @@ function Affected({ event, isCancelled }) {
       paid.map(({ key, takings }) => html`
         <p class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>
       `)}
+    ${isCancelled && html`<${Shares} id=${event.id} />`}
+    ${isCancelled && event.bundle && html`<p class="notice">${t("c-cancel-bundle-text")}</p>`}
     <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>
     <${Unreachable} id=${event.id} />
   `;
+}
+
+/**
+ * What bundles refund if this date is cancelled.
+ * @param {{id: string}} props
+ */
+function Shares({ id }) {
+  /** @type {import("../data.js").Read<Schema<"Shares">>} */
+  const { data: shares, error, reload, isFresh } = useRead(`/event/${id}/shares`);
+  if (!shares || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
+  return shares.bundles.flatMap(({ name, online, in_person: inPerson }) =>
+    Object.entries({ "c-shares-online": online, "c-shares-in-person": inPerson })
+      .filter(([, { amount }]) => amount > 0)
+      .map(
+        ([text, { amount, currency }]) => html`
+        <p class="notice">${t(text, { name, amount: sum(amount, currency) })}</p>
+      `,
+      ),
+  );
 }

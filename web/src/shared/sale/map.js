@@ -52,8 +52,9 @@ export function labelsOf(sale) {
     ...new Set(model.level.slice(first, first + count)),
   ]);
   const label = (/** @type {number} */ level, /** @type {number[]} */ others = []) => {
-    // Outside the allocation of a code, seats may well be free.
-    if (level < 0) return { level, text: t(sale.allocated ? "map-unavailable" : "map-sold-out") };
+    // Outside a bundle or the allocation of a code, seats may well be free.
+    const isPart = sale.allocated || event.bundle;
+    if (level < 0) return { level, text: t(isPart ? "map-unavailable" : "map-sold-out") };
     const price = prices.of(level);
     const hasHigher = others.some((other) => prices.of(other).amount > price.amount);
     const key = `${price.amount} ${hasHigher}`;
@@ -154,7 +155,7 @@ function HoverCard({ sale, hit, x, y, width }) {
     const count = sale.seats.free[hit.section];
     const price =
       level < 0
-        ? t("sale-sold-out")
+        ? t(sale.event.bundle ? "map-unavailable" : "sale-sold-out")
         : t("free-from", {
             count,
             amount: prices.of(level).amount,
@@ -173,15 +174,12 @@ function HoverCard({ sale, hit, x, y, width }) {
 }
 
 /**
- * The prices of the levels that the plan uses, cheapest first, each once.
+ * The prices of the levels that the event uses, cheapest first, each once.
  * @param {Sale} sale
  * @param {string[]} [colors] by level. With them, a price is listed once for each of its colours.
  */
 export function usePriceList(sale, colors) {
-  const levels = useMemo(
-    () => [...new Set([...sale.model.level, ...sale.model.areas.map(({ level }) => level)])],
-    [sale],
-  );
+  const levels = useMemo(() => sale.levels(), [sale]);
   const byAmount = new Map(
     levels.map((level) => {
       const price = sale.prices.of(level);

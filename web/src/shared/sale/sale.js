@@ -75,6 +75,8 @@ export class Sale {
     this.quote = null;
     /** The state of the sale, as the server last named it. */
     this.state = map.sale;
+    /** The names of sections and areas without places, such as those outside a bundle. */
+    this.unused = new Set(map.counts.filter((one) => one.capacity === 0).map((one) => one.section));
     /** Free places by the name of a section or area. */
     this.available = new Map(map.counts.map(({ section, available }) => [section, available]));
     /**
@@ -298,6 +300,16 @@ export class Sale {
   /** The prices by level, in minor units. */
   amounts() {
     return this.model.levels.map((_, level) => this.prices.of(level).amount);
+  }
+
+  /** The price levels in use. A bundle has only a part of the plan. */
+  levels() {
+    const { model, event, seats, unused } = this;
+    const ofSeats = model.level.filter(
+      (_, seat) => !event.bundle || seats.states[seat] !== BLOCKED,
+    );
+    const ofAreas = model.areas.filter(({ name }) => !unused.has(name)).map(({ level }) => level);
+    return [...new Set([...ofSeats, ...ofAreas])];
   }
 
   /**

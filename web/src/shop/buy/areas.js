@@ -44,6 +44,7 @@ export function Areas({ event, code, old, onPrices }) {
     /** @type {number} */ area,
   ) => {
     const free = sale.freeIn(area);
+    if (free === 0 && sale.unused.has(name)) return null;
     const value = selection.areas.get(area) ?? 0;
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
     const note =

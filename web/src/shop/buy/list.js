@@ -36,7 +36,7 @@ export function SeatList({ sale, look }) {
         <b>${name}</b>
         <span class="soft figures">
           ${level < 0
-            ? t("sale-sold-out")
+            ? t(sale.event.bundle ? "map-unavailable" : "sale-sold-out")
             : t("free-from", {
                 count,
                 amount: prices.of(level).amount,

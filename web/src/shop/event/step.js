@@ -63,9 +63,10 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
   if (old?.event.id === id && old.options.seats_changeable) return html`${choose} ${prices}`;
   if (state === "cancelled" || state === "closed") {
     const next = state === "closed" && isOver(event, now) ? "over" : state;
+    const singles = next === "closed" && event.bundle && t("next-single-dates");
     return html`
       <h2>${note?.text}</h2>
-      <p>${t(`next-${next}`)}</p>
+      <p>${t(`next-${next}`)} ${singles}</p>
       <a class="button wide" href="/">${t("all-events")}</a>
     `;
   }

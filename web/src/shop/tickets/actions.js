@@ -8,6 +8,7 @@ import {
   isUndated,
   money,
   refundText,
+  startText,
 } from "../../shared/format.js";
 import { TRANSFER } from "../../shared/session.js";
 import { api, session, useGet, useInterval } from "../../shared/shop.js";
@@ -125,6 +126,9 @@ export function Actions({ ticket, mine }) {
         }
       };
       return html`
+        ${ticket.bundle?.order && html`
+          <p><b>${t("about-transfer-date", { date: startText(event) })}</b></p>
+        `}
         <p>${t("about-transfer", { place: placeOf(ticket) })}</p>
         <${Form} submit=${t("send-ticket")} send=${send}>
           <${Field}

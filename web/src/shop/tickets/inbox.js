@@ -1,7 +1,7 @@
 // What may become a ticket: transfers that are offered to the user, and their waiting lists.
 
 import { newKey } from "../../shared/api.js";
-import { shortDate } from "../../shared/format.js";
+import { shortDate, startText } from "../../shared/format.js";
 import { loginUrl } from "../../shared/router.js";
 import { api, useEvent, useGet, useInterval } from "../../shared/shop.js";
 import { deviceStore, holdPlace, stored, tabStore } from "../../shared/storage.js";
@@ -64,6 +64,9 @@ export function Inbox({ user, token, mine }) {
     <div class="inbox" key=${ticket.id}>
       <div>
         <h2>${t("offer-title", { event: ticket.event_summary?.name ?? "" })}</h2>
+        ${ticket.event_summary && html`
+          <p>${startText({ ...ticket.event_summary, state: "published" })}</p>
+        `}
         <p>${placeOf(ticket)}</p>
       </div>
       <button type="button" class="button outline" onClick=${() => run(() => accept(ticket.id))}>

@@ -4,7 +4,7 @@ import { api, session, useInterval } from "../../shared/shop.js";
 import { deviceStore } from "../../shared/storage.js";
 import { useOfflinePage } from "../../shared/offline.js";
 import { useEffect, useRef, useState } from "../../vendor/preact.js";
-import { fetchTickets, KEY, PATIENCE, storedTickets, storeTickets } from "./stored.js";
+import { fetchTickets, KEY, PATIENCE, storedTickets, storeTickets, withBundles } from "./stored.js";
 
 /** @import { Ticket } from "./stored.js" */
 /** @typedef {ReturnType<typeof useTickets>} MyTickets */
@@ -62,9 +62,11 @@ export function useTickets(user) {
     return () => removeEventListener("online", reload);
   }, []);
   const { tickets = [] } = state;
+  const groups = withBundles(tickets, api.now());
   const isChanging =
     !state.isComplete ||
     tickets.some(({ pending }) => pending) ||
+    groups.some(({ dates }) => dates?.some(({ isPending }) => isPending)) ||
     (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
   useInterval(
     () => void (document.hidden || reload()),
@@ -80,5 +82,5 @@ export function useTickets(user) {
     reload();
   };
   const files = useOfflinePage(tickets.length > 0 ? "/tickets" : null);
-  return { ...state, offline: state.isStored ? files : "unsaved", reload, expect };
+  return { ...state, groups, offline: state.isStored ? files : "unsaved", reload, expect };
 }

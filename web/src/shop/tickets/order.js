@@ -85,7 +85,9 @@ const Exchanged = ({ state, tickets, refund }) => html`
 /** @param {{order: Schema<"Order"> | undefined, tickets: Ticket[], mine: MyTickets}} props */
 function Going({ order, tickets, mine }) {
   const [open, setOpen] = useState("");
-  const [{ id, event }] = tickets;
+  const [{ event }] = tickets;
+  const next = mine.groups.find((group) => group.event.id === event.id)?.next;
+  const admitting = event.bundle ? (next?.tickets.filter(isOwned) ?? []) : tickets;
   const { email = "", role = "" } = session.user ?? {};
   const close = () => setOpen("");
   useEffect(() => announce(t("order-paid")), []);
@@ -96,9 +98,13 @@ function Going({ order, tickets, mine }) {
           <h1>${t("order-paid")}</h1>
           <p class="band-facts"><b>${event.name}</b> ${startText(event, longDate)}</p>
           <p class="band-action">
-            <a class="button" href="/tickets/${id}">
-              ${t("open-tickets", { count: tickets.length })}
-            </a>
+            ${next?.isPending
+              ? t("my-dates-pending")
+              : admitting.length > 0 && html`
+                <a class="button" href="/tickets/${admitting[0].id}">
+                  ${t(next ? "open-next-date" : "open-tickets", { count: admitting.length })}
+                </a>
+              `}
           </p>
         </div>
         <${Poster} event=${event} width=${1280} isBanner />
@@ -106,7 +112,7 @@ function Going({ order, tickets, mine }) {
     </div>
     <div class="page receipt">
       <p>
-        ${t("sent-to", { email })}${" "}
+        ${t(event.bundle ? "link-sent-to" : "sent-to", { email })}${" "}
         ${role === "guest" && html`
           ${" "}
           <button type="button" class="link" onClick=${() => setOpen("address")}>
@@ -116,7 +122,7 @@ function Going({ order, tickets, mine }) {
       </p>
       ${order && order.total.amount > 0 && html`<${Paid} order=${order} />`}
       ${order?.replaces && html`<${Exchanged} ...${order.replaces} />`}
-      <${EditAnswers} ticket=${tickets[0]} mine=${mine} />
+      ${!event.bundle && html`<${EditAnswers} ticket=${tickets[0]} mine=${mine} />`}
       ${role === "guest" && html`
         <p>
           <button type="button" class="link" onClick=${() => setOpen("account")}>

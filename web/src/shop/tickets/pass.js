@@ -8,7 +8,7 @@ import { logo, sellerText, useTitle } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
 import { encodeQR } from "../../vendor/qr.js";
-import { placeOf, stateOf } from "../tickets.js";
+import { placeOf, priceOf, stateOf } from "../tickets.js";
 import { Actions } from "./actions.js";
 import { isOwned } from "./stored.js";
 
@@ -125,6 +125,7 @@ function Pass({ ticket, isShown }) {
         </b>
         ${summary && venueText({ name: summary.venue, city: summary.address ?? summary.city })}
       </p>
+      ${ticket.bundle && html`<p>${priceOf(ticket)}</p>`}
       ${admits && reentryText(event.entry) && html`<p>${reentryText(event.entry)}</p>`}
       <${Announcement} text=${event.announcement} />
       <p class="printed">${ticket.id}<br />${sellerText(event.organiser)}</p>

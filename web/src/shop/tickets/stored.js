@@ -14,12 +14,24 @@ import { isOver, isUndated } from "../../shared/format.js";
  * }} Ticket
  */
 /**
+ * The tickets of an event. Only `withBundles` sets `dates` and `next`.
  * @typedef {{
  *   event: Schema<"Event">,
  *   summary: Schema<"EventSummary"> | undefined,
  *   tickets: Ticket[],
  *   isPast: boolean,
+ *   dates?: BundleDate[],
+ *   next?: BundleDate,
  * }} Group
+ */
+/**
+ * A date of a bundle. It `isPending` until it has issued all of its `tickets`.
+ * @typedef {{
+ *   event: NonNullable<Schema<"Event">["bundle"]>["dates"][number],
+ *   tickets: Ticket[],
+ *   isPast: boolean,
+ *   isPending: boolean,
+ * }} BundleDate
  */
 
 /** `Session` deletes it when the user logs out. */
@@ -27,6 +39,8 @@ export const KEY = "boxoffice.tickets";
 
 /** How long a change may take to reach the list of tickets, in milliseconds. */
 export const PATIENCE = 60_000;
+
+const DAY = 86_400_000;
 
 /**
  * The tickets that were last stored for a user; undefined if none were.
@@ -36,7 +50,11 @@ export const PATIENCE = 60_000;
  */
 export function storedTickets(store, user) {
   const kept = stored(store, KEY);
-  return kept.user === user ? kept.tickets : undefined;
+  if (kept.user !== user) return undefined;
+  return kept.tickets.map((/** @type {Schema<"Ticket">} */ ticket) => ({
+    ...ticket,
+    event: typeof ticket.event === "string" ? kept.events[ticket.event] : ticket.event,
+  }));
 }
 
 /**
@@ -46,11 +64,16 @@ export function storedTickets(store, user) {
  * @returns {boolean} whether the device keeps them
  */
 export function storeTickets(store, user, tickets) {
-  const small = tickets.map((ticket) => ({
-    ...ticket,
-    event: { ...ticket.event, description: "" },
-  }));
-  return store.setItem(KEY, JSON.stringify({ user, tickets: small }));
+  /** @type {Record<string, Schema<"Event">>} */
+  const events = {};
+  const small = tickets.map((ticket) => {
+    const event = { ...ticket.event, description: "" };
+    if (!ticket.bundle && !event.bundle) return { ...ticket, event };
+    // A family's season has hundreds of tickets, so they share their events.
+    events[event.id] ??= event;
+    return { ...ticket, event: event.id };
+  });
+  return store.setItem(KEY, JSON.stringify({ user, events, tickets: small }));
 }
 
 /**
@@ -118,7 +141,8 @@ async function readTickets(api, known, query) {
     );
     // A node that does not know an event yet sends only its id.
     const whole = page.data.filter(({ event }) => typeof event === "object");
-    fresh.push(...whole);
+    // A ticket that was pending on the first page can appear again on a later one.
+    fresh.push(...whole.filter(({ id }) => !fresh.some((ticket) => ticket.id === id)));
     isComplete &&= page.complete !== false && whole.length === page.data.length;
     cursor = page.next_cursor ?? "";
   } while (cursor);
@@ -177,9 +201,60 @@ export function byEvent(tickets, now) {
     group.tickets.push(ticket);
     groups.set(event.id, group);
   }
-  const start = (/** @type {Group} */ { event, isPast }) =>
-    isUndated(event) ? Number.MAX_SAFE_INTEGER : Date.parse(event.starts_at) * (isPast ? -1 : 1);
-  const part = (/** @type {Group} */ { tickets, isPast }) =>
-    isPast ? 2 : Number(!tickets.some(isValid));
-  return [...groups.values()].sort((a, b) => part(a) - part(b) || start(a) - start(b));
+  return inListOrder([...groups.values()]);
+}
+
+/** @param {Group[]} groups */
+function inListOrder(groups) {
+  const start = (/** @type {Group} */ group) => {
+    const { event } = group.next ?? group;
+    if (isUndated(event)) return Number.MAX_SAFE_INTEGER;
+    return Date.parse(event.starts_at) * (group.isPast ? -1 : 1);
+  };
+  const part = (/** @type {Group} */ { tickets, isPast, dates, next }) =>
+    isPast ? 2 : Number(dates ? !next : !tickets.some(isValid));
+  return groups.sort((a, b) => part(a) - part(b) || start(a) - start(b));
+}
+
+/**
+ * Like `byEvent`, but a bundle is one item with the tickets of its dates, at the place of its next
+ * date. A date from a friend's bundle stays an item of its own.
+ * @param {Ticket[]} tickets
+ * @param {number} now
+ * @returns {Group[]}
+ */
+export function withBundles(tickets, now) {
+  const orders = new Set(tickets.filter(({ event }) => event.bundle).map(({ order }) => order));
+  const isPart = (/** @type {Ticket} */ { bundle }) => orders.has(bundle?.order ?? "");
+  const parts = tickets.filter(isPart);
+  const others = tickets.filter((ticket) => !isPart(ticket));
+  return inListOrder(byEvent(others, now).map((group) => withDates(group, parts, now)));
+}
+
+/**
+ * @param {Group} group
+ * @param {Ticket[]} parts the tickets that dates have issued for the user's bundles
+ * @param {number} now
+ * @returns {Group}
+ */
+function withDates(group, parts, now) {
+  if (!group.event.bundle) return group;
+  const valid = group.tickets.filter(isValid);
+  const own = parts.filter(({ bundle }) => bundle?.event === group.event.id);
+  const issued = byEvent(own, now);
+  const dates = group.event.bundle.dates.map((event) => {
+    const found = issued.find((date) => date.event.id === event.id);
+    const tickets = found?.tickets ?? [];
+    const isPast = found?.isPast ?? (!isUndated(event) && Date.parse(event.starts_at) + DAY < now);
+    const arrived = tickets.filter((one) => valid.some(({ order }) => order === one.bundle?.order));
+    const isPending = !isPast && event.state !== "cancelled" && arrived.length < valid.length;
+    return { event, tickets, isPast, isPending };
+  });
+  const coming = dates.filter((one) => one.isPending || (!one.isPast && one.tickets.some(isValid)));
+  // The doors of a matinee may still be open in the evening.
+  const open = coming.filter(
+    ({ tickets }) => Date.parse(tickets[0]?.event.entry.doors_open_at ?? "") <= now,
+  );
+  const next = valid.length > 0 ? (open.at(-1) ?? coming[0]) : undefined;
+  return { ...group, dates, next, isPast: dates.every(({ isPast }) => isPast) };
 }

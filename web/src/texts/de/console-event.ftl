@@ -49,6 +49,7 @@ c-by-day = Tag
 c-payment-online = Online
 c-payment-cash = Bar
 c-payment-terminal = Terminal
+c-payment-bundle = Paket
 c-payment-free = Freikarte
 
 ## Seats
@@ -247,6 +248,32 @@ c-keep-reserved = Reservierung behalten
 c-being-sold = Diese Reservierung wird gerade verkauft.
 c-resume-sale = Meinen Verkauf fortsetzen
 c-colleague-sells = Jemand anderes hat diesen Verkauf begonnen. Frag nach oder warte, bis die Zeit um ist.
+c-reservations-of-bundle = { $count } für dieses Paket
+c-reservations-more = Mehr als { $count }
+c-renew = Plätze der letzten Saison reservieren
+c-renew-text = Wer das frühere Paket gekauft hat, bekommt eine Reservierung für dieselben Plätze, aber keine E-Mail. Erledige das vor dem Verkaufsstart. Wenn du es wiederholst, wird nichts doppelt reserviert.
+c-renew-from = Früheres Paket
+c-renew-none = Es gibt kein früheres Paket. Wähle zum Reservieren Plätze im Plan und dann „Weiter“.
+c-renewed = { $count ->
+    [one] 1 Platz
+   *[other] { $count } Plätze
+} reserviert
+c-renew-skipped = Nicht reserviert: { $count }
+c-renew-not_in_plan = Nicht mehr im Plan
+c-renew-not_in_bundle = Nicht in diesem Paket
+c-renew-taken = Vergeben oder gesperrt
+c-renew-buyer_erased = Kundendaten gelöscht
+c-renewal-of = Verlängert Bestellung { $receipt }
+c-renewal-account = Die Tickets gehen an das bisherige Konto, außer du trägst eine andere Person ein.
+c-print-dates = Tickets aller Termine drucken
+c-tickets-by-date = Tickets nach Termin
+c-date-not-issued = Die Tickets für diesen Termin sind noch nicht ausgestellt. Versuche es gleich noch einmal.
+c-take-back = { $count ->
+    [one] 1 Ticket
+   *[other] { $count } Tickets
+} zurücknehmen
+c-take-back-text = Das betrifft nur diesen Termin und ist endgültig. Es geht kein Geld zurück: Erstatte dafür einen Betrag in der Bestellung des Pakets. Die Plätze gehen in den Verkauf, sobald der Verkauf des Pakets beendet ist.
+c-error-wrong_state-seats_lent = Ein Platz gehört gerade zu einem Paket. Sperre ihn dort oder beende zuerst den Verkauf des Pakets.
 c-release-hold = Plätze freigeben
 c-sold-for = Verkauft für { $total }
 c-next-sale = Nächster Verkauf
@@ -414,6 +441,10 @@ c-affected = Das betrifft { $orders ->
 c-back-online = { $amount } wurden online bezahlt und werden automatisch erstattet.
 c-back-cash = { $amount } wurden bar bezahlt. Dein Team muss sie zurückgeben.
 c-back-terminal = { $amount } wurden per Terminal bezahlt. Dein Team muss sie dort erstatten.
+c-back-paypal = { $amount } wurden mit PayPal bezahlt und werden automatisch erstattet.
+c-shares-online = Wer „{ $name }“ online gekauft hat, bekommt den Anteil dieses Termins automatisch zurück: zusätzlich { $amount }.
+c-shares-in-person = Dein Team muss den Anteil dieses Termins an „{ $name }“ an der Kasse zurückzahlen: zusätzlich { $amount }.
+c-cancel-bundle-text = Das erstattet auch Termine, die schon stattgefunden haben. Um nur die übrigen zu erstatten, sage stattdessen diese ab.
 
 c-payment-card = Karte, online
 c-payment-paypal = PayPal
@@ -441,6 +472,7 @@ c-members-none = Gib mindestens ein Mitglied ein.
 c-members-save = Links als CSV herunterladen
 c-members-saved = Erstellte Links: { $count }
 c-exchange = Umtauschen
+c-share-reason = Abgesagter Termin: { $date }
 c-exchange-reason = Umtausch
 c-exchange-date = Neuer Termin
 c-exchange-go = Plätze wählen
@@ -452,6 +484,7 @@ c-exchanging = { $count ->
         [one] Umtausch: Dieser Verkauf erstattet ein Ticket der Bestellung { $receipt }.
        *[other] Umtausch: Dieser Verkauf erstattet { $count } Tickets der Bestellung { $receipt }.
     }
+c-order-from-bundle = Diese Tickets gehören zu { $name }. Zahlung und Antworten stehen dort:
 c-exchange-order = Alte Bestellung öffnen
 c-exchange-stop = Umtausch beenden
 c-exchange-refund = Erstattung: { $refund } ({ $by })

@@ -9,6 +9,7 @@ opens-at = Der Verkauf beginnt am { $date }.
 next-published = Der Verkaufsstart steht noch nicht fest. Schau später wieder vorbei.
 next-paused = Bleib auf dieser Seite. Sie zeigt an, wenn der Verkauf weitergeht.
 next-closed = Tickets, die du schon hast, bleiben gültig.
+next-single-dates = Für einzelne Termine gibt es vielleicht noch Tickets.
 next-over = Sieh nach, was als Nächstes kommt.
 next-cancelled = Wenn du online bezahlt hast, bekommst du dein Geld automatisch zurück. Wenn du an der Kasse bezahlt hast, bekommst du es dort.
 moved-from = Verlegt vom { $date }. Tickets bleiben gültig.
@@ -24,9 +25,14 @@ choose-date = Termin wählen
 dates-earlier = Frühere Termine
 dates-later = Spätere Termine
 date-available = Tickets verfügbar
+bundle-offers = Dieser Termin ist auch Teil von
+bundle-included = Enthaltene Termine
+sale-until = Bis { $date }
 good-to-know = Gut zu wissen
 fact-performers = Mit
 fact-doors = Einlass
+fact-dates = Wann
+fact-sale = Verkauf
 fact-starts = Beginn
 fact-ends = Ende
 fact-reentry = Wiedereinlass
@@ -44,6 +50,7 @@ per-person = { $count ->
 }
 transfer-free = Die Weitergabe an Freunde ist kostenlos.
 transfer-until = Die Weitergabe an Freunde ist bis { $date } kostenlos möglich.
+transfer-dates = Einzelne Termine kannst du an Freunde weitergeben, sofern der Termin das erlaubt.
 transfer-never = Tickets können nicht weitergegeben werden.
 
 ## Dynamic prices

@@ -73,6 +73,15 @@ sale-sold-out = Ausverkauft
 sale-few = Noch { $count }
 refunds-staff = Erstattungen gibt es beim Veranstalter. Bei einer Absage bekommst du dein Geld zurück.
 refunds-nobody = Keine Erstattung, außer bei einer Absage.
+bundle-same-seat = Du zahlst einmal und hast an allen Terminen denselben Platz.
+bundle-same-area = Du zahlst einmal und bekommst für jeden Termin ein Ticket.
+bundle-share = Wird ein Termin abgesagt, bekommst du seinen Anteil am Preis zurück.
+bundle-share-due = { $count } der { $all } Termine { $count ->
+    [one] ist
+   *[other] sind
+} abgesagt. Du zahlst den vollen Preis und bekommst diesen Teil danach zurück.
+bundle-refunds-staff = Für andere Erstattungen wende dich an den Veranstalter.
+bundle-refunds-nobody = Andere Erstattungen gibt es nicht.
 refunds-over = Die Frist für Erstattungen ist vorbei. Bei einer Absage bekommst du dein Geld zurück.
 refunds-before = { $hours ->
     [0] zum Einlass
@@ -140,6 +149,10 @@ more-dates = { $count ->
     [one] und 1 weiterer Termin
    *[other] und { $count } weitere Termine
 }
+count-dates = { $count ->
+    [one] 1 Termin
+   *[other] { $count } Termine
+}
 date-note = Dieser Termin: { $note }
 date-sold-out = Dieser Termin ist ausverkauft
 show-more = Mehr anzeigen
@@ -195,8 +208,14 @@ exchange-fee = Für einen anderen Termin oder eine andere Preiskategorie fallen 
 error-wrong_state-too_many_exchanges = Diese Tickets lassen sich online nicht noch einmal umtauschen. Frag an der Kasse.
 error-wrong_state-too_many_seat_changes = Die Plätze dieser Bestellung lassen sich online nicht noch einmal wechseln. Frag an der Kasse.
 error-wrong_state-worth_changed = Ein Teil deiner alten Bestellung wurde gerade erstattet, daher haben sich die Beträge geändert. Bitte wähle deine Tickets noch einmal.
+error-wrong_state-bundle_not_ready = Diese Tickets sind noch nicht im Verkauf. Bitte versuch es gleich noch einmal.
+error-wrong_state-bundle_ticket = Mit einem Ticket für mehrere Termine geht das nicht. Frag an der Kasse.
+error-wrong_state-tickets_pending = Die Tickets für einige Termine sind noch nicht fertig. Versuche es gleich noch einmal.
+error-wrong_state-from_bundle = Dieses Ticket wurde zusammen mit anderen Terminen gekauft, daher geht das nicht. Frag an der Kasse.
+error-wrong_state-seats_lent = Diese Plätze sind für Tickets reserviert, die für mehrere Termine gelten.
 error-wrong_state-payment_too_old = Die Zahlung ist zu alt, um online zu erstatten oder umzutauschen. Frag an der Kasse.
 exchange-refused = Diese Tickets lassen sich online nicht umtauschen. Frag an der Kasse.
+exchange-refused-from_bundle = Dieses Ticket wurde zusammen mit anderen Terminen gekauft. Du kannst es nicht umtauschen oder zurückgeben.
 exchange-refused-accompanies = Ein Ticket, das nur mit einem anderen gilt, etwa für eine Begleitung, musst du mit umtauschen.
 exchange-refused-void = Ein Ticket wurde schon umgetauscht, erstattet oder storniert.
 exchange-refused-in_person = Tickets von der Kasse lassen sich nur dort umtauschen.

@@ -9,6 +9,7 @@ send-link-again = Wir schicken dir den Link noch einmal.
 remove-from-device = Abmelden und die Tickets von diesem Gerät entfernen
 device-saving = Deine Tickets werden auf diesem Gerät gespeichert …
 device-unsaved = Nicht offline gespeichert. Lade jedes Ticket als PDF herunter oder bring die E-Mail mit.
+device-unsaved-dates = Nicht offline gespeichert. Lade deine Tickets als PDF herunter.
 device-saved = Auf diesem Gerät gespeichert. Deine Tickets funktionieren auch ohne Netz.
 not-updated = Wir können gerade nicht nach Änderungen sehen. Deine Tickets funktionieren trotzdem.
 maybe-missing = Einige Tickets fehlen vielleicht noch. Bleib auf dieser Seite, dann erscheinen sie.
@@ -96,6 +97,26 @@ why-account = Mit einem Konto hast du alle Tickets an einem Ort, auf allen Gerä
 transfer-needs-link = Ein Schritt fehlt: Öffne zur Bestätigung den Link in unserer E-Mail an { $email }, und sende das Ticket von dort.
 send-account-link = Link per E-Mail schicken
 account-link-sent = Öffne den Link, den wir an { $email } geschickt haben, und wähle „Konto erstellen“.
+
+## Bundles
+
+my-next-date = Als Nächstes: { $name }
+my-other-dates = Weitere Termine
+my-more-dates = { $count ->
+    [one] 1 weiterer Termin
+   *[other] { $count } weitere Termine
+}
+my-dates-pending = Deine Buchung ist bestätigt. Die Tickets erscheinen gleich hier.
+my-dates-pdf = Alle Termine als PDF
+my-order-number = Bestellung { $number }
+my-share-due = Du bekommst den Anteil für diesen Termin zurück.
+my-share-refunded = Deine Erstattung für diesen Termin: { $amount }.
+my-share-in-person = Hol dir deine Erstattung von { $amount } an der Kasse ab.
+my-share-owed = Wir konnten dir { $amount } nicht erstatten. Wende dich an den Veranstalter.
+open-next-date = Nächsten Termin anzeigen
+link-sent-to = Ein Link zu deinen Tickets ist unterwegs an { $email }.
+ticket-part-of = Enthalten in { $name }
+about-transfer-date = Nur { $date }. Deine anderen Termine behältst du.
 
 ## Offers and waiting lists
 

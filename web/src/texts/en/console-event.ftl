@@ -49,6 +49,7 @@ c-by-day = Day
 c-payment-online = Online
 c-payment-cash = Cash
 c-payment-terminal = Terminal
+c-payment-bundle = Bundle
 c-payment-free = Free
 
 ## Seats
@@ -247,6 +248,32 @@ c-keep-reserved = Keep the reservation
 c-being-sold = This reservation is being sold.
 c-resume-sale = Continue my sale
 c-colleague-sells = A colleague started this sale. Ask them, or wait until their time is up.
+c-reservations-of-bundle = { $count } for this bundle
+c-reservations-more = More than { $count }
+c-renew = Reserve last season’s seats
+c-renew-text = Each buyer of the earlier bundle gets a reservation for the same seats, but no e-mail. Do this before the sale opens. If you repeat it, nothing is reserved twice.
+c-renew-from = Earlier bundle
+c-renew-none = There is no earlier bundle. To reserve seats, choose them on the map and continue.
+c-renewed = { $count ->
+    [one] 1 place
+   *[other] { $count } places
+} reserved
+c-renew-skipped = Not reserved: { $count }
+c-renew-not_in_plan = No longer in the plan
+c-renew-not_in_bundle = Not in this bundle
+c-renew-taken = Taken or blocked
+c-renew-buyer_erased = Buyer’s data erased
+c-renewal-of = Renews order { $receipt }
+c-renewal-account = The tickets go to the subscriber’s account, unless you enter someone else.
+c-print-dates = Print the tickets of all dates
+c-tickets-by-date = Tickets by date
+c-date-not-issued = This date has not issued its tickets yet. Try again in a moment.
+c-take-back = Take back { $count ->
+    [one] 1 ticket
+   *[other] { $count } tickets
+}
+c-take-back-text = This affects only this date, and cannot be undone. No money goes back: refund an amount in the bundle’s order for that. The seats go on sale once the bundle’s sale has ended.
+c-error-wrong_state-seats_lent = A seat is lent to a bundle. Block it in the bundle, or end the bundle’s sale first.
 c-release-hold = Release the tickets
 c-sold-for = Sold for { $total }
 c-next-sale = Next sale
@@ -413,6 +440,10 @@ c-affected = This affects { $orders ->
 c-back-online = { $amount } was paid online, and is refunded automatically.
 c-back-cash = { $amount } was paid in cash. Your staff must hand it back.
 c-back-terminal = { $amount } was paid by terminal. Your staff must refund it there.
+c-back-paypal = { $amount } was paid with PayPal, and is refunded automatically.
+c-shares-online = Online buyers of “{ $name }” get this date’s share back automatically: { $amount } in addition.
+c-shares-in-person = Your staff must hand back this date’s share of “{ $name }” at the box office: { $amount } in addition.
+c-cancel-bundle-text = This also refunds dates that have taken place. To refund only the remaining dates, cancel those instead.
 
 c-payment-card = Card, online
 c-payment-paypal = PayPal
@@ -440,6 +471,7 @@ c-members-none = Enter at least one member.
 c-members-save = Download links as CSV
 c-members-saved = Links created: { $count }
 c-exchange = Exchange
+c-share-reason = Cancelled date: { $date }
 c-exchange-reason = Exchange
 c-exchange-date = New date
 c-exchange-go = Choose seats
@@ -451,6 +483,7 @@ c-exchanging = { $count ->
         [one] Exchange: this sale refunds a ticket of order { $receipt }.
        *[other] Exchange: this sale refunds { $count } tickets of order { $receipt }.
     }
+c-order-from-bundle = These tickets are part of { $name }. Its order has the payment and the answers:
 c-exchange-order = Open the old order
 c-exchange-stop = End the exchange
 c-exchange-refund = Refund: { $refund } ({ $by })

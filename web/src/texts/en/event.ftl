@@ -9,6 +9,7 @@ opens-at = Sales open on { $date }.
 next-published = The organiser has not set a date for the sale. Check again later.
 next-paused = Stay on this page. It updates when sales continue.
 next-closed = Tickets that you already have stay valid.
+next-single-dates = Single dates may still have tickets.
 next-over = Find out what is on next.
 next-cancelled = If you paid online, you get your money back automatically. If you paid at the box office, you get it back there.
 moved-from = Rescheduled from { $date }. Tickets stay valid.
@@ -24,9 +25,14 @@ choose-date = Choose a date
 dates-earlier = Earlier dates
 dates-later = Later dates
 date-available = Tickets available
+bundle-offers = This date is also part of
+bundle-included = Included dates
+sale-until = Until { $date }
 good-to-know = Good to know
 fact-performers = With
 fact-doors = Doors
+fact-dates = When
+fact-sale = On sale
 fact-starts = Starts
 fact-ends = Ends
 fact-reentry = Re-entry
@@ -44,6 +50,7 @@ per-person = { $count ->
 }
 transfer-free = Transfer to friends is free.
 transfer-until = Transfer to friends is free until { $date }.
+transfer-dates = You can give single dates to friends, where the date allows it.
 transfer-never = Tickets cannot be transferred.
 
 ## Dynamic prices

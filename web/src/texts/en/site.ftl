@@ -73,6 +73,15 @@ sale-sold-out = Sold out
 sale-few = { $count } left
 refunds-staff = Ask the organiser for refunds. If the event is cancelled, you get your money back.
 refunds-nobody = No refunds, unless the event is cancelled.
+bundle-same-seat = You pay once, and have the same seat on all dates.
+bundle-same-area = You pay once, and get a ticket for each date.
+bundle-share = If a date is cancelled, you get its share of the price back.
+bundle-share-due = { $count } of the { $all } dates { $count ->
+    [one] is
+   *[other] are
+} cancelled. You pay the full price, and get that part back afterwards.
+bundle-refunds-staff = Ask the organiser for other refunds.
+bundle-refunds-nobody = There are no other refunds.
 refunds-over = It is too late for refunds, unless the event is cancelled.
 refunds-before = { $hours ->
     [0] the doors open
@@ -140,6 +149,10 @@ more-dates = { $count ->
     [one] and 1 more date
    *[other] and { $count } more dates
 }
+count-dates = { $count ->
+    [one] 1 date
+   *[other] { $count } dates
+}
 date-note = This date: { $note }
 date-sold-out = This date is sold out
 show-more = Show more
@@ -195,8 +208,14 @@ exchange-fee = Another date or price category has a fee of { $fee } per ticket.
 error-wrong_state-too_many_exchanges = These tickets cannot be exchanged online again. Ask the box office.
 error-wrong_state-too_many_seat_changes = The seats of this order cannot be changed online again. Ask the box office.
 error-wrong_state-worth_changed = Part of your old order was just refunded, so the amounts have changed. Please choose your tickets again.
+error-wrong_state-bundle_not_ready = These tickets are not on sale yet. Please try again in a moment.
+error-wrong_state-bundle_ticket = That is not possible with a ticket for several dates. Ask the box office.
+error-wrong_state-tickets_pending = The tickets for some dates are not ready yet. Try again in a moment.
+error-wrong_state-from_bundle = This ticket was bought together with other dates, so that is not possible. Ask the box office.
+error-wrong_state-seats_lent = These seats are set aside for tickets that cover several dates.
 error-wrong_state-payment_too_old = The payment is too old for a refund or an exchange online. Ask the box office.
 exchange-refused = These tickets cannot be exchanged online. Ask the box office.
+exchange-refused-from_bundle = This ticket was bought together with other dates, so you cannot exchange or return it.
 exchange-refused-accompanies = A ticket that needs another, such as a companion’s, must be exchanged with it.
 exchange-refused-void = A ticket has already been exchanged, refunded or cancelled.
 exchange-refused-in_person = Tickets from the box office can only be exchanged there.

@@ -9,6 +9,7 @@ send-link-again = We’ll send your link again.
 remove-from-device = Log out and remove the tickets from this device
 device-saving = Saving your tickets for offline use …
 device-unsaved = Not saved for offline use. Download the PDF of each ticket, or bring the e-mail.
+device-unsaved-dates = Not saved for offline use. Download your tickets as a PDF.
 device-saved = Saved on this device. Your tickets work without a connection.
 not-updated = We can’t check for changes right now. Your tickets still work.
 maybe-missing = Some tickets may be missing for a moment. Stay on this page, and they will appear.
@@ -96,6 +97,26 @@ why-account = With an account, all your tickets are in one place, on all your de
 transfer-needs-link = One more step: to confirm that it’s you, open the link in our e-mail to { $email }, and send the ticket from there.
 send-account-link = E-mail me a link
 account-link-sent = Open the link that we sent to { $email }, and choose “Create an account”.
+
+## Bundles
+
+my-next-date = Next: { $name }
+my-other-dates = Other dates
+my-more-dates = { $count ->
+    [one] 1 more date
+   *[other] { $count } more dates
+}
+my-dates-pending = Your booking is confirmed. The tickets appear here in a moment.
+my-dates-pdf = All dates as PDF
+my-order-number = Order { $number }
+my-share-due = You get this date’s share of the price back.
+my-share-refunded = Your refund for this date: { $amount }.
+my-share-in-person = Collect your refund of { $amount } at the box office.
+my-share-owed = We could not send your refund of { $amount }. Ask the organiser.
+open-next-date = Show the next date
+link-sent-to = A link to your tickets is on its way to { $email }.
+ticket-part-of = Part of { $name }
+about-transfer-date = Only { $date }. You keep your other dates.
 
 ## Offers and waiting lists
 

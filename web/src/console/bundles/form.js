@@ -1,0 +1,133 @@
+// What an organiser has typed about a new bundle, its defaults, and how it becomes a request. Pure.
+
+import { t } from "../../shared/texts.js";
+import { decimalsOf, Parser, unscaled } from "../values.js";
+
+/** @import { FullEvent } from "../../types.js" */
+/** @typedef {ReturnType<typeof blankBundle>} BundleForm */
+/**
+ * @typedef {object} Choice
+ * @property {FullEvent[]} dates those that a bundle can have, by start
+ * @property {number[]} seats the selected ones
+ * @property {{level: ArrayLike<number>, areas: {level: number}[]}} model
+ */
+
+/** The suggested price is this much below that of single tickets. */
+export const DISCOUNT_PERCENT = 20;
+/** As in ledger/src/limits.rs. */
+const DATES_MAX = 40;
+
+/**
+ * Why a coming date cannot be in a bundle with `event`; null if it can.
+ * @param {FullEvent} date
+ * @param {FullEvent} event
+ */
+export function obstacleOf(date, event) {
+  if (date.state === "draft") return "draft";
+  if (date.layout !== event.layout) return "plan";
+  return date.prices[0].currency === event.prices[0].currency ? null : "currency";
+}
+
+/**
+ * A ground without seats lends half of its places, so that both day tickets and bundles sell.
+ * @param {FullEvent[]} dates
+ * @param {number[]} free the places of each area
+ * @param {boolean} hasSeats
+ */
+export const blankBundle = (dates, free, hasSeats) => ({
+  name: "",
+  dates: Object.fromEntries(dates.map(({ id }, at) => [id, at < DATES_MAX])),
+  areas: free.map((places) => (hasSeats ? "" : String(Math.floor(places / 2)))),
+  /** By level. Until one is typed, it follows the suggestion. So do the `types`. */
+  prices: /** @type {(string | undefined)[]} */ ([]),
+  types: /** @type {(string | undefined)[]} */ ([]),
+  until: "",
+  opening: "now",
+  opens: "",
+});
+
+/**
+ * The amounts to ask for: one for each level that has a chosen place, and one for each ticket type
+ * with a fixed amount. `single` is what the dates cost one by one, in minor units.
+ * @param {BundleForm} form
+ * @param {Choice} choice
+ */
+export function pricesOf(form, { dates: all, seats, model }) {
+  const dates = all.filter(({ id }) => form.dates[id]);
+  const first = dates[0] ?? all[0];
+  const decimals = decimalsOf(first.prices[0].currency);
+  const suggested = (/** @type {number} */ single) => {
+    const amount = Math.floor((single * (100 - DISCOUNT_PERCENT)) / 100);
+    return unscaled(amount - (amount % 10 ** decimals) || amount, decimals);
+  };
+  const used = new Set([
+    ...seats.map((seat) => model.level[seat]),
+    ...model.areas.filter((_, at) => Number(form.areas[at]) > 0).map(({ level }) => level),
+  ]);
+  const levels = [...used]
+    .sort((a, b) => a - b)
+    .map((at) => {
+      const single = dates.reduce((sum, date) => sum + date.prices[at].amount, 0);
+      return { at, single, text: form.prices[at] ?? suggested(single) };
+    });
+  const types = activeTypes(first).flatMap(({ name, amount }, at) => {
+    const single = (amount ?? 0) * dates.length;
+    return amount ? [{ at, name, single, text: form.types[at] ?? suggested(single) }] : [];
+  });
+  return { dates, first, levels, types };
+}
+
+/** @param {FullEvent} date */
+const activeTypes = (date) => (date.ticket_types ?? []).filter(({ active }) => active);
+
+/**
+ * The body of `POST /event`, and what is wrong with the form. The bundle is a copy of its first
+ * date, so it has that date's picture, description and questions.
+ * @param {BundleForm} form
+ * @param {Choice} choice
+ */
+export function bundleBody(form, choice) {
+  const { dates, first, levels, types } = pricesOf(form, choice);
+  const parse = new Parser(first.prices[0].currency, first.time_zone);
+  const amounts = (/** @type {string} */ path, /** @type {typeof levels} */ lines) =>
+    new Map(lines.map(({ at, text }) => [at, parse.amount(`${path}/${at}`, text, true) ?? 0]));
+  const prices = amounts("prices", levels);
+  const fixed = amounts("types", types);
+  const areas = form.areas
+    .map((text, area) => ({ area, quantity: parse.whole(`areas/${area}`, text) }))
+    .filter(({ quantity }) => quantity);
+  if (dates.length < 2 || dates.length > DATES_MAX)
+    parse.errors.dates = t("c-bundle-invalid-dates", { most: DATES_MAX });
+  if (levels.length === 0) parse.errors.areas = t("c-bundle-invalid-places");
+
+  const body = {
+    copy_of: first.id,
+    name: parse.text("name", form.name),
+    draft: false,
+    bundle: {
+      dates: dates.map(({ id }) => id),
+      seats: choice.seats.length > 0 ? choice.seats : undefined,
+      areas: areas.length > 0 ? areas : undefined,
+      until: parse.time("until", form.until) ?? undefined,
+    },
+    // A level without places needs a price too. The highest leaves the range of prices as it is.
+    prices: first.prices.map((_, at) => prices.get(at) ?? Math.max(...prices.values())),
+    ticket_types: activeTypes(first).map((type, at) => ({
+      ...type,
+      amount: fixed.get(at) ?? type.amount,
+    })),
+    open_sale: form.opening !== "hand",
+    on_sale_at: form.opening === "at" ? parse.time("opens", form.opens, true) : null,
+  };
+  return { body, errors: parse.errors };
+}
+
+/**
+ * The field of the form for a field of the API.
+ * @param {string} path
+ */
+export const bundleFieldFor = (path) =>
+  path
+    .replace(/^bundle\//, "")
+    .replace("on_sale_at", "opens")
+    .replace(/^ticket_(types\/\d+).*/, "$1");
