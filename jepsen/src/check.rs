@@ -2,6 +2,7 @@
 //! into the history, so that a stored run gets the same verdict.
 
 pub mod archive;
+pub mod bundles;
 pub mod catalog;
 pub mod exchanges;
 pub mod ledger;

@@ -396,7 +396,8 @@ async fn reach_goal(
         }
         let next = faults
             .iter()
-            .filter(|fault| plan.goal.is_needed(**fault, &so_far) && nemesis.can_inject(**fault))
+            .filter(|fault| plan.workload.has_stages() || plan.goal.is_needed(**fault, &so_far))
+            .filter(|fault| nemesis.can_inject(**fault))
             .min_by_key(|fault| struck.iter().filter(|one| one.fault == **fault).count());
         match next {
             Some(fault) => struck.push(inject_and_pause(plan, nemesis, *fault).await?),

@@ -1,5 +1,6 @@
 //! Workloads: the operations of the clients, and the final reads.
 
+pub mod bundle;
 pub mod buyer;
 pub mod exchange;
 pub mod frames;
@@ -43,6 +44,9 @@ pub enum Workload {
     /// Exchange tickets between groups, while they are transferred and dates are cancelled. No
     /// ticket is refunded twice, or refunded and still valid.
     Exchange,
+    /// Buy and refund bundles and single seats, while loans begin and end and dates are cancelled.
+    /// No seat has two tickets, and each bundle has one for each date.
+    Bundle,
     /// Buy, transfer and scan tickets. Each ticket has one owner and admits once, and old codes
     /// stop working.
     Ticket,
@@ -112,7 +116,7 @@ impl Workload {
             Self::Seat | Self::Membership => 60.0,
             Self::Idempotency | Self::Ticket | Self::Search | Self::Live | Self::Queue => 40.0,
             // A purchase waits for the provider.
-            Self::Sale | Self::Exchange => 20.0,
+            Self::Sale | Self::Exchange | Self::Bundle => 20.0,
             Self::Liveness => 9.0,
         }
     }
@@ -120,6 +124,12 @@ impl Workload {
     /// The default duration of a fault.
     pub fn fault_lasts(self) -> Duration {
         if self == Self::Liveness { check::liveness::FAULT_LASTS } else { Duration::from_secs(4) }
+    }
+
+    /// Whether some of its operations come only after many others. Its faults then go on until the
+    /// goal is reached, or a slow machine would run the later stages without any.
+    pub fn has_stages(self) -> bool {
+        self == Self::Bundle
     }
 
     /// How often every write is sent.
@@ -136,6 +146,7 @@ impl Workload {
             }
             Self::Sale => Arc::new(sale::Shop::open(shared, plan).await?),
             Self::Exchange => Arc::new(exchange::Series::open(shared, plan).await?),
+            Self::Bundle => Arc::new(bundle::Seasons::open(shared, plan).await?),
             Self::Ticket => Arc::new(ticket::Tickets::open(shared, plan).await?),
             Self::Search => Arc::new(search::Catalog::open(shared).await?),
             Self::Live => Arc::new(live::Maps::open(shared, plan).await?),
@@ -155,6 +166,7 @@ impl Workload {
                 check::seats(records, HOLD_TTL_NS)
             }
             Self::Exchange
+            | Self::Bundle
             | Self::Sale
             | Self::Ticket
             | Self::Search
@@ -165,6 +177,7 @@ impl Workload {
             Self::Seat | Self::Idempotency | Self::Membership => Verdict::default(),
             Self::Sale => check::sale::check(&ops),
             Self::Exchange => check::books(&ops, check::exchanges::check),
+            Self::Bundle => check::books(&ops, check::bundles::check),
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),
             Self::Live => check::live::check(records),

@@ -33,9 +33,8 @@ pub async fn put_on_sale(staff: &Client) -> String {
 pub async fn move_start(staff: &Client, event: &str, in_seconds: i64) {
     eventually("the new start", TIMEOUT, async || {
         // On a slow machine, a near start may have passed when the request arrives.
-        (shop::change(staff, event, &json!({"starts_at": at_second(in_seconds)})).await.status
-            == 200)
-            .then_some(())
+        let fields = json!({"starts_at": at_second(in_seconds), "allow_overlap": true});
+        (shop::change(staff, event, &fields).await.status == 200).then_some(())
     })
     .await;
 }

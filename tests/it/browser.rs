@@ -112,7 +112,7 @@ async fn a_ticket_is_bought_and_scanned_in_webkit() {
 /// Each story starts its own `boxoffice dev`.
 #[test]
 #[ignore = "long campaign"]
-fn a_club_and_a_stadium_sell_and_admit_through_the_pages() {
+fn a_club_a_stadium_and_a_festival_sell_and_admit_through_the_pages() {
     let Some(folder) = browser_tests() else { return };
     let _permit = permit(Load::Heavy);
     output_of(&mut npm_run(&folder, "browser:stories"));

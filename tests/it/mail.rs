@@ -27,7 +27,7 @@ async fn account(cluster: &Cluster, node: u64) -> (Client, String) {
 }
 
 #[track_caller]
-fn says(message: &str, words: &[&str]) {
+pub fn says(message: &str, words: &[&str]) {
     for word in words {
         assert!(message.contains(word), "{word:?} is missing in {message}");
     }

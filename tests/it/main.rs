@@ -3,6 +3,7 @@
 
 mod accounts;
 mod booking;
+mod bundles;
 mod catalog;
 mod cluster;
 mod http;

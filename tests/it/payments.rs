@@ -4,7 +4,7 @@ mod costs;
 mod declines;
 pub mod exchange;
 mod provider;
-mod questions;
+pub mod questions;
 mod reconcile;
 mod seat_change;
 mod slow_provider;

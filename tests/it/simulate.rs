@@ -91,6 +91,22 @@ fn seeds_46_to_80_keep_every_promise() {
     assert_promises_are_kept(46..=80);
 }
 
+#[test]
+#[ignore = "long campaign"]
+fn bundles_keep_every_promise_with_and_without_shards() {
+    for layout in [Layout::Whole, Layout::TwoShards] {
+        let drawn = (1..).map(|seed| Options::draw(seed, 5));
+        let mut has_sold = false;
+        for options in drawn.filter(|one| one.has_bundle() && one.layout == layout).take(2) {
+            let seed = options.seed.to_string();
+            let text = simulate(&["--from", &seed, "--seeds", "1", "--secs", "5"]);
+            assert!(text.contains("1 seeds, 0 broken"), "{text}");
+            has_sold |= !text.contains("bundles: 0");
+        }
+        assert!(has_sold, "{layout:?}");
+    }
+}
+
 /// Runs one seed of each lasting fault that has this effect on leaders.
 fn assert_liveness(leaders: Leaders) {
     for fault in Fault::lasting() {

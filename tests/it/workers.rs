@@ -30,6 +30,7 @@ fn item_of(worker: Worker) -> &'static str {
         Worker::ProviderReports | Worker::Search | Worker::Summaries => "evt_",
         Worker::ArchiveFiles => "arc_",
         Worker::Backups => "the round",
+        Worker::Bundles => "date evt_",
         Worker::FirstAdmin | Worker::Registry => "the loop",
         Worker::Images => "img_",
         Worker::Invariants => "the check of g",
@@ -121,6 +122,7 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
     let tiers = json!([{"places": 2, "price": 900}, {"price": 1500}]);
     let more = json!({"pricing": [{"type": "tiers", "tiers": tiers}]});
     let coming = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4).priced(900) }).await;
+    crate::bundles::Season::on_sale(&staff).await;
     let queue = Queue::with_beacon(&staff, 4, || at_second(20), Some(drand::NAME)).await;
     let fan = queue.person(cluster.client(1, Role::Customer), "fan").await;
     fan.join().await;

@@ -310,6 +310,6 @@ pub(super) fn cents(money: &Value) -> u64 {
     money["amount"].as_u64().unwrap_or(0)
 }
 
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
+pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }

@@ -229,11 +229,12 @@ impl Work for Series {
     }
 }
 
-fn card(name: &str) -> Value {
+pub(super) fn card(name: &str) -> Value {
     json!({"payment_method": format!("pm_test_{name}")})
 }
 
-async fn post(
+/// Sends a write, and records its path and body. Returns the body of a successful response.
+pub(super) async fn post(
     buyer: &mut Buyer,
     f: &'static str,
     token: &str,
@@ -257,7 +258,7 @@ async fn post(
     }
 }
 
-fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
+pub(super) fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
     match (reply.status, write.f) {
         (..300, _) => Ok(json!({"object": reply.body["object"], "id": reply.body["id"]})),
         (402 | 409 | 410 | 503, _) | (404, "accept") => {

@@ -86,6 +86,17 @@ fn run_with_own_cluster(args: &[&str]) -> String {
     text.into_owned()
 }
 
+#[test]
+#[ignore = "long campaign"]
+fn buyers_of_a_bundle_get_the_tickets_of_17_dates() {
+    // The command fails if a ticket is missing.
+    let text = run_with_own_cluster(&["bundle", "--orders", "3", "--output", "json"]);
+    println!("{text}");
+    let run: Value = serde_json::from_str(&text).expect("one JSON object");
+    assert_eq!([&run["dates"], &run["orders"]], [17, 3]);
+    assert!(run["all_tickets_ms"]["p50"].as_u64() > run["payment_ms"]["p50"].as_u64(), "{run}");
+}
+
 /// The lines of the report of `visit` or `read`.
 fn run_on_demo(args: &[&str]) -> Vec<Value> {
     let text = run_with_own_cluster(&[args, &["--clients", "2", "--output", "json"]].concat());

@@ -257,6 +257,7 @@ impl Script<'_, '_> {
             self.call(&ada, "getTicket", &[("id", &format!("{ticket}{ending}"))], Value::Null)
                 .await;
         }
+        self.call(&ada, "downloadOrderTickets", &[("id", &id(&order))], Value::Null).await;
         self.call(&ada, "reissueTicket", &path, Value::Null).await;
         self.call(&ada, "offerTicket", &path, json!({"to": email})).await;
         self.call(&ada, "getTicket", &path, Value::Null).await;

@@ -83,9 +83,14 @@ impl Script<'_, '_> {
         let of_ticket = [("id", ticket.as_str().expect("an id"))];
         self.call(&staff, "getEventTicket", &of_ticket, Value::Null).await;
         self.call(&staff, "getTakings", &[], Value::Null).await;
-        for read in
-            ["listEventOrders", "listEventTickets", "getReport", "listWaitingBuyers", "getSale"]
-        {
+        for read in [
+            "listEventOrders",
+            "listEventTickets",
+            "getReport",
+            "getShares",
+            "listWaitingBuyers",
+            "getSale",
+        ] {
             self.call(&staff, read, &path, Value::Null).await;
         }
         self.call(&steward, "undoScan", &path, json!({"ticket": ticket, "gate": "North"})).await;

@@ -10,10 +10,22 @@ use serde_json::{Value, json};
 
 use super::ask::Ask;
 use super::script::Script;
+use crate::bundles::Season;
 
 const SEATS: u32 = 40;
 
 impl Script<'_, '_> {
+    /// A bundle, and the loan of one of its dates.
+    pub async fn bundles(&mut self) {
+        let Season { staff, dates, bundle } = Season::on_sale(&self.coordinator).await;
+        for (operation, event) in [("getBundle", &bundle), ("listLoans", &dates[0])] {
+            self.call(&staff, operation, &[("id", event)], Value::Null).await;
+            self.call(&staff, "getEvent", &[("id", event)], Value::Null).await;
+        }
+        let next = Season::on_sale(&staff).await.bundle;
+        self.call(&staff, "renewBundle", &[("id", &next)], json!({"from": bundle})).await;
+    }
+
     /// Promo codes and allocations of an event, and holds with a code.
     pub async fn promos(&mut self, venue: &str) {
         let staff = self.coordinator.clone();

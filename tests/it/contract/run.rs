@@ -75,6 +75,7 @@ async fn check_node_1(options: Options) {
     stops.part("tickets", script.tickets(&venue)).await;
     stops.part("images", script.images(&venue)).await;
     stops.part("promo codes", script.promos(&venue)).await;
+    stops.part("bundles", script.bundles()).await;
     stops.part("prices", script.prices(&venue)).await;
     stops.part("console", script.console()).await;
     stops.part("guests", script.guests(&venue)).await;

@@ -57,6 +57,21 @@ async fn an_exchange_that_pays_out_the_difference_is_found() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "release campaign"]
+async fn a_bundle_that_sells_seats_that_were_not_lent_is_found() {
+    let _permit = permit(Load::Heavy);
+    // Only the books show this bug, so the run waits for its count.
+    let (_folder, plan) = plan_of_bundles(&[(::jepsen::check::bundles::SOLD_TWICE, 1)]);
+    let plan = plant(plan, "bundle-assumes-loan", &[]);
+    let outcome = run(&plan).await.expect("the run comes to its end");
+    assert_complete(&outcome, &plan);
+    assert!(
+        outcome.verdict.anomalies.iter().any(|found| found.name == "seat_sold_twice"),
+        "{outcome:#?}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "release campaign"]
 async fn forgotten_keys_are_found() {
     let _permit = permit(Load::Heavy);
     assert_found(Workload::Idempotency, &[], "forget-idempotency", &["unexpected_answer"]).await;

@@ -23,7 +23,7 @@ async fn event_with(staff: &Client, price: u64, mut more: Value) -> String {
 }
 
 /// Returns the path of the new hold.
-async fn hold(buyer: &Client, event: &str, body: Value) -> String {
+pub async fn hold(buyer: &Client, event: &str, body: Value) -> String {
     let path = format!("/event/{event}/hold");
     format!("{path}/{}", id(&buyer.post(&path, &body).await.expect(201)))
 }
@@ -43,7 +43,7 @@ fn refused_field(reply: Reply) -> Value {
 }
 
 /// `records` is `order` or `ticket`.
-async fn csv(staff: &Client, event: &str, records: &str) -> String {
+pub async fn csv(staff: &Client, event: &str, records: &str) -> String {
     let request = staff.request("GET", &format!("/event/{event}/{records}"));
     staff.send(request.header("Accept", "text/csv")).await.expect("a response").text
 }

@@ -60,7 +60,7 @@ async fn scan(gate: &Client, event: &str, name: &str, nonce: &str, code: &str) -
     scan_body(gate, &json!({"code": code, "gate": name, "nonce": nonce, "event": event})).await
 }
 
-pub(super) async fn scan_body(gate: &Client, body: &Value) -> Reply {
+pub async fn scan_body(gate: &Client, body: &Value) -> Reply {
     gate.send(gate.request("POST", "/scan").json(body)).await.expect("a response")
 }
 

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::scan::{SOON, at_second};
+use crate::bundles::Season;
 
 /// A root, an intermediate certificate, and the request for a Pass Type ID certificate.
 const AUTHORITY: &str = "
@@ -181,6 +182,7 @@ async fn other_programs_accept_a_wallet_file_and_its_code_admits() {
 
     assert_eq!(staff.get(&format!("{ticket}.pkpass")).await.status, 404, "somebody else's");
     check_offered_and_void(&staff, &ada, &event).await;
+    check_bundle(&staff, &chain, &ada).await;
     check_expiry(&cluster, &chain, &ada, &ticket).await;
 }
 
@@ -200,6 +202,14 @@ async fn check_offered_and_void(staff: &Client, holder: &Client, event: &str) {
         assert_eq!(refusal["reason"], reason);
         assert_eq!(holder.get(&ticket).await.expect(200).get("has_wallet_file"), None);
     }
+}
+
+async fn check_bundle(staff: &Client, chain: &Chain, holder: &Client) {
+    let season = Season::on_sale(staff).await;
+    let own = path_of(&shop::buy(holder, &season.bundle, 0).await);
+    assert_eq!(holder.get(&own).await.expect(200).get("has_wallet_file"), None);
+    let of_date = format!("/user/ticket/{}", shop::id(&season.tickets(holder).await[0]));
+    assert!(chain.download(holder, &of_date).await.to_string().contains("The Season"));
 }
 
 async fn check_expiry(cluster: &Cluster, chain: &Chain, holder: &Client, ticket: &str) {

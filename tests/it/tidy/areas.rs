@@ -10,6 +10,7 @@ const FOLDER: &str = "node/src/service/";
 /// Each area, with the areas that it uses. Those must come before it.
 const AREAS: &[(&str, &[&str])] = &[
     ("accounts", &[]),
+    ("bundles", &[]),
     ("changes", &[]),
     ("media", &[]),
     ("payments", &[]),

@@ -229,6 +229,11 @@ impl Options {
         self.lasting.is_none() && (self.event_groups > 1 || self.seed.is_multiple_of(4))
     }
 
+    /// Whether the series also has a bundle.
+    pub fn has_bundle(&self) -> bool {
+        self.seed > FIXED_SEEDS && self.has_series() && self.all_ahead_h == 0
+    }
+
     /// Whether the short faults include hangs, single cut links and outages of the provider.
     pub fn has_partial_faults(&self) -> bool {
         self.seed > FIXED_SEEDS && self.seed.is_multiple_of(3)

@@ -121,7 +121,7 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         clients.spawn(Arc::clone(past).act_as_operator(Arc::clone(&stop)));
         clients.spawn(Arc::clone(past).act_as_staff(Arc::clone(&stop)));
     }
-    events.extend(series.iter().flat_map(|series| &series.dates));
+    events.extend(series.iter().flat_map(|series| series.events()));
     nemesis.past.clone_from(&past);
     world.provider.set_faults(world.options.no_response, world.options.declined);
     nemesis.growth =

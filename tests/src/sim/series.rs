@@ -3,6 +3,7 @@
 //! A fan repeats each request until its outcome is definite, so they know what their orders must
 //! look like.
 
+pub mod bundle;
 mod fan;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,6 +34,7 @@ const FEE: u64 = 200;
 
 pub struct Series {
     pub dates: Vec<EventId>,
+    pub bundle: Option<EventId>,
     world: Arc<World>,
     purchases: Mutex<BTreeMap<OrderId, Purchase>>,
     fans: Mutex<JoinSet<()>>,
@@ -45,6 +47,8 @@ pub struct Successes {
     pub exchanges: u64,
     /// A part of `exchanges`.
     pub exchanges_between_groups: u64,
+    /// Orders of the bundle.
+    pub bundles: u64,
 }
 
 impl AddAssign for Successes {
@@ -52,6 +56,7 @@ impl AddAssign for Successes {
         self.seat_changes += other.seat_changes;
         self.exchanges += other.exchanges;
         self.exchanges_between_groups += other.exchanges_between_groups;
+        self.bundles += other.bundles;
     }
 }
 
@@ -87,8 +92,18 @@ impl Series {
             let is_apart = dates.iter().all(|other| world.event_group(*other) != group);
             dates.extend((is_apart || world.options.event_groups == 1).then_some(date));
         }
+        let bundle = if world.options.has_bundle() {
+            Some(bundle::put_on_sale(world, &dates).await)
+        } else {
+            None
+        };
         let world = Arc::clone(world);
-        Arc::new(Self { dates, world, purchases: Mutex::default(), fans: Mutex::default() })
+        Arc::new(Self { dates, bundle, world, purchases: Mutex::default(), fans: Mutex::default() })
+    }
+
+    /// The dates and the bundle.
+    pub fn events(&self) -> impl Iterator<Item = EventId> {
+        self.dates.iter().copied().chain(self.bundle)
     }
 
     /// Starts the fans. Each has tickets when this returns, so that a short run exchanges some.
@@ -118,6 +133,7 @@ impl Series {
                 world.trace.violation(name, detail);
             }
             successes.seat_changes += u64::from(purchase.seat_changes);
+            successes.bundles += u64::from(Some(purchase.event) == self.bundle);
         }
 
         let replaced = |new: &Order| orders.get(&new.replaces.as_ref()?.order()?);

@@ -107,7 +107,7 @@ pub async fn put_on_sale_with(
     count: u64,
     seats: u32,
     price: u64,
-    change: fn(&mut Event),
+    change: impl Fn(&mut Event) + Copy,
 ) -> Vec<EventId> {
     let rng = Rng::new(world.options.seed, purpose);
     let request = fresh_request(&rng);

@@ -24,7 +24,7 @@ use super::queue::Queue;
 use super::rng::Rng;
 use super::scenario::past::Past;
 use super::scenario::{cuts, races, skew};
-use super::series::Series;
+use super::series::{Series, bundle};
 use super::world::World;
 use super::{archive_files, stage};
 
@@ -91,6 +91,7 @@ pub async fn check(
         }
     }
 
+    let mut sales = Vec::new();
     let mut orders_of_series = BTreeMap::new();
     for event in events {
         let Some(node) = world.up_with(world.event_group(*event)).first().copied() else {
@@ -110,14 +111,16 @@ pub async fn check(
             );
             continue;
         };
-        if series.is_some_and(|series| series.dates.contains(event)) {
+        if series.is_some_and(|series| series.events().any(|own| own == *event)) {
             orders_of_series.extend(sale.orders().map(|order| (order.id, (*event, order.clone()))));
         } else {
             check_seats(world, history, &sale, now);
         }
         check_money(world, &sale);
         check_tickets(world, &sale);
+        sales.push(sale);
     }
+    bundle::check(world, &sales.iter().map(|sale| &**sale).collect::<Vec<_>>());
     if let Some(series) = series {
         *history.successes.lock() = series.check(&orders_of_series);
     }
@@ -270,6 +273,9 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
             live.seats(group, |ledger| {
                 if let Some(exchange) = ledger.open_exchanges(1).first() {
                     return Some(format!("{group}: {exchange:?}"));
+                }
+                if let Some(sale) = ledger.bundle_events().next() {
+                    return Some(format!("{group}: {:?}", sale.bundle_status()));
                 }
                 let attempts = ledger.open_attempts(10, 10);
                 let refunds = ledger.open_refunds(10);

@@ -52,7 +52,10 @@ async fn open(folder: &Path, day: i64) -> Dev {
         dates.insert((event["name"].to_string(), start(&event)));
     }
     assert_eq!(dates.len(), 36, "day {day}: {dates:?}");
-    for event in list(&dev, "/user/event?when=upcoming&").await {
+    let upcoming = list(&dev, "/user/event?when=upcoming&").await.into_iter();
+    let (bundles, events): (Vec<_>, Vec<_>) = upcoming.partition(|one| one["bundle"].is_object());
+    assert_eq!(bundles.iter().filter(|bundle| start(bundle) > before).count(), 1, "day {day}");
+    for event in events {
         let is_known = ids.contains(&shop::id(&event)) || event["name"] == "Club Night";
         assert!(is_known || start(&event) < now(), "day {day} has a duplicate: {event}");
     }

@@ -45,6 +45,7 @@ pub fn line_of(outcome: &Outcome) -> String {
         "seat_changes": outcome.successes.seat_changes,
         "exchanges": outcome.successes.exchanges,
         "exchanges_between_groups": outcome.successes.exchanges_between_groups,
+        "bundles": outcome.successes.bundles,
         "faults": outcome.faults,
         "simulated_ms": outcome.simulated_ms,
         "violations": violations,
@@ -130,6 +131,7 @@ fn read(line: &Value) -> Option<Report> {
         acknowledged: line["acknowledged"].as_u64()?,
         successes: Successes {
             seat_changes: line["seat_changes"].as_u64()?,
+            bundles: line["bundles"].as_u64()?,
             exchanges: line["exchanges"].as_u64()?,
             exchanges_between_groups: line["exchanges_between_groups"].as_u64()?,
         },

@@ -231,5 +231,6 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
     println!("changes of seats: {}", total.successes.seat_changes);
     println!("exchanges: {}", total.successes.exchanges);
     println!("exchanges between groups: {}", total.successes.exchanges_between_groups);
+    println!("bundles: {}", total.successes.bundles);
     Ok(broken == 0)
 }

@@ -16,9 +16,10 @@ use boxoffice_node::cluster::inspect::check::{self, Cut};
 use boxoffice_node::cluster::inspect::machines::{Machines, replay};
 use boxoffice_raft::storage::data_dir::{DataDir, DataDirError, Until};
 
+use crate::sim::series::bundle;
 use crate::sim::world::{Crash, DATA_DIR, World};
 
-/// The maximum number of checked times per run. The latest ones are chosen.
+/// The maximum number of checked times in a run without a bundle. The latest ones are chosen.
 const MOMENTS_MAX: usize = 8;
 /// A replay ends at the commit index in the log, which is written a little later than the entries.
 /// Without this wait, one node's log can end before an entry that another one's depends on.
@@ -57,6 +58,8 @@ fn check_cuts(world: &World, dirs: &[DataDir]) -> anyhow::Result<()> {
             }
             Err(error) => return Err(error),
         };
+        let sales = machines.events.values().flat_map(|group| group.machine.events());
+        bundle::check(world, &sales.collect::<Vec<_>>());
         for group in check::all(&machines, world.counts(), 0, Cut::Whole) {
             for broken in group.findings.iter().filter(|finding| finding.violated > 0) {
                 world.trace.violation(
@@ -89,8 +92,8 @@ fn dir_with(dirs: &[DataDir], group: GroupId) -> anyhow::Result<&DataDir> {
         .with_context(|| format!("none has {group}"))
 }
 
-/// The times when deliveries were acknowledged, latest first. Empty if clocks were ahead, because
-/// wall time then does not give the order.
+/// The times of acknowledged deliveries and of the steps of bundles, latest first. Empty if clocks
+/// were ahead, because wall time then does not give the order.
 fn moments(world: &World, dirs: &[DataDir]) -> anyhow::Result<Vec<u64>> {
     let mut moments = Vec::new();
     for group in world.counts().event_groups() {
@@ -100,7 +103,10 @@ fn moments(world: &World, dirs: &[DataDir]) -> anyhow::Result<Vec<u64>> {
                 return Ok(Vec::new());
             }
             let is_ack = |bytes: &_| {
-                matches!(SeatLedger::decode_command(bytes), Ok(SeatCommand::OutboxAck { .. }))
+                matches!(
+                    SeatLedger::decode_command(bytes),
+                    Ok(SeatCommand::OutboxAck { .. } | SeatCommand::Bundle { .. })
+                )
             };
             moments.extend(
                 step.commands.iter().any(|bytes| is_ack(bytes)).then_some(step.stamp.at_us),
@@ -108,6 +114,6 @@ fn moments(world: &World, dirs: &[DataDir]) -> anyhow::Result<Vec<u64>> {
         }
     }
     moments.sort_unstable_by(|left, right| right.cmp(left));
-    moments.truncate(MOMENTS_MAX);
+    moments.truncate(MOMENTS_MAX * if world.options.has_bundle() { 4 } else { 1 });
     Ok(moments)
 }

@@ -14,7 +14,7 @@ use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, TicketId, UserId};
 use boxoffice_ledger::model::plan::SeatIndex;
 use tokio::time::sleep;
 
-use super::{Purchase, SEATS, Series};
+use super::{Purchase, SEATS, Series, bundle};
 use crate::sim::client::{any_replica, context, fresh_request, hold_input, is_final};
 use crate::sim::clock::BEGIN_US;
 use crate::sim::rng::Rng;
@@ -49,6 +49,9 @@ impl Fan {
         let think_ms = self.series.world.options.think_ms.max(1_000);
         while !stop.load(Ordering::Relaxed) {
             sleep(Duration::from_millis(self.rng.range(1, think_ms))).await;
+            if let Some(bundle) = self.series.bundle.filter(|_| self.rng.per_mille(500)) {
+                self.buy_bundle(bundle).await;
+            }
             match (self.rng.pick(&self.orders), self.rng.below(10)) {
                 (None, _) => self.buy().await,
                 (Some(order), 0..4) => self.change_seats(order).await,
@@ -74,9 +77,19 @@ impl Fan {
         }
     }
 
+    /// Staff often refund it at once, so that its seat is sold again while a date is behind.
+    async fn buy_bundle(&mut self, bundle: EventId) {
+        let Some(tab) = self.hold(bundle, 1, &[]).await else { return };
+        let Some(order) = self.pay(tab).await else { return };
+        self.orders.retain(|own| *own != order);
+        if self.rng.per_mille(700) {
+            self.refund(order, None).await;
+        }
+    }
+
     async fn change_seats(&self, order: OrderId) {
         let before = self.update(order, |purchase| purchase.seated_us = None);
-        let seats = self.choose(before.tickets.len());
+        let seats = self.choose(before.event, before.tickets.len());
         let invoked_us = self.now_us();
         let changed = self.settle(self.caller, order.slot(), |backend, write| {
             let tickets = before.tickets.clone();
@@ -119,7 +132,8 @@ impl Fan {
         if is_return {
             self.update(order, |purchase| purchase.seated_us = None);
         }
-        let caller = if is_return { self.caller } else { coordinator() };
+        let is_bundle = Some(self.series.purchases.lock()[&order].event) == self.series.bundle;
+        let caller = if is_return && !is_bundle { self.caller } else { coordinator() };
         let refunded = self
             .settle(caller, order.slot(), move |backend, write| async move {
                 let input = RefundInput { amount, ..RefundInput::default() };
@@ -133,7 +147,7 @@ impl Fan {
     }
 
     async fn hold(&self, event: EventId, count: usize, replaces: &[TicketId]) -> Option<Tab> {
-        let seats = self.choose(count);
+        let seats = self.choose(event, count);
         let invoked_us = self.now_us();
         let held = self.settle(self.caller, event.slot(), |backend, write| {
             let input =
@@ -214,8 +228,9 @@ impl Fan {
     }
 
     /// Adjacent seats, which may be taken.
-    fn choose(&self, count: usize) -> Vec<SeatIndex> {
-        let first = self.rng.range(0, u64::from(SEATS) - count as u64) as u32;
+    fn choose(&self, event: EventId, count: usize) -> Vec<SeatIndex> {
+        let seats = if Some(event) == self.series.bundle { bundle::SEATS } else { SEATS };
+        let first = self.rng.range(0, u64::from(seats) - count as u64) as u32;
         (first..).take(count).map(SeatIndex).collect()
     }
 

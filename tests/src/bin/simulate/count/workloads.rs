@@ -121,7 +121,9 @@ async fn purchase(
     let event = setup::put_on_sale_with(&staff, seats, PRICE, json!({"per_user_limit": 2})).await?;
     let sale = Sale { nodes: cluster.endpoints.clone(), event, sandbox };
     let buy = async |buyers: Range<u32>| {
-        let visit = |buyer: u32| Browser::new(&sale, buyer).buy(buyer + 1, buyer.is_multiple_of(2));
+        let visit = async |buyer: u32| {
+            Browser::new(&sale, buyer).buy(buyer + 1, buyer.is_multiple_of(2)).await
+        };
         let visits = stream::iter(buyers.clone()).map(visit).buffer_unordered(PURCHASE_CLIENTS);
         visits.try_collect::<Vec<_>>().await?;
         let mailed = arrivals(mail, buyers.len()).await.len();

@@ -1,0 +1,129 @@
+//! The e-mails and money of a bundle: one receipt, one refund, and a share for a cancelled date.
+
+use boxoffice_tests::dates::dated;
+use boxoffice_tests::http::{Client, TIMEOUT};
+use boxoffice_tests::people::{self, new_email};
+use boxoffice_tests::shop::{self, Terms, eventually, id};
+use serde_json::json;
+
+use super::{Season, dates};
+use crate::mail::says;
+use crate::shared::{cluster, coordinator};
+
+async fn email(address: &str, words: &str) -> String {
+    cluster().email_with(address, words).await.expect("an e-mail")
+}
+
+fn count(address: &str, words: &str) -> usize {
+    cluster().emails_to(address).iter().filter(|message| message.contains(words)).count()
+}
+
+async fn cancel(staff: &Client, event: &str) {
+    let reason = json!({"reason": "The pitch is flooded."});
+    let _ = staff.post(&format!("/event/{event}/cancel"), &reason).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_cancelled_date_refunds_the_share_that_staff_were_shown() {
+    let staff = coordinator();
+    let season = Season::of(&staff, dates(&staff).await, json!({"tax_ppm": 70_000})).await;
+    let Season { bundle, dates, .. } = &season;
+    let anonymous = cluster().anonymous_client(1);
+    let online = new_email("ada");
+    let ada = people::guest(&anonymous, &online).await;
+    let order = id(&shop::buy(&ada, bundle, 0).await);
+    let in_cash = new_email("bob");
+    for (seat, payment) in
+        [(1, json!({"in_person": "cash", "email": in_cash})), (2, json!({"in_person": "cash"}))]
+    {
+        let hold = json!({"seats": [seat], "in_person": true});
+        let hold = id(&staff.post(&format!("/event/{bundle}/hold"), &hold).await.expect(201));
+        let _ = staff.post(&format!("/event/{bundle}/hold/{hold}/pay"), &payment).await.expect(200);
+    }
+    for address in [&online, &in_cash] {
+        let receipt = email(address, "Your tickets for The Season").await;
+        says(&receipt, &["3 dates:", dated("2 May YYYY, 21:30"), "100.00 EUR, including 6.54"]);
+        assert!(!receipt.contains("application/pdf"), "{receipt}");
+        let link = json!({"token": people::token(&receipt, "guest")});
+        let session = anonymous.post("/user/guest/open", &link).await.expect(201);
+        let tickets = season.tickets(&people::as_person(&anonymous, &session)).await;
+        assert_eq!(tickets.len(), 3);
+    }
+
+    season.settled("selling").await;
+    let date = &dates[1];
+    let report = staff.get(&format!("/event/{date}/report")).await.expect(200);
+    assert_eq!(report["by_payment"][0]["key"], "bundle", "{report}");
+    assert_eq!([&report["total"]["tickets"], &report["total"]["gross"]], [3, 0]);
+    let sold = staff.get(&format!("/event/{bundle}/report")).await.expect(200);
+    let month = &sold["by_day"][0]["key"].as_str().expect("a day")[..7];
+    let takings = staff.get(&format!("/takings?month={month}")).await.text;
+    assert!(takings.contains(bundle) && !takings.contains(date), "{takings}");
+    let recipients = staff.get(&format!("/event/{date}/recipients")).await.expect(200);
+    assert_eq!(recipients["count"], 2);
+    assert_eq!(recipients["unreachable"].as_array().map(Vec::len), Some(1));
+    let quote = &staff.get(&format!("/event/{date}/shares")).await.expect(200)["bundles"][0];
+    assert_eq!([&quote["online"]["amount"], &quote["in_person"]["amount"]], [3333, 6666]);
+
+    cancel(&staff, date).await;
+    let cancelled = email(&online, "Subject: Cancelled: ").await;
+    says(&cancelled, &["share of what you paid for The Season", "The pitch is flooded."]);
+    assert!(!cancelled.contains("0.00") && !cancelled.contains(" free"), "{cancelled}");
+    says(
+        &email(&online, "Your refund for The Season").await,
+        &["refunding 33.33 EUR (including 2.18", dated("2 May YYYY, 21:30: 33.33 EUR")],
+    );
+    says(&email(&in_cash, "Your refund for The Season").await, &["hands 33.33 EUR back"]);
+    let refund = eventually("the refund at the provider", TIMEOUT, async || {
+        let refund = ada.get(&format!("/order/{order}")).await.body["refunds"][0].clone();
+        (refund["state"] == "done").then_some(refund)
+    });
+    assert_eq!(refund.await["cancelled_date"], **date);
+
+    let new_start = json!({"starts_at": dated("YYYY-06-08T17:00:00Z")});
+    let _ = staff.post(&format!("/event/{}/postpone", dates[2]), &new_start).await.expect(200);
+    email(&online, "Subject: New date: ").await;
+    cancel(&staff, bundle).await;
+    says(&email(&online, "Cancelled: The Season").await, &["refunding 66.67 EUR"]);
+    says(&email(&in_cash, "Cancelled: The Season").await, &["hands 100.00 EUR back"]);
+    assert_eq!(count(&online, ""), 5, "receipt, date, share, new date, bundle");
+}
+
+#[tokio::test]
+async fn a_refund_is_mailed_once_to_the_buyer_and_to_a_friend_with_a_ticket() {
+    let staff = coordinator();
+    let season = Season::on_sale(&staff).await;
+    let anonymous = cluster().anonymous_client(1);
+    let (ada, buyer) = people::confirmed(cluster(), &anonymous, "ada").await;
+    let (bob, friend) = people::confirmed(cluster(), &anonymous, "bob").await;
+    let order = id(&shop::buy(&ada, &season.bundle, 0).await);
+    let tickets = season.tickets(&ada).await;
+    let given = id(&tickets[1]);
+    let offer = json!({"to": friend});
+    let _ = ada.post(&format!("/user/ticket/{given}/transfer"), &offer).await.expect(201);
+    let _ = bob.post(&format!("/user/transfer/{given}/accept"), &json!({})).await.expect(200);
+
+    let of_date = tickets[2]["order"].as_str().expect("an order");
+    let resent = staff.post(&format!("/order/{of_date}/resend"), &json!({})).await;
+    assert!(resent.status < 300, "{}", resent.text);
+    let resent = email(&buyer, "your tickets for this date").await;
+    assert!(resent.contains("ticket-1.pdf") && !resent.contains("Receipt number"), "{resent}");
+    let _ = staff.post(&format!("/order/{of_date}/refund"), &json!({})).await.expect(201);
+    says(&email(&buyer, "Tickets returned: ").await, &["only this date of The Season"]);
+
+    let _ = staff.post(&format!("/order/{order}/refund"), &json!({})).await.expect(201);
+    says(&email(&buyer, "Your refund for The Season").await, &["refunding 100.00 EUR"]);
+    email(&friend, "was refunded or reversed").await;
+    eventually("the void ticket in the account", TIMEOUT, async || {
+        (super::ticket(&ada, &season.dates[0]).await["state"] == "void").then_some(())
+    })
+    .await;
+
+    // An e-mail of each date would be queued before this one.
+    let other = shop::put_on_sale(&staff, &Terms::free(1)).await;
+    shop::buy(&ada, &other, 0).await;
+    cancel(&staff, &other).await;
+    email(&buyer, "Subject: Cancelled: ").await;
+    assert_eq!(count(&buyer, "Subject: Your tickets for"), 3, "bundle, resent date, other event");
+    assert_eq!(count(&buyer, "no longer valid. "), 3, "one date, bundle, other event");
+}

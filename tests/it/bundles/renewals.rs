@@ -1,0 +1,139 @@
+//! Renewals: last season's seats are reserved for their buyers, and sold at the counter.
+
+use boxoffice_bench::seating_plan;
+use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_ledger::command::Role;
+use boxoffice_ledger::limits::RENEWALS_MAX;
+use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::http::{Client, Reply, new_key};
+use boxoffice_tests::people::{self, PASSWORD};
+use boxoffice_tests::shop::{self, id};
+use serde_json::{Value, json};
+
+use super::{Season, dates, short_date};
+use crate::archive::{archive, move_start};
+use crate::shared::{cluster, coordinator};
+
+impl Season {
+    async fn renew(&self, from: &str) -> Reply {
+        self.staff.post(&format!("/event/{}/renewals", self.bundle), &json!({"from": from})).await
+    }
+
+    async fn reservations(&self, query: &str) -> Value {
+        self.staff.get(&format!("/event/{}/reservation?{query}", self.bundle)).await.expect(200)
+    }
+
+    /// Sells at the counter, for cash. Returns the order.
+    async fn sell_for_cash(&self, mut choice: Value, mut buyer: Value) -> Value {
+        choice["in_person"] = true.into();
+        buyer["in_person"] = "cash".into();
+        let path = format!("/event/{}/hold", self.bundle);
+        let hold = shop::post_until_done(&self.staff, &path, &new_key(), &choice).await.expect(201);
+        let path = format!("{path}/{}/pay", id(&hold));
+        shop::post_until_done(&self.staff, &path, &new_key(), &buyer).await.expect(200)
+    }
+}
+
+fn names(list: &Value) -> Vec<&Value> {
+    list["data"].as_array().expect("a list").iter().map(|one| &one["name"]).collect()
+}
+
+#[tokio::test]
+async fn a_subscriber_is_found_by_name_and_gets_the_new_season_in_their_account() {
+    let staff = coordinator();
+    let visitor = cluster().anonymous_client(1);
+    let email = people::register(&visitor, "lovelace").await.email;
+    let session = people::log_in(&visitor, &email, PASSWORD).await.expect(201);
+    let subscriber = people::as_person(&visitor, &session);
+    let old = Season::on_sale(&staff).await;
+    shop::buy(&subscriber, &old.bundle, 0).await;
+    let hopper = old.sell_for_cash(json!({"seats": [1, 2, 3]}), json!({"name": "Hopper"})).await;
+
+    let next_dates = dates(&staff).await;
+    shop::buy(&crate::shared::buyer(1), &next_dates[1], 3).await;
+    let new = Season::of(&staff, next_dates, json!({"open_sale": false})).await;
+    for wrong in [&new.bundle, &old.dates[0]] {
+        assert_eq!(new.renew(wrong).await.expect(422)["errors"][0]["pointer"], "/from");
+    }
+    let report = new.renew(&old.bundle).await.expect(200);
+    assert_eq!(report["reserved"], 3);
+    let skipped = &report["skipped"][0];
+    assert_eq!([&skipped["buyer"]["name"], &skipped["reason"]], ["Hopper", "not_in_bundle"]);
+
+    let first = new.reservations("limit=1").await;
+    let cursor = format!("cursor={}", first["next_cursor"].as_str().expect("a second page"));
+    let second = new.reservations(&cursor).await;
+    assert_eq!([names(&first), names(&second)], [["lovelace"], ["Hopper"]]);
+    let [own, other] = [&first, &second].map(|list| id(&list["data"][0]));
+    for query in ["q=hopp", "seats=2,7", &format!("hold={other}")] {
+        assert_eq!(names(&new.reservations(query).await), ["Hopper"], "{query}");
+    }
+
+    new.sell_for_cash(json!({"seats": [0], "reservation": own}), json!({"email": email})).await;
+    new.tickets(&subscriber).await;
+    let choice = json!({"seats": [1], "reservation": other});
+    let handed_on = new.sell_for_cash(choice, json!({"name": "Noether"})).await;
+    assert_ne!(id(&handed_on["buyer"]), id(&hopper["buyer"]));
+    let release = format!("/event/{}/reservation/{other}/release", new.bundle);
+    let _ = staff.post(&release, &json!({"seats": [2]})).await.expect(204);
+
+    assert_eq!(new.renew(&old.bundle).await.expect(200), report);
+    assert_eq!(new.reservations("").await["data"], json!([]));
+}
+
+/// A bundle in this group, with the first seats of two new dates.
+async fn in_group(
+    cluster: &Cluster,
+    staff: &Client,
+    venue: &str,
+    seats: u32,
+    group: u32,
+) -> Season {
+    loop {
+        let short = async || short_date(staff, venue).await;
+        let dates = vec![short().await, short().await];
+        let more = json!({"bundle": {"dates": dates, "seats": Vec::from_iter(0..seats)}});
+        let season = Season::of(staff, dates, more).await;
+        if cluster.group_of_event(&season.bundle) == group {
+            return season;
+        }
+    }
+}
+
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn an_archived_season_of_another_shard_is_renewed_on_an_edited_plan() {
+    let groups = GroupCounts { events: 2, users: 1 };
+    let cluster = Cluster::start(Options { groups, shards: 3, ..Options::default() });
+    let cluster = cluster.expect("the cluster starts");
+    let admin = cluster.client(3, Role::Admin);
+    let seats = RENEWALS_MAX as u32 + 100;
+    let venue = shop::build_venue(&admin, seats).await;
+    let old = in_group(&cluster, &admin, &venue, seats, 1).await;
+    let mut orders = Vec::new();
+    for block in Vec::from_iter(0..seats).chunks(50) {
+        orders.push(old.sell_for_cash(json!({"seats": block}), json!({"name": "Club"})).await);
+    }
+    for date in &old.dates {
+        move_start(&admin, date, 3).await;
+    }
+    archive(&cluster, &old.bundle).await;
+    let erased = admin.post(&format!("/user/{}/erase", id(&orders[2]["buyer"])), &json!({})).await;
+    assert!(erased.status < 300, "{}", erased.text);
+
+    // Without the first seat, every other one has a lower index.
+    let mut plan = seating_plan::plan(seats);
+    plan["zones"][0]["rows"][0]["seats"].as_array_mut().expect("seats").remove(0);
+    let _ = admin.post(&format!("/venue/{venue}/plan"), &plan).await.expect(201);
+    let new = in_group(&cluster, &admin, &venue, seats - 1, 2).await;
+    let report = new.renew(&old.bundle).await.expect(200);
+    assert_eq!(report["reserved"], seats - 51);
+    assert_eq!([0, 50].map(|at| &report["skipped"][at]["reason"]), ["not_in_plan", "buyer_erased"]);
+
+    let second = new.reservations("seats=49").await["data"][0].take();
+    assert_eq!(second["note"], orders[1]["receipt"]);
+    let sold =
+        new.sell_for_cash(json!({"seats": [49], "reservation": id(&second)}), json!({})).await;
+    assert_eq!(id(&sold["buyer"]), id(&orders[1]["buyer"]));
+    let _ = admin.get(&format!("/event/{}/seat", old.bundle)).await.problem(410, "event_archived");
+}

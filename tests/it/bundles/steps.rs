@@ -1,0 +1,64 @@
+//! A bundle's life on a healthy cluster.
+
+use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::shop::{self, eventually, id};
+use serde_json::{Value, json};
+
+use super::{SEATS, Season, dates};
+use crate::payments::exchange::{buy, refunded};
+use crate::shared;
+use crate::tickets::scan::scan_body;
+
+#[tokio::test]
+async fn a_bundle_borrows_is_paid_once_admits_refunds_a_cancelled_date_and_returns_the_rest() {
+    let staff = shared::coordinator();
+    let buyer = shared::buyer(2);
+    let other = shared::buyer(3);
+    let dates = dates(&staff).await;
+    shop::buy(&other, &dates[1], 0).await;
+    let season = Season::of(&staff, dates, json!({})).await;
+    let Season { dates, bundle, .. } = &season;
+    let _ = shop::hold(&buyer, bundle, &[0]).await.expect(409);
+    let _ = shop::hold(&other, &dates[0], &[3]).await.expect(409);
+
+    let order = buy(&buyer, bundle, &json!({"seats": [1, 2]})).await;
+    let tickets = season.tickets(&buyer).await;
+    let overview = season.settled("selling").await;
+    assert_eq!([&overview["requested"], &overview["capacity"]], [4, 3]);
+    for (index, offered) in [4, 3, 4].into_iter().enumerate() {
+        let date = &overview["dates"][index];
+        let loan = &date["loan"];
+        let counts = [&date["offered"], &loan["lent"], &loan["issued"], &loan["unsold"]];
+        assert_eq!(counts, [offered, 3, 2, 1], "{overview}");
+    }
+    assert_eq!(shop::seat_states(&staff, &dates[0], SEATS).await[..5], [0, 2, 2, 3, 0]);
+    let _ = staff.get(&format!("/event/{}/bundle", dates[0])).await.expect(404);
+
+    let scan = async |ticket: &Value| {
+        let body =
+            json!({"code": ticket["code"], "event": dates[0], "gate": "A", "nonce": id(ticket)});
+        scan_body(&staff, &body).await
+    };
+    assert_eq!(scan(&tickets[0]).await.expect(200)["result"], "admitted");
+    assert_eq!(scan(&tickets[2]).await.expect(409)["reason"], "wrong_event");
+
+    let _ = staff.post(&format!("/event/{}/cancel", dates[1]), &json!({})).await.expect(200);
+    assert_eq!(refunded(&buyer, &order["id"]).await, 6_666);
+    let mut payments = shared::cluster().provider().ledger().await;
+    payments.retain(|payment| payment["event"] == *bundle || payment["event"] == dates[0]);
+    let [payment] = &payments[..] else { panic!("{payments:?}") };
+    assert_eq!([&payment["captured"], &payment["refunded"]], [20_000, 6_666]);
+
+    season.end_in(2).await;
+    assert_eq!(season.settled("returned").await["dates"][1]["cancelled"], true);
+    let _ = shop::hold(&buyer, bundle, &[3]).await.expect(409);
+    let _ = shop::hold(&other, &dates[2], &[3]).await.expect(201);
+
+    let _ = staff.post(&format!("/order/{}/refund", id(&order)), &json!({})).await.expect(201);
+    let loan = eventually("void tickets after the return", TIMEOUT, async || {
+        let mut loans = staff.get(&format!("/event/{}/loan", dates[2])).await.expect(200);
+        Some(loans["data"][0].take()).filter(|loan| loan["issued"] == 0)
+    });
+    let loan = loan.await;
+    assert_eq!([&loan["name"], &loan["ended"]], [&json!("The Season"), &json!(true)]);
+}
