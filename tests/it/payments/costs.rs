@@ -78,14 +78,16 @@ async fn a_page_a_hold_and_a_payment_allocate_little() {
     let socket = folder.path().join("allocations");
     let cluster = start_counting(&socket);
     let event =
-        shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(40).priced(2_000))
+        shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(200).priced(2_000))
             .await;
     let read = || allocations(&socket);
 
-    // Background work only adds to a count, so the least one is that of the request.
+    // Background work only adds to a count, so the least one is that of the request. A busy machine
+    // needs many tries to count a payment before its capture begins.
+    let bounds = [[29, 20_600], [108, 40_000], [520, 152_000]];
     let mut least = [[u64::MAX; 2]; 3];
     let page = format!("/event/{event}");
-    for seat in 0..40 {
+    for seat in 0..200 {
         let buyer = cluster.client(1, Role::Customer);
         let _ = buyer.get(&page).await;
         let before = read();
@@ -105,13 +107,14 @@ async fn a_page_a_hold_and_a_payment_allocate_little() {
                 .then_some(())
         };
         shop::eventually("the capture", TIMEOUT, is_captured).await;
-    }
 
-    println!("allocations and bytes of a page, a hold and a payment: {least:?}");
-    let bounds = [[29, 20_600], [108, 40_000], [520, 152_000]];
-    let fits =
-        least.as_flattened().iter().zip(bounds.as_flattened()).all(|(count, bound)| count <= bound);
-    assert!(fits, "{least:?} must be at most {bounds:?}");
+        let mut counts = least.as_flattened().iter().zip(bounds.as_flattened());
+        if counts.all(|(count, bound)| count <= bound) {
+            println!("allocations and bytes of a page, a hold and a payment: {least:?}");
+            return;
+        }
+    }
+    panic!("{least:?} must be at most {bounds:?}");
 }
 
 /// Finds copies of plans, seat maps and sales. A scan need not allocate, so the ledger has its own
