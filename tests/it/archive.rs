@@ -99,7 +99,7 @@ fn start_with_no_cache_on_node_3() -> Cluster {
     cluster
 }
 
-async fn lose_dispute(cluster: &Cluster, staff: &Client, order: &Value) {
+pub async fn lose_dispute(cluster: &Cluster, staff: &Client, order: &Value) {
     let disputed = format!("/order/{}", id(order));
     let lost = json!({
         "payment_intent": staff.get(&disputed).await.expect(200)["attempts"][0]["provider_id"],

@@ -125,3 +125,31 @@ async fn a_copy_sells_the_same_seats_for_the_next_season() {
     let next = Season::of(&staff, dates, copy).await;
     assert_eq!(next.overview().await["capacity"], 4);
 }
+
+#[tokio::test]
+async fn imported_dates_make_a_bundle_that_does_not_hinder_the_next_import() {
+    let staff = coordinator();
+    let venue =
+        json!({"name": "Meadow", "city": "Oslo", "time_zone": "Europe/Oslo", "capacity": 9});
+    let rows =
+        ["YYYY-07-01T12:00:00Z", "YYYY-07-05T12:00:00Z", "YYYY-07-03T12:00:00Z"].map(|day| {
+            json!({
+                "key": format!("meadow {day}"),
+                "name": "A Day",
+                "starts_at": dated(day),
+                "venue": venue,
+                "currency": "EUR",
+                "price": 0,
+            })
+        });
+    let import = async |rows: &[Value]| {
+        staff.post("/event/import?publish=true", &json!({"events": rows})).await.expect(200)
+    };
+    let imported = import(&rows[..2]).await;
+    let dates = vec![id(&imported["data"][0]), id(&imported["data"][1])];
+    let bundle = json!({"dates": dates, "areas": [{"area": 0, "quantity": 5}]});
+    let season = Season::of(&staff, dates, json!({"bundle": bundle})).await;
+
+    assert_eq!(import(&rows).await["created"], 1);
+    assert_eq!(season.overview().await["capacity"], 5);
+}

@@ -7,7 +7,9 @@ use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::json;
 
 use super::{Season, dates};
+use crate::archive::lose_dispute;
 use crate::mail::says;
+use crate::payments::questions::hold;
 use crate::shared::{cluster, coordinator};
 
 async fn email(address: &str, words: &str) -> String {
@@ -21,6 +23,20 @@ fn count(address: &str, words: &str) -> usize {
 async fn cancel(staff: &Client, event: &str) {
     let reason = json!({"reason": "The pitch is flooded."});
     let _ = staff.post(&format!("/event/{event}/cancel"), &reason).await.expect(200);
+}
+
+/// Waits until the buyer has no valid ticket, and has every e-mail about that. For this, it sells
+/// and cancels another event, whose two e-mails are queued after those of the dates.
+async fn wait_for_emails_about_voids(season: &Season, buyer: &Client, address: &str) {
+    eventually("only void tickets in the account", TIMEOUT, async || {
+        let (tickets, _) = shop::tickets(buyer).await;
+        tickets.iter().all(|ticket| ticket["state"] != "issued").then_some(())
+    })
+    .await;
+    let other = shop::put_on_sale(&season.staff, &Terms::free(1)).await;
+    shop::buy(buyer, &other, 0).await;
+    cancel(&season.staff, &other).await;
+    email(address, "Subject: Cancelled: ").await;
 }
 
 #[tokio::test]
@@ -114,16 +130,32 @@ async fn a_refund_is_mailed_once_to_the_buyer_and_to_a_friend_with_a_ticket() {
     let _ = staff.post(&format!("/order/{order}/refund"), &json!({})).await.expect(201);
     says(&email(&buyer, "Your refund for The Season").await, &["refunding 100.00 EUR"]);
     email(&friend, "was refunded or reversed").await;
-    eventually("the void ticket in the account", TIMEOUT, async || {
-        (super::ticket(&ada, &season.dates[0]).await["state"] == "void").then_some(())
-    })
-    .await;
-
-    // An e-mail of each date would be queued before this one.
-    let other = shop::put_on_sale(&staff, &Terms::free(1)).await;
-    shop::buy(&ada, &other, 0).await;
-    cancel(&staff, &other).await;
-    email(&buyer, "Subject: Cancelled: ").await;
+    wait_for_emails_about_voids(&season, &ada, &buyer).await;
     assert_eq!(count(&buyer, "Subject: Your tickets for"), 3, "bundle, resent date, other event");
     assert_eq!(count(&buyer, "no longer valid. "), 3, "one date, bundle, other event");
+}
+
+#[tokio::test]
+async fn a_lost_dispute_and_a_failed_capture_are_each_mailed_once() {
+    let staff = coordinator();
+    let season = Season::on_sale(&staff).await;
+    let (ada, buyer) = people::confirmed(cluster(), &cluster().anonymous_client(1), "ada").await;
+    let order = shop::buy(&ada, &season.bundle, 0).await;
+    season.tickets(&ada).await;
+    eventually("the capture", TIMEOUT, async || {
+        let order = ada.get(&format!("/order/{}", id(&order))).await.body;
+        (order["payment"] == "captured").then_some(())
+    })
+    .await;
+    lose_dispute(cluster(), &staff, &order).await;
+    says(&email(&buyer, "Your bank has reversed").await, &["The Season", "3 dates:"]);
+
+    let held = hold(&ada, &season.bundle, json!({"seats": [1]})).await;
+    let _ = shop::pay_with(&ada, &held, "pm_test_capture_fails").await.expect(200);
+    says(&email(&buyer, "Your payment failed").await, &["The Season", "3 dates:"]);
+
+    season.settled("selling").await;
+    wait_for_emails_about_voids(&season, &ada, &buyer).await;
+    assert_eq!(count(&buyer, "no longer valid."), 2, "dispute, other event");
+    assert_eq!(count(&buyer, "Your payment failed"), 1);
 }

@@ -1,13 +1,14 @@
 //! A bundle's life on a healthy cluster.
 
 use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::queue::Queue;
 use boxoffice_tests::shop::{self, eventually, id};
 use serde_json::{Value, json};
 
 use super::{SEATS, Season, dates};
 use crate::payments::exchange::{buy, refunded};
 use crate::shared;
-use crate::tickets::scan::scan_body;
+use crate::tickets::scan::{at_second, scan_body};
 
 #[tokio::test]
 async fn a_bundle_borrows_is_paid_once_admits_refunds_a_cancelled_date_and_returns_the_rest() {
@@ -61,4 +62,22 @@ async fn a_bundle_borrows_is_paid_once_admits_refunds_a_cancelled_date_and_retur
     });
     let loan = loan.await;
     assert_eq!([&loan["name"], &loan["ended"]], [&json!("The Season"), &json!(true)]);
+}
+
+#[tokio::test]
+async fn a_buyer_waits_in_the_queue_of_the_bundle_and_not_in_those_of_its_dates() {
+    let staff = shared::coordinator();
+    let season = Season::on_sale(&staff).await;
+    Queue::for_event(&staff, season.dates[1].clone(), || at_second(600), None).await;
+    let queue = Queue::for_event(&staff, season.bundle.clone(), || at_second(600), None).await;
+    let fan = queue.person(shared::buyer(1), "ann").await;
+    let _ = shop::hold(&fan.client, &season.bundle, &[0]).await.problem(403, "admission_required");
+
+    fan.join().await;
+    let reason = json!({"reason": "There are enough seats."});
+    let _ = staff.post(&format!("{}/drain", queue.path()), &reason).await.expect(204);
+    let held = fan.hold(&fan.enter_in_turn().await, &[0]).await.expect(201);
+    let _ = shop::pay(&fan.client, &season.bundle, &id(&held)).await.expect(200);
+    let tickets = season.tickets(&fan.client).await;
+    assert!(tickets.iter().all(|ticket| ticket["code"].is_string()), "{tickets:?}");
 }

@@ -31,19 +31,21 @@ pub async fn bootstrap_at_first_level(cluster: &Cluster) {
     cluster.wait_ready().expect("the cluster is ready");
 }
 
-/// Checks that a node refuses presales, exchanges, changes of seats, prices by scarcity and named
-/// tiers, and does not offer PayPal.
+/// Checks that a node refuses presales, exchanges, changes of seats, prices by scarcity, named
+/// tiers and bundles, and does not offer PayPal.
 async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
     let presale = json!({"code": "FANS", "presale": true, "from": "2020-01-01T00:00:00Z"});
     let start = dated("YYYY-12-01T00:00:00Z");
     let copy = |key: &str, value: Value| json!({"copy_of": event, "starts_at": start, key: value});
     let tiers = json!([{"name": "Early bird", "places": 5, "price": 4_000}, {"price": 5_000}]);
+    let bundle = json!({"dates": crate::bundles::dates(staff).await, "seats": [0]});
     let hold = format!("/event/{event}/hold");
     for (path, body) in [
         (format!("/event/{event}/promo"), presale),
         ("/event".into(), copy("exchange", json!({}))),
         ("/event".into(), copy("pricing", json!([{"type": "scarcity", "ceiling": 8_000}]))),
         ("/event".into(), copy("pricing", json!([{"type": "tiers", "tiers": tiers}]))),
+        ("/event".into(), json!({"name": "The Season", "prices": 9_000, "bundle": bundle})),
         (hold.clone(), json!({"seats": [5], "replaces": order["tickets"]})),
         (
             format!("/order/{}/seats", shop::id(order)),

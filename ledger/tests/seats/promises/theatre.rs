@@ -35,7 +35,8 @@ pub enum Action {
     AtProvider(OrderId, Incident),
     /// The worker takes all steps that are planned for a bundle.
     WorkOnBundle(Date),
-    /// It takes the step with this name, and so many of its two commands arrive.
+    /// The worker takes the named step of a bundle. The number says how many of the step's commands
+    /// arrive: its request, and then its acknowledgement.
     TakeStep(Date, String, usize),
     /// A command of a step arrives late, or again. The number counts back from the newest.
     RepeatStep(usize),
