@@ -23,6 +23,11 @@ use strum::VariantNames;
 /// One line of text that is not blank.
 pub const LINE: &str = r"^[^\x00-\x1f\x7f-\x9f]*\S[^\x00-\x1f\x7f-\x9f]*$";
 
+/// Parses a whole number that a pattern writes as `[0-9]+`. [`str::parse`] would also take `+5`.
+pub(crate) fn parse_digits<T: FromStr>(text: &str) -> Option<T> {
+    text.parse().ok().filter(|_| text.bytes().all(|byte| byte.is_ascii_digit()))
+}
+
 /// Serialises a value as its text form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Text<T>(pub T);

@@ -17,7 +17,7 @@ use boxoffice_ledger::time::Timestamp;
 use strum::{EnumString, VariantNames};
 
 use super::{HoldView, SaleView};
-use crate::wire::TextForm;
+use crate::wire::{TextForm, parse_digits};
 
 /// The hash of an e-mail's purpose, mailbox and client, and that of its content if other clients
 /// can ask for the same.
@@ -64,9 +64,7 @@ impl TextForm for Revision {
 impl Revision {
     /// Parses the text form.
     pub fn parse(text: &str) -> Option<Self> {
-        let mut parts = text
-            .split(':')
-            .map(|part| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit()));
+        let mut parts = text.split(':').map(parse_digits::<u64>);
         let group = u32::try_from(parts.next()??).ok()?;
         let index = parts.next()??;
         let incarnation = parts.next().unwrap_or(Some(0))?;

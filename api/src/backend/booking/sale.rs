@@ -8,7 +8,7 @@ use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
 use strum::{IntoStaticStr, VariantNames};
 
-use crate::wire::TextForm;
+use crate::wire::{TextForm, parse_digits};
 
 /// The stage of a sale, as buyers see it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
@@ -78,9 +78,7 @@ impl SaleRound {
     /// Parses the text form.
     pub fn parse(text: &str) -> Option<Self> {
         let (incarnation, number) = text.split_once('.')?;
-        let parse =
-            |part: &str| part.parse::<u64>().ok().filter(|_| part.as_bytes()[0].is_ascii_digit());
-        Some(Self { incarnation: parse(incarnation)?, number: parse(number)? })
+        Some(Self { incarnation: parse_digits(incarnation)?, number: parse_digits(number)? })
     }
 }
 

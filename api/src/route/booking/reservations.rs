@@ -25,6 +25,7 @@ use crate::http::json::{LINE, ListOut, PlacesBody, SeatRef, Text};
 use crate::http::refusal::from_failure;
 use crate::route::payments::records::search_text;
 use crate::state::App;
+use crate::wire::parse_digits;
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -145,13 +146,14 @@ impl ReservationQuery {
     fn filter(self, paging: &Paging) -> HttpResult<ReservationFilter> {
         let invalid = |pointer, detail| HttpProblem::field(pointer, "invalid", detail);
         let id = self.hold.as_deref().map(HoldId::parse).transpose();
-        let indexes =
-            |list: String| list.split(',').map(|one| one.parse().map(SeatIndex)).collect();
-        let seats: Result<_, _> = self.seats.map(indexes).transpose();
+        let seat = |text: &str| {
+            let index = parse_digits(text).map(SeatIndex);
+            index.ok_or_else(|| invalid("?seats", "must be indexes, such as 4,5"))
+        };
         Ok(ReservationFilter {
             text: search_text(self.q)?,
             id: id.map_err(|_invalid| invalid("?hold", "must be the id of a hold"))?,
-            seats: seats.map_err(|_invalid| invalid("?seats", "must be indexes, such as 4,5"))?,
+            seats: self.seats.map(|list| list.split(',').map(seat).collect()).transpose()?,
             after: paging.position(|cursor| HoldId::parse(cursor).ok())?,
             limit: if paging.is_requested { paging.limit } else { usize::MAX },
         })
