@@ -374,19 +374,11 @@ async fn tickets_are_exchanged_between_two_shards_during_kills_and_partitions() 
     assert_good(&outcome, &plan);
 }
 
-/// Sells bundles on two shards under kills and partitions, until the run has these counts.
-fn plan_of_bundles(counts: &[(&str, u64)]) -> (tempfile::TempDir, Plan) {
-    let faults = [Fault::KillLeader, Fault::KillShard, Fault::Halves, Fault::IsolateShard];
-    let (folder, plan) = plan(Workload::Bundle, &faults, counts);
-    // Most of these faults stop the catalog, which the organisers need in between.
-    (folder, Plan { shards: 2, rate: 30.0, fault_pause: Duration::from_secs(6), ..plan })
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "long campaign"]
 async fn bundles_and_single_seats_are_sold_on_two_shards_during_kills_and_partitions() {
     let _permit = permit(Load::Heavy);
-    let (_folder, plan) = plan_of_bundles(&[
+    let counts = [
         ("bundles acknowledged", 20),
         ("single seats acknowledged", 20),
         ("bundles resold", 2),
@@ -394,7 +386,11 @@ async fn bundles_and_single_seats_are_sold_on_two_shards_during_kills_and_partit
         ("tickets issued on another shard", 20),
         ("tickets voided on another shard", 3),
         ("returned seats sold on another shard", 2),
-    ]);
+    ];
+    let faults = [Fault::KillLeader, Fault::KillShard, Fault::Halves, Fault::IsolateShard];
+    let (_folder, plan) = plan(Workload::Bundle, &faults, &counts);
+    // Most of these faults stop the catalog, which the organisers need in between.
+    let plan = Plan { shards: 2, rate: 30.0, fault_pause: Duration::from_secs(6), ..plan };
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
 }

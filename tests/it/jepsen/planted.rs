@@ -59,9 +59,9 @@ async fn an_exchange_that_pays_out_the_difference_is_found() {
 #[ignore = "release campaign"]
 async fn a_bundle_that_sells_seats_that_were_not_lent_is_found() {
     let _permit = permit(Load::Heavy);
-    // Only the books show this bug, so the run waits for its count.
-    let (_folder, plan) = plan_of_bundles(&[(::jepsen::check::bundles::SOLD_TWICE, 1)]);
-    let plan = plant(plan, "bundle-assumes-loan", &[]);
+    // Only the books show this bug, so the run waits for its count. It needs no fault.
+    let (_folder, plan) = plan(Workload::Bundle, &[], &[(::jepsen::check::bundles::SOLD_TWICE, 1)]);
+    let plan = plant(Plan { shards: 2, rate: 30.0, ..plan }, "bundle-assumes-loan", &[]);
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_complete(&outcome, &plan);
     assert!(
