@@ -226,14 +226,19 @@ pub fn book(members: &[u64], removed: &[u64]) -> AddressBook {
 pub const DATA_DIR: &str = "/data";
 
 impl Cluster {
-    /// Starts the nodes and waits until each of them has heard from both others. Two nodes can
-    /// elect a leader before that, and a fault that begins so early can keep the third one from
-    /// ever verifying its peers.
+    /// Starts the nodes and waits until they can survive a fault. A leader is not enough for that:
+    /// a node cannot work with a peer that it has not verified, and cannot stand for election until
+    /// it has the group's first entry, which names the voters.
     pub async fn new(groups: u32, tuning: Tuning) -> Self {
         let cluster = Self::waiting(groups, tuning);
         bootstrap(&cluster.nodes[&1]).await;
         eventually("all nodes to hear from each other", || {
             cluster.nodes.values().all(|node| node.status().reachable.len() == 2)
+        })
+        .await;
+        eventually("all nodes to know the voters", || {
+            let mut groups = cluster.nodes.values().flat_map(|node| node.status().groups);
+            groups.all(|group| !group.voters.is_empty())
         })
         .await;
         cluster
