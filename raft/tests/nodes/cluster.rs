@@ -9,7 +9,9 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::disk::{Disk, SimDisk};
-use boxoffice_raft::env::{Boot, Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
+use boxoffice_raft::env::{
+    Boot, Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers, WallClock,
+};
 use boxoffice_raft::error::{ProposeError, StartError};
 use boxoffice_raft::group::{Committed, Group};
 use boxoffice_raft::node::RaftNode;
@@ -177,6 +179,19 @@ impl Peers for Wires {
     }
 }
 
+/// A wall clock that follows the runtime's time. The system's clock falls behind a paused runtime,
+/// so the nodes would step their time back, and refuse each other's timestamps meanwhile.
+struct RuntimeClock {
+    started: Instant,
+}
+
+impl WallClock for RuntimeClock {
+    fn now_us(&self) -> u64 {
+        const STARTED_AT: Duration = Duration::from_secs(1_800_000_000);
+        (STARTED_AT + self.started.elapsed()).as_micros() as u64
+    }
+}
+
 /// Three nodes with counters on simulated disks.
 pub struct Cluster {
     pub wires: Wires,
@@ -254,10 +269,11 @@ impl Cluster {
     /// Starts the nodes on the caller's runtime, whose time can be paused.
     pub async fn on_this_thread(groups: u32, tuning: Tuning) -> Self {
         let mut cluster = Self::stopped(groups, tuning);
+        let clock = Arc::new(RuntimeClock { started: Instant::now() });
         for node in 1..=3 {
             let (env, machines) = cluster.parts_of(node);
             let log_loops = Some(cluster.hangs.entry(node).or_default().clone() as _);
-            let env = Env { inline_blocking: true, log_loops, ..env };
+            let env = Env { inline_blocking: true, log_loops, clock: clock.clone(), ..env };
             let opened =
                 RaftNode::open(cluster.options(node), env, machines).await.expect("a node");
             cluster.wires.plug(node, opened.peer_service());
