@@ -135,6 +135,43 @@ fn a_shared_fault_or_a_wrong_clock_moves_no_leader() {
     assert_liveness(Leaders::Stay);
 }
 
+/// Runs one seed for each of these faults, sizes and nodes that are hit.
+fn assert_liveness_at(sizes: &[(&str, &str, &str)]) {
+    for (fault, size, hits) in sizes {
+        let text = simulate(&["--seeds", "1", "--fault", fault, "--size", size, "--hits", hits]);
+        assert!(text.contains("1 seeds, 0 broken"), "{text}");
+    }
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn the_others_sell_while_one_node_is_slow() {
+    assert_liveness_at(&[
+        ("round-trip", "150", "one"),
+        ("round-trip", "450", "one"),
+        ("round-trip", "900", "one"),
+        ("sync-time", "1500", "one"),
+        ("pauses", "600", "one"),
+    ]);
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn all_nodes_sell_at_the_limits_of_the_supported_range() {
+    assert_liveness_at(&[
+        ("round-trip", "200", "all"),
+        ("loss", "5", "all"),
+        ("bandwidth", "5", "all"),
+        ("sync-time", "100", "all"),
+    ]);
+}
+
+#[test]
+#[ignore = "long campaign"]
+fn a_node_catches_up_over_a_slow_link() {
+    assert_liveness_at(&[("slow-return", "5", "one")]);
+}
+
 #[test]
 fn new_seeds_have_every_lasting_fault() {
     let drawn: Vec<_> = (1_000..1_500).filter_map(|seed| Options::draw(seed, 1).lasting).collect();

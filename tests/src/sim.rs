@@ -17,6 +17,7 @@
 //!   |  nemesis, data_loss       crashes, partitions, disk faults, wrong clocks, a flipped bit;
 //!   |                           a node that loses acknowledged data
 //!   |  fault, liveness          the kinds of faults; one lasts, and sales must go on meanwhile
+//!   |  slowdown, slow_return    faults that have a size; a node catches up over a slow link
 //!   |  revert                   a running node goes back to an earlier state, with its memory
 //!   |  late_copy                a copy of a refused hold reaches a node that is behind
 //!   |  watch, verdict, cuts     checks during the run, at its end, and after a restore to any time
@@ -43,6 +44,7 @@ pub mod rng;
 pub mod run;
 mod scenario;
 pub mod series;
+pub mod slowdown;
 pub mod stage;
 pub mod trace;
 pub mod verdict;

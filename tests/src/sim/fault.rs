@@ -2,6 +2,8 @@
 
 use clap::ValueEnum;
 
+use super::slowdown::{Hits, Slowdown, Slowness};
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Fault {
     Kill,
@@ -38,6 +40,14 @@ pub enum Fault {
     HandOver,
     PowerShard,
     CutShard,
+    RoundTrip,
+    /// Packets are lost, and TCP sends them again.
+    Loss,
+    Bandwidth,
+    SyncTime,
+    Pauses,
+    /// A node that lacks 9 MB returns over a slow link.
+    SlowReturn,
 }
 
 /// What must hold while a fault lasts.
@@ -67,15 +77,44 @@ pub enum Leaders {
     Yield,
     /// Peers cannot tell the node from a dead one, so they may return sooner.
     FailOver,
+    /// It depends on the size of the fault.
+    MayMove,
+}
+
+impl Promise {
+    /// The promise for a fault that has a size.
+    pub fn during(slowdown: Slowdown) -> Self {
+        let (serving, leaders) = match slowdown.hits {
+            Hits::One => (Serving::Others, Leaders::MayMove),
+            Hits::All if !slowdown.is_supported() => (Serving::Nobody, Leaders::MayMove),
+            // By chance, both followers may wait for a retransmission at the same time.
+            Hits::All if slowdown.slowness == Slowness::Loss => (Serving::All, Leaders::MayMove),
+            Hits::All => (Serving::All, Leaders::Stay),
+        };
+        Self { serving, leaders }
+    }
 }
 
 impl Fault {
-    /// The kinds that have a promise.
+    /// The kinds that a run can have as its only fault.
     pub fn lasting() -> Vec<Self> {
-        Self::value_variants().iter().copied().filter(|fault| fault.promise().is_some()).collect()
+        let is_lasting = |fault: &Self| fault.promise().is_some() || fault.slowness().is_some();
+        Self::value_variants().iter().copied().filter(is_lasting).collect()
     }
 
-    /// `None` if no run keeps this fault.
+    /// `None` if the fault has no size.
+    pub fn slowness(self) -> Option<Slowness> {
+        match self {
+            Self::RoundTrip => Some(Slowness::RoundTrip),
+            Self::Loss => Some(Slowness::Loss),
+            Self::Bandwidth | Self::SlowReturn => Some(Slowness::Bandwidth),
+            Self::SyncTime => Some(Slowness::SyncTime),
+            Self::Pauses => Some(Slowness::Pauses),
+            _ => None,
+        }
+    }
+
+    /// `None` if no run keeps this fault, or if its size decides: see [`Promise::during`].
     pub fn promise(self) -> Option<Promise> {
         let (serving, leaders) = match self {
             Self::Kill
@@ -103,6 +142,12 @@ impl Fault {
             Self::HandOver => return None,
             // They take all replicas of a group away from the rest of the cluster.
             Self::PowerAll | Self::PowerShard | Self::CutShard => return None,
+            Self::RoundTrip
+            | Self::Loss
+            | Self::Bandwidth
+            | Self::SyncTime
+            | Self::Pauses
+            | Self::SlowReturn => return None,
         };
         Some(Promise { serving, leaders })
     }

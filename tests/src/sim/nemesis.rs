@@ -8,7 +8,8 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::disk::Disk;
 use tokio::sync::mpsc::UnboundedReceiver;
-use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use super::archive_files;
 use super::fault::Fault;
@@ -17,6 +18,7 @@ use super::provider::Outage;
 use super::rng::Rng;
 use super::scenario::growth::Growth;
 use super::scenario::past::Past;
+use super::slowdown::{Hits, Slowdown, Slowness};
 use super::world::{Crash, DATA_DIR, World};
 
 /// How often power failures may interrupt the start of a node.
@@ -59,6 +61,8 @@ const PARTIAL: [Fault; 9] = [
     Fault::ProviderHangs,
     Fault::ProviderDown,
 ];
+const SLOWDOWNS: [Fault; 5] =
+    [Fault::RoundTrip, Fault::Loss, Fault::Bandwidth, Fault::SyncTime, Fault::Pauses];
 
 pub struct Nemesis {
     pub(super) world: Arc<World>,
@@ -71,6 +75,8 @@ pub struct Nemesis {
     pub(super) down: BTreeMap<u64, Instant>,
     /// When the links and disks are repaired.
     mended_at: Option<Instant>,
+    /// A task for each node that pauses again and again.
+    pauses: JoinSet<()>,
     /// Nodes whose log failed, with their boot.
     failed: UnboundedReceiver<(u64, u64)>,
     /// The node on which a bit was flipped.
@@ -98,6 +104,7 @@ impl Nemesis {
             growth: None,
             down: BTreeMap::new(),
             mended_at: None,
+            pauses: JoinSet::new(),
             failed,
             flipped: None,
             refused: Vec::new(),
@@ -255,10 +262,12 @@ impl Nemesis {
         self.stop_powerless_nodes();
         if self.mended_at.is_some_and(|at| at <= now) {
             self.mended_at = None;
+            self.pauses = JoinSet::new();
             self.world.net.heal(false);
             self.world.provider.end_outages();
             for (node, disk) in &self.world.disks {
                 self.world.set_disk_hung(*node, false);
+                self.world.set_sync_time(*node, Duration::ZERO);
                 disk.set_capacity(None);
                 disk.fail_writes(false);
             }
@@ -314,6 +323,10 @@ impl Nemesis {
         faults.extend(DISKS.iter().filter(|_| self.world.options.disks));
         faults.extend(SHARDS.iter().filter(|_| self.world.options.layout != Layout::Whole));
         faults.extend(PARTIAL.iter().filter(|_| self.world.options.has_partial_faults()));
+        if self.world.options.has_slowdowns() {
+            // So often that they overlap.
+            faults.extend(SLOWDOWNS.repeat(4));
+        }
         let Some(fault) = (match self.world.options.clocks && self.rng.per_mille(100) {
             true => Some(Fault::ClockJumps),
             false => self.rng.pick(&faults),
@@ -387,8 +400,7 @@ impl Nemesis {
                 }
             }
             Fault::Freeze => {
-                self.world.net.freeze(node);
-                self.world.set_disk_hung(node, true);
+                self.world.set_frozen(node, true);
                 self.world.provider.begin_outage(node, Outage::Hanging);
             }
             Fault::RefuseFollower => self
@@ -415,6 +427,38 @@ impl Nemesis {
                 let outage =
                     if self.rng.per_mille(500) { Outage::Refused } else { Outage::Hanging };
                 self.all().for_each(|node| self.world.provider.begin_outage(node, outage));
+            }
+            Fault::RoundTrip
+            | Fault::Loss
+            | Fault::Bandwidth
+            | Fault::SyncTime
+            | Fault::Pauses
+            | Fault::SlowReturn => {
+                let drawn = fault.slowness().map(|slowness| Slowdown::draw(slowness, &self.rng));
+                self.world.options.slowdown.or(drawn).inspect(|size| self.slow_down(*size, node));
+            }
+        }
+    }
+
+    /// Begins a fault that has a size, at this node or at all.
+    pub(super) fn slow_down(&mut self, slowdown: Slowdown, node: u64) {
+        let Slowdown { slowness, size, hits } = slowdown;
+        self.world.trace.log(|| format!("{slowness:?} of {slowdown}"));
+        let links = self.world.net.links();
+        for node in self.all().filter(|other| hits == Hits::All || *other == node) {
+            match slowness {
+                Slowness::RoundTrip => {
+                    links.change(node, |link| link.round_trip = slowdown.duration());
+                }
+                Slowness::Loss => links.change(node, |link| link.loss = size / 100.0),
+                Slowness::Bandwidth => {
+                    links.change(node, |link| link.bytes_per_s = Some(size * 1e6 / 8.0));
+                }
+                Slowness::SyncTime => self.world.set_sync_time(node, slowdown.duration()),
+                Slowness::Pauses => {
+                    let (world, rng) = (Arc::clone(&self.world), self.rng.clone());
+                    self.pauses.spawn(pause_repeatedly(world, rng, node, slowdown.duration()));
+                }
             }
         }
     }
@@ -540,6 +584,16 @@ impl Nemesis {
             self.wait_until(Instant::now() + Duration::from_secs(1)).await;
             sleep_until(Instant::now()).await;
         }
+    }
+}
+
+/// Between two pauses, the node runs for up to four times as long as one of them.
+async fn pause_repeatedly(world: Arc<World>, rng: Rng, node: u64, length: Duration) {
+    loop {
+        world.set_frozen(node, true);
+        sleep(length).await;
+        world.set_frozen(node, false);
+        sleep(length * rng.range(1, 40) as u32 / 10).await;
     }
 }
 

@@ -5,6 +5,7 @@ use boxoffice_raft::options::Tuning;
 
 use super::fault::Fault;
 use super::rng::Rng;
+use super::slowdown::Slowdown;
 
 /// A node that lost its data is started six times, which takes longer than a shorter run.
 const DATA_LOSS_SECS_MIN: u64 = 6;
@@ -14,6 +15,8 @@ const SHARDS_EVERY: u64 = 7;
 const FIXED_SEEDS: u64 = 80;
 /// Later seeds that are a multiple of this have a lasting fault, of one kind after the other.
 const LASTING_EVERY: u64 = 11;
+/// Of the other later seeds, the multiples of this have a lasting fault with a size.
+const SLOWDOWN_EVERY: u64 = 5;
 
 /// How the groups are spread over the nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,6 +36,8 @@ pub struct Options {
     pub secs: u64,
     /// The only fault of the run, which ignores `secs`; `None` = many short ones.
     pub lasting: Option<Fault>,
+    /// The size of the lasting fault, if it has one.
+    pub slowdown: Option<Slowdown>,
     pub layout: Layout,
     /// The number of founders: 3 or 5, or 6 in two shards.
     pub nodes: u64,
@@ -110,6 +115,7 @@ impl Options {
             seed,
             secs: if is_long { secs * 4 } else { secs },
             lasting: None,
+            slowdown: None,
             layout: Layout::Whole,
             nodes: of(&[3, 3, 3, 3, 5]),
             event_groups: of(&[1, 1, 2]) as u32,
@@ -157,9 +163,12 @@ impl Options {
         // An event that is over would be running again after a correction of the clocks.
         options.archive = options.all_ahead_h == 0 && rng.per_mille(450);
         options.join = options.archive && !options.may_lose_a_node() && rng.per_mille(500);
-        if seed > FIXED_SEEDS && seed.is_multiple_of(LASTING_EVERY) {
-            let faults = Fault::lasting();
-            return options.with_lasting(faults[(seed / LASTING_EVERY) as usize % faults.len()]);
+        let (sized, others): (Vec<_>, Vec<_>) =
+            Fault::lasting().into_iter().partition(|fault| fault.slowness().is_some());
+        for (every, faults) in [(LASTING_EVERY, others), (SLOWDOWN_EVERY, sized)] {
+            if seed > FIXED_SEEDS && seed.is_multiple_of(every) {
+                return options.with_lasting(faults[(seed / every) as usize % faults.len()]);
+            }
         }
         if seed.is_multiple_of(SHARDS_EVERY) { options.with_shards(&rng) } else { options }
     }
@@ -167,10 +176,13 @@ impl Options {
     /// Production's timers, a light load, and nothing but this fault that could fail a request.
     pub fn with_lasting(self, fault: Fault) -> Self {
         let tuning = Tuning::default();
+        let rng = Rng::new(self.seed, "slowdown");
+        let slowdown = fault.slowness().map(|slowness| Slowdown::draw(slowness, &rng));
         Self {
             lasting: Some(fault),
+            slowdown,
             layout: Layout::Whole,
-            nodes: if fault == Fault::CutHalves || self.seed.is_multiple_of(5) { 5 } else { 3 },
+            nodes: if fault == Fault::CutHalves { 5 } else { self.nodes.min(5) },
             // Each of three nodes leads an event group and one other.
             event_groups: 3,
             user_groups: 2,
@@ -189,6 +201,8 @@ impl Options {
             revert: false,
             snapshot_every: tuning.snapshot_every_entries,
             keep_entries: tuning.keep_entries,
+            // Large enough for a full batch.
+            segment_bytes: 1 << 20,
             timers: (tuning.heartbeat_ms, tuning.election_min_ms, tuning.election_max_ms),
             no_response: 0,
             declined: 0,
@@ -237,6 +251,11 @@ impl Options {
     /// Whether the short faults include hangs, single cut links and outages of the provider.
     pub fn has_partial_faults(&self) -> bool {
         self.seed > FIXED_SEEDS && self.seed.is_multiple_of(3)
+    }
+
+    /// Whether the short faults include those that have a size.
+    pub fn has_slowdowns(&self) -> bool {
+        self.seed > FIXED_SEEDS && self.seed % 4 < 2
     }
 
     /// Whether a fault can take a node away permanently.

@@ -11,6 +11,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use super::client::Client;
+use super::fault::Fault;
 use super::history::History;
 use super::nemesis::Nemesis;
 use super::options::{Layout, Options};
@@ -126,10 +127,12 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
     world.provider.set_faults(world.options.no_response, world.options.declined);
     nemesis.growth =
         (world.options.layout == Layout::Growing).then(|| Growth::start(Arc::clone(world)));
-    if let Some(fault) = world.options.lasting {
-        events.extend(nemesis.keep_fault(fault, history).await);
-    } else {
-        nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
+    match (world.options.lasting, world.options.slowdown) {
+        (Some(Fault::SlowReturn), Some(bandwidth)) => nemesis.return_slowly(bandwidth).await,
+        (Some(fault), _) => events.extend(nemesis.keep_fault(fault, history).await),
+        (None, _) => {
+            nemesis.inject_faults(Instant::now() + Duration::from_secs(world.options.secs)).await;
+        }
     }
     if world.trace.is_broken() {
         return;

@@ -10,3 +10,4 @@ pub mod past;
 pub mod races;
 mod revert;
 pub mod skew;
+mod slow_return;

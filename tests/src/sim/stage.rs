@@ -177,8 +177,13 @@ pub async fn put_on_sale_with(
 pub async fn queue(world: &World, event: EventId) -> Hash {
     let rng = Rng::new(world.options.seed, "terms of the queue");
     let soon = Timestamp(BEGIN_US + world.trace.now_us() + rng.range(1_000_000, 5_000_000));
+    create_queue(world, event, terms(if rng.per_mille(400) { Timestamp(0) } else { soon })).await
+}
+
+/// Returns the commitment for the draw.
+pub async fn create_queue(world: &World, event: EventId, terms: QueueTerms) -> Hash {
+    let rng = Rng::new(world.options.seed, "creation of the queue");
     let request = fresh_request(&rng);
-    let terms = terms(if rng.per_mille(400) { Timestamp(0) } else { soon });
     let created = retry_on_replica(world, world.event_group(event), move |backend| {
         let cx = context(&rng, Freshness::Local);
         let terms = terms.clone();
@@ -191,7 +196,8 @@ pub async fn queue(world: &World, event: EventId) -> Hash {
     created.await.value.commitment
 }
 
-fn terms(closes_at: Timestamp) -> QueueTerms {
+/// A queue for partners, whose early joining ends at this time.
+pub fn terms(closes_at: Timestamp) -> QueueTerms {
     QueueTerms {
         closes_at,
         identities: vec![Identity::Partner],

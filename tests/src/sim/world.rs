@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
 
 use anyhow::Context;
@@ -24,7 +23,7 @@ use tokio::task::AbortHandle;
 use tokio::time::{Instant, timeout};
 
 use super::clock::{Clock, HOUR_US};
-use super::disk::SlowLoops;
+use super::disk::{DiskSpeed, SlowLoops};
 use super::members::Voters;
 use super::network::Net;
 use super::options::{Layout, Options};
@@ -73,7 +72,7 @@ pub struct World {
     pub voters: Voters,
     /// The machines in use, running or not, with their shards.
     shards: Mutex<BTreeMap<u64, Shard>>,
-    hung_disks: BTreeMap<u64, Arc<AtomicBool>>,
+    disk_speeds: BTreeMap<u64, Arc<Mutex<DiskSpeed>>>,
     configs: BTreeMap<u64, Config>,
     idle: Arc<Idle>,
     live: Mutex<BTreeMap<u64, Live>>,
@@ -109,7 +108,7 @@ impl World {
         Ok(Self {
             net,
             disks: nodes.clone().map(|node| (node, SimDisk::new())).collect(),
-            hung_disks: nodes.clone().map(|node| (node, Arc::default())).collect(),
+            disk_speeds: nodes.clone().map(|node| (node, Arc::default())).collect(),
             clocks: nodes
                 .map(|node| (node, Arc::new(Clock::new(origin, options.all_ahead_h * HOUR_US))))
                 .collect(),
@@ -213,7 +212,18 @@ impl World {
 
     /// Stops or resumes the log of a node. A crash also ends the hang.
     pub fn set_disk_hung(&self, node: u64, is_hung: bool) {
-        self.hung_disks[&node].store(is_hung, Relaxed);
+        self.disk_speeds[&node].lock().is_hung = is_hung;
+    }
+
+    /// Sets how much longer each sync of a node's log takes.
+    pub fn set_sync_time(&self, node: u64, time: Duration) {
+        self.disk_speeds[&node].lock().sync_time = time;
+    }
+
+    /// Stops or resumes the messages and the log of a node. Its timers still run.
+    pub fn set_frozen(&self, node: u64, is_frozen: bool) {
+        self.net.set_frozen(node, is_frozen);
+        self.set_disk_hung(node, is_frozen);
     }
 
     /// The running nodes.
@@ -320,7 +330,7 @@ impl World {
             log_loops: Some(Arc::new(SlowLoops {
                 rng,
                 most_us: self.options.disk_us,
-                is_hung: Arc::clone(&self.hung_disks[&node]),
+                speed: Arc::clone(&self.disk_speeds[&node]),
             })),
         };
         let opening = Node::open(

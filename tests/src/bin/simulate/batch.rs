@@ -11,10 +11,11 @@ use anyhow::{Context, bail};
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
 
-use boxoffice_tests::sim::fault::Fault;
 use boxoffice_tests::sim::run::Outcome;
 use boxoffice_tests::sim::series::Successes;
 use boxoffice_tests::sim::trace::Violation;
+
+use crate::lasting::Lasting;
 
 /// A run that takes longer than this, in real time, counts as a hang.
 const HANG: Duration = Duration::from_secs(300);
@@ -25,8 +26,7 @@ pub struct Job {
     pub seed: u64,
     /// Simulated seconds with faults.
     pub secs: u64,
-    /// A lasting fault that replaces those of the seed.
-    pub fault: Option<Fault>,
+    pub lasting: Lasting,
     /// The name of a planted bug.
     pub plant: Option<String>,
 }
@@ -96,7 +96,7 @@ pub fn write_history(job: &Job, path: &Path) -> anyhow::Result<()> {
 fn command(job: &Job) -> anyhow::Result<Command> {
     let mut command = Command::new(std::env::current_exe()?);
     command.args(["--seed", &job.seed.to_string(), "--secs", &job.secs.to_string()]);
-    command.args(job.fault.map(|fault| format!("--fault={}", fault.name())));
+    command.args(job.lasting.arguments());
     command.env("BOXOFFICE_PLANTED", job.plant.as_deref().unwrap_or_default()).stdin(Stdio::null());
     Ok(command)
 }

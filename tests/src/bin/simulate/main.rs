@@ -4,6 +4,7 @@
 mod batch;
 mod child;
 mod count;
+mod lasting;
 #[cfg(target_os = "linux")]
 mod libc_overrides;
 mod planted;
@@ -14,10 +15,9 @@ use std::time::Instant;
 
 use batch::{Job, Report};
 use boxoffice_tests::hooks;
-use boxoffice_tests::sim::fault::Fault;
 use boxoffice_tests::sim::options::Options;
-use clap::builder::{PossibleValuesParser, TypedValueParser};
-use clap::{Parser, ValueEnum};
+use clap::Parser;
+use lasting::Lasting;
 
 /// The allocator of the server, so that its instructions are counted. Unoptimised, it is slow.
 #[cfg(not(debug_assertions))]
@@ -29,7 +29,8 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[derive(Parser)]
 #[command(
     after_help = "Examples:\n  simulate --seeds 1000\n  simulate --seed 7\n  simulate --seed 7 \
-                  --plant skip-fsync\n  simulate --seed 7 --fault disk-hangs\n  simulate --planted"
+                  --plant skip-fsync\n  simulate --seed 7 --fault disk-hangs\n  \
+                  simulate --seed 7 --fault round-trip --size 150 --hits one\n  simulate --planted"
 )]
 struct Cli {
     /// Number of seeds.
@@ -50,9 +51,8 @@ struct Cli {
     /// Simulated seconds with faults. Some seeds take four times as long.
     #[arg(long, default_value_t = 12)]
     secs: u64,
-    /// Keep only this fault, for 40 simulated seconds, and check that sales go on meanwhile.
-    #[arg(long, conflicts_with = "planted", value_parser = lasting_faults())]
-    fault: Option<Fault>,
+    #[command(flatten)]
+    lasting: Lasting,
     /// Number of concurrent seeds.
     #[arg(long, default_value_t = 2)]
     jobs: usize,
@@ -92,6 +92,7 @@ fn main() -> ExitCode {
 fn run(cli: &Cli) -> anyhow::Result<bool> {
     anyhow::ensure!(cfg!(target_os = "linux"), "the simulator can control time only on Linux");
     hooks::enable()?;
+    cli.lasting.check()?;
     if cli.planted || cli.plant.is_some() {
         hooks::check_available("a planted bug")?;
     }
@@ -100,23 +101,10 @@ fn run(cli: &Cli) -> anyhow::Result<bool> {
         return Ok(true);
     }
     match (cli.child, cli.seed) {
-        (true, Some(seed)) => child(options(cli, seed)),
+        (true, Some(seed)) => child(cli.lasting.options(seed, cli.secs)),
         (_, Some(seed)) => one(cli, seed),
         _ if cli.planted => planted(cli),
         _ => many(cli),
-    }
-}
-
-fn lasting_faults() -> impl TypedValueParser<Value = Fault> {
-    let names = Fault::lasting().into_iter().filter_map(|fault| fault.to_possible_value());
-    PossibleValuesParser::new(names).try_map(|name: String| Fault::from_str(&name, false))
-}
-
-fn options(cli: &Cli, seed: u64) -> Options {
-    let drawn = Options::draw(seed, cli.secs);
-    match cli.fault {
-        Some(fault) => drawn.with_lasting(fault),
-        None => drawn,
     }
 }
 
@@ -144,7 +132,8 @@ fn one(cli: &Cli, seed: u64) -> anyhow::Result<bool> {
             .init();
     }
 
-    let outcome = child::simulate(Options { verbose: true, ..options(cli, seed) })?;
+    let outcome =
+        child::simulate(Options { verbose: true, ..cli.lasting.options(seed, cli.secs) })?;
     for violation in &outcome.violations {
         println!(
             "seed {seed} WRONG {} after {} ms: {}",
@@ -176,8 +165,8 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
     let mut total = Report::default();
     let mut broken = 0_u64;
     let mut runs = 0_u64;
-    let job = |seed| Job { seed, secs: cli.secs, fault: cli.fault, plant: cli.plant.clone() };
-    let fault = cli.fault.map(|fault| format!(" --fault {}", fault.name())).unwrap_or_default();
+    let job = |seed| Job { seed, secs: cli.secs, lasting: cli.lasting, plant: cli.plant.clone() };
+    let fault: String = cli.lasting.arguments().map(|argument| format!(" {argument}")).collect();
     let twice_every = if cli.twice { 1 } else { 20 };
     let program = std::env::current_exe()?;
     cli.dir.iter().try_for_each(std::fs::create_dir_all)?;

@@ -60,7 +60,8 @@ pub fn find_all(bugs: &[&str], from: u64, secs: u64, at_once: usize) -> anyhow::
         let since = Instant::now();
         let mut found = None;
         let mut tried = 0_u64;
-        let job = |seed| Job { seed, secs, fault: None, plant: Some((*bug).to_owned()) };
+        let job =
+            |seed| Job { seed, secs, lasting: Default::default(), plant: Some((*bug).to_owned()) };
         let known = BUGS.iter().filter(|(name, _)| name == bug).map(|&(_, seed)| seed..seed + 1);
         for seeds in known.chain(std::iter::once(from..from + SEEDS)) {
             batch::all(seeds, at_once, 0, job, |seed, report| {

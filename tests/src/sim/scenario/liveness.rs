@@ -1,6 +1,11 @@
 //! The leader of an event keeps one fault for 40 seconds. In the second half, the cluster must keep
-//! the fault's [`Promise`] without any retry. Random faults cannot show this, because they end
-//! before anybody has waited too long.
+//! the fault's [`Promise`]. Random faults cannot show this, because they end before anybody has
+//! waited too long.
+//!
+//! A fault without a size allows no retry. One with a size allows those of the page, and the nodes
+//! must also stay ready, and keep a queue moving.
+
+mod crowd;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,7 +22,7 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_raft::group::Group;
-use futures::future::join_all;
+use futures::future::{OptionFuture, join_all};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::sim::client::{context, fresh_request, perform};
@@ -27,11 +32,13 @@ use crate::sim::history::{Done, History, Intent, Op};
 use crate::sim::nemesis::Nemesis;
 use crate::sim::provider::{Payment, State};
 use crate::sim::rng::Rng;
+use crate::sim::slowdown::Slowdown;
 use crate::sim::stage;
 use crate::sim::world::World;
+use crowd::Crowd;
 
 /// The shortest time before the fault. Nodes learn each other's fitness meanwhile.
-const WARM_UP: Duration = Duration::from_secs(3);
+pub(super) const WARM_UP: Duration = Duration::from_secs(3);
 const FAULT_TIME: Duration = Duration::from_secs(40);
 /// Requests that start this soon after the fault began may fail.
 const GRACE: Duration = Duration::from_secs(20);
@@ -41,6 +48,8 @@ const COMMIT_MAX: Duration = Duration::from_secs(2);
 const REQUEST_MAX: Duration = Duration::from_secs(5);
 /// The time from a buyer's first request until the provider has captured the payment.
 const PURCHASE_MAX: Duration = Duration::from_secs(10);
+/// The first and the longest pause before the page repeats a request.
+const RETRY_PAUSES: (Duration, Duration) = (Duration::from_millis(200), Duration::from_secs(3));
 /// The earliest and the latest time after the fault at which a node gets its groups back.
 const RETURN_MIN: Duration = Duration::from_secs(50);
 const RETURN_MAX: Duration = Duration::from_secs(90);
@@ -56,9 +65,11 @@ struct Checker<'a> {
     history: &'a History,
     rng: Rng,
     fault: Fault,
+    slowdown: Option<Slowdown>,
     promise: Promise,
     victims: Vec<u64>,
     event: EventId,
+    crowd: Option<Crowd>,
     /// As they were before the fault.
     leaders: BTreeMap<GroupId, u64>,
     began: Instant,
@@ -68,14 +79,19 @@ impl Nemesis {
     /// Injects a fault, ends it, and waits until the leaders are back. Returns the event that it
     /// sold; `None` after a violation, or if the fault has no promise.
     pub async fn keep_fault(&mut self, fault: Fault, history: &History) -> Option<EventId> {
-        let promise = fault.promise()?;
         let world = Arc::clone(&self.world);
-        let staging = stage::put_on_sale(&world, "lasting fault", 1, SEATS, world.options.price);
-        let Ok(events) = timeout(STAGE_MAX, staging).await else {
+        let slowdown = world.options.slowdown;
+        let promise = slowdown.map(Promise::during).or(fault.promise())?;
+        let staging = async {
+            let price = world.options.price;
+            let event = stage::put_on_sale(&world, "lasting fault", 1, SEATS, price).await[0];
+            let crowd = slowdown.map(|_| Crowd::gather(&world, world.event_group(event)));
+            (event, OptionFuture::from(crowd).await)
+        };
+        let Ok((event, crowd)) = timeout(STAGE_MAX, staging).await else {
             world.trace.violation("stuck", "no event is on sale".to_owned());
             return None;
         };
-        let event = events[0];
         sleep(WARM_UP + Duration::from_millis(self.rng.below(5_000))).await;
         let leaders = wait_for_balance(&world, Instant::now()).await?;
 
@@ -85,9 +101,11 @@ impl Nemesis {
             history,
             rng: Rng::new(world.options.seed, "liveness"),
             fault,
+            slowdown,
             promise,
             victims,
             event,
+            crowd,
             leaders,
             began: Instant::now(),
         };
@@ -131,7 +149,7 @@ impl Checker<'_> {
         let mut commits = Vec::new();
         let mut purchases = Vec::new();
         for node in self.world.nodes() {
-            for after in starts(COMMIT_MAX, COMMIT_MAX).filter(|_| !self.is_excused(node)) {
+            for after in starts(COMMIT_MAX, COMMIT_MAX) {
                 let check = |group| self.check_commit(node, group, after);
                 commits.extend(self.world.groups().map(check));
             }
@@ -144,11 +162,41 @@ impl Checker<'_> {
             if self.promise.leaders == Leaders::Stay {
                 self.check_leaders_stay();
             }
-            if self.promise.serving == Serving::AllWithoutPayments {
+            let has_adapted = self.slowdown.is_some() && self.began.elapsed() >= GRACE;
+            if has_adapted || self.promise.serving == Serving::AllWithoutPayments {
                 self.check_ready();
             }
         });
-        tokio::join!(join_all(commits), join_all(purchases), watching);
+        tokio::join!(join_all(commits), join_all(purchases), watching, self.check_queue());
+    }
+
+    async fn check_queue(&self) {
+        let Some(crowd) = &self.crowd else { return };
+        sleep_until(self.began + GRACE).await;
+        if let Err(error) = crowd.check_rate(self.world, FAULT_TIME - GRACE).await
+            && self.promise.serving != Serving::Nobody
+        {
+            let group = self.world.event_group(self.event);
+            let leader = self.world.leader(group).unwrap_or_default();
+            self.report("slow_queue", leader, group, &error.to_string());
+        }
+    }
+
+    /// Repeats an attempt as the page does, if the fault allows that.
+    async fn with_retries<T>(
+        &self,
+        until: Instant,
+        attempt: impl AsyncFn() -> anyhow::Result<T>,
+    ) -> anyhow::Result<T> {
+        let (mut pause, pause_max) = RETRY_PAUSES;
+        loop {
+            match attempt().await {
+                Err(_) if self.slowdown.is_some() && Instant::now() + pause < until => {}
+                result => return result,
+            }
+            sleep(pause).await;
+            pause = pause_max.min(pause * 2);
+        }
     }
 
     async fn check_after_fault(&self) {
@@ -157,7 +205,7 @@ impl Checker<'_> {
             // Nodes notice the end at different times, which must not move a leader either.
             Leaders::Stay => self.repeat_for(GRACE, || self.check_leaders_stay()).await,
             Leaders::Yield => self.repeat_for(RETURN_MIN, || self.check_yielded(ended)).await,
-            Leaders::FailOver => {}
+            Leaders::FailOver | Leaders::MayMove => {}
         }
         if !self.world.trace.is_broken() {
             wait_for_balance(self.world, ended).await;
@@ -174,14 +222,19 @@ impl Checker<'_> {
     }
 
     fn is_excused(&self, node: u64) -> bool {
-        self.promise.serving == Serving::Others && self.victims.contains(&node)
+        match self.promise.serving {
+            Serving::All | Serving::AllWithoutPayments => false,
+            Serving::Others => self.victims.contains(&node),
+            Serving::Nobody => true,
+        }
     }
 
     async fn check_commit(&self, node: u64, group: GroupId, after: Duration) {
         sleep_until(self.began + after).await;
-        if let Err(error) = self.commit(node, group).await
+        let until = (Instant::now() + PURCHASE_MAX).min(self.began + FAULT_TIME + COMMIT_MAX);
+        if let Err(error) = self.with_retries(until, || self.commit(node, group)).await
             && after >= GRACE
-            && self.promise.serving != Serving::Nobody
+            && !self.is_excused(node)
         {
             self.report("no_commit", node, group, &format!("a write fails: {error}"));
         }
@@ -202,9 +255,12 @@ impl Checker<'_> {
 
     async fn check_purchase(&self, node: u64, seat: SeatIndex, after: Duration) {
         sleep_until(self.began + after).await;
-        if let Err(error) = self.buy(node, seat).await
+        let bought = self.buy(node, seat).await;
+        let took = self.began.elapsed() - after;
+        self.world.trace.log(|| format!("a purchase at node {node} took {took:.0?}: {bought:?}"));
+        if let Err(error) = bought
             && after >= GRACE
-            && matches!(self.promise.serving, Serving::All | Serving::Others)
+            && self.promise.serving != Serving::AllWithoutPayments
             && !self.is_excused(node)
         {
             let group = self.world.event_group(self.event);
@@ -222,14 +278,15 @@ impl Checker<'_> {
             op,
             invoked_us: self.world.trace.now_us(),
         };
+        let send = async |intent| self.with_retries(until, || self.send(node, intent)).await;
         let hold = intend(Op::Hold(self.event, vec![seat], None));
-        let Done::Hold(held) = self.send(node, &hold).await.context("a hold fails")? else {
+        let Done::Hold(held) = send(&hold).await.context("a hold fails")? else {
             bail!("the response to a hold has no hold");
         };
 
         let pay = intend(Op::Pay(self.event, held.hold));
         let order = loop {
-            if let Done::Paid(paid) = self.send(node, &pay).await.context("a payment fails")? {
+            if let Done::Paid(paid) = send(&pay).await.context("a payment fails")? {
                 break paid.order;
             }
             sleep(4 * POLL_INTERVAL).await;
@@ -243,6 +300,7 @@ impl Checker<'_> {
             ensure!(Instant::now() < until, "{order} is not captured after {PURCHASE_MAX:?}");
             sleep(POLL_INTERVAL).await;
         }
+        ensure!(Instant::now() < until + POLL_INTERVAL, "{order} took over {PURCHASE_MAX:?}");
         Ok(())
     }
 
@@ -288,22 +346,27 @@ impl Checker<'_> {
     }
 
     fn check_ready(&self) {
-        for node in self.world.up() {
+        for node in self.world.up().into_iter().filter(|node| !self.is_excused(*node)) {
             // A simulated node indexes nothing, which is the last reason that it would give.
             if let Some(Err(reason)) = self.world.inspect(node, |live| live.backend().ready())
                 && !reason.starts_with("the search index")
             {
-                let detail = format!("node {node} during {}: {reason}", self.fault.name());
+                let detail = format!("node {node} during {}: {reason}", self.describe_fault());
                 self.world.trace.violation("not_ready", detail);
             }
         }
+    }
+
+    fn describe_fault(&self) -> String {
+        let size = self.slowdown.map(|slowdown| format!(" of {slowdown}"));
+        self.fault.name() + &size.unwrap_or_default()
     }
 
     fn report(&self, name: &'static str, node: u64, group: GroupId, what: &str) {
         let detail = format!(
             "{group} at node {node}, {:.1?} after {} hit nodes {:?}: {what}; {}",
             self.began.elapsed(),
-            self.fault.name(),
+            self.describe_fault(),
             self.victims,
             describe_leaders(self.world, group)
         );
@@ -362,6 +425,6 @@ fn is_leader(world: &World, node: u64, group: GroupId) -> bool {
     replica(world, node, group).is_some_and(|replica| replica.is_leader())
 }
 
-fn replica(world: &World, node: u64, group: GroupId) -> Option<Group> {
+pub(super) fn replica(world: &World, node: u64, group: GroupId) -> Option<Group> {
     world.inspect(node, |live| live.raft().group(group)).flatten()
 }
