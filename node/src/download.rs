@@ -1,13 +1,8 @@
 //! Fetches a whole file from another node, piece by piece.
 
-use std::time::Duration;
-
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, NoResponse};
 use bytes::Bytes;
-
-/// How long a peer may take to send a piece.
-const PIECE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The file as the peer has it, unchecked; `None` if it has none.
 ///
@@ -21,7 +16,7 @@ pub async fn download(
 ) -> Result<Option<Bytes>, NoResponse> {
     let mut whole = Vec::new();
     loop {
-        let Some(piece) = peers.read(peer, name, whole.len() as u64, PIECE_TIMEOUT).await? else {
+        let Some(piece) = peers.read(peer, name, whole.len() as u64).await? else {
             return Ok(None);
         };
         whole.extend_from_slice(&piece.data);

@@ -30,7 +30,8 @@ use boxoffice_ledger::ids::MediaHash;
 use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, Piece};
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
 use tokio::sync::{Mutex, OwnedMutexGuard, Semaphore};
 
 pub use bucket::open as open_bucket;
@@ -41,8 +42,11 @@ use store::{Name, Store};
 use crate::download::download;
 use crate::standby::Standby;
 
-/// How long a peer may take to fetch and store a new image.
-const COPY_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a peer may take to fetch and store a new image. Two copies of the largest one need
+/// that long at 5 Mbit/s.
+const COPY_TIMEOUT: Duration = Duration::from_secs(60);
+/// How long an upload waits for the remaining peers once a majority has the image.
+const LAST_COPIES_WAIT: Duration = Duration::from_secs(1);
 /// Uploads and resizes that may wait for a CPU; the next one is refused.
 const WAITING_MAX: usize = 64;
 /// Number of locks: images whose hashes end in the same bits are fetched and resized one at a time.
@@ -157,11 +161,15 @@ impl Library {
     /// Copies a local file to the other nodes. Fails when fewer than a majority have it.
     async fn copy(&self, hash: MediaHash) -> BackendResult<()> {
         let Some(peers) = &self.peers else { return Ok(()) };
-        let copies =
-            join_all(peers.others().into_iter().map(|peer| peers.keep(peer, hash.0, COPY_TIMEOUT)))
-                .await;
-        let kept = copies.into_iter().filter(|kept| *kept).count();
-        if kept < peers.copies_needed() { Err(Failure::NoQuorum(1_000)) } else { Ok(()) }
+        let copy = |peer| peers.keep(peer, hash.0, COPY_TIMEOUT);
+        let mut copies: FuturesUnordered<_> = peers.others().into_iter().map(copy).collect();
+        let kept = copies.by_ref().filter(|is_kept| std::future::ready(*is_kept));
+        if kept.take(peers.copies_needed()).count().await < peers.copies_needed() {
+            return Err(Failure::NoQuorum(1_000));
+        }
+        // A slow peer goes on fetching the file.
+        let _ = tokio::time::timeout(LAST_COPIES_WAIT, copies.count()).await;
+        Ok(())
     }
 
     /// An image: the stored file, or a version that is at most `width` pixels wide.

@@ -524,6 +524,8 @@ pub struct Fitness {
     pub unreachable: u32,
     #[prost(bool, optional, tag = "3")]
     pub reaches_provider: ::core::option::Option<bool>,
+    #[prost(uint64, optional, tag = "4")]
+    pub majority_round_trip_us: ::core::option::Option<u64>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReplicaState {

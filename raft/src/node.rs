@@ -5,6 +5,7 @@ pub(crate) mod balance;
 mod failover;
 mod handler;
 mod housekeeping;
+mod pings;
 mod scrub;
 mod stall;
 mod standings;
@@ -244,11 +245,18 @@ impl RaftNode {
                 .map(str::to_owned)
                 .or_else(|| inner.handler.bootstrap.exclusion()),
             reachable: self.reachable(),
+            round_trips: inner.peers.round_trips(),
             settings: inner.peers.settings().compare(&inner.peers.other_data_nodes()),
             refused: inner.peers.refusals().counts(),
             clock_offset_us: inner.handler.time.own_offset_us(),
             stamps_refused: inner.handler.time.refused(),
         }
+    }
+
+    /// Whether a peer has responded late or had a slow disk in the last ten seconds, so that work
+    /// should go to another.
+    pub fn is_slow(&self, node: NodeId) -> bool {
+        self.inner.peers.is_slow(node.0)
     }
 
     /// The other nodes that have responded recently.
@@ -399,7 +407,8 @@ impl Inner {
         }
         learn_incarnation(&incarnation, &groups);
         let blobs = BlobServer::default();
-        let calls = Arc::new(Calls::new(peers.clone(), time.clone()));
+        let silence_max = Duration::from_millis(options.tuning.election_min_ms);
+        let calls = Arc::new(Calls::new(peers.clone(), time.clone(), silence_max));
         let handler = Arc::new(Handler {
             peers: peers.clone(),
             groups: groups.clone(),
@@ -427,7 +436,7 @@ impl Inner {
             });
         }
         inner.spawn(ping_once_bootstrapped(inner.handler.clone()));
-        inner.spawn(housekeeping::check_starts(inner.peers.clone(), inner.handler.time.clone()));
+        inner.spawn(pings::check_starts(inner.peers.clone(), inner.handler.time.clone()));
         inner.spawn(housekeeping::save_records(inner.peers.clone()));
         let opener = Opener { machines, random: env.random.clone(), config };
         inner.open_groups(&opener).await?;
@@ -455,7 +464,7 @@ impl Inner {
             housekeeping,
         ));
         self.spawn(failover::run(cores.clone()));
-        self.spawn(housekeeping::watch_disk(self.peers.clone(), self.log.clone()));
+        self.spawn(pings::watch_disk(self.peers.clone(), self.log.clone()));
         self.spawn(balance::run(cores, self.peers.clone(), self.log.clone(), tuning.spread_after));
     }
 
@@ -541,7 +550,7 @@ fn learn_incarnation(incarnation: &Incarnation, groups: &BTreeMap<GroupId, Arc<G
 async fn ping_once_bootstrapped(handler: Arc<Handler>) {
     handler.bootstrap.wait().await;
     handler.time.begin_comparing();
-    housekeeping::ping(
+    pings::run(
         handler.peers.clone(),
         handler.time.clone(),
         handler.groups.values().cloned().collect(),

@@ -10,8 +10,10 @@ pub mod fitness;
 pub(crate) mod outages;
 pub(crate) mod records;
 pub(crate) mod refusals;
+pub mod round_trips;
 pub mod settings;
 pub(crate) mod synced;
+pub(crate) mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
@@ -93,6 +95,7 @@ pub struct PeerClient {
     settings: Settings,
     builds: Builds,
     fitness_inputs: fitness::Inputs,
+    round_trips: round_trips::Samples,
     /// What pongs say about this node.
     pub has_slow_disk: AtomicBool,
     /// When each peer was last slow.
@@ -131,6 +134,7 @@ impl PeerClient {
             settings,
             builds,
             fitness_inputs: fitness::Inputs::default(),
+            round_trips: round_trips::Samples::default(),
             has_slow_disk: AtomicBool::new(false),
             slow_at: Mutex::default(),
         };
@@ -513,7 +517,7 @@ impl PeerClient {
         self.health.lock().get(&node).copied().filter(|health| health.heard.elapsed() <= age_max)
     }
 
-    /// Records that a peer has responded late, or has reported a slow disk.
+    /// Records that a peer has responded late, or has a slower disk than this node.
     pub fn record_slow(&self, node: u64) {
         self.slow_at.lock().insert(node, Instant::now());
     }

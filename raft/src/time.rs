@@ -32,10 +32,13 @@ const SLEW_PARTS: i64 = 20;
 /// A difference larger than this is stepped once it has lasted for `STEP_AFTER`.
 const SLEW_MAX: Duration = Duration::from_secs(1);
 const STEP_AFTER: Duration = Duration::from_secs(5);
+/// A peer's report counts only if its ping came back within this time. Its error is at most half
+/// of that, if the whole delay is in one direction.
+pub(crate) const ROUND_TRIP_MAX: Duration = Duration::from_millis(800);
 /// A node follows another one that is further ahead than this. It is more than the error of a
-/// report, which is at most half the timeout of a ping, and less than the difference at which
-/// timestamps are refused.
+/// report, and less than the difference at which timestamps are refused.
 const BEHIND_MAX: Duration = Duration::from_millis(500);
+const _: () = assert!(ROUND_TRIP_MAX.as_millis() / 2 < BEHIND_MAX.as_millis());
 /// Nodes that follow corrected clocks disagree for no longer than this. A group that is further
 /// ahead waits for an operator.
 const CATCH_UP_MAX: Duration = Duration::from_secs(10);
@@ -195,8 +198,12 @@ impl ClusterTime {
     }
 
     /// Records that a peer's clock showed `wall_us` in the middle of a call that took `round_trip`.
-    /// `cluster_us` is what the peer takes for cluster time; 0 if it does not know that yet.
+    /// `cluster_us` is what the peer takes for cluster time; 0 if it does not know that yet. A call
+    /// that took more than 800 ms says too little about the clock, and is ignored.
     pub fn report(&self, node: u64, wall_us: u64, cluster_us: u64, round_trip: Duration) {
+        if round_trip > ROUND_TRIP_MAX {
+            return;
+        }
         let mono_us = self.mono_us();
         let offset = |at_us: u64| at_us as i64 + (round_trip / 2).as_micros() as i64 - mono_us;
         let agreed_us = Some(cluster_us).filter(|at_us| *at_us > 0).map(offset);

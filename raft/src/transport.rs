@@ -6,6 +6,9 @@ mod accept;
 mod client;
 mod connect;
 mod server;
+mod silence;
+
+use std::time::Duration;
 
 pub use accept::{PeerAcceptor, Security};
 pub use client::GrpcPeers;
@@ -18,3 +21,10 @@ const MESSAGE_BYTES_MAX: usize = 8 * 1024 * 1024;
 const WINDOW_BYTES: u32 = 8 * 1024 * 1024;
 /// Maximum number of calls in flight on one stream.
 const CALLS_MAX: usize = 4096;
+/// A caller gives a connection up when nothing has arrived on it for this long. Each step of
+/// opening it gets the same time, so a peer can be reached with a round trip of several seconds.
+const SILENCE_MAX: Duration = Duration::from_secs(5);
+/// How often the called node shows that a connection works, also while a large request arrives.
+const SIGN_OF_LIFE_EVERY: Duration = Duration::from_secs(1);
+/// Timeout of a ping of HTTP/2, which waits behind all data that is in flight.
+const KEEP_ALIVE_MAX: Duration = Duration::from_secs(300);

@@ -78,8 +78,8 @@ pub struct GroupCore {
     pub has_halted_for_all: AtomicBool,
     /// Whether the group has halted here, and the machine has the state of the last good entry.
     pub is_rolled_back: AtomicBool,
-    /// Milliseconds since a leader's last message, counted only while this node runs. So a pause
-    /// of this node is not mistaken for silence.
+    /// Milliseconds since the last message of a leader that has a quorum, counted only while this
+    /// node runs. So a pause of this node is not mistaken for silence.
     pub silence_ms: AtomicU64,
     /// See [`Self::set_silenced`].
     is_silenced: AtomicBool,

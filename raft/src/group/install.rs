@@ -16,8 +16,6 @@ use crate::proto::{self, refused::Reason, reply, request};
 use crate::snapshot::store::Snapshot;
 use crate::types::RaftVote;
 
-/// Timeout of one chunk.
-const CHUNK_MAX: Duration = Duration::from_secs(30);
 /// How often the sender is notified that its snapshot is still being installed.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -113,10 +111,8 @@ async fn fetch(
             offset: arriving.received(),
             bytes_max: core.tuning.chunk_bytes as u32,
         };
-        let response = core
-            .peers
-            .call(from, core.id.0, Lane::Snapshot, request::Body::ReadSnapshot(read), CHUNK_MAX)
-            .await;
+        let body = request::Body::ReadSnapshot(read);
+        let response = core.peers.call_bulk(from, core.id.0, Lane::Snapshot, body).await;
         let added = match response {
             Ok(reply::Body::Chunk(chunk)) => core.snapshots.add(arriving, &chunk.data),
             Ok(_) => {
@@ -193,11 +189,7 @@ pub async fn fetch_from_any(core: &Arc<GroupCore>, index_min: u64) {
             .map(|peer| peer.0)
         {
             let body = request::Body::LatestSnapshot(proto::LatestSnapshot { index_min });
-            let fetched = match core
-                .peers
-                .call(peer, core.id.0, Lane::Snapshot, body, CHUNK_MAX)
-                .await
-            {
+            let fetched = match core.peers.call_bulk(peer, core.id.0, Lane::Snapshot, body).await {
                 Ok(reply::Body::Offer(offer)) => fetch(core, peer, &offer).await,
                 Ok(_) => Err(std::io::Error::other("unexpected kind of response from the peer")),
                 Err(

@@ -1,4 +1,7 @@
 //! openraft's network on calls to peers. Entries, heartbeats and snapshots use different lanes.
+//!
+//! openraft's own timeouts are as short as a heartbeat. It accepts later replies, so calls wait as
+//! `peers::waiting` describes.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -22,6 +25,7 @@ use crate::codec;
 use crate::env::Lane;
 use crate::log::EntryId;
 use crate::peers::CallError;
+use crate::peers::waiting::{REPLY_MAX, hedged};
 use crate::proto::{self, appended, reply, request};
 use crate::snapshot::store::Snapshot;
 use crate::types::{Config, RaftVote, entry_id, log_id};
@@ -29,9 +33,6 @@ use crate::types::{Config, RaftVote, entry_id, log_id};
 type RpcError = RPCError<Config>;
 type Replies<'a> = BoxStream<'a, Result<AppendResult<Config>, RpcError>>;
 type RaftSnapshot = openraft::alias::SnapshotOf<Config, Snapshot>;
-
-/// Timeout for the acknowledgement of entries. They are sent again after that.
-const APPEND_MAX: Duration = Duration::from_secs(2);
 
 /// Creates the connections of one group.
 pub struct Network {
@@ -91,15 +92,20 @@ fn wrong_response() -> RpcError {
 }
 
 impl Connection {
+    fn check_not_silenced(&self) -> Result<(), RpcError> {
+        match self.core.is_silenced() {
+            true => Err(RPCError::Unreachable(Unreachable::from_string("this node's disk hangs"))),
+            false => Ok(()),
+        }
+    }
+
     async fn call(
         &self,
         lane: Lane,
         body: request::Body,
         timeout: Duration,
     ) -> Result<reply::Body, RpcError> {
-        if self.core.is_silenced() {
-            return Err(RPCError::Unreachable(Unreachable::from_string("this node's disk hangs")));
-        }
+        self.check_not_silenced()?;
         self.core
             .peers
             .call(self.target, self.core.id.0, lane, body, timeout)
@@ -107,10 +113,40 @@ impl Connection {
             .map_err(|error| unreachable_peer(&error))
     }
 
+    /// openraft sends no heartbeat while one is in flight. So this sends copies, which keep a
+    /// distant follower from suspecting the leader, and replace a heartbeat that was lost. openraft
+    /// dates any reply back to the first copy, so the lease and reads stay safe.
+    async fn send_heartbeat(&self, heartbeat: proto::Append) -> Result<reply::Body, RpcError> {
+        let interval = Duration::from_millis(self.core.tuning.heartbeat_ms);
+        let heartbeat = &heartbeat;
+        let send = |copy| async move {
+            if copy > 0 && !self.core.leadership().is_leader {
+                return Err(RPCError::Unreachable(Unreachable::from_string(
+                    "no longer the leader",
+                )));
+            }
+            let append = proto::Append { quorum_age_ms: self.quorum_age_ms(), ..heartbeat.clone() };
+            self.call(Lane::Heartbeat, request::Body::Append(append), REPLY_MAX).await
+        };
+        hedged(interval, send).await
+    }
+
+    async fn send_entries(&self, append: proto::Append) -> Result<reply::Body, RpcError> {
+        self.check_not_silenced()?;
+        let append = proto::Append { quorum_age_ms: self.quorum_age_ms(), ..append };
+        let body = request::Body::Append(append);
+        let response = self.core.peers.call_bulk(self.target, self.core.id.0, self.lane, body);
+        response.await.map_err(|error| unreachable_peer(&error))
+    }
+
+    fn quorum_age_ms(&self) -> u32 {
+        let age = self.core.contact_age().unwrap_or(Duration::MAX);
+        u32::try_from(age.as_millis()).unwrap_or(u32::MAX)
+    }
+
     async fn ask_vote(
         &self,
         ask: VoteRequest<Config>,
-        option: RPCOption,
         before: bool,
     ) -> Result<VoteResponse<Config>, RpcError> {
         let ask = proto::AskVote {
@@ -119,7 +155,7 @@ impl Connection {
             leadership_transfer: ask.leadership_transfer_from.is_some(),
         };
         let body = if before { request::Body::PreVote(ask) } else { request::Body::Vote(ask) };
-        match self.call(Lane::Heartbeat, body, option.hard_ttl()).await? {
+        match self.call(Lane::Heartbeat, body, REPLY_MAX).await? {
             reply::Body::Voted(voted) => {
                 let vote: RaftVote = voted.vote.unwrap_or_default().into();
                 Ok(VoteResponse::new(vote, voted.last.map(Into::into), voted.granted))
@@ -135,7 +171,7 @@ impl RaftNetworkV2<Config> for Connection {
     async fn append_entries(
         &mut self,
         append: AppendEntriesRequest<Config>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<AppendResult<Config>, RpcError> {
         if self.lane == Lane::Data && self.core.is_replication_paused(self.target) {
             return Err(RPCError::Unreachable(Unreachable::from_string(
@@ -143,30 +179,26 @@ impl RaftNetworkV2<Config> for Connection {
             )));
         }
 
-        let timeout = if self.lane == Lane::Heartbeat {
-            option.hard_ttl()
-        } else {
-            option.hard_ttl().max(APPEND_MAX)
-        };
-        let quorum_age = self.core.contact_age().unwrap_or(Duration::MAX);
         let previous = append.prev_log_id.as_ref().map(entry_id);
         let last = append.entries.last().map(|entry| entry_id(&entry.log_id)).or(previous);
 
         // Heartbeats follow an entry that the follower has acknowledged on the other lane.
         let uncompared =
             previous.filter(|_| self.lane == Lane::Data && previous != self.acknowledged);
-        let body = request::Body::Append(proto::Append {
+        let sent = proto::Append {
             vote: Some((&append.vote).into()),
             previous: previous.map(Into::into),
             previous_checksum: uncompared
                 .and_then(|id| reverts::checksum(&self.core.group_log, id)),
             entries: append.entries.into_iter().map(codec::to_peer).collect(),
             committed: append.leader_commit.as_ref().map(Into::into),
-            quorum_age_ms: u32::try_from(quorum_age.as_millis()).unwrap_or(u32::MAX),
-        });
-        let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else {
-            return Err(wrong_response());
+            ..proto::Append::default()
         };
+        let response = match self.lane {
+            Lane::Heartbeat => self.send_heartbeat(sent).await?,
+            _ => self.send_entries(sent).await?,
+        };
+        let reply::Body::Appended(appended) = response else { return Err(wrong_response()) };
         self.core.followers_applied.lock().insert(self.target, appended.applied);
         self.acknowledged = last.filter(|_| appended.result() == appended::Result::Success);
         Ok(match appended.result() {
@@ -196,17 +228,17 @@ impl RaftNetworkV2<Config> for Connection {
     async fn vote(
         &mut self,
         ask: VoteRequest<Config>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<VoteResponse<Config>, RpcError> {
-        self.ask_vote(ask, option, false).await
+        self.ask_vote(ask, false).await
     }
 
     async fn pre_vote(
         &mut self,
         ask: VoteRequest<Config>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<VoteResponse<Config>, RpcError> {
-        self.ask_vote(ask, option, true).await
+        self.ask_vote(ask, true).await
     }
 
     async fn full_snapshot(
@@ -242,7 +274,7 @@ impl RaftNetworkV2<Config> for Connection {
     async fn transfer_leader(
         &mut self,
         transfer: TransferLeaderRequest<Config>,
-        option: RPCOption,
+        _option: RPCOption,
     ) -> Result<TransferLeaderResponse<Config>, RpcError> {
         let body = request::Body::Transfer(proto::TransferLeader {
             from: Some(transfer.from_leader().into()),
@@ -251,7 +283,7 @@ impl RaftNetworkV2<Config> for Connection {
             by_hand: self.core.is_manual_transfer(),
         });
         let reply::Body::Transferred(response) =
-            self.call(Lane::Heartbeat, body, option.hard_ttl()).await?
+            self.call(Lane::Heartbeat, body, REPLY_MAX).await?
         else {
             return Err(wrong_response());
         };

@@ -17,6 +17,7 @@ use crate::log::LogStats;
 use crate::types::entry_id;
 
 pub use crate::peers::refusals::RefusalCounts;
+use crate::peers::round_trips::RoundTrip;
 use crate::peers::settings::Comparison;
 
 /// A leader that has not responded to a ping for this long does not respond.
@@ -118,6 +119,8 @@ pub struct NodeStatus {
     pub expelled: Option<String>,
     /// Peers that responded recently.
     pub reachable: Vec<NodeId>,
+    /// Peers that responded recently, also if that was too late to count as reachable.
+    pub round_trips: BTreeMap<NodeId, RoundTrip>,
     /// This node's settings, compared with those of its peers.
     pub settings: Vec<Comparison>,
     /// Refused connections and calls of peers.

@@ -13,7 +13,7 @@ use crate::error::TransferError;
 /// A target has applied nearly everything if it lacks at most this many entries. Under load, a few
 /// are always in flight.
 const BEHIND_MAX: u64 = 16;
-/// How long a transfer waits for that.
+/// How long a transfer waits for that, in addition to two round trips.
 const CATCH_UP_MAX: Duration = Duration::from_millis(500);
 /// How much longer than a quorum the target may take to store the last entries. Writes wait
 /// meanwhile.
@@ -36,16 +36,17 @@ impl Group {
         if to == core.node {
             return Ok(());
         }
+        let catch_up_max = CATCH_UP_MAX + 2 * core.peers.round_trip(to.0);
         // Only a new response shows that the target is alive.
         core.followers_applied.lock().remove(&to.0);
         raft.trigger().heartbeat().await.map_err(|_stopped| TransferError::NotRunning)?;
         let applied = || core.followers_applied.lock().get(&to.0).copied();
-        wait_for(CATCH_UP_MAX, || {
+        wait_for(catch_up_max, || {
             applied().is_some_and(|applied| self.applied().saturating_sub(applied) <= BEHIND_MAX)
         })
         .await?;
 
-        core.queue.hold(Instant::now() + CATCH_UP_MAX + HOLD_MAX);
+        core.queue.hold(Instant::now() + catch_up_max + HOLD_MAX);
         let metrics = raft.metrics();
         let mut leadership = core.watch_leadership();
         let is_committed = || {
@@ -62,7 +63,7 @@ impl Group {
             matched.map(|matched| matched.index) == metrics.last_log_index
         };
         let transfer = async {
-            wait_for(CATCH_UP_MAX, || is_committed() || is_stored()).await?;
+            wait_for(catch_up_max, || is_committed() || is_stored()).await?;
             wait_for(HOLD_MAX, is_stored).await?;
             raft.trigger()
                 .transfer_leader(to.0)

@@ -94,7 +94,7 @@ fn first_misplaced_group<'a>(
         || peers
             .other_data_nodes()
             .into_iter()
-            .any(|peer| peers.health(peer.0, ALIVE).is_none_or(|health| !health.writable))
+            .any(|peer| peers.health(peer.0, ALIVE).is_none_or(|health| !health.can_write()))
     {
         return None;
     }

@@ -1,4 +1,5 @@
-//! Replaces a leader that has died or gone silent, without waiting for its lease to expire.
+//! Replaces a leader that has died, gone silent or lost its quorum, without waiting for its lease
+//! to expire.
 //!
 //! A follower that suspects the leader ends its own lease, and asks for pre-votes. It wins only if
 //! a majority suspects the same, so one mistaken follower changes nothing. Safety does not depend
@@ -55,12 +56,17 @@ fn followed_leader(core: &GroupCore) -> Option<u64> {
     core.leadership().leader.filter(|leader| *leader != core.node).map(|leader| leader.0)
 }
 
-/// Whether a leader refuses connections, is silent, or has lost its quorum by its own fault. In
-/// the last case, its heartbeats may still arrive and would keep the lease alive for ever.
 fn is_suspect(core: &GroupCore, leader: u64) -> bool {
-    core.peers.is_refusing(leader)
-        || core.silence_ms.load(Relaxed) > core.tuning.election_min_ms
-        || (core.has_lost_quorum() && core.peers.is_cut_off(leader))
+    core.peers.is_refusing(leader) || core.silence_ms.load(Relaxed) > core.tuning.election_min_ms
+}
+
+/// Records a message of the leader, whose quorum last responded `quorum_age_ms` before.
+///
+/// A leader whose lease has expired accepts no writes, so its messages do not end its silence. They
+/// do hold off openraft's own timeout, so the silence must stay recent.
+pub fn record_message(core: &GroupCore, quorum_age_ms: u32) {
+    let has_lease = u64::from(quorum_age_ms) <= core.tuning.election_max_ms;
+    core.silence_ms.fetch_min(if has_lease { 0 } else { core.tuning.election_min_ms + 1 }, Relaxed);
 }
 
 /// Whether this node must deny a pre-vote. openraft does not renew a lease that was ended, so a

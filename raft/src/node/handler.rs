@@ -133,7 +133,7 @@ impl Handler {
 
     async fn append(&self, core: &GroupCore, append: proto::Append) -> HandlerResult {
         if append.vote.is_some_and(|vote| vote.term >= core.leadership().term) {
-            core.silence_ms.store(0, Relaxed);
+            failover::record_message(core, append.quorum_age_ms);
         }
         if !append.entries.is_empty() && !self.log.writable() {
             return Err(refusal(Reason::DiskFull, "the disk is full"));

@@ -1,41 +1,24 @@
-//! Periodic work of a node: heartbeats, pings, snapshots, purges, pulses, and pausing replication
+//! Periodic work of a node: heartbeats, snapshots, purges, pulses, and pausing replication
 //! to followers that lag too far behind.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_cluster_config::request_tag::RequestTag;
-use futures::StreamExt;
-use futures::stream::FuturesUnordered;
 use openraft::async_runtime::WatchReceiver;
 use tokio::sync::{Notify, Semaphore};
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tracing::Span;
 
 use super::stall;
 use crate::blocking::blocking;
-use crate::env::Lane;
 use crate::group::adapter::Raft;
 use crate::group::core::GroupCore;
-use crate::group::digests::{Comparison, PeerDigests};
-use crate::group::halts;
 use crate::group::queue::Proposal;
 use crate::log::Log;
-use crate::peers::outages::{Change, PeerLog};
-use crate::peers::{CallError, PeerClient};
-use crate::proto::{self, reply, request};
+use crate::peers::PeerClient;
 use crate::snapshot::store::Snapshot;
-use crate::time::ClusterTime;
 
-const PING_EVERY: Duration = Duration::from_secs(1);
-const PING_MAX: Duration = Duration::from_millis(800);
-/// A node is slow if a ping takes longer, or if its syncs take longer on average.
-const SLOW_PING: Duration = Duration::from_millis(150);
-const SLOW_SYNC_US: u64 = 50_000;
-/// Pause between two rounds of pings to nodes whose start is not checked yet.
-const CHECK_PAUSE: Duration = Duration::from_millis(20);
 /// How often the acknowledgements of peers are saved. At most one second of them may be missing on
 /// disk.
 const SAVE_EVERY: Duration = Duration::from_millis(900);
@@ -48,121 +31,6 @@ const ALIVE: Duration = Duration::from_secs(3);
 /// How long replication to a lagging follower is paused: long enough for a purge, short enough to
 /// resume soon.
 const CUT_OFF: Duration = Duration::from_secs(3);
-
-/// Asks every peer for its clock, health and digests.
-pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Arc<GroupCore>>) {
-    let mut comparison = Comparison::new(groups.clone());
-    let mut ticks = interval(PING_EVERY);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let mut quickly = 20;
-    let mut log = PeerLog::new();
-    loop {
-        // Ping more often at first: a new cluster waits for all its nodes.
-        if quickly > 0 && peers.reachable(PING_EVERY * 3) <= peers.others().count() {
-            quickly -= 1;
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        } else {
-            ticks.tick().await;
-        }
-        let own = comparison.begin();
-        let calls = peers.others().map(|peer| {
-            let peers = &peers;
-            let time = &time;
-            let own = &own;
-            async move { (peer, ping_one(peers, time, peer, own).await) }
-        });
-        let mut responses: Vec<PeerDigests> = Vec::new();
-        for (peer, response) in futures::future::join_all(calls).await {
-            let node = NodeId(peer);
-            match (log.record_ping(peer, response.is_ok()), &response) {
-                (Some(Change::Gone), Err(error)) => {
-                    tracing::warn!(%node, %error, "node unreachable")
-                }
-                (Some(Change::Back(after)), _) => {
-                    tracing::info!(%node, after_s = after.as_secs(), "node reachable again")
-                }
-                _ => {}
-            }
-            responses.extend(response.ok().map(|digests| (peer, digests)));
-        }
-        let book = peers.book().current();
-        responses.retain(|(peer, _)| !book.is_front(NodeId(*peer)));
-        comparison.end(&own, &responses, &book);
-        groups.iter().for_each(|core| halts::refresh(core));
-        time.set_members(peers.other_data_nodes().len() + 1);
-        time.correct();
-    }
-}
-
-/// Pings one peer and returns its digests at the entries of `own`.
-async fn ping_one(
-    peers: &PeerClient,
-    time: &ClusterTime,
-    peer: u64,
-    own: &[proto::GroupDigest],
-) -> Result<Vec<proto::GroupDigest>, CallError> {
-    let sent = Instant::now();
-    let revision = peers.book().current().revision;
-    let ping = proto::Ping { revision, synced: peers.synced().all(), compare: own.to_vec() };
-    let response = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await;
-    if sent.elapsed() > SLOW_PING
-        || matches!(&response, Ok(reply::Body::Pong(pong)) if pong.has_slow_disk)
-    {
-        peers.record_slow(peer);
-    }
-
-    let reply::Body::Pong(pong) = response? else { return Ok(Vec::new()) };
-    let is_known = peers.check_start(peer, &pong).await;
-    if let Some(book) = pong.book.clone() {
-        peers.replace_book(book.into());
-    }
-    if !is_known {
-        return Ok(Vec::new());
-    }
-    if !peers.book().current().is_front(NodeId(peer)) {
-        time.report(peer, pong.wall_us, pong.cluster_us, sent.elapsed());
-    }
-    if !time.is_agreed() {
-        // A leader waits until time is agreed. It must not wait for a peer that does not respond as
-        // well.
-        time.correct();
-    }
-    peers.record_pong(peer, &pong);
-    peers.settings().record_peer(peer, pong.settings);
-    Ok(pong.digests)
-}
-
-/// Pings nodes whose start is not checked yet, without waiting for the next round: they cannot take
-/// part until then.
-pub async fn check_starts(peers: Arc<PeerClient>, time: Arc<ClusterTime>) {
-    let mut pings = FuturesUnordered::new();
-    let mut next_at = Instant::now();
-    loop {
-        let unknown = async {
-            sleep_until(next_at).await;
-            peers.records().wait_for_ping_requests().await
-        };
-        tokio::select! {
-            nodes = unknown => {
-                pings.extend(nodes.into_iter().map(|node| ping_one(&peers, &time, node, &[])));
-                next_at = Instant::now() + CHECK_PAUSE;
-            }
-            Some(_) = pings.next(), if !pings.is_empty() => {}
-        }
-    }
-}
-
-/// Keeps up to date what pongs say about the speed of this node's disk.
-pub async fn watch_disk(peers: Arc<PeerClient>, log: Log) {
-    loop {
-        let before = log.stats().fsync;
-        sleep(PING_EVERY).await;
-        let after = log.stats().fsync;
-        let mean_us = (after.sum_us - before.sum_us).checked_div(after.count() - before.count());
-        let is_slow = mean_us > Some(SLOW_SYNC_US) || log.stalled_for() > PING_EVERY;
-        peers.has_slow_disk.store(is_slow, Relaxed);
-    }
-}
 
 /// Saves the records of peers periodically.
 pub async fn save_records(peers: Arc<PeerClient>) {
@@ -368,7 +236,7 @@ fn pause_lagging_followers(core: &GroupCore, raft: &Raft, bound: u64) {
         {
             // An unreachable follower always lags. That was already logged when it became
             // unreachable.
-            if core.peers.health(*follower, PING_EVERY * 3).is_some() {
+            if core.peers.is_alive(*follower, ALIVE) {
                 tracing::warn!(
                     group = %core.id,
                     follower,

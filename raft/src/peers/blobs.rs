@@ -50,9 +50,11 @@ pub struct BlobPeers {
 }
 
 impl BlobPeers {
-    /// The other nodes, without front nodes.
+    /// The other nodes, without front nodes. Slow ones come last.
     pub fn others(&self) -> Vec<NodeId> {
-        self.peers.other_data_nodes()
+        let mut nodes = self.peers.other_data_nodes();
+        nodes.sort_by_cached_key(|node| self.peers.is_slow(node.0));
+        nodes
     }
 
     /// How many of [`Self::others`] must have a file of this node, so that a majority has it. The
@@ -69,23 +71,24 @@ impl BlobPeers {
     }
 
     /// Reads a piece of at most [`PIECE_BYTES_MAX`] bytes from a peer. `None` if the peer does not
-    /// have the file.
+    /// have the file. It waits for as long as the link needs.
     ///
     /// # Errors
-    /// If the peer does not respond within `timeout`, or refuses.
+    /// If the call is lost, or the peer refuses.
     pub async fn read(
         &self,
         peer: NodeId,
         hash: BlobHash,
         offset: u64,
-        timeout: Duration,
     ) -> Result<Option<Piece>, NoResponse> {
         let ask = proto::ReadBlob {
             hash: Bytes::copy_from_slice(&hash),
             offset,
             bytes_max: PIECE_BYTES_MAX,
         };
-        match self.call(peer, request::Body::ReadBlob(ask), timeout).await {
+        let body = request::Body::ReadBlob(ask);
+        let response = self.peers.call_bulk(peer.0, 0, Lane::Snapshot, body).await;
+        match response.inspect_err(|error| log_failure(peer, error)) {
             Ok(reply::Body::BlobPiece(piece)) => {
                 Ok(Some(Piece { total: piece.total, data: piece.data }))
             }
@@ -135,11 +138,12 @@ impl BlobPeers {
         timeout: Duration,
     ) -> Result<reply::Body, CallError> {
         let response = self.peers.call(peer.0, 0, Lane::Snapshot, body, timeout).await;
-        if let Err(error) = &response {
-            tracing::debug!(%peer, %error, "file request to a peer failed");
-        }
-        response
+        response.inspect_err(|error| log_failure(peer, error))
     }
+}
+
+fn log_failure(peer: NodeId, error: &CallError) {
+    tracing::debug!(%peer, %error, "file request to a peer failed");
 }
 
 /// Responds to the file requests of peers, once an implementation of [`Blobs`] is registered.

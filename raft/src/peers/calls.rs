@@ -20,6 +20,7 @@ use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, sleep};
 
+use super::waiting::hedged;
 use super::{CallError, PeerClient, refusal};
 use crate::env::Lane;
 use crate::proto::{self, refused::Reason, reply, request};
@@ -36,6 +37,8 @@ const UNFINISHED_MAX: usize = 256;
 /// up after [`PATIENCE`].
 const ALIVE: Duration = Duration::from_millis(2_200);
 const PATIENCE: Duration = Duration::from_millis(700);
+/// While a call waits for a replica that another could replace, it is probed at this interval.
+const PROBE_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Why a call has no answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -74,17 +77,33 @@ pub struct Calls {
     handler: OnceLock<(Weak<dyn CallHandler>, Handle)>,
     /// The rest of each answer that is being sent, and when its last piece was.
     unfinished: Mutex<BTreeMap<u64, (Answer, Instant)>>,
+    /// A replica is silent if it takes this much longer than usual to respond to a probe.
+    silence_max: Duration,
+    /// The last probe of each replica. All calls that wait for it share one.
+    probes: Mutex<BTreeMap<u64, Arc<tokio::sync::Mutex<Option<Probe>>>>>,
     last_answer: AtomicU64,
     sent: AtomicU64,
 }
 
+#[derive(Clone, Copy)]
+struct Probe {
+    ended: Instant,
+    is_silent: bool,
+}
+
 impl Calls {
-    pub(crate) fn new(peers: Arc<PeerClient>, time: Arc<ClusterTime>) -> Self {
+    pub(crate) fn new(
+        peers: Arc<PeerClient>,
+        time: Arc<ClusterTime>,
+        silence_max: Duration,
+    ) -> Self {
         Self {
             peers,
             time,
             handler: OnceLock::new(),
             unfinished: Mutex::default(),
+            silence_max,
+            probes: Mutex::default(),
             last_answer: 0.into(),
             sent: 0.into(),
         }
@@ -148,7 +167,15 @@ impl Calls {
                 insists,
                 ..proto::Call::default()
             };
-            let answer = match self.send(node, call, deadline).await {
+            let is_substitute = |other: &u64| *other != node && !self.peers.is_slow(*other);
+            let sent = tokio::select! {
+                biased;
+                sent = self.send(node, call, deadline) => sent,
+                () = self.until_silent(node), if alive.iter().any(is_substitute) => {
+                    Err(CallError::Lost("the replica responds to no probes".to_owned()))
+                }
+            };
+            let answer = match sent {
                 Ok(piece) => self.complete(node, piece).await,
                 Err(CallError::NotSent(_) | CallError::Refused(..)) => continue,
                 Err(CallError::Lost(_)) => Err(CallFailure::Lost),
@@ -201,6 +228,38 @@ impl Calls {
         };
         self.time.observe(piece.observed_us);
         Ok(piece)
+    }
+
+    /// Completes when a replica is frozen or cut off. That takes as long as its followers need to
+    /// suspect it, and much less than a round of pings.
+    async fn until_silent(&self, node: u64) {
+        loop {
+            sleep(PROBE_INTERVAL).await;
+            let shared = self.probes.lock().entry(node).or_default().clone();
+            let mut last = shared.lock().await;
+            let probe = match last.filter(|probe| probe.ended.elapsed() < PROBE_INTERVAL) {
+                Some(probe) => probe,
+                None => *last.insert(Box::pin(self.probe(node)).await),
+            };
+            if probe.is_silent {
+                return self.peers.record_slow(node);
+            }
+        }
+    }
+
+    /// Counts attempts instead of time, so that a pause of this node is not mistaken for silence.
+    async fn probe(&self, node: u64) -> Probe {
+        let time_max = self.silence_max + self.peers.round_trip(node);
+        let attempt = |number| async move {
+            let is_silent = PROBE_INTERVAL * number >= time_max;
+            if !is_silent {
+                // A failure is no silence: the call itself fails if its connection is broken.
+                let _ = self.peers.probe(node, Lane::Heartbeat).await;
+            }
+            is_silent
+        };
+        let is_silent = hedged(PROBE_INTERVAL, attempt).await;
+        Probe { ended: Instant::now(), is_silent }
     }
 
     async fn next_piece(&self, node: u64, rest: u64) -> Result<proto::CallPiece, CallFailure> {

@@ -11,6 +11,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::PeerClient;
+use super::round_trips::is_much_longer;
 use crate::log::Log;
 use crate::proto;
 
@@ -28,29 +29,45 @@ pub struct Fitness {
     pub unreachable: u32,
     /// `None` = unknown, which is equal to both values.
     pub reaches_provider: Option<bool>,
+    /// The time until a majority of the data nodes has responded to it. Only a large difference
+    /// counts. `None` = unknown, which is equal to every time.
+    pub majority_round_trip: Option<Duration>,
 }
 
 impl Fitness {
     /// Whether this node would be the better leader.
     pub fn exceeds(self, other: Self) -> bool {
         let provider = self.reaches_provider.zip(other.reaches_provider);
+        let distance = self.majority_round_trip.zip(other.majority_round_trip);
+        let is_much_closer = distance.is_some_and(|(own, other)| is_much_longer(other, own));
         self.is_writable
             .cmp(&other.is_writable)
             .then(other.unreachable.cmp(&self.unreachable))
             .then(provider.map_or(Ordering::Equal, |(own, other)| own.cmp(&other)))
+            .then(is_much_closer.cmp(&false))
             .is_gt()
     }
 }
 
 impl From<proto::Fitness> for Fitness {
-    fn from(proto::Fitness { is_writable, unreachable, reaches_provider }: proto::Fitness) -> Self {
-        Self { is_writable, unreachable, reaches_provider }
+    fn from(sent: proto::Fitness) -> Self {
+        Self {
+            is_writable: sent.is_writable,
+            unreachable: sent.unreachable,
+            reaches_provider: sent.reaches_provider,
+            majority_round_trip: sent.majority_round_trip_us.map(Duration::from_micros),
+        }
     }
 }
 
 impl From<Fitness> for proto::Fitness {
-    fn from(Fitness { is_writable, unreachable, reaches_provider }: Fitness) -> Self {
-        Self { is_writable, unreachable, reaches_provider }
+    fn from(own: Fitness) -> Self {
+        Self {
+            is_writable: own.is_writable,
+            unreachable: own.unreachable,
+            reaches_provider: own.reaches_provider,
+            majority_round_trip_us: own.majority_round_trip.map(|time| time.as_micros() as u64),
+        }
     }
 }
 
@@ -84,6 +101,7 @@ impl PeerClient {
             is_writable: log.writable() && log.stalled_for() < REPORT_STALL_AFTER,
             unreachable: self.unreachable(),
             reaches_provider: *self.fitness_inputs.reaches_provider.lock(),
+            majority_round_trip: self.majority_round_trip(),
         }
     }
 
@@ -93,13 +111,6 @@ impl PeerClient {
         let own = (NodeId(self.node), self.own_fitness(log));
         self.others().filter_map(reported).chain([own]).collect()
     }
-
-    /// Whether a peer does not respond, or reaches fewer nodes than this one does.
-    pub(crate) fn is_cut_off(&self, peer: u64) -> bool {
-        self.health(peer, ALIVE).is_none_or(|health| {
-            health.fitness.is_some_and(|fitness| fitness.unreachable > self.unreachable())
-        })
-    }
 }
 
 #[cfg(test)]
@@ -107,10 +118,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_disk_outweighs_the_peers_and_they_outweigh_the_provider() {
-        let best = Fitness { is_writable: true, unreachable: 0, reaches_provider: Some(true) };
+    fn the_disk_outweighs_the_peers_the_provider_and_the_distance_in_that_order() {
+        let best = Fitness {
+            is_writable: true,
+            unreachable: 0,
+            reaches_provider: Some(true),
+            majority_round_trip: Some(Duration::from_millis(2)),
+        };
         let ranks = [
             best,
+            Fitness { majority_round_trip: Some(Duration::from_millis(150)), ..best },
             Fitness { reaches_provider: Some(false), ..best },
             Fitness { unreachable: 1, ..best },
             Fitness { is_writable: false, ..best },
@@ -121,7 +138,7 @@ mod tests {
             }
         }
 
-        let unknown = Fitness { reaches_provider: None, ..best };
-        assert!(!best.exceeds(unknown) && !unknown.exceeds(ranks[1]));
+        let unknown = Fitness { reaches_provider: None, majority_round_trip: None, ..best };
+        assert!(ranks[..3].iter().all(|rank| !rank.exceeds(unknown) && !unknown.exceeds(*rank)));
     }
 }

@@ -25,6 +25,18 @@ async fn one_wrong_clock_in_three_is_outvoted() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn late_reports_do_not_move_the_time() {
+    let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(DAY_US))), 3);
+    [2, 3].into_iter().for_each(|node| time.report(node, DAY_US, DAY_US, Duration::ZERO));
+    time.correct();
+    // The requests were slow, and the responses quick.
+    [2, 3].into_iter().for_each(|node| time.report(node, DAY_US, DAY_US, Duration::from_secs(3)));
+    time.correct();
+    tokio::time::advance(Duration::from_secs(1)).await;
+    assert_eq!(time.now_us(), DAY_US + 1_000_000);
+}
+
+#[tokio::test(start_paused = true)]
 async fn two_wrong_clocks_in_five_are_outvoted_even_when_only_three_are_heard() {
     let time = ClusterTime::new(Arc::new(SetClock(AtomicU64::new(9 * DAY_US))), 5);
     tokio::time::advance(STARTUP_WAIT).await;

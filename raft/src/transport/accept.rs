@@ -18,13 +18,12 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tonic::transport::server::Connected;
 
+use super::SILENCE_MAX;
 use super::connect::Expected;
 use crate::peers::refusals::Refusals;
 
 /// Maximum number of handshakes at the same time. Further ones wait.
 const HANDSHAKES_MAX: usize = 256;
-/// Timeout of a handshake.
-const HANDSHAKE_MAX: Duration = Duration::from_secs(3);
 /// Pause after a failure to accept a connection, for example without free file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
@@ -114,7 +113,7 @@ impl PeerAcceptor {
             return Some(Inbound { stream: Stream::Plain(stream), caller: Caller::Anyone });
         };
         let (stream, shown) =
-            match tokio::time::timeout(HANDSHAKE_MAX, security.tls.accept(stream)).await {
+            match tokio::time::timeout(SILENCE_MAX, security.tls.accept(stream)).await {
                 Ok(Ok(accepted)) => accepted,
                 Ok(Err(error)) => {
                     self.refusals.count_handshake(&from, &error);

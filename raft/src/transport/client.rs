@@ -16,12 +16,15 @@ use tonic::transport::Endpoint;
 
 use super::accept::PeerAcceptor;
 use super::connect::PeerConnector;
-use super::{CALLS_MAX, MESSAGE_BYTES_MAX, WINDOW_BYTES};
+use super::{CALLS_MAX, KEEP_ALIVE_MAX, MESSAGE_BYTES_MAX, SILENCE_MAX, WINDOW_BYTES};
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
 use crate::peers::address_book::AddressBook;
 use crate::proto::{self, peer_client::PeerClient as Stub};
 
-const CONNECT_MAX: Duration = Duration::from_secs(1);
+/// How long a call waits for its connection. The attempt to connect goes on after that.
+const CONNECTION_WAIT: Duration = Duration::from_secs(1);
+/// An attempt to connect that fails sooner was refused.
+const REFUSED_WITHIN: Duration = Duration::from_secs(1);
 /// Pause after a connection failed or broke.
 const RECONNECT: Duration = Duration::from_millis(100);
 /// How long a stream is still read for responses after the certificates were renewed.
@@ -176,14 +179,16 @@ impl Link {
             runtime.spawn(critical::task(link.run()));
         }
 
+        let deadline = tokio::time::Instant::now() + CONNECTION_WAIT;
         loop {
             match &*changes.borrow_and_update() {
                 State::Up(session) => return Ok(session.clone()),
                 State::Down(reason) => return Err(PeerError::NotSent(reason.clone())),
                 State::Connecting => {}
             }
-            if changes.changed().await.is_err() {
-                return Err(PeerError::NotSent("the node is stopping".to_owned()));
+            if !matches!(tokio::time::timeout_at(deadline, changes.changed()).await, Ok(Ok(()))) {
+                let address = &self.connector.address;
+                return Err(PeerError::NotSent(format!("cannot connect to {address} in time")));
             }
         }
     }
@@ -237,13 +242,13 @@ impl Link {
         }
     }
 
-    /// Any failure before the timeout counts as a refusal: a proxy in front of a dead process
+    /// Any quick failure counts as a refusal: a proxy in front of a dead process
     /// accepts the connection, and then closes it.
     async fn open(&self) -> Result<(Arc<Session>, tonic::Streaming<proto::Frame>), String> {
         let begun = tokio::time::Instant::now();
         let opened = self.connect().await;
         if let Some((node, refusing)) = &self.watched {
-            let is_refused = opened.is_err() && begun.elapsed() < CONNECT_MAX;
+            let is_refused = opened.is_err() && begun.elapsed() < REFUSED_WITHIN;
             refusing.send_if_modified(|nodes| {
                 if is_refused { nodes.insert(*node) } else { nodes.remove(node) }
             });
@@ -255,11 +260,11 @@ impl Link {
         let endpoint = Endpoint::from_shared(format!("http://{}", self.connector.address))
             .map_err(|error| error.to_string())?;
         let endpoint = endpoint
-            .connect_timeout(CONNECT_MAX)
             .initial_stream_window_size(WINDOW_BYTES)
             .initial_connection_window_size(WINDOW_BYTES)
+            // A node of 0.1.0 sends no signs of life, but responds to these pings.
             .http2_keep_alive_interval(Duration::from_secs(2))
-            .keep_alive_timeout(Duration::from_secs(3))
+            .keep_alive_timeout(KEEP_ALIVE_MAX)
             .keep_alive_while_idle(true);
         let channel = endpoint.connect_with_connector(self.connector.clone()).await;
         let channel = channel.map_err(|error| {
@@ -270,7 +275,7 @@ impl Link {
             .max_encoding_message_size(MESSAGE_BYTES_MAX);
         let (frames, mut outgoing) = mpsc::channel(CALLS_MAX);
         let outgoing = futures::stream::poll_fn(move |context| outgoing.poll_recv(context));
-        let opened = tokio::time::timeout(CONNECT_MAX, stub.exchange(outgoing)).await;
+        let opened = tokio::time::timeout(SILENCE_MAX, stub.exchange(outgoing)).await;
         let responses = opened
             .map_err(|_elapsed| "the peer does not respond".to_owned())?
             .map_err(|status| status.to_string())?;

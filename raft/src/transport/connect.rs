@@ -9,9 +9,12 @@ use boxoffice_tls::peers::Peers as TlsPeers;
 use boxoffice_tls::stream::Stream;
 use hyper_util::rt::TokioIo;
 use tokio::net::TcpStream;
+use tokio::time::timeout;
 use tonic::codegen::Service;
 use tonic::transport::Uri;
 
+use super::SILENCE_MAX;
+use super::silence::Watched;
 use crate::peers::refusals::Refusals;
 
 /// Connects to one peer.
@@ -35,10 +38,10 @@ pub struct Expected {
 
 impl PeerConnector {
     async fn connect(self) -> io::Result<Stream> {
-        let stream = TcpStream::connect(&self.address).await?;
+        let stream = timeout(SILENCE_MAX, TcpStream::connect(&self.address)).await??;
         stream.set_nodelay(true)?;
         let Some(expected) = &self.security else { return Ok(Stream::Plain(stream)) };
-        let connected = expected.tls.connect(stream, &expected.name).await;
+        let connected = timeout(SILENCE_MAX, expected.tls.connect(stream, &expected.name)).await?;
         if let Err(error) = &connected {
             expected
                 .refusals
@@ -49,9 +52,9 @@ impl PeerConnector {
 }
 
 impl Service<Uri> for PeerConnector {
-    type Response = TokioIo<Stream>;
+    type Response = TokioIo<Watched<Stream>>;
     type Error = io::Error;
-    type Future = Pin<Box<dyn Future<Output = io::Result<TokioIo<Stream>>> + Send>>;
+    type Future = Pin<Box<dyn Future<Output = io::Result<TokioIo<Watched<Stream>>>> + Send>>;
 
     fn poll_ready(&mut self, _cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         Poll::Ready(Ok(()))
@@ -59,6 +62,6 @@ impl Service<Uri> for PeerConnector {
 
     fn call(&mut self, _uri: Uri) -> Self::Future {
         let connector = self.clone();
-        Box::pin(async move { connector.connect().await.map(TokioIo::new) })
+        Box::pin(async move { connector.connect().await.map(Watched::new).map(TokioIo::new) })
     }
 }

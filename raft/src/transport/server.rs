@@ -13,7 +13,7 @@ use tonic::transport::Server;
 use tonic::{Request, Response, Status, Streaming};
 
 use super::accept::{Caller, PeerAcceptor};
-use super::{CALLS_MAX, MESSAGE_BYTES_MAX, WINDOW_BYTES};
+use super::{CALLS_MAX, KEEP_ALIVE_MAX, MESSAGE_BYTES_MAX, SIGN_OF_LIFE_EVERY, WINDOW_BYTES};
 use crate::env::{PeerRequest, PeerService};
 use crate::proto::{self, peer_server::Peer, peer_server::PeerServer};
 
@@ -35,7 +35,7 @@ pub async fn serve(
         .initial_stream_window_size(WINDOW_BYTES)
         .initial_connection_window_size(WINDOW_BYTES)
         .http2_keepalive_interval(Some(Duration::from_secs(5)))
-        .http2_keepalive_timeout(Some(Duration::from_secs(5)))
+        .http2_keepalive_timeout(Some(KEEP_ALIVE_MAX))
         .add_service(service)
         .serve_with_incoming_shutdown(acceptor.inbound(listener), stop)
         .await
@@ -67,10 +67,22 @@ impl Peer for Exchange {
             responses,
         };
         line.check_trust()?;
+        tokio::spawn(send_signs_of_life(line.responses.downgrade()));
         tokio::spawn(line.read(request.into_inner()));
         Ok(Response::new(Box::pin(futures::stream::poll_fn(move |context| {
             outgoing.poll_recv(context)
         }))))
+    }
+}
+
+/// Sends frames that answer no call, for as long as the stream is open. See `silence`.
+async fn send_signs_of_life(responses: mpsc::WeakSender<Result<proto::Frame, Status>>) {
+    loop {
+        tokio::time::sleep(SIGN_OF_LIFE_EVERY).await;
+        let Some(responses) = responses.upgrade() else { return };
+        if responses.send(Ok(proto::Frame::default())).await.is_err() {
+            return;
+        }
     }
 }
 

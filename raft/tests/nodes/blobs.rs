@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_macros::async_trait;
@@ -26,7 +25,7 @@ impl BlobFiles {
     async fn fetch(&self, from: NodeId, hash: BlobHash) -> Option<Bytes> {
         let mut whole = Vec::new();
         loop {
-            let piece = self.peers.read(from, hash, whole.len() as u64, SOON).await.ok()??;
+            let piece = self.peers.read(from, hash, whole.len() as u64).await.ok()??;
             assert!(piece.data.len() <= PIECE_BYTES_MAX as usize);
             whole.extend_from_slice(&piece.data);
             if whole.len() as u64 >= piece.total || piece.data.is_empty() {
@@ -77,11 +76,8 @@ async fn a_file_is_stored_on_other_nodes_and_fetched_from_them() {
     assert!(!peers.keep(NodeId(3), HASH, SOON).await, "nobody keeps files there");
     assert!(!peers.keep(NodeId(2), [8; 32], SOON).await, "there is no such file");
     assert_eq!(stores[2].fetch(NodeId(2), HASH).await, Some(file));
-    assert_eq!(peers.read(NodeId(2), [8; 32], 0, SOON).await, Ok(None));
-    assert_eq!(peers.read(NodeId(3), [8; 32], 0, SOON).await, Err(NoResponse));
+    assert_eq!(peers.read(NodeId(2), [8; 32], 0).await, Ok(None));
+    assert_eq!(peers.read(NodeId(3), [8; 32], 0).await, Err(NoResponse));
     cluster.wires.isolate(2);
-    assert_eq!(
-        stores[2].peers.read(NodeId(2), HASH, 0, Duration::from_secs(1)).await,
-        Err(NoResponse)
-    );
+    assert_eq!(stores[2].peers.read(NodeId(2), HASH, 0).await, Err(NoResponse));
 }

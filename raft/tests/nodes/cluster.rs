@@ -38,6 +38,8 @@ pub const SOON: Duration = Duration::from_secs(60);
 #[derive(Clone, Default)]
 pub struct Wires(Arc<Mutex<WireState>>, u64);
 
+type Delay = Box<dyn Fn(Lane, &proto::Request) -> Duration + Send>;
+
 #[derive(Default)]
 struct WireState {
     services: BTreeMap<u64, Arc<dyn PeerService>>,
@@ -51,8 +53,8 @@ struct WireState {
     refuse: Option<fn(&proto::Request) -> bool>,
     /// Number of calls for a read point.
     read_calls: u64,
-    /// How long a chunk of a snapshot takes.
-    piece_takes: Duration,
+    /// How long the reply to a call takes. The call itself arrives at once.
+    delay: Option<Delay>,
     /// For each node, the peers that seem to refuse its connections.
     refusing: BTreeMap<u64, watch::Sender<BTreeSet<NodeId>>>,
     /// The number of requests for pre-votes.
@@ -107,9 +109,9 @@ impl Wires {
         self.0.lock().refuse = Some(matching);
     }
 
-    /// Sets how long each chunk of a snapshot takes.
-    pub fn slow_snapshots(&self, piece_takes: Duration) {
-        self.0.lock().piece_takes = piece_takes;
+    /// Sets how long the reply to each later call takes.
+    pub fn delay(&self, time: impl Fn(Lane, &proto::Request) -> Duration + Send + 'static) {
+        self.0.lock().delay = Some(Box::new(time));
     }
 
     /// Number of calls for a read point so far.
@@ -128,6 +130,7 @@ impl Wires {
         state.deaf.clear();
         state.refuse = None;
         state.frozen = None;
+        state.delay = None;
     }
 }
 
@@ -142,10 +145,7 @@ impl Peers for Wires {
         if self.0.lock().frozen.is_some_and(|node| node == way.0 || node == way.1) {
             return std::future::pending().await;
         }
-        if matches!(request.0.body, Some(proto::request::Body::ReadSnapshot(_))) {
-            let piece_takes = self.0.lock().piece_takes;
-            tokio::time::sleep(piece_takes).await;
-        }
+        let delay = self.0.lock().delay.as_ref().map(|time| time(lane, &request.0));
 
         let service = {
             let mut state = self.0.lock();
@@ -165,6 +165,9 @@ impl Peers for Wires {
         let decoded = proto::Request::decode(request.0.encode_to_vec().as_slice())
             .expect("it was just encoded");
         let reply = service.handle(PeerRequest(decoded)).await;
+        if let Some(delay) = delay.filter(|delay| !delay.is_zero()) {
+            tokio::time::sleep(delay).await;
+        }
         let (deaf, back) = {
             let state = self.0.lock();
             (state.deaf.contains(&way), state.cut.contains(&(way.1, way.0)))

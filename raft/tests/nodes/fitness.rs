@@ -12,9 +12,9 @@ use super::cluster::{Cluster, book, eventually};
 
 const GROUPS: u32 = 4;
 /// Node 1 has the faults, and leads two groups.
-const BALANCED: [u64; 4] = [1, 2, 3, 1];
+pub const BALANCED: [u64; 4] = [1, 2, 3, 1];
 
-async fn balanced() -> Cluster {
+pub async fn balanced() -> Cluster {
     let tuning = Tuning { log_segment_bytes: 1 << 20, ..Tuning::default() };
     let cluster = Cluster::on_this_thread(GROUPS, tuning).await;
     eventually("balanced leaders", || leaders(&cluster) == BALANCED).await;
@@ -23,16 +23,16 @@ async fn balanced() -> Cluster {
 }
 
 /// As node 3 knows them; 0 for none.
-fn leaders(cluster: &Cluster) -> Vec<u64> {
+pub fn leaders(cluster: &Cluster) -> Vec<u64> {
     (0..GROUPS).map(|group| cluster.group(3, group).leader().map_or(0, |node| node.0)).collect()
 }
 
-fn terms(cluster: &Cluster) -> Vec<u64> {
+pub fn terms(cluster: &Cluster) -> Vec<u64> {
     (0..GROUPS).map(|group| cluster.term(group)).collect()
 }
 
 /// Writes once a second to each group through each of these nodes, without retries.
-async fn failed_writes(cluster: &Cluster, nodes: &[u64], seconds: u32) -> usize {
+pub async fn failed_writes(cluster: &Cluster, nodes: &[u64], seconds: u32) -> usize {
     let mut failed = 0;
     for _ in 0..seconds {
         let deadline = Instant::now() + Duration::from_secs(1);

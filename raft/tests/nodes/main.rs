@@ -8,6 +8,7 @@ mod bootstrap;
 mod cluster;
 mod costs;
 mod counter;
+mod distance;
 mod entries;
 mod faults;
 mod fitness;

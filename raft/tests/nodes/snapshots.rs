@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use boxoffice_raft::disk::{Disk, SimDisk};
 use boxoffice_raft::options::Tuning;
+use boxoffice_raft::testing::internals::proto::request::Body;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, quick, retry, sum};
@@ -195,7 +196,10 @@ async fn a_follower_catches_up_although_snapshots_are_taken_faster_than_it_reads
     eventually("the others to forget what node 3 lacks", purged).await;
 
     // Twenty chunks take two seconds, in which dozens of snapshots are taken.
-    cluster.wires.slow_snapshots(Duration::from_millis(100));
+    cluster.wires.delay(|_, call| match call.body {
+        Some(Body::ReadSnapshot(_)) => Duration::from_millis(100),
+        _ => Duration::ZERO,
+    });
     cluster.start(3);
     let lag = || cluster.group(1, 0).applied().saturating_sub(cluster.group(3, 0).applied());
     eventually("node 3 to be where the others are", || {

@@ -125,12 +125,15 @@ impl Service {
         replicas.map(|member| NodeId(member.node)).collect()
     }
 
-    /// The other nodes that have a replica of a group, with or without a vote.
+    /// The other nodes that have a replica of a group, with or without a vote. Slow ones come last.
     pub fn other_replicas(&self, group: GroupId) -> Vec<NodeId> {
         let Some(status) = self.groups.get(&group).map(boxoffice_raft::group::Group::status) else {
             return Vec::new();
         };
-        status.voters.into_iter().chain(status.learners).filter(|node| *node != self.node).collect()
+        let mut nodes = [status.voters, status.learners].concat();
+        nodes.retain(|node| *node != self.node);
+        nodes.sort_by_cached_key(|node| self.raft.is_slow(*node));
+        nodes
     }
 
     /// Reports the bug that code has expected a group here. It is counted even if that code goes on

@@ -25,9 +25,6 @@ const EVERY: Duration = Duration::from_secs(1);
 /// nodes have read their logs.
 const MISSES_MAX: u32 = 7;
 
-/// How long a node may take to send a tile.
-const TIMEOUT: Duration = Duration::from_secs(10);
-
 pub async fn run(service: Arc<Service>) {
     tokio::join!(write(&service), complete_all(&service));
 }
@@ -198,7 +195,7 @@ async fn fetch(
     let mut have_responded = true;
     for peer in service.other_replicas(service.event_group(event)) {
         for tile in wrong.clone() {
-            let Ok(found) = peers.read(peer, tile_name(event, tile), 0, TIMEOUT).await else {
+            let Ok(found) = peers.read(peer, tile_name(event, tile), 0).await else {
                 // It would not respond for the other tiles either, and each takes as long.
                 have_responded = false;
                 break;
