@@ -44,6 +44,7 @@ pub enum Check {
     Ready,
     Replicas,
     Restore,
+    RoundTrip,
     Search,
     Settings,
     Version,
@@ -63,6 +64,7 @@ impl Check {
             Self::Connection => "commands-cannot-reach-the-cluster",
             Self::Ready => "a-node-is-not-ready",
             Self::Reachable | Self::Member | Self::FrontNode => "a-node-is-down",
+            Self::RoundTrip => "a-node-is-slow",
             Self::Leaders => "a-majority-is-down",
             Self::Replicas => "a-group-has-too-few-nodes",
             Self::Disk | Self::FreeSpace | Self::DiskSync | Self::LogSync => {

@@ -99,6 +99,7 @@ pub async fn check_cluster(
     findings.extend(super::groups::check(&members, &statuses));
     findings.extend(check_all(&responded));
     let samples: Vec<&Sample> = responded.iter().map(|response| &response.sample).collect();
+    findings.extend(super::round_trips::check(&samples));
     findings.extend(super::deliveries::check_deliveries(&samples));
     findings.extend(super::payments::check(&samples));
     findings.push(super::archive::check(&samples));

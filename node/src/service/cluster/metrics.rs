@@ -3,11 +3,12 @@
 use boxoffice_api::backend::{Metric, Sample, Values};
 use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::requests::{Kind, Requests};
 use boxoffice_raft::group::status::{GroupStatus, NodeStatus, Role};
 use boxoffice_raft::histogram::Durations;
+use boxoffice_raft::peers::round_trips::RoundTrip;
 
 use super::status::process;
 use crate::service::Service;
@@ -78,6 +79,7 @@ impl Service {
         status.reachable.retain(|node| members.get(node.0).is_none_or(|one| !one.is_front()));
         let mut all = of_groups(&status.groups);
         all.extend(of_log(&status));
+        all.extend(of_round_trips(&status));
         all.extend(self.of_sales());
         all.extend(self.of_queues());
         all.extend(self.of_deliveries());
@@ -322,6 +324,28 @@ fn of_groups(groups: &[GroupStatus]) -> Vec<Metric> {
         &together(|group| &group.applies),
     ));
     all
+}
+
+fn of_round_trips(status: &NodeStatus) -> [Metric; 2] {
+    let samples = |value: fn(&RoundTrip) -> f64| {
+        let sample = |(node, round_trip): (&NodeId, &RoundTrip)| Sample {
+            labels: vec![("node", node.0.to_string())],
+            value: value(round_trip),
+        };
+        status.round_trips.iter().map(sample).collect()
+    };
+    [
+        Metric::gauges(
+            "peer_round_trip_seconds",
+            "Median of the last pings to another node",
+            samples(|round_trip| round_trip.time.as_secs_f64()),
+        ),
+        Metric::gauges(
+            "peer_is_slow",
+            "1 if another node responds much later than a majority",
+            samples(|round_trip| f64::from(u8::from(round_trip.is_slow))),
+        ),
+    ]
 }
 
 fn of_log(status: &NodeStatus) -> Vec<Metric> {

@@ -47,10 +47,16 @@ impl Service {
             let _ = self.run_item(Worker::Alerts, id, std::future::ready(state)).await;
         };
         watch("this node".into(), Kind::NotReady, readiness).await;
-        let reachable = self.raft.reachable();
+        let status = self.raft.status();
         for node in self.other_members() {
-            let state = reachable.contains(&node).then_some(());
-            watch(node.to_string(), Kind::NodeDown, state.ok_or("no response".into())).await;
+            let state = match status.round_trips.get(&node) {
+                _ if status.reachable.contains(&node) => Ok(()),
+                Some(late) if late.is_slow => {
+                    Err(format!("it responds only after {} ms", late.time.as_millis()))
+                }
+                _ => Err("no response".into()),
+            };
+            watch(node.to_string(), Kind::NodeDown, state).await;
         }
     }
 
