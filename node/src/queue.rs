@@ -1,5 +1,6 @@
-//! The parts of a queue outside the ledger: its join list, and the public random value for its
-//! draw.
+//! The parts of a queue outside the ledger: its join list, the public random value for its draw,
+//! and the detection of an overload.
 
 pub mod beacon;
 pub mod join_list;
+pub mod overload;

@@ -65,6 +65,18 @@ impl Durations {
         0
     }
 
+    /// What the same meter has counted since an earlier reading.
+    pub fn since(&self, earlier: &Self) -> Self {
+        let known =
+            |upper| earlier.steps.iter().find(|step| step.0 == upper).map_or(0, |step| step.1);
+        let steps =
+            self.steps.iter().map(|&(upper, count)| (upper, count.saturating_sub(known(upper))));
+        Self {
+            sum_us: self.sum_us.saturating_sub(earlier.sum_us),
+            steps: steps.filter(|(_, count)| *count > 0).collect(),
+        }
+    }
+
     /// The sum of both histograms.
     pub fn merged_with(&self, other: &Self) -> Self {
         let mut steps = std::collections::BTreeMap::new();
@@ -127,5 +139,6 @@ mod tests {
         assert_eq!(Durations::default().percentile_us(99), 0);
         let both = read.merged_with(&read);
         assert_eq!((both.count(), both.sum_us, both.steps.len()), (200, 10_100, read.steps.len()));
+        assert_eq!((both.since(&read), read.since(&read)), (read, Durations::default()));
     }
 }

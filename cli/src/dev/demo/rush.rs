@@ -59,7 +59,6 @@ impl Rush {
             "closes_at": Timestamp::now() + 10.seconds(),
             "identities": ["partner", "mail"],
             "active_max": ACTIVE_MAX,
-            // Unoptimised nodes count as slow, and admit only a hundredth of this.
             "rate_max": 500,
             "spread_s": 0,
         });

@@ -4,20 +4,43 @@
 //! checks that a step is due, so proposing it twice changes nothing.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Now, Timestamp};
+use boxoffice_raft::group::status::GroupStatus;
 use boxoffice_raft::histogram::Durations;
+use futures::{FutureExt, StreamExt, stream};
+use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
+use crate::payments::pacer::Limited;
+use crate::queue::overload::{OverloadDetector, Second};
 use crate::service::Service;
 use crate::service::base::items::Failed;
 use crate::service::base::workers::{PAUSE, Worker, context, leads};
 
-/// If more than one percent of the commits take longer, fewer people are let in.
-const SLOW_US: u64 = 50_000;
+/// Two ticks of the worker, even if the first was late.
+const READING_INTERVAL_MIN: Duration = Duration::from_millis(750);
+const STEPS_IN_FLIGHT_MAX: usize = 64;
+
+/// Decides whether the queues of a group must admit fewer people.
+struct Brakes {
+    last: Reading,
+    detector: OverloadDetector,
+    /// Whether a request met the provider's rate limit between the last two readings.
+    was_provider_limiting: bool,
+}
+
+/// The counters of this node at one moment.
+struct Reading {
+    at: Instant,
+    commits: Durations,
+    commands: u64,
+    payments: Limited,
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Due {
@@ -34,10 +57,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     else {
         return;
     };
-    let mut commits = (0, 0);
-    let mut payments = service.payments.pacer().limited();
+    let mut brakes = Brakes::new(&service, &handle.status());
+    // The time of a commit is part of the pause, or slow commits would cost steps.
+    let mut ticks = interval_at(Instant::now() + PAUSE, PAUSE);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
-        tokio::time::sleep(PAUSE).await;
+        ticks.tick().await;
         if !leads(&service, group) {
             continue;
         }
@@ -56,19 +81,16 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         if due.is_empty() {
             continue;
         }
-        let before = (commits, payments);
         let status = handle.status();
-        commits = slow_of(&status.batches);
-        payments = service.payments.pacer().limited();
-        // The payment provider may accept fewer payments than people want to make.
-        let is_slow = is_slow(before.0, commits)
-            || payments != before.1
-            || service.has_payment_backlog(group);
-        for (event, due) in due {
+        brakes.update(&service, &status);
+        let is_slow = brakes.is_applied(&service, group);
+        // Together, the steps share a commit.
+        let steps = stream::iter(due).for_each_concurrent(STEPS_IN_FLIGHT_MAX, |(event, due)| {
             let id = format!("{event} at {due:?}");
             let work = carry_out(&service, event, due, is_slow, status.term);
-            let _ = service.run_item(Worker::QueueSteps, id, work).await;
-        }
+            service.run_item(Worker::QueueSteps, id, work).map(drop)
+        });
+        steps.await;
     }
 }
 
@@ -115,32 +137,46 @@ async fn carry_out(
     Ok(())
 }
 
-/// The number of slow commits so far, and of all.
-fn slow_of(commits: &Durations) -> (u64, u64) {
-    let slow = commits
-        .steps
-        .iter()
-        .filter(|(upper_us, _)| *upper_us > SLOW_US)
-        .map(|(_, count)| count)
-        .sum();
-    (slow, commits.count())
+impl Brakes {
+    fn new(service: &Service, status: &GroupStatus) -> Self {
+        Self {
+            last: Reading::new(service, status),
+            detector: OverloadDetector::default(),
+            was_provider_limiting: false,
+        }
+    }
+
+    /// Takes a new reading once a second, so that all queues of the group see each result.
+    fn update(&mut self, service: &Service, status: &GroupStatus) {
+        let elapsed = self.last.at.elapsed();
+        if elapsed < READING_INTERVAL_MIN {
+            return;
+        }
+
+        let now = Reading::new(service, status);
+        let committed = now.commands.saturating_sub(self.last.commands);
+        let commands = (committed as f64 / elapsed.as_secs_f64()) as u64 + status.waiting as u64;
+        if let Some(second) = Second::new(&now.commits.since(&self.last.commits), commands) {
+            self.detector.record(second);
+        }
+        self.was_provider_limiting = now.payments != self.last.payments;
+        self.last = now;
+    }
+
+    fn is_applied(&self, service: &Service, group: GroupId) -> bool {
+        self.detector.is_overloaded()
+            || self.was_provider_limiting
+            || service.has_payment_backlog(group)
+    }
 }
 
-fn is_slow(before: (u64, u64), now: (u64, u64)) -> bool {
-    now.0.saturating_sub(before.0) * 100 > now.1.saturating_sub(before.1)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn more_than_one_percent_of_slow_commits_are_too_many() {
-        let durations = |steps: &[(u64, u64)]| Durations { sum_us: 0, steps: steps.to_vec() };
-        let before = slow_of(&durations(&[(1_000, 50), (60_000, 10)]));
-        assert_eq!(before, (10, 60));
-        assert!(!is_slow(before, before));
-        assert!(!is_slow(before, slow_of(&durations(&[(1_000, 149), (60_000, 11)]))));
-        assert!(is_slow(before, slow_of(&durations(&[(1_000, 148), (60_000, 11)]))));
+impl Reading {
+    fn new(service: &Service, status: &GroupStatus) -> Self {
+        Self {
+            at: Instant::now(),
+            commits: status.batches.clone(),
+            commands: status.batched,
+            payments: service.payments.pacer().limited(),
+        }
     }
 }
