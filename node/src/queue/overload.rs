@@ -6,6 +6,9 @@
 //! stay faster. It rises only if load cannot be the cause: there is little, or it has halved and
 //! commits are still slow. So it follows a slower disk or a longer distance, but not an overload.
 //!
+//! A leader that has no CPU time left is overloaded by any number of commands, and its slow commits
+//! say nothing about the baseline.
+//!
 //! The limiter in `booking/overload.rs` cannot do this job. It sees only the holds of one node, and
 //! measures its baseline by refusing them, which must not happen to people who have waited.
 
@@ -19,11 +22,13 @@ const SLOW_MIN: Duration = Duration::from_millis(50);
 /// A slow commit takes more than this many times the baseline.
 const SLOW_FACTOR: u32 = 3;
 /// The percentile of a second's commit times that counts.
-const PERCENTILE: u64 = 90;
+const PERCENTILE: u64 = 99;
 /// This many seconds in a row must agree, so that lost packets and failovers decide nothing.
 const SECONDS: usize = 4;
 /// Fewer commands per second are no load.
-const BUSY_MIN: u64 = 100;
+const BUSY_MIN: u64 = 300;
+/// A thread that has not paused for this long has no CPU time left.
+const SATURATED_AFTER: Duration = Duration::from_millis(250);
 
 /// The detector of one event group on its leader.
 #[derive(Default)]
@@ -42,6 +47,8 @@ pub struct Second {
     commit_time: Duration,
     /// Commands that were committed per second, plus those that still wait.
     commands: u64,
+    /// How long a thread that serves clients had worked without a pause, at the end of the second.
+    busy_for: Duration,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -61,7 +68,7 @@ impl OverloadDetector {
 
         let has_halved =
             most.commands <= self.peak.commands / 2 && most.in_flight() <= self.peak.in_flight / 2;
-        if most.commands < BUSY_MIN || has_halved {
+        if (most.commands < BUSY_MIN || has_halved) && most.busy_for < SATURATED_AFTER {
             self.baseline = self.baseline.max(least.commit_time);
         }
         self.baseline = self.baseline.min(most.commit_time);
@@ -77,26 +84,34 @@ impl OverloadDetector {
         };
     }
 
-    /// An overload ends when commits are fast again, or have become the baseline.
     pub fn is_overloaded(&self) -> bool {
-        self.peak.commands >= BUSY_MIN
+        let is_saturated = self.range().is_some_and(|(least, _)| {
+            least.busy_for >= SATURATED_AFTER && least.commit_time > SLOW_MIN
+        });
+        is_saturated || self.peak.commands >= BUSY_MIN
     }
 
     /// The lowest and the highest figures of the recent seconds; `None` until there are enough.
     fn range(&self) -> Option<(Second, Second)> {
-        let times = self.recent.iter().map(|second| second.commit_time);
-        let commands = self.recent.iter().map(|second| second.commands);
-        let least = Second { commit_time: times.clone().min()?, commands: commands.clone().min()? };
-        let most = Second { commit_time: times.max()?, commands: commands.max()? };
+        let least = self.recent.iter().copied().reduce(|one, other| Second {
+            commit_time: one.commit_time.min(other.commit_time),
+            commands: one.commands.min(other.commands),
+            busy_for: one.busy_for.min(other.busy_for),
+        })?;
+        let most = self.recent.iter().copied().reduce(|one, other| Second {
+            commit_time: one.commit_time.max(other.commit_time),
+            commands: one.commands.max(other.commands),
+            busy_for: one.busy_for.max(other.busy_for),
+        })?;
         (self.recent.len() == SECONDS).then_some((least, most))
     }
 }
 
 impl Second {
     /// `commits` has the durations of the batches in that time. `None` if there was none.
-    pub fn new(commits: &Durations, commands: u64) -> Option<Self> {
+    pub fn new(commits: &Durations, commands: u64, busy_for: Duration) -> Option<Self> {
         let commit_time = Duration::from_micros(commits.percentile_us(PERCENTILE));
-        (commits.count() > 0).then_some(Self { commit_time, commands })
+        (commits.count() > 0).then_some(Self { commit_time, commands, busy_for })
     }
 
     fn in_flight(self) -> u64 {

@@ -17,6 +17,7 @@ use futures::{FutureExt, StreamExt, stream};
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
 use crate::payments::pacer::Limited;
+use crate::process::scheduling;
 use crate::queue::overload::{OverloadDetector, Second};
 use crate::service::Service;
 use crate::service::base::items::Failed;
@@ -156,7 +157,9 @@ impl Brakes {
         let now = Reading::new(service, status);
         let committed = now.commands.saturating_sub(self.last.commands);
         let commands = (committed as f64 / elapsed.as_secs_f64()) as u64 + status.waiting as u64;
-        if let Some(second) = Second::new(&now.commits.since(&self.last.commits), commands) {
+        let commits = now.commits.since(&self.last.commits);
+        let busy_for = scheduling::busy_for(now.at.into_std());
+        if let Some(second) = Second::new(&commits, commands, busy_for) {
             self.detector.record(second);
         }
         self.was_provider_limiting = now.payments != self.last.payments;
