@@ -128,7 +128,8 @@ pub struct CreateArgs {
 pub struct ShowArgs {
     #[command(flatten)]
     common: Common,
-    /// Show what only staff see instead: how many people are inside, and the key for partners.
+    /// Show what only staff see instead: how many people are inside, what limits the admission, and
+    /// the key for partners.
     #[arg(long)]
     staff: bool,
     /// Show the terms, the commitment, the close and the draw instead.

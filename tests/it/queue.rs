@@ -81,6 +81,33 @@ async fn only_people_who_entered_can_hold_seats() {
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
+async fn every_node_tells_staff_what_limits_the_admission() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &shop::Terms::free(40)).await;
+    let terms = json!({"closes_at": at_second(3), "active_max": 1});
+    let queue = Queue::with_terms(&staff, event, terms).await;
+    for name in ["ann", "ben", "cem", "dan", "eva", "fay"] {
+        queue.person(buyer(1), name).await.join().await;
+    }
+    let expect_everywhere = async |limit: &str| {
+        for node in 1..=3 {
+            let staff = staff.moved_to(&cluster().url(node));
+            let status = shop::eventually(limit, TIMEOUT, async || {
+                let status = staff.get(&format!("{}/status", queue.path())).await.expect(200);
+                (status["limited_by"] == limit).then_some(status)
+            });
+            assert!(status.await["advice"].is_string());
+        }
+    };
+    expect_everywhere("active_max").await;
+
+    let reason = json!({"reason": "This is a test."});
+    let _ = staff.post(&format!("{}/pause", queue.path()), &reason).await.expect(204);
+    expect_everywhere("pause").await;
+}
+
+#[tokio::test]
 async fn organisers_are_told_what_is_wrong_with_their_times() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &shop::Terms::free(1)).await;

@@ -9,7 +9,9 @@ use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::pricing::{Policy, PriceRange};
 use boxoffice_ledger::model::queue::drand::Signature;
-use boxoffice_ledger::model::queue::{CloseTime, Identity, QueueAction, QueueSession, QueueTerms};
+use boxoffice_ledger::model::queue::{
+    AdmissionLimit, CloseTime, Identity, QueueAction, QueueSession, QueueTerms,
+};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::{Closing, Draw, Inside, PriceView, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
@@ -174,6 +176,7 @@ pub struct QueueStatus {
     pub bypasses: usize,
     /// How often staff voided the places of a person.
     pub voided: u32,
+    pub limited_by: Option<AdmissionLimit>,
 }
 
 /// Queues. Joining and entering can be repeated without a further effect.

@@ -100,8 +100,9 @@ levels!(PromoAction { 1: Allocate; } else {
     Self::Change { terms, .. } => terms.as_ref().map_or(Level::FIRST, PromoTerms::level),
 });
 levels!(QueueCommand {
-    1: Create Join Close Draw Enter Admit Restored JoinWaitlist LeaveWaitlist SalesEnd Watch Void;
+    1: Create Join Close Draw Enter Restored JoinWaitlist LeaveWaitlist SalesEnd Watch Void;
 } else {
+    Self::Admit { brake, .. } => second_if(brake.is_some()),
     Self::Control { action, .. } => action.level(),
 });
 levels!(BundleAction {

@@ -13,7 +13,7 @@ use super::HoldBounds;
 use crate::ids::{EventId, PersonId, Request, UserId};
 use crate::model::merkle::Hash;
 use crate::model::origin::Origin;
-use crate::model::queue::{Commitment, Identity, QueueAction, QueueTerms, drand};
+use crate::model::queue::{Brake, Commitment, Identity, QueueAction, QueueTerms, drand};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -94,10 +94,12 @@ pub enum QueueCommand {
     Admit {
         #[n(0)]
         event: EventId,
-        /// Whether commits are slow (99 % take more than 50 ms), or the payment provider limits
-        /// requests.
+        /// Whether the group is overloaded, or the payment provider cannot keep up.
         #[n(1)]
         is_slow: bool,
+        /// Which of the two, for staff. It changes no threshold. Needs level 2.
+        #[n(2)]
+        brake: Option<Brake>,
     },
     /// Pause, resume, drain or remove the queue, or let a person bypass it.
     #[n(6)]

@@ -324,6 +324,31 @@ pub enum QueueAction {
     Remove,
 }
 
+/// Why the leader lowers the rate of the admission.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(index_only)]
+pub enum Brake {
+    #[n(0)]
+    Overload,
+    #[n(1)]
+    PaymentProvider,
+}
+
+/// What keeps a queue from admitting people faster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum AdmissionLimit {
+    /// Staff paused the queue or the sale.
+    Pause,
+    FreeSeats,
+    /// The rate was lowered for [`Brake::Overload`], and has not recovered yet.
+    Overload,
+    /// The same for [`Brake::PaymentProvider`].
+    PaymentProvider,
+    ActiveMax,
+    RateMax,
+}
+
 /// The time in which a person can hold seats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct QueueSession {

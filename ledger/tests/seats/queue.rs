@@ -3,7 +3,8 @@
 //!   [incarnation=1]`
 //! - `queue join p1 p2`, `queue join from=10 many=50`
 //! - `queue close`, `queue draw distinct=2 [incarnation=1] [beacon=7]`
-//! - `queue enter p1 number=0 user=1`, `queue admit [slow]`, `queue pause|resume|drain`
+//! - `queue enter p1 number=0 user=1`, `queue pause|resume|drain`
+//! - `queue admit [slow] [brake=overload|provider]`
 //! - `queue bypass p1`, `queue limit [active=N] [rate=N] [closes=20s]`
 //! - `queue restored incarnation=2`, `queue watch term=1`, `queue void p1 p2`
 //!
@@ -21,7 +22,7 @@ use boxoffice_ledger::ids::{PersonId, Request};
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::origin::Origin;
 use boxoffice_ledger::model::queue::{
-    Commitment, Identity, QueueAction, QueueTerms, commitment, drand,
+    Brake, Commitment, Identity, QueueAction, QueueTerms, commitment, drand,
 };
 use boxoffice_ledger::seats::Queue;
 use boxoffice_ledger::time::Millis;
@@ -107,7 +108,14 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
         },
         "watch" => QueueCommand::Watch { event, term: words.number("term").unwrap() },
         "void" => QueueCommand::Void { request, event, people: people().collect(), reason },
-        "admit" => QueueCommand::Admit { event, is_slow: words.has("slow") },
+        "admit" => {
+            let brake = words.get("brake").map(|name| match name {
+                "overload" => Brake::Overload,
+                "provider" => Brake::PaymentProvider,
+                other => panic!("{other} is no brake"),
+            });
+            QueueCommand::Admit { event, is_slow: words.has("slow"), brake }
+        }
         "pause" => control(QueueAction::Pause),
         "resume" => control(QueueAction::Resume),
         "drain" => control(QueueAction::Drain),

@@ -212,7 +212,7 @@ impl Run {
         SeatCommand::Queue(match step {
             QueueStep::Watch => QueueCommand::Watch { event, term: 1 },
             QueueStep::Close => QueueCommand::Close { event },
-            QueueStep::Admit => QueueCommand::Admit { event, is_slow },
+            QueueStep::Admit => QueueCommand::Admit { event, is_slow, brake: None },
             QueueStep::Draw => {
                 let mut early = self.list[..queue.early() as usize].to_vec();
                 early.sort_unstable();
@@ -393,7 +393,7 @@ proptest! {
                     proof: Identity::Mail,
                     origin: None,
                 },
-                6 => QueueCommand::Admit { event, is_slow: a > b },
+                6 => QueueCommand::Admit { event, is_slow: a > b, brake: None },
                 7 => QueueCommand::Control {
                     request,
                     event,

@@ -222,7 +222,11 @@ impl Sale {
                     self.apply(&SeatCommand::Queue(QueueCommand::Join { event, people }));
                     joined = arrived;
                 }
-                self.apply(&SeatCommand::Queue(QueueCommand::Admit { event, is_slow: false }));
+                self.apply(&SeatCommand::Queue(QueueCommand::Admit {
+                    event,
+                    is_slow: false,
+                    brake: None,
+                }));
             }
             if self.has_ticket_for(visitor) {
                 self.apply(&SeatCommand::Queue(QueueCommand::Enter {

@@ -30,7 +30,8 @@
 //! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`,
 //! `area Floor`, `has user=1`, `see h1`, `promos`, `allocations`, `price 0`, `history 0`, `due`,
 //! `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`, `progress`, `deadline`,
-//! `from`, `packed`, `waiting`, `position p1 number=0`, `session user=1`, `waitlist user=1`.
+//! `from`, `packed`, `waiting`, `pace`, `position p1 number=0`, `session user=1`,
+//! `waitlist user=1`.
 
 use boxoffice_ledger::command::{
     BlockAction, Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand,
@@ -357,6 +358,9 @@ impl Script {
                 .collect::<Vec<_>>()
                 .join("; "),
             "waiting" => sale.queue().map_or_else(|| "nothing".into(), queue::view),
+            "pace" => {
+                sale.admission_limit(self.ledger.at()).map_or("nothing", Into::into).to_owned()
+            }
             "position" => {
                 let position = sale
                     .queue()

@@ -7,7 +7,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::{QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_CHARS_MAX};
 use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::merkle::Hash;
-use boxoffice_ledger::model::queue::{Identity, QueueAction, QueueTerms, drand};
+use boxoffice_ledger::model::queue::{AdmissionLimit, Identity, QueueAction, QueueTerms, drand};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -25,6 +25,7 @@ use crate::http::error::HttpProblem;
 use crate::http::json::{LINE, Rfc3339, Text};
 use crate::route::accounts::users::email_field;
 use crate::state::App;
+use crate::wire::Named;
 
 /// The default length of a session, in seconds.
 const SESSION_S: u64 = 600;
@@ -112,7 +113,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/queue/status", COORDINATOR, EVENTS, status)
         .summary("getQueueStatus", "Retrieve a queue as staff see it")
-        .response(200, "Numbers of people, and the key for partners.")
+        .response(200, "Numbers of people, what limits the admission, and the key for partners.")
         .read();
 }
 
@@ -421,13 +422,20 @@ struct QueueStatusOut {
     bypasses: usize,
     /// How often the places of a person were voided.
     voided: u32,
+    /// What keeps the queue from admitting people faster. Absent while it admits nobody yet or
+    /// nobody waits, and while its rate rises to a new `rate_max`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    limited_by: Option<Named<AdmissionLimit>>,
+    /// What staff can do about `limited_by`, in English. The wording can change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    advice: Option<&'static str>,
     /// The key with which a partner signs names. Keep it secret.
     partner_key: Text<Hash>,
 }
 
 impl QueueStatusOut {
     fn new(event: EventId, status: &QueueStatus, partner_key: Hash) -> Self {
-        let QueueStatus { entered, holding, bypasses, voided } = *status;
+        let QueueStatus { entered, holding, bypasses, voided, limited_by } = *status;
         Self {
             object: "queue_status",
             event: Text(event),
@@ -435,7 +443,28 @@ impl QueueStatusOut {
             holding,
             bypasses,
             voided,
+            limited_by: limited_by.map(Named),
+            advice: limited_by.map(advice),
             partner_key: Text(partner_key),
         }
+    }
+}
+
+fn advice(limit: AdmissionLimit) -> &'static str {
+    match limit {
+        AdmissionLimit::Pause => "The queue or the sale is paused. Resume it to let people enter.",
+        AdmissionLimit::FreeSeats => {
+            "There are no free seats for more people. Wait for holds to end, or release more seats."
+        }
+        AdmissionLimit::Overload => {
+            "The cluster is overloaded. Do not raise the limits. If it lasts, run boxoffice doctor."
+        }
+        AdmissionLimit::PaymentProvider => {
+            "The payment provider cannot keep up. If it lasts, check its status and its rate limit."
+        }
+        AdmissionLimit::ActiveMax => {
+            "As many people are inside as you allow. Raise active_max to let in more."
+        }
+        AdmissionLimit::RateMax => "People enter at the set rate. Raise rate_max to let in more.",
     }
 }

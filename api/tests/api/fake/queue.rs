@@ -6,7 +6,8 @@ use boxoffice_ledger::model::merkle::{Hash, sha256};
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
 use boxoffice_ledger::model::queue::{
-    CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms,
+    AdmissionLimit, CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession,
+    QueueTerms,
 };
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{Inside, QueueEntry, QueueState};
@@ -98,7 +99,8 @@ impl Queues for Fake {
     ) -> BackendResult<Read<QueueStatus>> {
         self.enter("queue_status")?;
         self.known(event)?;
-        self.read(cx, QueueStatus { entered: 3, holding: 2, bypasses: 1, voided: 0 })
+        let limited_by = Some(AdmissionLimit::ActiveMax);
+        self.read(cx, QueueStatus { entered: 3, holding: 2, bypasses: 1, voided: 0, limited_by })
     }
 
     async fn queue_inside(

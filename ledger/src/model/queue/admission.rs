@@ -6,7 +6,7 @@
 //! sale or a failed leader takes nothing from anyone's session. They also rest while the
 //! queue is idle, so that it costs no writes.
 
-use super::{FIRST_LATE, QueueTerms, people_before, seconds};
+use super::{AdmissionLimit, Brake, FIRST_LATE, QueueTerms, people_before, seconds};
 use crate::time::{Millis, Steady};
 use minicbor::{CborLen, Decode, Encode};
 
@@ -98,6 +98,15 @@ pub(crate) struct Admission {
     /// People who entered before this second do not count for `active_max`.
     #[n(5)]
     pub(crate) idle_before: u32,
+    /// Why `rate` last fell, until it has recovered. Always `None` below level 2.
+    #[n(6)]
+    brake: Option<Brake>,
+}
+
+/// How many more people's turn can come, by each limit on the people inside.
+struct Room {
+    by_active_max: u64,
+    by_seats: u64,
 }
 
 impl Admission {
@@ -109,6 +118,7 @@ impl Admission {
             next_at: Steady(0),
             past: [Second::default(); REMEMBERED],
             idle_before: 0,
+            brake: None,
         }
     }
 
@@ -140,6 +150,40 @@ impl Admission {
         *self.current() = Second::default();
     }
 
+    /// Records why the last step lowered the rate, if it did.
+    pub(crate) fn record_brake(&mut self, brake: Option<Brake>, terms: &QueueTerms) {
+        self.brake = brake.or(self.brake).filter(|_| self.rate < terms.rate_max);
+    }
+
+    /// What limits the next step, unless it is paused. `None` if nobody waits, before the first
+    /// turn, and while the rate is below its maximum without a recorded brake.
+    pub(crate) fn limit(
+        &self,
+        terms: &QueueTerms,
+        crowd: &AdmissionInputs,
+    ) -> Option<AdmissionLimit> {
+        let is_anyone_waiting =
+            crowd.below(self.threshold) < crowd.drawn.saturating_add(crowd.late);
+        if !is_anyone_waiting || self.second < seconds(terms.spread) {
+            return None;
+        }
+
+        let mut next = self.clone();
+        next.current().below = crowd.below(self.threshold);
+        let room = next.room(terms, crowd);
+        let rate = u64::from(self.rate);
+        // A brake comes before `active_max`, because staff should not raise that while it is on.
+        match self.brake {
+            _ if room.by_seats < rate && room.by_seats <= room.by_active_max => {
+                Some(AdmissionLimit::FreeSeats)
+            }
+            Some(Brake::Overload) => Some(AdmissionLimit::Overload),
+            Some(Brake::PaymentProvider) => Some(AdmissionLimit::PaymentProvider),
+            None if room.by_active_max < rate => Some(AdmissionLimit::ActiveMax),
+            None => (self.rate == terms.rate_max).then_some(AdmissionLimit::RateMax),
+        }
+    }
+
     /// Whether nothing has happened in the remembered seconds, and a step would let nobody in.
     pub(crate) fn is_idle(&self, terms: &QueueTerms, crowd: &AdmissionInputs) -> bool {
         let [ended @ .., current] = &self.past;
@@ -153,6 +197,11 @@ impl Admission {
 
     /// How many people's turn comes now.
     fn next_people(&self, terms: &QueueTerms, crowd: &AdmissionInputs) -> u64 {
+        let room = self.room(terms, crowd);
+        room.by_active_max.min(room.by_seats).min(self.rate.into())
+    }
+
+    fn room(&self, terms: &QueueTerms, crowd: &AdmissionInputs) -> Room {
         let entered = |count: usize| {
             self.last(count).iter().map(|second| u64::from(second.entered)).sum::<u64>()
         };
@@ -172,11 +221,11 @@ impl Admission {
             .saturating_sub(crowd.uncounted_active.into());
         let for_seats = u64::from(buyers_for(crowd.free))
             .saturating_sub(choosing.saturating_sub(crowd.uncounted_choosing.into()));
-        let room = u64::from(terms.active_max)
-            .saturating_sub(inside)
-            .min(for_seats)
-            .saturating_sub(coming);
-        (room.saturating_mul(100) / came).min(self.rate.into())
+        let turns = |people: u64| people.saturating_sub(coming).saturating_mul(100) / came;
+        Room {
+            by_active_max: turns(u64::from(terms.active_max).saturating_sub(inside)),
+            by_seats: turns(for_seats),
+        }
     }
 
     /// Raises the threshold by this number of people.

@@ -12,7 +12,7 @@ use crate::limits::QUEUE_PEOPLE_MAX;
 use crate::model::change::Change;
 use crate::model::origin::Origin;
 use crate::model::queue::{
-    Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, SESSIONS_MAX,
+    Brake, Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, SESSIONS_MAX,
 };
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
@@ -55,7 +55,7 @@ impl Transaction<'_> {
             }
             QueueCommand::Watch { term, .. } => self.watch_queue(*term),
             QueueCommand::Void { people, .. } => self.void_places(people),
-            QueueCommand::Admit { is_slow, .. } => self.admit(*is_slow),
+            QueueCommand::Admit { is_slow, brake, .. } => self.admit(*is_slow, *brake),
             QueueCommand::Control { action, .. } => self.control_queue(*action),
             QueueCommand::Restored { commitment, .. } => self.queue_restored(*commitment),
             QueueCommand::JoinWaitlist {
@@ -188,14 +188,17 @@ impl Transaction<'_> {
         DONE
     }
 
-    fn admit(&mut self, is_slow: bool) -> Decision {
+    fn admit(&mut self, is_slow: bool, brake: Option<Brake>) -> Decision {
         self.check_step_due(QueueStep::Admit)?;
         if !self.queue()?.serves_waitlist() {
             self.defer_waitlist();
         }
         let crowd = self.sale.admission_inputs(self.queue()?, is_slow);
         let now = self.now.steady;
-        self.change_queue(|queue| queue.admission.step(now, &queue.terms, &crowd));
+        self.change_queue(|queue| {
+            queue.admission.step(now, &queue.terms, &crowd);
+            queue.admission.record_brake(brake, &queue.terms);
+        });
         DONE
     }
 

@@ -8,13 +8,14 @@ use core::cmp::Reverse;
 use super::{Queue, QueueEntry, QueueState};
 use crate::cow::CowSet;
 use crate::ids::{PersonId, UserId};
-use crate::model::queue::{AdmissionInputs, SESSIONS_MAX, buyers_for};
+use crate::model::queue::{AdmissionInputs, AdmissionLimit, SESSIONS_MAX, buyers_for};
 use crate::outcome::{Reply, SeatOutcome};
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
-use crate::states::HoldState;
+use crate::states::{HoldState, SaleState};
+use crate::time::Timestamp;
 
 /// The people of one network fill at most one of so many parts of `active_max`, and of the room
 /// that the free seats leave. More of them may be inside, but do not keep others out: they could be
@@ -94,6 +95,20 @@ impl EventSale {
         admission.is_idle(&queue.terms, &crowd)
             && !is_waitlist_near
             && recent.all(|entry| entry.until <= admission.second)
+    }
+
+    /// What keeps the queue from admitting people faster; `None` if nothing does, or if the queue
+    /// does not admit yet or any more.
+    pub fn admission_limit(&self, clock: Timestamp) -> Option<AdmissionLimit> {
+        let queue = self.queue()?;
+        match queue.state() {
+            QueueState::Paused => Some(AdmissionLimit::Pause),
+            QueueState::Open if self.head.state == SaleState::Paused => Some(AdmissionLimit::Pause),
+            QueueState::Open if self.check_open(clock).is_ok() => {
+                queue.admission.limit(&queue.terms, &self.admission_inputs(queue, false))
+            }
+            _ => None,
+        }
     }
 
     /// What decides the next step of the admission.

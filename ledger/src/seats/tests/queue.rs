@@ -59,8 +59,8 @@ fn queue_scenario() -> Vec<SeatCommand> {
             distinct: 5,
         },
         control(304, QueueAction::Resume),
-        QueueCommand::Admit { event, is_slow: false },
-        QueueCommand::Admit { event, is_slow: true },
+        QueueCommand::Admit { event, is_slow: false, brake: None },
+        QueueCommand::Admit { event, is_slow: true, brake: None },
         enter(6, 5, USER),
         enter(1, 0, other),
     ];
@@ -215,7 +215,7 @@ fn the_admission_rests_unless_somebody_is_waiting_or_inside() {
             let reply = ledger.apply(at, &SeatCommand::Queue(command), &mut Vec::new());
             assert!(!matches!(reply.outcome, SeatOutcome::Rejected(_)), "{reply:?}");
             let is_idle = ledger.event(event).unwrap().is_admission_idle();
-            next = (!is_idle).then_some(QueueCommand::Admit { event, is_slow: true });
+            next = (!is_idle).then_some(QueueCommand::Admit { event, is_slow: true, brake: None });
             steps += u32::from(!is_idle);
         }
         steps

@@ -11,6 +11,7 @@ impl Service {
         let mut joined = Vec::new();
         let mut entered = Vec::new();
         let mut turns = Vec::new();
+        let mut limits = Vec::new();
         let mut late = Vec::new();
         let sample = |event: EventId, value: u64| Sample {
             labels: vec![("event", event.to_string())],
@@ -32,6 +33,13 @@ impl Service {
                 joined.push(sample(sale.id(), queue.list().count()));
                 entered.push(sample(sale.id(), queue.entered().into()));
                 turns.push(sample(sale.id(), queue.per_minute()));
+                limits.extend(sale.admission_limit(now).map(|limit| Sample {
+                    labels: vec![
+                        ("event", sale.id().to_string()),
+                        ("limit", limit.into_str().into()),
+                    ],
+                    value: 1.0,
+                }));
                 late.extend(lacks_beacon(queue, now).then_some(sale.id()));
             }
         }
@@ -44,6 +52,11 @@ impl Service {
                 "queue_turns_per_minute",
                 "People whose turn came within the last minute",
                 turns,
+            ),
+            Metric::gauges(
+                "queue_limited_by",
+                "1 for what keeps the queue from admitting people faster",
+                limits,
             ),
             Metric::gauges(
                 "queue_beacon_is_late",

@@ -141,6 +141,7 @@ impl Queues for Service {
             holding: sale.users_holding(),
             bypasses: queue.bypasses(),
             voided: queue.voided(),
+            limited_by: sale.admission_limit(self.clock()),
         };
         self.read_queue(cx, event, status).await
     }

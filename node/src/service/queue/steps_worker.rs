@@ -6,9 +6,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::model::queue::Brake;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Now, Timestamp};
 use boxoffice_raft::group::status::GroupStatus;
@@ -84,11 +87,11 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         let status = handle.status();
         brakes.update(&service, &status);
-        let is_slow = brakes.is_applied(&service, group);
+        let brake = brakes.applied(&service, group);
         // Together, the steps share a commit.
         let steps = stream::iter(due).for_each_concurrent(STEPS_IN_FLIGHT_MAX, |(event, due)| {
             let id = format!("{event} at {due:?}");
-            let work = carry_out(&service, event, due, is_slow, status.term);
+            let work = carry_out(&service, event, due, brake, status.term);
             service.run_item(Worker::QueueSteps, id, work).map(drop)
         });
         steps.await;
@@ -121,7 +124,7 @@ async fn carry_out(
     service: &Service,
     event: EventId,
     due: Due,
-    is_slow: bool,
+    brake: Option<Brake>,
     term: u64,
 ) -> Result<(), Failed> {
     let command = match due {
@@ -131,7 +134,11 @@ async fn carry_out(
         Due::Step(QueueStep::Watch) => QueueCommand::Watch { event, term },
         Due::Step(QueueStep::Close) => QueueCommand::Close { event },
         Due::Step(QueueStep::Draw) => service.draw_command(event, None).await?,
-        Due::Step(QueueStep::Admit) => QueueCommand::Admit { event, is_slow },
+        Due::Step(QueueStep::Admit) => QueueCommand::Admit {
+            event,
+            is_slow: brake.is_some(),
+            brake: brake.filter(|_| service.level(CATALOG) >= Level::SECOND),
+        },
         Due::SalesEnd(_) => QueueCommand::SalesEnd { event, at: service.sale_end(event) },
     };
     service.queue_write(context(), None, command).await?;
@@ -166,10 +173,13 @@ impl Brakes {
         self.last = now;
     }
 
-    fn is_applied(&self, service: &Service, group: GroupId) -> bool {
-        self.detector.is_overloaded()
-            || self.was_provider_limiting
-            || service.has_payment_backlog(group)
+    /// An overload comes first, because it also delays payments.
+    fn applied(&self, service: &Service, group: GroupId) -> Option<Brake> {
+        if self.detector.is_overloaded() {
+            return Some(Brake::Overload);
+        }
+        (self.was_provider_limiting || service.has_payment_backlog(group))
+            .then_some(Brake::PaymentProvider)
     }
 }
 

@@ -81,7 +81,11 @@ impl PlantedMachine {
         let ledger = seats.read();
         let queues = ledger.events().filter(|sale| sale.queue().is_some());
         let admit = queues.map(|sale| {
-            SeatCommand::Queue(QueueCommand::Admit { event: sale.id(), is_slow: false })
+            SeatCommand::Queue(QueueCommand::Admit {
+                event: sale.id(),
+                is_slow: false,
+                brake: None,
+            })
         });
         admit.map(|command| SeatLedger::encode_command(&command).into()).collect()
     }

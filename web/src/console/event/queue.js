@@ -140,6 +140,8 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       ${t("beacon-round", { round: String(round) })}
     </a>
   `;
+  // The heading already says that the queue is paused.
+  const limit = state === "open" && status.data.limited_by;
   const numbers = {
     joined: queue.count,
     entered: status.data.entered,
@@ -157,6 +159,9 @@ function Control({ event: { id, time_zone: zone }, draw }) {
       <${Figures}
         items=${Object.entries(numbers).map(([name, value]) => [t(`number-${name}`), count(value)])}
       />
+      ${limit && html`
+        <p class="notice"><strong>${t(`limit-${limit}`)}</strong> ${t(`limit-${limit}-text`)}</p>
+      `}
       ${failure}
     </div>
     ${needsBeacon && command("beacon", [field("signature")], source)}
