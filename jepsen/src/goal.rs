@@ -10,7 +10,7 @@ use crate::nemesis::Fault;
 pub const OVERTIME_MAX: Duration = Duration::from_secs(300);
 
 /// The conditions for the end of a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Goal {
     /// The minimum of each count, such as `orders acknowledged` or `effects of kill`. It must be a
     /// count that grows while the clients work.
@@ -50,12 +50,6 @@ impl Goal {
         let name = effects_of(&fault.name());
         self.is_anomaly_lacking(verdict)
             || count(&verdict.counts, &name) < count(&self.counts, &name)
-    }
-
-    /// The options of `jepsen run` for this goal, each after a space.
-    pub fn arguments(&self) -> String {
-        let counts = self.counts.iter().map(|(name, count)| format!(" --until \"{name}={count}\""));
-        counts.chain(self.anomalies.iter().map(|name| format!(" --until-anomaly {name}"))).collect()
     }
 
     fn is_anomaly_lacking(&self, verdict: &Verdict) -> bool {

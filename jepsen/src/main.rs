@@ -7,15 +7,12 @@ use std::time::Duration;
 use anyhow::Context;
 use clap::{Args, Parser, Subcommand};
 use jepsen::failover::{LeaderLoss, Setting};
-use jepsen::goal::Goal;
 use jepsen::namespaces;
-use jepsen::nemesis::Fault;
 use jepsen::net::Net;
+use jepsen::run::arguments::{RunArgs, name_and_value};
 use jepsen::run::{Outcome, Plan};
-use jepsen::shard::Groups;
 use jepsen::store;
 use jepsen::suite::{Suite, WorstResult};
-use jepsen::workload::Workload;
 
 /// The exit code when a check finds a violation.
 const EXIT_VIOLATION: u8 = 8;
@@ -85,65 +82,6 @@ enum Command {
         /// The run's folder.
         store: PathBuf,
     },
-}
-
-#[derive(Args)]
-struct RunArgs {
-    /// The workload.
-    #[arg(long, value_enum)]
-    workload: Workload,
-    /// The faults to inject, comma separated.
-    #[arg(long, value_enum, value_delimiter = ',')]
-    faults: Vec<Fault>,
-    /// Duration of the workload, in seconds.
-    #[arg(long, default_value_t = 60)]
-    time: u64,
-    /// Go on after that time, until every fault has had its turn.
-    #[arg(long)]
-    finish_round: bool,
-    /// Go on for up to five more minutes, until a count is reached, such as "effects of kill=3".
-    #[arg(long, value_name = "NAME=COUNT", value_parser = name_and_count)]
-    until: Vec<(String, u64)>,
-    /// Go on for up to five more minutes, until one of these anomalies is found.
-    #[arg(long, value_name = "NAME")]
-    until_anomaly: Vec<String>,
-    /// Seed of all random choices.
-    #[arg(long, default_value_t = 1)]
-    seed: u64,
-    /// Number of nodes of each shard.
-    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u64).range(3..=5))]
-    nodes: u64,
-    /// Number of shards.
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=2))]
-    shards: u64,
-    /// Use production's 13 Raft groups instead of 5.
-    #[arg(long)]
-    production_groups: bool,
-    /// Number of clients.
-    #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u64).range(1..=1000))]
-    clients: u64,
-    /// Expected rate of completed operations per second without faults. A much slower run is void.
-    /// Default: depends on the workload.
-    #[arg(long)]
-    rate: Option<f64>,
-    /// Duration of each fault, in seconds. Default: 4, or 40 with the workload liveness.
-    #[arg(long)]
-    fault_lasts: Option<f64>,
-    /// Pause between two faults, in seconds.
-    #[arg(long, default_value_t = 4.0)]
-    fault_pause: f64,
-    /// The `boxoffice` binary to test. Default: the one in the directory of this program.
-    #[arg(long, env = "BOXOFFICE_BIN")]
-    binary: Option<PathBuf>,
-    /// The network between the nodes.
-    #[arg(long, value_enum, default_value = "links")]
-    net: Net,
-    /// The directory for results, with one folder per run.
-    #[arg(long, default_value = "store")]
-    store: PathBuf,
-    /// Additional environment variable of the nodes, such as a planted bug: NAME=VALUE.
-    #[arg(long, value_parser = name_and_value)]
-    environment: Vec<(String, String)>,
 }
 
 #[derive(Args)]
@@ -236,19 +174,9 @@ struct ExploreArgs {
     binary: Option<PathBuf>,
 }
 
-fn name_and_value(text: &str) -> Result<(String, String), String> {
-    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
-    Ok((name.to_owned(), value.to_owned()))
-}
-
-fn name_and_count(text: &str) -> Result<(String, u64), String> {
-    let (name, count) = name_and_value(text)?;
-    Ok((name, count.parse().map_err(|_invalid| "expected NAME=COUNT")?))
-}
-
 fn main() -> ExitCode {
     let result = match Cli::parse().command {
-        Command::Run(args) => run(&args),
+        Command::Run(args) => run(args),
         Command::Suite(args) => suite(args),
         Command::Explore(args) => explore(args),
         Command::Failover(args) => failover(args),
@@ -261,39 +189,15 @@ fn main() -> ExitCode {
     })
 }
 
-fn run(args: &RunArgs) -> anyhow::Result<ExitCode> {
-    let plan = Plan {
-        binary: binary(args.binary.clone())?,
-        store: store::folder(&args.store, &args.workload.name())?,
-        workload: args.workload,
-        faults: args.faults.clone(),
-        time: Duration::from_secs(args.time),
-        finish_round: args.finish_round,
-        goal: Goal {
-            counts: args.until.iter().cloned().collect(),
-            anomalies: args.until_anomaly.clone(),
-        },
-        seed: args.seed,
-        nodes: args.nodes,
-        shards: args.shards,
-        groups: if args.production_groups { Groups::PRODUCTION } else { Groups::FEW },
-        clients: args.clients,
-        rate: args.rate.unwrap_or(args.workload.rate()),
-        fault_lasts: args.fault_lasts.map_or(args.workload.fault_lasts(), Duration::from_secs_f64),
-        fault_pause: Duration::from_secs_f64(args.fault_pause),
-        environment: args.environment.clone(),
-        net: args.net,
-    };
-    if let Some(why) = namespaces::why_unavailable().filter(|_| args.net == Net::Namespaces) {
+fn run(args: RunArgs) -> anyhow::Result<ExitCode> {
+    let binary = binary(args.binary.clone())?;
+    let folder = store::folder(&args.store, &args.workload.name())?;
+    let plan = args.plan(binary, folder);
+    if let Some(why) = namespaces::why_unavailable().filter(|_| plan.net == Net::Namespaces) {
         println!("SKIPPED  {why}");
         return Ok(ExitCode::from(EXIT_UNKNOWN));
     }
-    eprintln!(
-        "{} ({} s), results in {}",
-        store::repeat_command(&plan),
-        args.time,
-        plan.store.display()
-    );
+    eprintln!("{}\nresults in {}", plan.repeat_command(), plan.store.display());
     let outcome = runtime()?.block_on(jepsen::run::run(&plan))?;
     print(&outcome, &plan);
     Ok(exit_code(WorstResult::of(&outcome.valid)))

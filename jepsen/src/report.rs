@@ -164,7 +164,7 @@ pub fn page(plan: &Plan, records: &[Record], outcome: &Outcome) -> String {
          <code>{}</code></p>\n",
         outcome.operations,
         outcome.ok,
-        crate::store::repeat_command(plan),
+        escape(&plan.repeat_command()),
         name = plan.workload.name(),
         valid = outcome.valid,
     );

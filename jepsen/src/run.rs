@@ -1,5 +1,7 @@
 //! A single run: a cluster, clients, faults, and the verdict.
 
+pub mod arguments;
+
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
@@ -40,7 +42,7 @@ const SPARES_MAX: u64 = 40;
 const DISK_MIB: u64 = 768;
 
 /// The parameters of a run.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Plan {
     /// The `boxoffice` binary.
     pub binary: PathBuf,

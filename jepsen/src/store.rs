@@ -10,9 +10,7 @@ use serde_json::{Value, json};
 use crate::check::{self, Verdict};
 use crate::history::{self, Kind, Record};
 use crate::nemesis::InjectedFault;
-use crate::net::Net;
 use crate::run::{Outcome, Plan};
-use crate::shard::Groups;
 use crate::workload::Workload;
 
 /// Writes the results of a run. One that failed has no outcome.
@@ -45,29 +43,8 @@ fn test(plan: &Plan) -> Value {
         "clients": plan.clients,
         "rate": plan.rate,
         "environment": plan.environment,
-        "again": repeat_command(plan),
+        "again": plan.repeat_command(),
     })
-}
-
-/// The command that repeats the run.
-pub fn repeat_command(plan: &Plan) -> String {
-    let faults: Vec<String> = plan.faults.iter().map(|fault| fault.name()).collect();
-    let net = if plan.net == Net::Namespaces { " --net namespaces" } else { "" };
-    let faults =
-        if faults.is_empty() { String::new() } else { format!(" --faults {}", faults.join(",")) };
-    let shards =
-        if plan.shards == 1 { String::new() } else { format!(" --shards {}", plan.shards) };
-    let finish = if plan.finish_round { " --finish-round" } else { "" };
-    let groups = if plan.groups == Groups::PRODUCTION { " --production-groups" } else { "" };
-    let goal = plan.goal.arguments();
-    format!(
-        "jepsen run --workload {}{faults}{net}{shards}{groups}{finish}{goal} --time {} --seed {} \
-         --nodes {}",
-        plan.workload.name(),
-        plan.time.as_secs(),
-        plan.seed,
-        plan.nodes
-    )
 }
 
 fn explanations(records: &[Record], verdict: &Verdict) -> String {

@@ -333,7 +333,7 @@ fn combines_freely(fault: Fault) -> bool {
 }
 
 async fn run_and_explain(plan: &Plan) -> anyhow::Result<Outcome> {
-    run(plan).await.with_context(|| format!("repeat with: {}", store::repeat_command(plan)))
+    run(plan).await.with_context(|| format!("repeat with: {}", plan.repeat_command()))
 }
 
 fn row(name: &str, outcome: &Outcome) -> String {

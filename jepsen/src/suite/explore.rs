@@ -8,7 +8,6 @@ use super::{Cell, FAILED, Suite, WorstResult, combines_freely};
 use crate::draw::Draw;
 use crate::nemesis::Fault;
 use crate::run::run;
-use crate::store;
 use crate::workload::Workload;
 
 impl Suite {
@@ -25,7 +24,7 @@ impl Suite {
         while since.elapsed() < time {
             let cell = self.draw_cell();
             let plan = self.plan(&cell, &self.folder.join(format!("jepsen-{}", self.seed)))?;
-            let command = store::repeat_command(&plan);
+            let command = plan.repeat_command();
             let outcome = run(&plan).await;
             let word = outcome.as_ref().map_or("failed", |outcome| &outcome.valid);
             println!("{word:<7} {command}");
@@ -46,7 +45,7 @@ impl Suite {
             kept += 1;
             let tools = std::env::current_exe()?.with_file_name("");
             println!("  history: {}", plan.store.display());
-            println!("  replay: {}{command} --binary {}", tools.display(), plan.binary.display());
+            println!("  replay: {}{command}", tools.display());
         }
         println!("{} seeds: {valid} valid, {void} void, {kept} kept", valid + void + kept);
         Ok(if valid == 0 { worst.max(WorstResult::Unknown) } else { worst })
