@@ -12,7 +12,9 @@ use crate::history::Position;
 /// The default timeout. A later response counts as lost.
 const RESPONSE_MAX: Duration = Duration::from_secs(10);
 /// No retry begins later than this after the first attempt.
-const RETRIES_MAX: Duration = Duration::from_secs(20);
+const RETRIES_MAX: Duration = Duration::from_secs(12);
+/// With [`RETRIES_MAX`], the limits of `web/src/shared/api.js`.
+const ATTEMPTS_MAX: u32 = 8;
 
 /// A client of all nodes.
 #[derive(Clone, Debug)]
@@ -96,7 +98,7 @@ impl Http {
     }
 
     /// Repeats a request at the same node until a response is definite, or time runs out. It pauses
-    /// as the shop's pages do, with random parts from `seed`. Returns the last result.
+    /// and gives up as the shop's pages do, with random parts from `seed`. Returns the last result.
     pub async fn send_with_retries(&self, request: &Request<'_>, seed: u64) -> CallResult {
         let since = Instant::now();
         let mut draw = Draw::of(seed, "retries", 0);
@@ -104,11 +106,12 @@ impl Http {
         loop {
             let (result, retry_after) = self.attempt(request).await;
             let pause = backoff(attempt, retry_after, draw.below(1000) as u32);
-            if matches!(result, CallResult::Definite(_)) || since.elapsed() + pause > RETRIES_MAX {
+            attempt += 1;
+            let gives_up = attempt == ATTEMPTS_MAX || since.elapsed() + pause > RETRIES_MAX;
+            if matches!(result, CallResult::Definite(_)) || gives_up {
                 return result;
             }
             tokio::time::sleep(pause).await;
-            attempt += 1;
         }
     }
 

@@ -371,6 +371,13 @@ impl Cluster {
         lock(&self.node(node).child).as_ref().map(Child::id)
     }
 
+    /// Whether a signal or a tracer has stopped a node's process.
+    pub fn is_stopped(&self, node: u64) -> bool {
+        let stat =
+            self.pid(node).and_then(|pid| fs::read_to_string(format!("/proc/{pid}/stat")).ok());
+        stat.is_some_and(|stat| stat.contains(") T ") || stat.contains(") t "))
+    }
+
     /// Whether a node's process runs. Forgets a process that has ended.
     pub fn is_running(&self, node: u64) -> bool {
         let mut child = lock(&self.node(node).child);

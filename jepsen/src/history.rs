@@ -81,9 +81,9 @@ pub const END: &str = "end";
 pub const EFFECT: &str = "effect";
 
 /// Operations that only read. The first is linearizable. The others return the state of any node.
-pub const READ_OPERATIONS: [&str; 17] = [
+pub const READ_OPERATIONS: [&str; 18] = [
     "read", "search", "show", "frame", "final", "caught", "as_of", "owned", "members", "pass",
-    "queue", "record", "order", "outage", BOOKS, FINDINGS, END,
+    "queue", "record", "order", "outage", "ready", BOOKS, FINDINGS, END,
 ];
 
 impl Record {

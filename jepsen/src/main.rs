@@ -43,6 +43,8 @@ enum Command {
                       jepsen run --workload sale --faults \
                       kill-leader,halves,provider-errors,failed-refunds,disputes\n  \
                       jepsen run --workload liveness --faults provider-cut\n  \
+                      jepsen run --workload liveness --faults slow-links --size slow-links=150ms \
+                      --victims one\n  \
                       jepsen run --workload ticket --faults kill,isolate-leader\n  \
                       jepsen run --workload search --faults kill,pause,lose-index\n  \
                       jepsen run --workload live --faults kill,rolling-restart\n  \
@@ -282,6 +284,7 @@ fn print(outcome: &Outcome, plan: &Plan) {
             fault["note"].as_str().unwrap_or("")
         );
     }
+    outcome.figures.iter().for_each(|figure| println!("{figure}"));
     println!("reads {}", outcome.reads);
     outcome.void.iter().for_each(|what| println!("VOID     {what}"));
     outcome.verdict.counts.iter().for_each(|(name, count)| println!("{count:>8} {name}"));

@@ -1,10 +1,11 @@
 //! A network with one namespace per node, each with its own address, connected by a bridge. Packets
 //! are dropped at the receiver, so the sender gets no error. Clients can be cut off, too. Needs
-//! root, `ip`, `nft` and `nsenter`.
+//! root, `ip`, `tc`, `nft` and `nsenter`.
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::net::{Ipv4Addr, SocketAddr};
+use std::num::NonZeroU64;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -12,7 +13,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use anyhow::{Context, bail, ensure};
 
 use crate::cluster::run;
-use crate::links::Link;
+use crate::links::{Link, Shape};
 
 /// The number of the clients in links. They are outside all namespaces.
 pub const CLIENTS: u64 = 0;
@@ -22,6 +23,8 @@ const NETWORKS: u32 = 250;
 const PORTS: [u16; 2] = [7480, 7580];
 /// The port of the payment provider, at the address of the clients.
 const PROVIDER_PORT: u16 = 7999;
+/// The burst and the queue of a limited bandwidth, as options of `tc`.
+const TOKEN_BUCKET: &str = "burst 16kb latency 50ms";
 
 /// The namespaces of one cluster. They are deleted on drop; no process may run in them by then.
 pub struct Namespaces {
@@ -33,6 +36,7 @@ pub struct Namespaces {
 #[derive(Default)]
 struct State {
     links: BTreeMap<(u64, u64), Link>,
+    shapes: BTreeMap<u64, Shape>,
     /// Packets that earlier rules have dropped.
     dropped: u64,
 }
@@ -42,7 +46,7 @@ pub fn why_unavailable() -> Option<String> {
     let is_root = std::fs::metadata("/proc/self")
         .is_ok_and(|of| std::os::unix::fs::MetadataExt::uid(&of) == 0);
     let folders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin"].map(Path::new);
-    let missing = ["ip", "nft", "nsenter"]
+    let missing = ["ip", "tc", "nft", "nsenter"]
         .into_iter()
         .find(|tool| !folders.iter().any(|folder| folder.join(tool).exists()));
     match (is_root, missing) {
@@ -77,7 +81,7 @@ impl Namespaces {
         ip(&format!("link set {bridge} up"))?;
         for node in 1..=self.nodes {
             let name = self.name(node);
-            let cable = format!("{bridge}v{node}");
+            let cable = self.cable(node);
             ip(&format!("netns add {name}"))?;
             ip(&format!("link add {cable} type veth peer name eth0 netns {name}"))?;
             ip(&format!("link set {cable} master {bridge} up"))?;
@@ -95,6 +99,11 @@ impl Namespaces {
 
     fn name(&self, node: u64) -> String {
         format!("{}n{node}", bridge(self.number))
+    }
+
+    /// The device at the bridge that leads to a node.
+    fn cable(&self, node: u64) -> String {
+        format!("{}v{node}", bridge(self.number))
     }
 
     fn address(&self, node: u64) -> Ipv4Addr {
@@ -119,8 +128,7 @@ impl Namespaces {
         command
     }
 
-    /// Sets the faults of packets from one node to another. Only cuts and losses are supported,
-    /// because a delay needs a kernel module.
+    /// Sets the faults of packets from one node to another. Only cuts are supported.
     pub fn set(&self, from: u64, to: u64, link: Link) {
         if to == CLIENTS || from == to {
             return;
@@ -129,7 +137,30 @@ impl Namespaces {
         self.apply(to);
     }
 
-    /// Removes all faults.
+    /// Changes the loss and the bandwidth of a node. Its clients share the bandwidth, but lose
+    /// nothing. A round trip is not supported, because it needs the kernel module netem.
+    pub fn reshape(&self, node: u64, change: impl FnOnce(&mut Shape)) -> anyhow::Result<()> {
+        let before = self.state().shapes.get(&node).copied().unwrap_or_default();
+        let mut shape = before;
+        change(&mut shape);
+        self.state().shapes.insert(node, shape);
+
+        if shape.loss_ppm != before.loss_ppm {
+            (1..=self.nodes).try_for_each(|receiver| self.filter(receiver))?;
+        }
+        if shape.bits_per_s != before.bits_per_s {
+            self.limit(node, shape.bits_per_s)?;
+        }
+        Ok(())
+    }
+
+    /// The bytes that have passed the cable to a node so far.
+    pub fn received_bytes(&self, node: u64) -> u64 {
+        let counter = format!("/sys/class/net/{}/statistics/tx_bytes", self.cable(node));
+        std::fs::read_to_string(counter).ok().and_then(|text| text.trim().parse().ok()).unwrap_or(0)
+    }
+
+    /// Removes all cuts.
     pub fn heal(&self) {
         let changed: Vec<u64> = self
             .state()
@@ -146,36 +177,51 @@ impl Namespaces {
             .for_each(|node| self.apply(node));
     }
 
-    /// The number of packets that faults have dropped so far.
+    /// The number of packets that cuts have dropped so far.
     pub fn affected_count(&self) -> u64 {
         self.state().dropped + (1..=self.nodes).map(|node| self.dropped_at(node)).sum::<u64>()
     }
 
+    /// Sets the rules for the packets to a node, after a link has changed.
     fn apply(&self, node: u64) {
-        let before = self.dropped_at(node);
-        let mut text = "flush chain inet jepsen in\n".to_owned();
-        {
-            let mut state = self.state();
-            state.dropped += before;
-            for ((from, _), link) in state.links.iter().filter(|((_, to), _)| *to == node) {
-                let from = self.address(*from);
-                if link.is_cut {
-                    text.push_str(&format!(
-                        "add rule inet jepsen in ip saddr {from} counter drop\n"
-                    ));
-                } else if link.reset_permille > 0 {
-                    let share = link.reset_permille;
-                    text.push_str(&format!(
-                        "add rule inet jepsen in ip saddr {from} numgen random mod 1000 < {share} \
-                         counter drop\n"
-                    ));
-                }
-            }
-        }
-        if let Err(error) = self.rules(node, &text) {
+        if let Err(error) = self.filter(node) {
             // The fault then has no effect, which makes the run void.
             eprintln!("nft: {error:#}");
         }
+    }
+
+    fn filter(&self, node: u64) -> anyhow::Result<()> {
+        let before = self.dropped_at(node);
+        let mut text = "flush chain inet jepsen in\n".to_owned();
+        let mut state = self.state();
+        state.dropped += before;
+        let loss_ppm = |node| state.shapes.get(&node).map_or(0, |shape| shape.loss_ppm);
+        for from in CLIENTS..=self.nodes {
+            let rule = format!("add rule inet jepsen in ip saddr {}", self.address(from));
+            let ppm = loss_ppm(from).max(loss_ppm(node));
+            if state.links.get(&(from, node)).is_some_and(|link| link.is_cut) {
+                text.push_str(&format!("{rule} counter drop\n"));
+            } else if ppm > 0 && from != CLIENTS && from != node {
+                text.push_str(&format!("{rule} numgen random mod 1000000 < {ppm} drop\n"));
+            }
+        }
+        self.rules(node, &text)
+    }
+
+    /// Limits both ends of a node's cable, or removes the limit.
+    fn limit(&self, node: u64, bits_per_s: Option<NonZeroU64>) -> anyhow::Result<()> {
+        let outside = (Command::new("tc"), self.cable(node));
+        let inside = (self.command(node, Path::new("tc")), "eth0".to_owned());
+        for (mut tc, device) in [outside, inside] {
+            let line = match bits_per_s {
+                Some(rate) => {
+                    format!("qdisc replace dev {device} root tbf rate {rate}bit {TOKEN_BUCKET}")
+                }
+                None => format!("qdisc delete dev {device} root"),
+            };
+            run(tc.args(line.split_whitespace()))?;
+        }
+        Ok(())
     }
 
     fn rules(&self, node: u64, text: &str) -> anyhow::Result<()> {

@@ -1,6 +1,7 @@
 //! Faults: how each one is injected into a running cluster, verified and undone.
 
 pub mod archive;
+mod catch_up;
 mod clock;
 mod crash;
 mod damage;
@@ -11,17 +12,20 @@ mod members;
 pub mod money;
 mod network;
 mod shards;
+pub mod size;
+mod sized;
+mod strace;
 
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use clap::ValueEnum;
+use futures::future::{try_join, try_join_all};
 use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, is_test_build};
 use crate::disk::Disk;
 use crate::draw::Draw;
-use crate::links::Link;
 use crate::net::Net;
 use crate::provider::Provider;
 use crate::recorder::Recorder;
@@ -43,6 +47,8 @@ pub enum Fault {
     Pause,
     /// Pause the leader and resume it. It does not know that there is a new leader.
     PauseLeader,
+    /// Pause and resume again and again. It has a size, such as 300ms.
+    Stutter,
     /// Separate a minority from the majority.
     Halves,
     /// Each node sees a majority, but not the same one.
@@ -59,10 +65,17 @@ pub enum Fault {
     IsolateLeader,
     /// Separate and reconnect a node several times a second.
     Flapping,
-    /// Delay all traffic between nodes, by random times.
+    /// Lengthen the round trip to other nodes. It has a size, such as 150ms.
     SlowLinks,
-    /// Reset connections between nodes at random.
+    /// Lose packets to and from other nodes. It has a size, such as 5%.
     LossyLinks,
+    /// Limit the bandwidth to and from other nodes. It has a size, such as 5mbit.
+    NarrowLinks,
+    /// Reset connections between nodes at random.
+    ResetLinks,
+    /// Kill a node, and let it return over a narrow link when it lacks 9 MB. It has a size, such as
+    /// 5mbit.
+    CatchUp,
     /// Move a node's clock by up to an hour.
     ClockJump,
     /// Run a node's clock at half or twice the speed.
@@ -79,7 +92,7 @@ pub enum Fault {
     PowerCutAll,
     /// Make fdatasync fail on a node.
     SyncError,
-    /// Delay every sync of a node.
+    /// Delay every sync of the log. It has a size, such as 60ms.
     SlowSync,
     /// Block every sync of a node.
     SyncHang,
@@ -152,6 +165,7 @@ pub enum Fault {
 
 /// Injects faults into a cluster.
 pub struct Nemesis<'a> {
+    pub plan: &'a Plan,
     pub cluster: &'a Cluster,
     /// Records the faults.
     pub recorder: &'a Recorder,
@@ -159,6 +173,8 @@ pub struct Nemesis<'a> {
     pub shared: &'a Shared,
     /// Chooses the victims.
     pub draw: Draw,
+    /// The number of turns that have begun. With the seed, it determines the sizes.
+    pub turn: u64,
     /// The event of the workload.
     pub event: &'a str,
     /// The event's group. Its leader is the victim of faults that affect "the leader".
@@ -220,9 +236,9 @@ impl Fault {
             }
             _ if self.needs_disks() && Disk::why_unavailable().is_some() => Disk::why_unavailable(),
             Self::SyncError | Self::SlowSync | Self::SyncHang
-                if disk::why_no_strace().is_some() =>
+                if strace::why_unavailable().is_some() =>
             {
-                disk::why_no_strace()
+                strace::why_unavailable()
             }
             Self::KillShard | Self::IsolateShard if plan.shards < 2 => {
                 Some("it needs shards (--shards 2)")
@@ -235,7 +251,14 @@ impl Fault {
             Self::ClientCut if plan.net == Net::Links => {
                 Some("it needs network namespaces (--net namespaces)")
             }
-            Self::SlowLinks | Self::RefuseFollower | Self::ProviderCut | Self::ProviderSilent
+            Self::CatchUp if plan.workload != Workload::Liveness => {
+                Some("it needs the workload liveness")
+            }
+            Self::SlowLinks
+            | Self::ResetLinks
+            | Self::RefuseFollower
+            | Self::ProviderCut
+            | Self::ProviderSilent
                 if plan.net == Net::Namespaces =>
             {
                 Some("it needs the links of the harness (--net links)")
@@ -335,39 +358,54 @@ impl Fault {
 }
 
 impl Nemesis<'_> {
-    /// Injects a fault, waits, and undoes it.
+    /// Gives a fault its turn. Those of the run's `faults` that have a size may overlap with it:
+    /// they begin earlier, and last twice as long.
     ///
     /// # Errors
-    /// When it cannot be injected or undone. The run is void then.
-    pub async fn inject(&mut self, fault: Fault) -> anyhow::Result<InjectedFault> {
-        let victim =
-            if self.is_lasting { self.lasting_victim().await? } else { self.victim(fault).await };
-        let from = self.recorder.now();
-        self.recorder.fault(&format!("start {}", fault.name()), json!({"node": victim}));
-        let outcome = self.inject_at(fault, victim).await;
-        self.recorder.fault(
-            &format!("stop {}", fault.name()),
-            json!({
-                "node": victim,
-                "error": outcome.as_ref().err().map(|error| format!("{error:#}")),
-            }),
-        );
-        let Effect { is_real, note } =
-            outcome.with_context(|| format!("cannot inject the fault {}", fault.name()))?;
-        if is_real {
-            self.recorder.effect(fault);
-            if self.is_lasting {
-                self.record_lasting(fault, victim, from);
+    /// When a fault cannot be injected or undone. The run is void then.
+    pub async fn take_turn(
+        &mut self,
+        fault: Fault,
+        faults: &[Fault],
+    ) -> anyhow::Result<Vec<InjectedFault>> {
+        self.turn += 1;
+        if self.is_lasting {
+            return Ok(vec![self.inject_lasting(fault).await?]);
+        }
+
+        let Self { cluster, recorder, lasts, .. } = *self;
+        let overlapping = self.choose_overlapping(fault, faults);
+        let around = overlapping.iter().map(|sized| {
+            record(recorder, sized.fault, sized.json(), sized.inject(cluster, lasts * 2))
+        });
+        let within = async {
+            if !overlapping.is_empty() {
+                tokio::time::sleep(lasts / 2).await;
+            }
+            let victim = self.victim(fault).await;
+            self.inject(fault, victim).await
+        };
+        let (mut struck, last) = try_join(try_join_all(around), within).await?;
+        struck.push(last);
+        Ok(struck)
+    }
+
+    /// Injects a fault, waits, and undoes it.
+    async fn inject(&mut self, fault: Fault, victim: u64) -> anyhow::Result<InjectedFault> {
+        let recorder = self.recorder;
+        match self.choose_size(fault, victim) {
+            Some(sized) if fault == Fault::CatchUp => {
+                self.leave_behind(victim).await.context("cannot write the backlog")?;
+                record(recorder, fault, sized.json(), self.catch_up(&sized)).await
+            }
+            Some(sized) => {
+                record(recorder, fault, sized.json(), sized.inject(self.cluster, self.lasts)).await
+            }
+            None => {
+                record(recorder, fault, json!({"node": victim}), self.inject_at(fault, victim))
+                    .await
             }
         }
-        Ok(InjectedFault {
-            fault,
-            from,
-            to: self.recorder.now(),
-            is_real,
-            note,
-            without_writes: None,
-        })
     }
 
     /// Whether a fault is possible now: a majority of each shard must survive, and a node that
@@ -411,20 +449,21 @@ impl Nemesis<'_> {
             | Fault::ClientCut => self.partition(fault, victim).await,
             Fault::RefuseFollower => self.refuse_follower(victim).await,
             Fault::Flapping => self.flap(victim).await,
-            Fault::SlowLinks => {
-                self.degrade_links(victim, Link { delay_ms: 20, jitter_ms: 80, ..Link::default() })
-                    .await
-            }
-            Fault::LossyLinks => {
-                self.degrade_links(victim, Link { reset_permille: 20, ..Link::default() }).await
-            }
+            Fault::ResetLinks => self.reset_links(victim).await,
+            Fault::SlowLinks
+            | Fault::LossyLinks
+            | Fault::NarrowLinks
+            | Fault::SlowSync
+            | Fault::Stutter
+            | Fault::CatchUp => anyhow::bail!("it needs a size"),
             Fault::ClockJump | Fault::ClockDrift => self.skew(fault, victim).await,
             Fault::WrongClocks => self.start_all_wrong().await,
             Fault::DiskFull => self.fill_disk(victim).await,
             Fault::DiskHang => self.hang_disk(victim).await,
             Fault::PowerCut => self.cut_power(&[victim]).await,
             Fault::PowerCutAll => self.cut_power(&self.surviving_members()).await,
-            Fault::SyncError | Fault::SlowSync | Fault::SyncHang => self.trace(fault, victim).await,
+            Fault::SyncError => self.fail_syncs(victim).await,
+            Fault::SyncHang => self.hang_syncs(victim).await,
             Fault::FlipLog | Fault::FlipSnapshot | Fault::TearLog | Fault::StaleLog => {
                 self.damage(fault, victim).await
             }
@@ -485,12 +524,8 @@ impl Nemesis<'_> {
     async fn pause(&self, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.signal(victim, libc::SIGSTOP);
         self.rest().await;
-        let stat = self
-            .cluster
-            .pid(victim)
-            .and_then(|pid| std::fs::read_to_string(format!("/proc/{pid}/stat")).ok());
+        let is_real = self.cluster.is_stopped(victim);
         self.cluster.signal(victim, libc::SIGCONT);
-        let is_real = stat.is_some_and(|stat| stat.contains(") T "));
         Ok(Effect { is_real, note: format!("node {victim}") })
     }
 
@@ -558,4 +593,25 @@ impl Nemesis<'_> {
             .context("the provider's faults could not be switched off")?;
         Ok(Effect { is_real, note: faults.to_string() })
     }
+}
+
+/// Records the start, the end and the effect of an injection. `target` names its victims.
+async fn record(
+    recorder: &Recorder,
+    fault: Fault,
+    mut target: Value,
+    injection: impl Future<Output = anyhow::Result<Effect>>,
+) -> anyhow::Result<InjectedFault> {
+    let from = recorder.now();
+    recorder.fault(&format!("start {}", fault.name()), target.clone());
+    let outcome = injection.await;
+    target["error"] = outcome.as_ref().err().map(|error| format!("{error:#}")).into();
+    recorder.fault(&format!("stop {}", fault.name()), target);
+
+    let Effect { is_real, note } =
+        outcome.with_context(|| format!("cannot inject the fault {}", fault.name()))?;
+    if is_real {
+        recorder.effect(fault);
+    }
+    Ok(InjectedFault { fault, from, to: recorder.now(), is_real, note, without_writes: None })
 }

@@ -3,7 +3,7 @@
 
 use clap::ValueEnum;
 
-use crate::links::{Link, Links};
+use crate::links::{Link, Links, Shape};
 use crate::namespaces::Namespaces;
 
 /// The kind of network.
@@ -33,7 +33,7 @@ impl Network {
         }
     }
 
-    /// Removes all faults.
+    /// Removes the faults of all links. The shapes of the nodes stay.
     pub fn heal(&self) {
         match self {
             Self::Links(links) => links.heal(),
@@ -41,8 +41,25 @@ impl Network {
         }
     }
 
-    /// The number of chunks or packets that faults have affected. It proves that faults took
-    /// effect.
+    /// Changes the shape of a node.
+    pub fn reshape(&self, node: u64, change: impl FnOnce(&mut Shape)) -> anyhow::Result<()> {
+        match self {
+            Self::Links(links) => links.reshape(node, change),
+            Self::Namespaces(namespaces) => namespaces.reshape(node, change)?,
+        }
+        Ok(())
+    }
+
+    /// The bytes that a node has received so far. In a namespace, those of clients count too.
+    pub fn received_bytes(&self, node: u64) -> u64 {
+        match self {
+            Self::Links(links) => links.received_bytes(node),
+            Self::Namespaces(namespaces) => namespaces.received_bytes(node),
+        }
+    }
+
+    /// The number of chunks or packets that the faults of links have affected. It proves that they
+    /// took effect.
     pub fn affected_count(&self) -> u64 {
         match self {
             Self::Links(links) => links.affected_count(),

@@ -13,17 +13,25 @@ const EDGE: f64 = 50.0;
 /// The maximum number of operations in the timeline.
 const TIMELINE_MAX: usize = 2000;
 
-/// The name, start and end of each fault that does not last for the whole run, in nanoseconds.
+/// The label, start and end of each fault that does not last for the whole run, in nanoseconds.
 fn windows(records: &[Record]) -> Vec<(String, u64, u64)> {
-    let mut found: Vec<(String, u64, u64)> = Vec::new();
-    for record in records.iter().filter(|record| record.process == NEMESIS) {
-        if let Some(name) = record.f.strip_prefix("start ") {
-            found.push((name.to_owned(), record.time, u64::MAX));
-        } else if let Some(window) = found.last_mut().filter(|_| record.f.starts_with("stop ")) {
-            window.2 = record.time;
-        }
-    }
-    found
+    let faults: Vec<&Record> = records.iter().filter(|record| record.process == NEMESIS).collect();
+    let window = |start: &&Record| {
+        let name = start.f.strip_prefix("start ")?;
+        let is_its_stop = |stop: &&&Record| {
+            stop.index > start.index && stop.f.strip_prefix("stop ") == Some(name)
+        };
+        let label = match start.value["size"].as_str() {
+            Some(size) => format!("{name} {size} {}", start.value["nodes"]),
+            None => name.to_owned(),
+        };
+        Some((
+            label,
+            start.time,
+            faults.iter().find(is_its_stop).map_or(u64::MAX, |stop| stop.time),
+        ))
+    };
+    faults.iter().filter_map(window).collect()
 }
 
 struct Plot {
@@ -168,7 +176,8 @@ pub fn page(plan: &Plan, records: &[Record], outcome: &Outcome) -> String {
         name = plan.workload.name(),
         valid = outcome.valid,
     );
-    for what in outcome.void.iter().chain(&outcome.skipped).chain(&outcome.verdict.unknown) {
+    let lines = [&outcome.void, &outcome.skipped, &outcome.verdict.unknown, &outcome.figures];
+    for what in lines.into_iter().flatten() {
         let _ = writeln!(text, "<p>{}</p>", escape(what));
     }
 

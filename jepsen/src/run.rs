@@ -21,6 +21,7 @@ use crate::goal::{Goal, OVERTIME_MAX};
 use crate::history::{END, FINDINGS, Kind, NEMESIS, Record};
 use crate::nemesis::archive::Archiver;
 use crate::nemesis::money::MoneyFaults;
+use crate::nemesis::size::Fixed;
 use crate::nemesis::{Fault, InjectedFault, Nemesis, grow};
 use crate::net::Net;
 use crate::probes::Probes;
@@ -32,8 +33,6 @@ use crate::workload::seat::Behaviour;
 use crate::workload::setup::position_of;
 use crate::workload::{Work, Workload};
 
-/// The time between the start of the clients and the first fault.
-const WARM_UP: Duration = Duration::from_secs(3);
 /// The pause between two comparisons of a run with its goal.
 const GOAL_POLL: Duration = Duration::from_millis(500);
 /// The maximum number of nodes that join during a run.
@@ -51,6 +50,8 @@ pub struct Plan {
     pub workload: Workload,
     /// The faults. The seed determines their order.
     pub faults: Vec<Fault>,
+    /// The sizes and the victims that the seed does not draw.
+    pub fixed: Fixed,
     /// How long clients work at least.
     pub time: Duration,
     /// Whether they go on after that, until every fault has had its turn.
@@ -114,6 +115,9 @@ pub struct Outcome {
     /// respond.
     #[serde(default)]
     pub reads: Value,
+    /// What was measured during lasting faults, as text.
+    #[serde(default)]
+    pub figures: Vec<String>,
     /// The result of the checkers.
     pub verdict: Verdict,
 }
@@ -124,6 +128,7 @@ pub struct Outcome {
 /// When the cluster cannot be operated until the end. The history is written all the same.
 pub async fn run(plan: &Plan) -> anyhow::Result<Outcome> {
     plan.goal.check_faults(&plan.faults)?;
+    plan.fixed.check_faults(&plan.faults)?;
     std::fs::create_dir_all(&plan.store)?;
     let recorder = Arc::new(Recorder::default());
     let outcome = record(plan, recorder.clone()).await;
@@ -153,10 +158,12 @@ async fn record(plan: &Plan, recorder: Arc<Recorder>) -> anyhow::Result<Outcome>
     let faults: Vec<Fault> =
         plan.faults.iter().copied().filter(|fault| missing(fault).is_none()).collect();
     let nemesis = Nemesis {
+        plan,
         cluster: &cluster,
         recorder: &recorder,
         shared: &shared,
         draw: Draw::of(plan.seed, "nemesis", 0),
+        turn: 0,
         event: work.event(),
         grows: plan.grows(),
         group: position_of(&cluster, work.event())
@@ -296,7 +303,7 @@ async fn inject_faults(
     probes: Option<Probes>,
 ) -> anyhow::Result<(Vec<InjectedFault>, Vec<u64>, Vec<Disk>)> {
     let end = tokio::time::Instant::now() + plan.time;
-    tokio::time::sleep(WARM_UP.min(plan.time)).await;
+    tokio::time::sleep(plan.workload.warm_up()).await;
     let (of_money, mut others): (Vec<Fault>, Vec<Fault>) =
         faults.iter().partition(|fault| fault.is_of_money());
     others.retain(|fault| !matches!(fault, Fault::ArchiveNow | Fault::Grow));
@@ -354,7 +361,7 @@ async fn inject_in_turn(
             break;
         }
         let Some(fault) = turn.pop().filter(|fault| nemesis.can_inject(*fault)) else { continue };
-        struck.push(inject_and_pause(plan, nemesis, fault).await?);
+        struck.extend(inject_and_pause(plan, nemesis, fault, faults).await?);
     }
     tokio::time::sleep_until(end).await;
     Ok(struck)
@@ -364,8 +371,9 @@ async fn inject_and_pause(
     plan: &Plan,
     nemesis: &mut Nemesis<'_>,
     fault: Fault,
-) -> anyhow::Result<InjectedFault> {
-    let struck = nemesis.inject(fault).await?;
+    faults: &[Fault],
+) -> anyhow::Result<Vec<InjectedFault>> {
+    let struck = nemesis.take_turn(fault, faults).await?;
     tokio::time::sleep(plan.fault_pause).await;
     // On a slow machine, the faults would merge into one outage. A growing cluster may remove a
     // node before it is ready.
@@ -402,7 +410,7 @@ async fn reach_goal(
             .filter(|fault| nemesis.can_inject(**fault))
             .min_by_key(|fault| struck.iter().filter(|one| one.fault == **fault).count());
         match next {
-            Some(fault) => struck.push(inject_and_pause(plan, nemesis, *fault).await?),
+            Some(fault) => struck.extend(inject_and_pause(plan, nemesis, *fault, faults).await?),
             None => tokio::time::sleep(GOAL_POLL).await,
         }
     }
@@ -475,6 +483,7 @@ fn outcome(
         operations,
         ok,
         reads,
+        figures: check::liveness::figures(records),
         verdict,
     }
 }

@@ -50,6 +50,7 @@ fn test(plan: &Plan) -> Value {
 fn explanations(records: &[Record], verdict: &Verdict) -> String {
     let ops = history::operations(records);
     let mut text = format!("valid: {}\n", verdict.word());
+    check::liveness::figures(records).iter().for_each(|figure| text.extend([figure, "\n"]));
     verdict.counts.iter().for_each(|(name, count)| text.push_str(&format!("{count} {name}\n")));
     verdict.unknown.iter().for_each(|what| text.push_str(&format!("unknown: {what}\n")));
     verdict

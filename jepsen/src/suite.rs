@@ -14,6 +14,7 @@ use clap::ValueEnum as _;
 use crate::goal::Goal;
 use crate::namespaces;
 use crate::nemesis::Fault;
+use crate::nemesis::size::Fixed;
 use crate::net::Net;
 use crate::run::{Outcome, Plan, run};
 use crate::shard::Groups;
@@ -170,7 +171,8 @@ impl Suite {
             Fault::KillLeader,
             Fault::Halves,
             Fault::PowerCut,
-            Fault::LossyLinks,
+            Fault::ResetLinks,
+            Fault::SlowLinks,
         ];
         let replacements =
             [Fault::GrowAndShrink, Fault::ReplaceKilled, Fault::ReplaceWiped, Fault::KillShard];
@@ -284,6 +286,7 @@ impl Suite {
             store: folder.canonicalize()?,
             workload: cell.workload,
             faults: cell.faults.clone(),
+            fixed: Fixed::default(),
             time: cell.time,
             finish_round: true,
             goal: Goal::default(),
@@ -325,6 +328,7 @@ fn is_special(fault: Fault) -> bool {
         || fault.is_of_archive()
         || fault.is_of_shards()
         || fault.needs_provider_links()
+        || fault == Fault::CatchUp
 }
 
 /// Whether a fault fits every run, and leaves the cluster whole.

@@ -7,6 +7,7 @@ pub mod frames;
 pub mod live;
 pub mod liveness;
 pub mod membership;
+pub mod purchase;
 pub mod queue;
 pub mod sale;
 pub mod search;
@@ -62,8 +63,8 @@ pub enum Workload {
     /// Like `seat`, for faults that add and remove nodes. In the end, the registry and the voters
     /// are correct.
     Membership,
-    /// Write to every group and buy as new guests, at every node, while the leader of the sale
-    /// keeps a fault for 40 seconds. Both must work during its second half.
+    /// Write to every group, buy as new guests and watch a queue, at every node, during a fault of
+    /// 40 seconds. After 20 seconds, all of that must work.
     Liveness,
 }
 
@@ -117,13 +118,19 @@ impl Workload {
             Self::Idempotency | Self::Ticket | Self::Search | Self::Live | Self::Queue => 40.0,
             // A purchase waits for the provider.
             Self::Sale | Self::Exchange | Self::Bundle => 20.0,
-            Self::Liveness => 9.0,
+            Self::Liveness => 8.0,
         }
     }
 
     /// The default duration of a fault.
     pub fn fault_lasts(self) -> Duration {
         if self == Self::Liveness { check::liveness::FAULT_LASTS } else { Duration::from_secs(4) }
+    }
+
+    /// The time between the start of the clients and the first fault.
+    pub fn warm_up(self) -> Duration {
+        // Purchases need times to compare with.
+        Duration::from_secs(if self == Self::Liveness { 10 } else { 3 })
     }
 
     /// Whether some of its operations come only after many others. Its faults then go on until the

@@ -14,6 +14,7 @@ use ::jepsen::disk::Disk;
 use ::jepsen::goal::Goal;
 use ::jepsen::history::{self, BOOKS, END, FINDINGS, Kind, Record};
 use ::jepsen::nemesis::Fault;
+use ::jepsen::nemesis::size::{Fixed, Victims};
 use ::jepsen::net::Net;
 use ::jepsen::run::{Outcome, Plan, run};
 use ::jepsen::shard::Groups;
@@ -36,6 +37,7 @@ fn plan(workload: Workload, faults: &[Fault], counts: &[(&str, u64)]) -> (tempfi
         store: folder.path().join("store"),
         workload,
         faults: faults.to_vec(),
+        fixed: Fixed::default(),
         // Only the warm-up.
         time: Duration::from_secs(3),
         finish_round: true,
@@ -53,6 +55,11 @@ fn plan(workload: Workload, faults: &[Fault], counts: &[(&str, u64)]) -> (tempfi
         net: Net::Links,
     };
     (folder, plan)
+}
+
+/// A drawn round trip could be too short to matter, or so long that nothing happens.
+fn with_slow_links(plan: Plan) -> Plan {
+    Plan { fixed: Fixed::of(Fault::SlowLinks, "120ms", Victims::All).expect("a size"), ..plan }
 }
 
 /// The run has reached its goal, and its stored history gets the same verdict.
@@ -327,6 +334,7 @@ async fn live_maps_match_the_ledger_on_every_node() {
     let _permit = permit(Load::Heavy);
     let (_folder, plan) =
         plan(Workload::Live, &[Fault::Kill, Fault::SlowLinks], &[("messages of maps", 50)]);
+    let plan = with_slow_links(plan);
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
     assert!(

@@ -1,6 +1,5 @@
-//! Disk faults: full, hanging and without power (each node has its own file system), failing,
-//! slow and hanging syncs (strace), and lost or old files.
-#![allow(unsafe_code)] // Signals can be sent only through libc.
+//! Disk faults: full, hanging and without power (each node has its own file system), failing
+//! and hanging syncs, and lost or old files.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -9,33 +8,14 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 
+use super::strace::{Strace, Threads};
 use super::{Effect, Fault, Nemesis};
 use crate::cluster::run;
 
 /// How often a node that lost data is started while a node runs that knows what it acknowledged.
 const STARTS: u32 = 5;
-
-/// Why strace cannot attach to a node here; `None` when it can.
-pub fn why_no_strace() -> Option<&'static str> {
-    // SAFETY: geteuid touches no memory and cannot fail.
-    let is_root = unsafe { libc::geteuid() } == 0;
-    let scope = fs::read_to_string("/proc/sys/kernel/yama/ptrace_scope");
-    if !is_root && scope.is_ok_and(|scope| scope.trim() != "0") {
-        return Some("strace needs root where kernel.yama.ptrace_scope is set");
-    }
-    (!has_strace()).then_some("strace is not installed")
-}
-
-fn has_strace() -> bool {
-    Command::new("strace")
-        .arg("-V")
-        .stdout(Stdio::null())
-        .stderr(Stdio::null())
-        .status()
-        .is_ok_and(|status| status.success())
-}
 
 impl Nemesis<'_> {
     pub(super) async fn cut_power(&mut self, victims: &[u64]) -> anyhow::Result<Effect> {
@@ -78,42 +58,19 @@ impl Nemesis<'_> {
         Ok(Effect { is_real: status.success(), note: format!("node {victim}, {seconds:.1} s") })
     }
 
-    pub(super) async fn trace(&self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
-        let pid = self.cluster.pid(victim).context("the node is not running")?;
-        let inject = match fault {
-            Fault::SlowSync => "delay_enter=200000".into(),
-            // The syncs continue when strace detaches.
-            Fault::SyncHang => format!("delay_enter={}", (self.lasts * 2).as_micros()),
-            _ => "error=EIO:when=1+".into(),
-        };
-        let calls = self.cluster.config(victim).with_file_name("syncs");
-        let mut command = Command::new("strace");
-        command.args([
-            "-f",
-            "-q",
-            "-o",
-            &calls.to_string_lossy(),
-            "-e",
-            "trace=fdatasync,fsync",
-            "-e",
-            &format!("inject=fdatasync,fsync:{inject}"),
-        ]);
-        let mut strace = command
-            .args(["-p", &pid.to_string()])
-            .stdin(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()?;
+    pub(super) async fn hang_syncs(&self, victim: u64) -> anyhow::Result<Effect> {
+        let delay = format!("delay_enter={}", (self.lasts * 2).as_micros());
+        let strace = Strace::attach(self.cluster, victim, Threads::All, &delay)?;
         self.rest().await;
         let runs = self.cluster.is_running(victim);
+        let calls = strace.detach().await?;
+        Ok(Effect { is_real: runs && !calls.is_empty(), note: format!("node {victim}") })
+    }
 
-        // Detaches strace. SAFETY: kill touches no memory, and the child has not been waited for.
-        unsafe { libc::kill(strace.id() as i32, libc::SIGINT) };
-        tokio::task::spawn_blocking(move || strace.wait()).await??;
-        if fault != Fault::SyncError {
-            let is_real =
-                runs && (fault == Fault::SlowSync || fs::read_to_string(calls)?.contains("sync("));
-            return Ok(Effect { is_real, note: format!("node {victim}") });
-        }
+    pub(super) async fn fail_syncs(&self, victim: u64) -> anyhow::Result<Effect> {
+        let strace = Strace::attach(self.cluster, victim, Threads::All, "error=EIO:when=1+")?;
+        self.rest().await;
+        strace.detach().await?;
 
         // A failed sync ends the process, because it cannot know what is durable.
         let ended = !self.cluster.is_running(victim);

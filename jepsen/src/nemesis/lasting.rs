@@ -1,11 +1,17 @@
-//! The lasting form of faults, for the workload `liveness`: only the leader of the sale has the
-//! fault, and the cluster must work before it is over.
+//! The lasting form of faults, for the workload `liveness`: the cluster must work before the fault
+//! is over. Only the leader of the sale has it, unless it has a size and all nodes have it alike.
+
+use std::time::Duration;
 
 use clap::ValueEnum as _;
 use serde_json::json;
 
-use super::{Fault, Nemesis};
+use super::size::Victims;
+use super::{Fault, InjectedFault, Nemesis};
 use crate::check::liveness::{LASTING, LastingFault};
+use crate::history::operations;
+
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The nodes that must serve their clients during a lasting fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,6 +42,10 @@ impl Fault {
             | Self::Flapping
             | Self::SlowLinks
             | Self::LossyLinks
+            | Self::NarrowLinks
+            | Self::ResetLinks
+            | Self::CatchUp
+            | Self::Stutter
             | Self::ClientCut
             | Self::ClockJump
             | Self::ClockDrift
@@ -84,26 +94,42 @@ impl Fault {
 }
 
 impl Nemesis<'_> {
-    /// Waits until all nodes are ready, so that the victim is the only faulty one, and until the
-    /// sale has a leader. Returns that leader.
-    pub(super) async fn lasting_victim(&self) -> anyhow::Result<u64> {
-        self.cluster.wait_ready(&self.cluster.nodes()).await?;
-        self.cluster.wait_for_leader(self.group).await
-    }
+    /// Injects a fault, tells the checker what had to work, and gives the cluster time to recover.
+    pub(super) async fn inject_lasting(&mut self, fault: Fault) -> anyhow::Result<InjectedFault> {
+        // The victim must be the only faulty node.
+        let nodes = self.cluster.nodes();
+        self.cluster.wait_ready(&nodes).await?;
+        let victim = self.cluster.wait_for_leader(self.group).await?;
+        let struck = self.inject(fault, victim).await?;
+        if !struck.is_real {
+            return Ok(struck);
+        }
 
-    /// Tells the checker what had to work during a fault that began at `from`.
-    pub(super) fn record_lasting(&self, fault: Fault, victim: u64, from: u64) {
-        let mut serving = self.cluster.nodes();
-        serving.retain(|node| *node != victim || fault.lasting_form() == Ok(Serving::All));
+        let sized = self.choose_size(fault, victim);
+        let mut serving = nodes.clone();
+        match &sized {
+            Some(sized) if sized.victims == Victims::All => {
+                serving.retain(|_| sized.is_supported())
+            }
+            _ => serving.retain(|node| *node != victim || fault.lasting_form() == Ok(Serving::All)),
+        }
+        let victims = sized.map_or(format!("node {victim}"), |sized| sized.describe());
         let lasting = LastingFault {
-            fault: fault.name(),
-            victim,
-            from,
-            // The time that it took to undo the fault does not count.
-            to: from + self.lasts.as_nanos() as u64,
+            fault: format!("{} ({victims})", fault.name()),
+            from: struck.from,
+            to: struck.from + self.lasts.as_nanos() as u64,
+            undone: struck.to,
+            nodes,
             serving,
             groups: self.cluster.groups(),
         };
         self.recorder.fault(LASTING, json!(lasting));
+
+        let has_recovered =
+            || lasting.check_recovery(&operations(&self.recorder.records())).is_valid();
+        while self.recorder.now() < lasting.recovery().end && !has_recovered() {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        Ok(struck)
     }
 }

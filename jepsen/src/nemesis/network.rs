@@ -1,4 +1,4 @@
-//! Network faults between nodes: partitions, flapping, delays and resets.
+//! Network faults between nodes: partitions, flapping and resets.
 
 use std::time::Duration;
 
@@ -6,8 +6,9 @@ use super::{Effect, Fault, Nemesis};
 use crate::links::{Link, PROVIDER};
 use crate::namespaces::CLIENTS;
 
-pub(super) const CUT: Link = Link { is_cut: true, delay_ms: 0, jitter_ms: 0, reset_permille: 0 };
-pub(super) const REFUSED: Link = Link { is_cut: false, reset_permille: 1000, ..CUT };
+pub(super) const CUT: Link = Link { is_cut: true, reset_permille: 0 };
+pub(super) const REFUSED: Link = Link { is_cut: false, reset_permille: 1000 };
+const RESETTING: Link = Link { is_cut: false, reset_permille: 20 };
 
 impl Nemesis<'_> {
     pub(super) async fn partition(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
@@ -123,22 +124,18 @@ impl Nemesis<'_> {
     }
 
     /// Affects all links, or in the lasting form only those of the victim.
-    pub(super) async fn degrade_links(
-        &mut self,
-        victim: u64,
-        link: Link,
-    ) -> anyhow::Result<Effect> {
+    pub(super) async fn reset_links(&self, victim: u64) -> anyhow::Result<Effect> {
         let before = self.cluster.network.affected_count();
         let nodes = self.cluster.nodes();
         let faulty = if self.is_lasting { vec![victim] } else { nodes.clone() };
         for (from, to) in between(&faulty, &nodes) {
-            self.cluster.network.set(from, to, link);
+            self.cluster.network.set(from, to, RESETTING);
         }
         self.rest().await;
         self.cluster.network.heal();
         Ok(Effect {
             is_real: self.cluster.network.affected_count() > before,
-            note: format!("{link:?}"),
+            note: format!("nodes {faulty:?}"),
         })
     }
 }

@@ -9,6 +9,7 @@ use clap::{Args, ValueEnum};
 use super::Plan;
 use crate::goal::Goal;
 use crate::nemesis::Fault;
+use crate::nemesis::size::{Fixed, Size, Victims};
 use crate::net::Net;
 use crate::shard::Groups;
 use crate::workload::Workload;
@@ -22,6 +23,13 @@ pub struct RunArgs {
     /// The faults to inject, comma separated.
     #[arg(long, value_enum, value_delimiter = ',')]
     faults: Vec<Fault>,
+    /// The size of a fault, such as slow-links=150ms, lossy-links=5% or narrow-links=5mbit.
+    /// Default: the seed draws one for each turn.
+    #[arg(long, value_name = "FAULT=SIZE", value_parser = fault_and_size)]
+    size: Vec<(Fault, Size)>,
+    /// The nodes that get the faults with a size. Default: the seed draws that for each turn.
+    #[arg(long, value_enum)]
+    victims: Option<Victims>,
     /// Duration of the workload, in seconds.
     #[arg(long, default_value = "60", value_parser = seconds)]
     time: Duration,
@@ -81,6 +89,7 @@ impl RunArgs {
             store,
             workload: self.workload,
             faults: self.faults,
+            fixed: Fixed { sizes: self.size.into_iter().collect(), victims: self.victims },
             time: self.time,
             finish_round: self.finish_round,
             goal: Goal { counts: self.until.into_iter().collect(), anomalies: self.until_anomaly },
@@ -108,6 +117,7 @@ impl Plan {
             store: _,
             workload,
             faults,
+            fixed: Fixed { sizes, victims },
             time,
             finish_round,
             goal: Goal { counts, anomalies },
@@ -126,6 +136,10 @@ impl Plan {
 
         let mut words = vec![option("workload", workload.name())];
         words.extend((!faults.is_empty()).then(|| option("faults", faults.join(","))));
+        for (fault, size) in sizes {
+            words.push(option("size", format!("{}={size}", fault.name())));
+        }
+        words.extend(victims.map(|victims| option("victims", name_of(&victims))));
         words.extend([
             option("seed", seed),
             option("time", time.as_secs_f64()),
@@ -158,6 +172,12 @@ pub fn name_and_value(text: &str) -> Result<(String, String), String> {
 fn name_and_count(text: &str) -> Result<(String, u64), String> {
     let (name, count) = name_and_value(text)?;
     Ok((name, count.parse().map_err(|_invalid| "expected NAME=COUNT")?))
+}
+
+fn fault_and_size(text: &str) -> Result<(Fault, Size), String> {
+    let (name, size) = name_and_value(text)?;
+    let fault = Fault::from_str(&name, false)?;
+    Ok((fault, fault.parse_size(&size)?))
 }
 
 fn seconds(text: &str) -> Result<Duration, &'static str> {
@@ -210,6 +230,12 @@ mod tests {
             store: PathBuf::new(),
             workload: Workload::Sale,
             faults: vec![Fault::SlowLinks, Fault::Kill, Fault::LossyLinks],
+            fixed: Fixed {
+                sizes: ["slow-links=1.25s", "lossy-links=0.3%"]
+                    .map(|text| fault_and_size(text).unwrap())
+                    .into(),
+                victims: Some(Victims::All),
+            },
             time: Duration::from_millis(2500),
             finish_round: true,
             goal: Goal {

@@ -53,10 +53,17 @@ impl Suite {
 
     fn draw_cell(&self) -> Cell {
         let mut draw = Draw::of(self.seed, "explore", 0);
-        // Runs with one fault are many and much alike, so they get only half of the seeds.
-        let is_single = draw.chance(50);
+        let has_size = |fault: &Fault| fault.scale().is_some();
         let mut cells = self.cells();
-        cells.retain(|cell| (cell.faults.len() == 1) == is_single);
+        match draw.below(3) {
+            // These runs are few, but each size is another test.
+            0 => cells.retain(|cell| {
+                cell.workload == Workload::Liveness && cell.faults.iter().all(has_size)
+            }),
+            // These are many, and much alike.
+            1 => cells.retain(|cell| cell.faults.len() == 1),
+            _ => cells.retain(|cell| cell.faults.len() > 1),
+        }
         let mut cell = cells.swap_remove(draw.below(cells.len() as u64) as usize);
         // One lasting fault fills the run.
         if cell.workload == Workload::Liveness {
@@ -68,7 +75,8 @@ impl Suite {
         let mut others = Fault::value_variants().to_vec();
         others.retain(|fault| combines_freely(*fault) && !cell.faults.contains(fault));
         draw.shuffle(&mut others);
-        cell.faults.extend(others.into_iter().take(3));
+        let (sized, plain): (Vec<Fault>, Vec<Fault>) = others.into_iter().partition(has_size);
+        cell.faults.extend(sized.into_iter().take(2).chain(plain.into_iter().take(2)));
         Cell { time: self.cell, ..cell }
     }
 }

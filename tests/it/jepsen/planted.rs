@@ -81,13 +81,10 @@ async fn forgotten_keys_are_found() {
 #[ignore = "release campaign"]
 async fn stale_linearizable_reads_are_found() {
     let _permit = permit(Load::Heavy);
-    assert_found(
-        Workload::Seat,
-        &[Fault::IsolateLeader, Fault::SlowLinks],
-        "stale-reads,read-without-quorum",
-        &["stale_read", "not_linearizable"],
-    )
-    .await;
+    let (_folder, plan) = plan(Workload::Seat, &[Fault::IsolateLeader, Fault::SlowLinks], &[]);
+    let expected = ["stale_read", "not_linearizable"];
+    let plan = plant(with_slow_links(plan), "stale-reads,read-without-quorum", &expected);
+    assert_complete(&run(&plan).await.expect("the run comes to its end"), &plan);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
