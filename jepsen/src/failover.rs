@@ -1,5 +1,5 @@
 //! Measures the time without bookings after the loss of a leader, over many rounds, and checks that
-//! leaders do not change without a fault.
+//! leaders do not change without a fault. Both work with any round trip between the nodes.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -15,6 +15,7 @@ use crate::links::Link;
 use crate::load::{Activity, Load, PatientBuyer, Times, longest_gap, longest_wait, recovery_time};
 use crate::net::Net;
 use crate::shard::Groups;
+use crate::workload::purchase::Checkout;
 
 /// The timeout of the first booking after a fault.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -22,6 +23,10 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 const AFTER: Duration = Duration::from_secs(2);
 /// The number of patient buyers at each node, when the leader is paused.
 const BUYERS_PER_NODE: u64 = 4;
+/// The number of purchases on the idle cluster, at each node.
+const PURCHASES_PER_NODE: usize = 5;
+/// How long the rate of bookings is measured, before the first round.
+const FULL_LOAD: Duration = Duration::from_secs(10);
 /// A node may get its groups only after a healthy minute, so a quiet run starts no earlier.
 const BALANCED: Duration = Duration::from_secs(75);
 /// How long leaders must stay unchanged before a quiet run starts.
@@ -54,6 +59,8 @@ pub struct Setting {
     pub seed: u64,
     /// Additional lines of the `[raft]` section.
     pub raft: Vec<String>,
+    /// Between all nodes. Clients and the payment provider are next to each of them.
+    pub round_trip: Duration,
 }
 
 impl Setting {
@@ -81,11 +88,15 @@ impl Setting {
         });
         let cluster = Arc::new(cluster.await.context("cannot start the cluster")?);
         println!("timers: {}", cluster.timers().await?);
+        for node in cluster.nodes() {
+            cluster.network.reshape(node, |shape| shape.round_trip = self.round_trip)?;
+        }
         Ok(cluster)
     }
 
     /// Measures the loss of the leader until `rounds` rounds are complete, including those of
-    /// earlier runs in this folder. Returns the summary.
+    /// earlier runs in this folder. Before that, it measures purchases and the rate of bookings.
+    /// Returns the summary.
     ///
     /// # Errors
     /// When the cluster does not recover, which counts as its failure.
@@ -105,7 +116,12 @@ impl Setting {
             .context("cannot read earlier rounds")?;
         let mut file = std::fs::File::options().create(true).append(true).open(&path)?;
         let cluster = self.start().await?;
+        let purchase = median_purchase(&cluster).await?;
         let mut load = Load::begin(&cluster, self.clients).await?;
+        let done = load.done();
+        tokio::time::sleep(FULL_LOAD).await;
+        let rate = (load.done() - done) as f64 / FULL_LOAD.as_secs_f64();
+
         let mut watches = Vec::new();
         for doing in [Activity::Book, Activity::Event, Activity::Search, Activity::Map] {
             watches.push(load.watch(doing).await?);
@@ -124,7 +140,14 @@ impl Setting {
         }
         println!("{} bookings in total", load.done());
         load.end().await;
-        Ok(summary(&lines))
+        Ok(format!(
+            "round trip: {} ms\nmedian purchase on the idle cluster: {} ms\n\
+             seats held and released by {} clients: {rate:.0} a second\n{}",
+            self.round_trip.as_secs_f64() * 1000.0,
+            purchase.as_millis(),
+            self.clients,
+            summary(&lines)
+        ))
     }
 
     /// Runs full load without faults. Returns the number of leader changes.
@@ -167,6 +190,19 @@ impl Setting {
         load.end().await;
         Ok((now.0 - before.0).max(now.1 - before.1))
     }
+}
+
+/// The median time until a new guest has an order. The nodes take turns, so most purchases are not
+/// at the leader.
+async fn median_purchase(cluster: &Cluster) -> anyhow::Result<Duration> {
+    let checkout = Checkout::open(cluster).await?;
+    let mut times = Vec::new();
+    for (turn, node) in (0..).zip(cluster.nodes().repeat(PURCHASES_PER_NODE)) {
+        let bought = checkout.buy(&cluster.url(node), turn).await;
+        times.push(bought.map_err(anyhow::Error::msg).context("a purchase failed")?);
+    }
+    times.sort();
+    Ok(times[times.len() / 2])
 }
 
 async fn round(

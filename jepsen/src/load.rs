@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use futures::{StreamExt as _, TryStreamExt as _};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
@@ -18,6 +19,8 @@ use crate::workload::setup::{self, Person};
 
 /// Number of seats of the event.
 const SEATS: u64 = 900;
+/// Accounts that are created at the same time.
+const ACCOUNTS_IN_FLIGHT: usize = 8;
 /// How long a client waits for a node before it tries again.
 const TIMEOUT: Duration = Duration::from_secs(1);
 /// The pause before a retry, and between two reads.
@@ -76,8 +79,8 @@ impl Load {
             done,
             tasks: Vec::new(),
         };
-        for number in 0..clients {
-            load.client(Activity::Book, number, None).await?;
+        for (number, person) in (0..).zip(load.people(clients).await?) {
+            load.client(Activity::Book, number, person, None)?;
         }
         Ok(load)
     }
@@ -92,19 +95,32 @@ impl Load {
         self.done.load(Relaxed)
     }
 
+    /// Creates the accounts of the next clients.
+    async fn people(&self, count: u64) -> anyhow::Result<Vec<Person>> {
+        let http = Http::new()?;
+        let person = async |number: u64| {
+            let name = format!("load-{}", self.tasks.len() as u64 + number);
+            setup::person(&self.cluster, &http, &name).await
+        };
+        futures::stream::iter((0..count).map(person))
+            .buffered(ACCOUNTS_IN_FLIGHT)
+            .try_collect()
+            .await
+    }
+
     /// Starts a client, whose number binds it to a node. With `times`, it records its successes,
     /// and pauses between them.
-    async fn client(
+    fn client(
         &mut self,
         doing: Activity,
         number: u64,
+        person: Person,
         times: Option<Times>,
     ) -> anyhow::Result<()> {
         let http = Http::new()?;
         let pause = if times.is_some() { PAUSE } else { Duration::ZERO };
-        let name = format!("load-{}", self.tasks.len());
         let client = Client {
-            person: setup::person(&self.cluster, &http, &name).await?,
+            person,
             http,
             base: self.cluster.url(self.cluster.nodes_of_client(number)[0]),
             event: self.event.clone(),
@@ -122,8 +138,8 @@ impl Load {
     /// When their accounts cannot be created.
     pub async fn watch(&mut self, doing: Activity) -> anyhow::Result<Times> {
         let times = Times::default();
-        for number in 0..self.cluster.size() {
-            self.client(doing, number, Some(times.clone())).await?;
+        for (number, person) in (0..).zip(self.people(self.cluster.size()).await?) {
+            self.client(doing, number, person, Some(times.clone()))?;
         }
         Ok(times)
     }
@@ -131,9 +147,9 @@ impl Load {
     /// Starts this many buyers at each node.
     pub async fn patient_buyers(&mut self, each: u64) -> anyhow::Result<Vec<PatientBuyer>> {
         let mut buyers = Vec::new();
-        for number in 0..each * self.cluster.size() {
+        for (number, person) in (0..).zip(self.people(each * self.cluster.size()).await?) {
             let times = Times::default();
-            self.client(Activity::BookPatiently, number, Some(times.clone())).await?;
+            self.client(Activity::BookPatiently, number, person, Some(times.clone()))?;
             buyers.push(PatientBuyer { node: self.cluster.nodes_of_client(number)[0], times });
         }
         Ok(buyers)

@@ -8,6 +8,8 @@ use anyhow::Context;
 use clap::{Args, Parser, Subcommand};
 use jepsen::failover::{LeaderLoss, Setting};
 use jepsen::namespaces;
+use jepsen::nemesis::Fault;
+use jepsen::nemesis::size::Size;
 use jepsen::net::Net;
 use jepsen::run::arguments::{RunArgs, name_and_value};
 use jepsen::run::{Outcome, Plan};
@@ -72,7 +74,8 @@ enum Command {
     /// interrupted measurement.
     #[command(after_help = "Examples:\n  jepsen failover --dir store/failover --kills 200\n  \
                             jepsen failover --dir store/failover --kills 100 --by partition --raft \
-                            election_min_ms=450")]
+                            election_min_ms=450\n  \
+                            jepsen failover --dir store/30ms --kills 5 --round-trip 30ms")]
     Failover(FailoverArgs),
     /// Run full load without faults. Exit code 8 if a leader changes.
     #[command(after_help = "Example:\n  jepsen quiet --dir store/quiet --time 1800 --raft \
@@ -103,6 +106,9 @@ struct LoadArgs {
     /// A setting of the nodes' [raft] section, such as heartbeat_ms=100.
     #[arg(long, value_parser = name_and_value)]
     raft: Vec<(String, String)>,
+    /// The round trip between all nodes, such as 30ms. Default: that of loopback.
+    #[arg(long, value_parser = |text: &str| Fault::SlowLinks.parse_size(text).map(Size::duration))]
+    round_trip: Option<Duration>,
     /// The `boxoffice` binary to test. Default: the one in the directory of this program.
     #[arg(long, env = "BOXOFFICE_BIN")]
     binary: Option<PathBuf>,
@@ -240,9 +246,10 @@ fn explore(args: ExploreArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn setting(args: LoadArgs) -> anyhow::Result<Setting> {
-    let LoadArgs { dir: folder, nodes, clients, seed, raft, binary: named } = args;
+    let LoadArgs { dir: folder, nodes, clients, seed, raft, round_trip, binary: named } = args;
     let raft = raft.into_iter().map(|(name, value)| format!("{name} = {value}")).collect();
-    Ok(Setting { binary: binary(named)?, folder, nodes, clients, seed, raft })
+    let round_trip = round_trip.unwrap_or_default();
+    Ok(Setting { binary: binary(named)?, folder, nodes, clients, seed, raft, round_trip })
 }
 
 fn failover(args: FailoverArgs) -> anyhow::Result<ExitCode> {
