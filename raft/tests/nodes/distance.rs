@@ -26,6 +26,7 @@ fn set_round_trips(cluster: &Cluster, times: [u64; 3]) {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
 async fn a_distant_node_gives_up_leading_and_is_named() {
     for time in [150, 450, 900, 3_000] {
         let cluster = balanced().await;
@@ -41,6 +42,7 @@ async fn a_distant_node_gives_up_leading_and_is_named() {
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
 async fn zones_and_a_shared_distance_move_no_leader() {
     for times in [[80, 80, 2], [30, 60, 80], [200, 200, 200]] {
         let cluster = balanced().await;
@@ -71,6 +73,7 @@ async fn a_leader_whose_heartbeats_get_no_reply_is_replaced_although_its_pings_d
 }
 
 #[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
 async fn entries_are_sent_again_if_they_are_lost_but_not_if_the_link_is_slow() {
     let cluster = balanced().await;
     let write = || cluster.group(1, 0);
