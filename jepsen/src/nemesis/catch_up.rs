@@ -5,21 +5,27 @@ use std::time::Duration;
 
 use anyhow::Context;
 use futures::{StreamExt as _, TryStreamExt as _};
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
 use super::sized::SizedFault;
 use super::{Effect, Nemesis};
 use crate::check::liveness::catch_up::{CAUGHT_UP, CatchUp};
+use crate::draw::Draw;
 use crate::workload::setup;
 
-/// The backlog is this many drafts of events, each with the longest description.
-const DRAFTS: usize = 282;
+/// The backlog is this many drafts of events. Each has almost 48 KiB, the limit of a command, so
+/// that one append takes seconds on a narrow link.
+const DRAFTS: usize = 191;
 const DESCRIPTION_CHARS: usize = 8000;
+const QUESTIONS: usize = 3;
+const CHOICES: usize = 16;
+const CHOICE_CHARS: usize = 80;
 /// The first of 256 pictographs. Each has four bytes, and gives the search index no work.
 const PICTOGRAPHS: u32 = 0x1f400;
-const BACKLOG_BYTES: u64 = (DRAFTS * DESCRIPTION_CHARS * 4) as u64;
-const WRITES_IN_FLIGHT: usize = 4;
+const BACKLOG_BYTES: u64 =
+    (DRAFTS * (DESCRIPTION_CHARS + QUESTIONS * CHOICES * CHOICE_CHARS) * 4) as u64;
+const WRITES_IN_FLIGHT: usize = 8;
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 impl Nemesis<'_> {
@@ -35,10 +41,7 @@ impl Nemesis<'_> {
         self.recorder.fault("start backlog", json!({"node": victim}));
         cluster.kill(victim);
         let writes = (0..DRAFTS).map(|number| {
-            let letter = |_| char::from_u32(PICTOGRAPHS + self.draw.below(256) as u32);
-            let mut body = draft.clone();
-            body["description"] =
-                (0..DESCRIPTION_CHARS).filter_map(letter).collect::<String>().into();
+            let body = with_long_texts(draft.clone(), &mut self.draw);
             let key = format!("{name} {number}");
             let by = Some(staff.as_str());
             async move {
@@ -97,4 +100,18 @@ impl Nemesis<'_> {
         let groups = status["groups"].as_array()?.iter();
         groups.map(|line| Some((line["group"].as_u64()?, line["applied"].as_u64()?))).collect()
     }
+}
+
+/// The texts are random, so that compression would not make the backlog small.
+fn with_long_texts(mut event: Value, draw: &mut Draw) -> Value {
+    let mut text = |chars: usize| -> String {
+        (0..chars).filter_map(|_| char::from_u32(PICTOGRAPHS + draw.below(256) as u32)).collect()
+    };
+    event["description"] = text(DESCRIPTION_CHARS).into();
+    let questions = (0..QUESTIONS).map(|number| {
+        let choices: Vec<String> = (0..CHOICES).map(|_| text(CHOICE_CHARS)).collect();
+        json!({"label": format!("Question {number}"), "kind": "choice", "choices": choices})
+    });
+    event["questions"] = questions.collect();
+    event
 }

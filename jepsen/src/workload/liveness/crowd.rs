@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
-use futures::{StreamExt as _, TryStreamExt as _};
+use futures::StreamExt as _;
 use reqwest::Method;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -79,20 +79,21 @@ impl Crowd {
             tokio::time::sleep(Duration::from_millis(200)).await;
         }
 
-        self.add(shared, PEOPLE).await
+        self.add(shared, PEOPLE).await;
+        Ok(())
     }
 
     /// Lets more people join if few wait.
     pub async fn refill(&self, shared: &Shared, progress: Progress) {
         if progress.people < progress.admitted + WAITING_MIN {
-            // During a fault, joins may fail. The checker notices if nobody waits.
-            let _ = self.add(shared, QUEUE_RATE).await;
+            self.add(shared, QUEUE_RATE).await;
         }
     }
 
-    async fn add(&self, shared: &Shared, people: u64) -> anyhow::Result<()> {
+    /// Joins may fail, as during a fault. The checker notices if nobody waits.
+    async fn add(&self, shared: &Shared, people: u64) {
         let joins = futures::stream::iter(0..people).map(|_| self.join(shared));
-        joins.buffer_unordered(JOINS_IN_FLIGHT).try_collect().await
+        joins.buffer_unordered(JOINS_IN_FLIGHT).count().await;
     }
 
     async fn join(&self, shared: &Shared) -> anyhow::Result<()> {
