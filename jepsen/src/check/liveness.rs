@@ -221,8 +221,8 @@ impl LastingFault {
         verdict
     }
 
-    /// People per second, and the two reads that show it. `None` if people were not seen waiting for
-    /// long enough.
+    /// People per second, and the two reads that show it. `None` if people were not seen waiting
+    /// for long enough.
     fn queue_rate(&self, ops: &[Op], node: u64) -> Option<(f64, [u64; 2])> {
         let admitted = |op: &Op| op.got["admitted"].as_u64();
         let mut reads = begun(ops, QUEUE, node, &self.adapted());

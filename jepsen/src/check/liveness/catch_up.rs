@@ -47,7 +47,8 @@ impl CatchUp {
             None => format!("was still behind after {:.1} s", self.time_max().as_secs_f64()),
         };
         format!(
-            "node {} lacked {lacked:.1} MB, which take {:.1} s; it received {received:.1} MB, and {end}",
+            "node {} lacked {lacked:.1} MB, which take {:.1} s; it received {received:.1} MB, \
+             and {end}",
             self.node,
             self.transfer_time().as_secs_f64()
         )

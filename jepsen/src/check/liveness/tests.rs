@@ -183,7 +183,8 @@ fn a_node_must_catch_up_in_the_time_and_with_the_bytes_that_it_needs() {
 fn the_figures_compare_the_fault_with_the_time_before() {
     assert_eq!(
         fault().figures(&successes(), &(0..10 * SECOND)),
-        "disk-hang, at nodes [2, 3]: median purchase 130 ms, before 104 ms; queue 10.0 of 10 a second"
+        "disk-hang, at nodes [2, 3]: median purchase 130 ms, before 104 ms; \
+         queue 10.0 of 10 a second"
     );
 }
 
