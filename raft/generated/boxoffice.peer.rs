@@ -515,6 +515,9 @@ pub struct Pong {
     /// Absent in 0.1.0.
     #[prost(message, optional, tag = "25")]
     pub fitness: ::core::option::Option<Fitness>,
+    /// Whether the sender is still catching up with one of its groups.
+    #[prost(bool, tag = "26")]
+    pub is_behind: bool,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Fitness {

@@ -66,6 +66,8 @@ pub struct Health {
     pub heard: Instant,
     /// Whether its disk has room.
     pub writable: bool,
+    /// Whether it is still catching up with one of its groups.
+    pub is_behind: bool,
     /// `None` from 0.1.0.
     pub fitness: Option<Fitness>,
 }
@@ -495,7 +497,8 @@ impl PeerClient {
     /// Records that a peer responded to a ping.
     pub fn record_pong(&self, node: u64, pong: &proto::Pong) {
         let fitness = pong.fitness.map(Fitness::from);
-        let health = Health { heard: Instant::now(), writable: pong.writable, fitness };
+        let proto::Pong { writable, is_behind, .. } = *pong;
+        let health = Health { heard: Instant::now(), writable, is_behind, fitness };
         self.health.lock().insert(node, health);
         self.replicas.lock().insert(node, pong.replicas.clone());
     }

@@ -312,6 +312,11 @@ impl GroupCore {
         self.freshness.current_at(self.progress.applied()).map(|at| at.elapsed())
     }
 
+    /// Whether this node's state is older than an election can explain.
+    pub fn is_behind(&self) -> bool {
+        !self.is_halted() && self.data_age().is_none_or(|age| age > LOST_AFTER)
+    }
+
     /// Whether no quorum has followed a leader for longer than an ordinary election takes.
     pub fn has_lost_quorum(&self) -> bool {
         self.contact_age().unwrap_or_else(|| self.opened.lock().elapsed()) > LOST_AFTER

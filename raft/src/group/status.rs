@@ -46,6 +46,9 @@ pub struct GroupStatus {
     pub role: Role,
     /// The leader, if a quorum is known to follow it. Without one, nothing can be written.
     pub leader: Option<NodeId>,
+    /// Whether the group is between two leaders, for no longer than an ordinary election takes.
+    /// Commands wait meanwhile.
+    pub is_electing: bool,
     /// Whether this node can forward commands to the leader. Entries of the leader may arrive even
     /// if it does not respond.
     pub leader_responds: bool,
@@ -140,6 +143,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         group: core.id,
         role: Role::Stopped,
         leader,
+        is_electing: false,
         leader_responds: leader.is_some_and(|leader| core.peers.is_alive(leader.0, SILENT_AFTER)),
         term: core.leadership().term,
         membership: EntryId::default(),
@@ -168,6 +172,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         has_halted_for_all: halts::is_shared(core),
     };
     let Some(raft) = core.raft() else { return status };
+    status.is_electing = leader.is_none() && status.age.is_some() && !core.has_lost_quorum();
     let receiver = raft.metrics();
     let metrics = receiver.borrow_watched();
     status.role = match metrics.state {

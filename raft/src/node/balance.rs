@@ -1,6 +1,6 @@
 //! Moves leaders off this node if others are fitter, and otherwise balances them over the nodes.
 //! Balancing makes one transfer at a time. It pauses while a data node is down, while the target
-//! is slow or was recently unfit, and after a failure.
+//! is slow, catches up or was recently unfit, and after a failure.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -109,7 +109,10 @@ fn first_misplaced_group<'a>(
         core.preferred_leader().filter(|wanted| core.leadership().leader != Some(NodeId(*wanted)))
     };
     let (first, wanted) = groups.iter().find_map(|core| Some((core, misled(core)?)))?;
-    (first.leadership().is_leader && !first.is_balancing_paused() && !peers.is_slow(wanted))
+    // A leader needs the other groups too, and its link must have room for its own entries.
+    let is_current = peers.health(wanted, ALIVE).is_some_and(|health| !health.is_behind);
+    let is_ready = is_current && !peers.is_slow(wanted);
+    (first.leadership().is_leader && !first.is_balancing_paused() && is_ready)
         .then_some((first, wanted))
 }
 

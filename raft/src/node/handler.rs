@@ -81,6 +81,7 @@ impl Handler {
                 writable: self.log.writable(),
                 has_slow_disk: self.peers.has_slow_disk.load(Relaxed),
                 fitness: Some(fitness.into()),
+                is_behind: self.groups.values().any(|core| core.is_behind()),
                 replicas: self.groups.values().map(|core| halts::state_of(core)).collect(),
                 book,
                 introduction: Some(self.peers.introduction()),

@@ -91,6 +91,34 @@ async fn entries_are_sent_again_if_they_are_lost_but_not_if_the_link_is_slow() {
     write().propose("+1".into(), lost_until + ms(2_200)).await.unwrap();
 }
 
+#[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
+async fn a_node_gets_no_group_while_it_catches_up_with_another() {
+    let cluster = balanced().await;
+    cluster.wires.refuse(|call| match &call.body {
+        Some(Body::Append(append)) => (call.to, call.group) == (1, 1) && !append.entries.is_empty(),
+        _ => false,
+    });
+    failed_writes(&cluster, &[2], 4).await;
+    cluster.group(1, 0).transfer_leader(NodeId(3)).await.unwrap();
+    sleep(Duration::from_secs(10)).await;
+    assert_eq!(leaders(&cluster)[0], 3);
+
+    cluster.wires.heal();
+    eventually("balanced leaders", || leaders(&cluster) == BALANCED).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_group_without_a_leader_is_electing_for_two_seconds() {
+    let cluster = balanced().await;
+    cluster.wires.refuse(|call| call.from == 1 || matches!(call.body, Some(Body::Vote(_))));
+    let status = || cluster.group(3, 0).status();
+    sleep(ms(1_500)).await;
+    assert_eq!((status().leader, status().is_electing), (None, true));
+    sleep(ms(1_000)).await;
+    assert_eq!((status().leader, status().is_electing), (None, false));
+}
+
 /// Answers every call after this time.
 struct Replica(Duration);
 

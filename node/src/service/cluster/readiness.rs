@@ -108,13 +108,16 @@ fn of_group(status: &GroupStatus) -> Result<(), String> {
         return verdict;
     }
 
-    let Some(leader) = status.leader else {
-        return Err(format!("this node knows no leader of group {group} with a quorum"));
-    };
-    if !status.leader_responds {
-        return Err(format!(
-            "{leader}, the leader of group {group}, does not respond to this node"
-        ));
+    match status.leader {
+        // All nodes see a change of leaders, so none would serve better.
+        None if status.is_electing => {}
+        None => return Err(format!("this node knows no leader of group {group} with a quorum")),
+        Some(leader) if !status.leader_responds => {
+            return Err(format!(
+                "{leader}, the leader of group {group}, does not respond to this node"
+            ));
+        }
+        Some(_) => {}
     }
     if !status.has_room {
         return Err(format!(
