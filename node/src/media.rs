@@ -204,30 +204,35 @@ impl Library {
     }
 
     /// Whether the image is here. If not, tries to fetch it from another node.
-    pub async fn ensure(&self, hash: MediaHash) -> BackendResult<bool> {
+    pub async fn ensure(self: &Arc<Self>, hash: MediaHash) -> BackendResult<bool> {
         Ok(self.store.has(Name { hash, width: None }).await
             || self.stored_file(hash).await?.is_some())
     }
 
     /// The stored file of an image; `None` when there is none.
-    pub async fn stored_file(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
+    pub async fn stored_file(self: &Arc<Self>, hash: MediaHash) -> BackendResult<Option<Bytes>> {
         let name = Name { hash, width: None };
         if let Some(bytes) = self.cache.get(name) {
             return Ok(Some(bytes));
         }
 
-        let mut found = self.verified_file(hash).await;
-        if found.is_none() {
-            let _turn = self.lock_image(hash).await;
-            found = self.cache.get(name); // Another request may have fetched it in the meantime.
-            if found.is_none() {
-                found = self.fetch_from_anyone(hash).await?;
-            }
-        }
-        if let Some(bytes) = &found {
+        if let Some(bytes) = self.verified_file(hash).await {
             self.cache.put(name, bytes.clone());
+            return Ok(Some(bytes));
         }
-        Ok(found)
+        let turn = self.lock_image(hash).await;
+        if let Some(bytes) = self.cache.get(name) {
+            return Ok(Some(bytes)); // Another request has fetched it in the meantime.
+        }
+
+        // This goes on if the request ends. On a slow link, every retry would start from zero.
+        let library = Arc::clone(self);
+        let fetching = tokio::spawn(async move {
+            let _turn = turn;
+            let found = library.fetch_from_anyone(hash).await?;
+            Ok(found.inspect(|bytes| library.cache.put(name, bytes.clone())))
+        });
+        bugs::joined(fetching).await?
     }
 
     /// Verifies the stored file of an image, and fetches it from another node if it is damaged.

@@ -22,7 +22,7 @@ const WINDOW_BYTES: u32 = 8 * 1024 * 1024;
 /// Maximum number of calls in flight on one stream.
 const CALLS_MAX: usize = 4096;
 /// A caller gives a connection up when nothing has arrived on it for this long. Each step of
-/// opening it gets the same time, so a peer can be reached with a round trip of several seconds.
+/// opening it gets at least as long, so a peer can be reached with a round trip of several seconds.
 const SILENCE_MAX: Duration = Duration::from_secs(5);
 /// How often the called node shows that a connection works, also while a large request arrives.
 const SIGN_OF_LIFE_EVERY: Duration = Duration::from_secs(1);

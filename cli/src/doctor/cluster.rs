@@ -94,11 +94,11 @@ pub async fn check_cluster(
     let responded: Vec<&NodeResponses> =
         responses.iter().filter_map(|(_, response)| response.as_ref().ok()).collect();
     let statuses: Vec<&NodeView> = responded.iter().map(|response| &response.sample.node).collect();
-    findings.extend(check_faults(&statuses));
+    let samples: Vec<&Sample> = responded.iter().map(|response| &response.sample).collect();
+    findings.extend(check_faults(&samples));
     findings.extend(check_problems(&statuses));
     findings.extend(super::groups::check(&members, &statuses));
     findings.extend(check_all(&responded));
-    let samples: Vec<&Sample> = responded.iter().map(|response| &response.sample).collect();
     findings.extend(super::round_trips::check(&samples));
     findings.extend(super::deliveries::check_deliveries(&samples));
     findings.extend(super::payments::check(&samples));
@@ -211,17 +211,20 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
     findings
 }
 
-fn check_faults(nodes: &[&NodeView]) -> Vec<Finding> {
-    let running: Vec<u64> = nodes.iter().map(|node| node.node).collect();
+fn check_faults(samples: &[&Sample]) -> Vec<Finding> {
+    let running: Vec<u64> = samples.iter().map(|sample| sample.node.node).collect();
     let mut findings = Vec::new();
-    for node in nodes {
-        let name = format!("n{}", node.node);
-        for fault in node.faults(&running) {
+    for sample in samples {
+        let name = format!("n{}", sample.node.node);
+        for fault in sample.node.faults(&running) {
             let (check, advice) = match fault {
                 NodeFault::Disk => (
                     Check::Disk,
                     "free some space, or check the disk; the node then recovers by itself",
                 ),
+                NodeFault::Link(peer) if super::round_trips::is_too_long(sample, peer) => {
+                    (Check::RoundTrip, "its calls are answered too late: check its network")
+                }
                 NodeFault::Link(_) => {
                     (Check::Reachable, "check the network and the firewalls between the two")
                 }
@@ -402,18 +405,17 @@ mod tests {
 
     #[test]
     fn each_fault_of_a_running_node_is_a_failure() {
-        let node = |node| sample(node, json!([]), "").node;
-        let unfit = NodeView {
-            writable: false,
-            unreachable_nodes: vec![2],
-            reaches_provider: Some(false),
-            ..node(1)
-        };
+        let mut unfit = sample(1, json!([]), "boxoffice_peer_round_trip_seconds{node=\"3\"} 3\n");
+        unfit.node.writable = false;
+        unfit.node.unreachable_nodes = vec![2, 3];
+        unfit.node.reaches_provider = Some(false);
+        let [second, third] = [2, 3].map(|node| sample(node, json!([]), ""));
         assert_eq!(
-            words(&check_faults(&[&unfit, &node(2)])),
+            words(&check_faults(&[&unfit, &second, &third])),
             [
                 "fail disk its disk is too full or too slow for new log entries",
                 "fail reachable it cannot reach n2, which is running",
+                "fail round trip it cannot reach n3, which is running",
                 "fail payment provider it cannot reach the payment provider",
             ]
         );

@@ -49,6 +49,12 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     findings
 }
 
+/// Whether a peer responds to this node, but beyond the supported range.
+pub fn is_too_long(sample: &Sample, peer: u64) -> bool {
+    let seconds = sample.value(&format!("peer_round_trip_seconds{{node=\"{peer}\"}}"));
+    seconds.is_some_and(|seconds| seconds * 1000.0 > SUPPORTED_MS)
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;

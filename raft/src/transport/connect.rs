@@ -4,6 +4,7 @@ use std::io;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
+use std::time::Duration;
 
 use boxoffice_tls::peers::Peers as TlsPeers;
 use boxoffice_tls::stream::Stream;
@@ -16,6 +17,10 @@ use tonic::transport::Uri;
 use super::SILENCE_MAX;
 use super::silence::Watched;
 use crate::peers::refusals::Refusals;
+
+/// Timeout of the TLS handshake. A proxy accepts a connection at once, so the handshake may also
+/// wait for the round trip of TCP.
+const HANDSHAKE_MAX: Duration = SILENCE_MAX.saturating_mul(2);
 
 /// Connects to one peer.
 #[derive(Clone)]
@@ -41,7 +46,8 @@ impl PeerConnector {
         let stream = timeout(SILENCE_MAX, TcpStream::connect(&self.address)).await??;
         stream.set_nodelay(true)?;
         let Some(expected) = &self.security else { return Ok(Stream::Plain(stream)) };
-        let connected = timeout(SILENCE_MAX, expected.tls.connect(stream, &expected.name)).await?;
+        let connected =
+            timeout(HANDSHAKE_MAX, expected.tls.connect(stream, &expected.name)).await?;
         if let Err(error) = &connected {
             expected
                 .refusals

@@ -34,7 +34,9 @@ impl Diagnostics for Service {
         let fitness = self.raft.fitness().remove(&self.node);
         let mut unreachable_nodes = Vec::new();
         if fitness.is_some_and(|own| own.unreachable > 0) {
-            let others = self.other_members().into_iter();
+            // A slow node reports the link itself, so its peers are not blamed for it.
+            let is_slow = |node: &_| status.round_trips.get(node).is_some_and(|way| way.is_slow);
+            let others = self.other_members().into_iter().filter(|node| !is_slow(node));
             unreachable_nodes
                 .extend(others.filter(|node| !status.reachable.contains(node)).map(|node| node.0));
         }
