@@ -65,6 +65,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "node/src/service/answers/groups.rs",
             "node/src/service/backup/remote_history.rs",
             "tests/it/cluster/traces.rs",
+            "tests/src/sim/network.rs",
         ],
     ),
     ("opentelemetry", &["cli/src/traces"]),
