@@ -51,7 +51,7 @@ pub enum Victims {
     All,
 }
 
-/// What a run fixes about its faults. The seed draws the rest, anew for each turn.
+/// The sizes and victims that options have set. The seed draws the others for each turn.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Fixed {
     pub sizes: BTreeMap<Fault, Size>,
