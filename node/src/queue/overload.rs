@@ -3,8 +3,11 @@
 //!
 //! A group is overloaded if it is busy, and its commits have been much slower than the baseline for
 //! some seconds in a row. The baseline is the commit time without load. It falls whenever commits
-//! stay faster. It rises only if load cannot be the cause: there is little, or it has halved and
+//! stay faster. It rises if load cannot be the cause: there is little, or it has halved and
 //! commits are still slow. So it follows a slower disk or a longer distance, but not an overload.
+//!
+//! Load that no queue causes may never halve. So the baseline also rises, up to a limit, once the
+//! queues have braked as far as they can.
 //!
 //! A leader that has no CPU time left is overloaded by any number of commands, and its slow commits
 //! say nothing about the baseline.
@@ -27,6 +30,10 @@ const PERCENTILE: u64 = 99;
 const SECONDS: usize = 4;
 /// Fewer commands per second are no load.
 const BUSY_MIN: u64 = 300;
+/// After this many slow seconds in a row, every queue admits at its lowest rate.
+const BRAKING_SECONDS_MAX: u32 = 20;
+/// The highest baseline that is accepted under load. It covers the supported distances and disks.
+const BASELINE_UNDER_LOAD_MAX: Duration = Duration::from_millis(250);
 /// A thread that has not paused for this long has no CPU time left.
 const SATURATED_AFTER: Duration = Duration::from_millis(250);
 
@@ -39,6 +46,8 @@ pub struct OverloadDetector {
     baseline: Duration,
     /// The highest lasting load since commits became slow; zero while they are not.
     peak: Load,
+    /// For how long commits have been slow, although the leader had CPU time left.
+    slow_seconds: u32,
 }
 
 /// What a group did in about one second.
@@ -68,12 +77,17 @@ impl OverloadDetector {
 
         let has_halved =
             most.commands <= self.peak.commands / 2 && most.in_flight() <= self.peak.in_flight / 2;
-        if (most.commands < BUSY_MIN || has_halved) && most.busy_for < SATURATED_AFTER {
+        let has_cpu_time = most.busy_for < SATURATED_AFTER;
+        if has_cpu_time && (most.commands < BUSY_MIN || has_halved) {
             self.baseline = self.baseline.max(least.commit_time);
+        } else if has_cpu_time && self.slow_seconds >= BRAKING_SECONDS_MAX {
+            self.baseline = self.baseline.max(least.commit_time.min(BASELINE_UNDER_LOAD_MAX));
         }
         self.baseline = self.baseline.min(most.commit_time);
 
         let is_slow = least.commit_time > SLOW_MIN.max(self.baseline * SLOW_FACTOR);
+        self.slow_seconds =
+            if is_slow && has_cpu_time { self.slow_seconds.saturating_add(1) } else { 0 };
         self.peak = if is_slow {
             Load {
                 commands: self.peak.commands.max(least.commands),

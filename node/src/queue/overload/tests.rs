@@ -17,6 +17,8 @@ struct Sale {
     /// Commands per second: those that the set rate causes, and the most that the group commits.
     demand: u64,
     capacity: u64,
+    /// Commands per second that the queue does not cause, such as holds of other events.
+    other_load: u64,
     backlog: u64,
     /// In percent of the set rate.
     rate: f64,
@@ -31,6 +33,7 @@ impl Sale {
             delayed_percent: 0,
             demand,
             capacity: 1_000_000,
+            other_load: 0,
             backlog: 0,
             rate: 10.0,
         }
@@ -42,7 +45,7 @@ impl Sale {
     }
 
     fn step(&mut self) -> f64 {
-        self.backlog += (self.demand as f64 * self.rate / 100.0) as u64;
+        self.backlog += self.other_load + (self.demand as f64 * self.rate / 100.0) as u64;
         let committed = self.backlog.min(self.capacity);
         self.backlog -= committed;
 
@@ -112,6 +115,21 @@ fn a_busy_sale_regains_its_rate_after_a_lasting_change() {
 }
 
 #[test]
+fn a_sale_regains_its_rate_although_other_load_stays() {
+    for before_ms in BASES_MS {
+        for after_ms in [60, 100, 200, 400, 600] {
+            for other_load in [400, 2_000, 30_000] {
+                let mut sale = Sale { other_load, ..Sale::new(before_ms, 100) };
+                sale.run(60);
+                sale.base_ms = after_ms;
+                sale.run(45);
+                assert_eq!(sale.run(60), 100.0, "{before_ms}, {after_ms}, {other_load}");
+            }
+        }
+    }
+}
+
+#[test]
 fn a_new_leader_learns_the_baseline_in_a_busy_sale() {
     for base_ms in BASES_MS {
         for demand in [400, 2_000, 30_000] {
@@ -153,15 +171,16 @@ fn a_saturated_sale_slows_to_what_the_group_commits() {
 fn what_counts_as_an_overload() {
     // Phases of seconds, commit time in ms, and commands per second. Is the last one an overload?
     type Phase = (usize, u64, u64);
-    let cases: [(&str, &[Phase], bool); 11] = [
+    let cases: [(&str, &[Phase], bool); 12] = [
         ("under 50 ms", &[(9, 1, 5), (99, 49, 9_000)], false),
         ("over 50 ms", &[(9, 1, 5), (SECONDS, 51, 9_000)], true),
         ("a failover", &[(9, 1, 9_000), (SECONDS - 1, 3_000, 9_000)], false),
         ("near the baseline", &[(9, 100, 5), (99, 300, 9_000)], false),
         ("far above it", &[(9, 100, 5), (9, 301, 9_000)], true),
-        ("it lasts an hour", &[(9, 1, 5), (3_600, 80, 9_000)], true),
-        ("it lasts, on a new leader", &[(3_600, 80, 9_000)], true),
-        ("the backlog shrinks", &[(9, 1, 5), (9, 2_000, 9_000), (99, 80, 9_000)], true),
+        ("braking does not help", &[(9, 1, 5), (30, 80, 9_000)], false),
+        ("commits are too slow to accept", &[(9, 1, 5), (3_600, 751, 9_000)], true),
+        ("the same on a new leader", &[(3_600, 751, 9_000)], true),
+        ("the backlog shrinks", &[(9, 1, 5), (9, 2_000, 9_000), (9, 80, 9_000)], true),
         ("the group collapses", &[(9, 1, 5), (9, 80, 9_000), (99, 900, 900)], true),
         ("after one slow second", &[(9, 1, 5), (1, 3_000, 5), (9, 80, 9_000)], true),
         ("the disk is fast again", &[(9, 400, 5), (9, 2, 900), (9, 80, 9_000)], true),
