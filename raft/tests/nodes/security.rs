@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
@@ -165,6 +166,32 @@ async fn a_node_speaks_for_itself_only() {
     assert!(matches!(ping_node(&lost, 2, 3).await, Err(PeerError::NotSent(_))));
     assert_eq!(refusals.counts().handshakes, 1);
     assert_eq!(*node.pong_server.0.lock(), [2]);
+}
+
+/// A proxy accepts at once, so the handshake waits for two round trips of 3 s.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "campaign"]
+async fn a_distant_node_behind_a_proxy_completes_its_handshake() {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let certificates = Certificates::of(dir.path(), &cluster_name(), 1..=2);
+    let node = Node1::start(&certificates).await;
+    let proxy = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+    let address = proxy.local_addr().expect("bound").to_string();
+    tokio::spawn(async move {
+        let (mut near, _) = proxy.accept().await?;
+        tokio::time::sleep(Duration::from_secs(6)).await;
+        let mut far = TcpStream::connect(&node.address).await?;
+        tokio::io::copy_bidirectional(&mut near, &mut far).await
+    });
+
+    let tls = certificates.open(2, &certificates.name(2));
+    let two = way(tls, 1, &address, &Arc::default());
+    let connected = async {
+        while ping(&two, 2).await.is_err() {
+            tokio::task::yield_now().await;
+        }
+    };
+    timeout(SOON, connected).await.expect("a pong over the first connection");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
