@@ -28,7 +28,7 @@ use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
-use crate::download::download;
+use crate::download::{NotSent, download, from_any};
 use crate::process::blocking::blocking;
 use files::{FILE_BYTES_MAX, Files, is_file, unpack};
 use order_cache::{OrderCache, PastOrder};
@@ -130,20 +130,17 @@ impl Archive {
         }
 
         let is_new = self.missing.lock().insert(id, event).is_none();
-        let mut why = Unreadable::Lost;
-        for &replica in replicas {
-            match self.fetch(replica, id).await {
-                Ok(Some(file)) => {
-                    // It stays in `missing`, so this is tried again.
-                    if let Err(error) = self.store(id, file.clone()).await {
-                        tracing::warn!(file = %id, %error, "failed to store an archive file");
-                    }
-                    return Ok(file);
+        let why = match from_any(replicas, |replica| self.fetch(replica, id)).await {
+            Ok(file) => {
+                // It stays in `missing`, so this is tried again.
+                if let Err(error) = self.store(id, file.clone()).await {
+                    tracing::warn!(file = %id, %error, "failed to store an archive file");
                 }
-                Ok(None) => {}
-                Err(NoResponse) => why = Unreadable::NoResponse,
+                return Ok(file);
             }
-        }
+            Err(NotSent { lacking }) if lacking == replicas.len() => Unreadable::Lost,
+            Err(NotSent { .. }) => Unreadable::NoResponse,
+        };
         if why == Unreadable::Lost {
             self.files.mark_damaged(id);
         }

@@ -39,7 +39,7 @@ use cache::Cache;
 use picture::{Fault, KEPT_BYTES_MAX, Picture};
 use store::{Name, Store};
 
-use crate::download::download;
+use crate::download::{NotSent, download, from_any};
 use crate::standby::Standby;
 
 /// How long a peer may take to fetch and store a new image. Two copies of the largest one need
@@ -319,16 +319,11 @@ impl Library {
     /// nodes respond to tell.
     async fn fetch_from_anyone(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
         let Some(peers) = &self.peers else { return Ok(None) };
-        let others = peers.others();
-        let mut lacking = 0;
-        for peer in &others {
-            match self.fetch(peers, *peer, hash).await {
-                Ok(Some(bytes)) => return Ok(Some(bytes)),
-                Ok(None) => lacking += 1,
-                Err(NoResponse) => {}
-            }
+        match from_any(&peers.others(), |peer| self.fetch(peers, peer, hash)).await {
+            Ok(bytes) => Ok(Some(bytes)),
+            Err(NotSent { lacking }) if lacking >= peers.misses_needed() => Ok(None),
+            Err(NotSent { .. }) => Err(Failure::NoQuorum(1_000)),
         }
-        if lacking >= peers.misses_needed() { Ok(None) } else { Err(Failure::NoQuorum(1_000)) }
     }
 
     /// Fetches a file from a node in parts, checks it and stores it.
