@@ -12,6 +12,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::seats::EventSale;
 use futures::TryFutureExt;
+use tokio::time::Instant;
 
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{JoinList, is_kept, tile_name};
@@ -21,9 +22,8 @@ use crate::service::base::workers::Worker;
 
 const EVERY: Duration = Duration::from_secs(1);
 
-/// After this many attempts, parts that no node has are given up: about a minute, in which all
-/// nodes have read their logs.
-const MISSES_MAX: u32 = 7;
+/// Parts that no node has for this long are given up. By then, all nodes have read their logs.
+const LOST_AFTER: Duration = Duration::from_secs(60);
 
 pub async fn run(service: Arc<Service>) {
     tokio::join!(write(&service), complete_all(&service));
@@ -45,8 +45,8 @@ async fn write(service: &Service) {
 async fn complete_all(service: &Service) {
     // Queues of sales that are over, whose files are complete, or else deleted.
     let mut settled = BTreeSet::new();
-    // How often in a row the other nodes did not have a part of a list.
-    let mut misses = BTreeMap::<EventId, u32>::new();
+    // Since when all other nodes say that they lack a part of a list.
+    let mut missing_since = BTreeMap::<EventId, Option<Instant>>::new();
     loop {
         tokio::time::sleep(EVERY).await;
         let mut queues = queues(service);
@@ -60,11 +60,9 @@ async fn complete_all(service: &Service) {
             } else if settled.contains(&(event, is_kept)) {
                 continue;
             }
-            let misses = misses.entry(event).or_default();
-            let work = complete_list(service, group, event, is_over, is_kept, misses);
-            if let Ok(true) =
-                service.run_item(Worker::JoinLists, event, work.map_err(Failed::fault)).await
-            {
+            let missing_since = missing_since.entry(event).or_default();
+            let work = complete_list(service, group, event, is_over, is_kept, missing_since);
+            if let Ok(true) = service.run_item(Worker::JoinLists, event, work).await {
                 settled.insert((event, is_kept));
             }
         }
@@ -118,26 +116,26 @@ async fn complete_list(
     event: EventId,
     is_over: bool,
     is_kept: bool,
-    misses: &mut u32,
-) -> io::Result<bool> {
+    missing_since: &mut Option<Instant>,
+) -> Result<bool, Failed> {
     let lists = Arc::clone(service.lists());
     if !is_kept {
         if !service.may_delete_list(event) {
             return Ok(false);
         }
-        blocking(move || lists.remove(event)).await?;
+        blocking(move || lists.remove(event)).await.map_err(Failed::fault)?;
         return Ok(true);
     }
 
     let Some(tree) = service.tree_of(group, event).await else { return Ok(false) };
     let list = lists.open(group, event, tree.count());
     if !list.is_verified() {
-        complete(service, event, &list, tree, misses).await?;
+        complete(service, event, &list, tree, missing_since).await?;
     }
 
     let is_settled = is_over && list.is_verified();
     if is_settled {
-        blocking(move || lists.close(event)).await?;
+        blocking(move || lists.close(event)).await.map_err(Failed::fault)?;
     }
     Ok(is_settled)
 }
@@ -147,15 +145,17 @@ async fn complete(
     event: EventId,
     list: &Arc<JoinList>,
     tree: Tree,
-    misses: &mut u32,
-) -> io::Result<()> {
+    missing_since: &mut Option<Instant>,
+) -> Result<(), Failed> {
     let tree = Arc::new(tree);
     let here = Arc::clone(list);
     let wanted = Arc::clone(&tree);
     let tiles = 0..tree.count().div_ceil(TILE);
     let mut wrong: BTreeSet<u64> =
-        blocking(move || Ok(tiles.filter(|&tile| !here.has_tile(tile, &wanted)).collect())).await?;
-    if !wrong.is_empty() {
+        blocking(move || Ok(tiles.filter(|&tile| !here.has_tile(tile, &wanted)).collect()))
+            .await
+            .map_err(Failed::fault)?;
+    if !wrong.is_empty() && missing_since.is_none() {
         tracing::info!(
             %event,
             tiles = wrong.len(),
@@ -163,14 +163,15 @@ async fn complete(
         );
     }
 
-    let have_responded = fetch(service, event, list, &tree, &mut wrong).await?;
-    *misses = if have_responded && !wrong.is_empty() { misses.saturating_add(1) } else { 0 };
+    let have_responded =
+        fetch(service, event, list, &tree, &mut wrong).await.map_err(Failed::fault)?;
+    *missing_since =
+        (have_responded && !wrong.is_empty()).then(|| missing_since.unwrap_or_else(Instant::now));
     if !wrong.is_empty() {
-        if *misses < MISSES_MAX {
-            return Err(io::Error::new(
-                io::ErrorKind::NotFound,
-                format!("no other node has sent {} missing tiles", wrong.len()),
-            ));
+        if missing_since.is_none_or(|since| since.elapsed() < LOST_AFTER) {
+            // People wait for the list, so it is retried within seconds.
+            let why = format!("no other node has sent {} missing tiles", wrong.len());
+            return Err(Failed::outage(why));
         }
         tracing::error!(
             %event,
@@ -179,7 +180,7 @@ async fn complete(
         );
     }
     let list = Arc::clone(list);
-    blocking(move || list.complete(tree.count(), wrong)).await
+    blocking(move || list.complete(tree.count(), wrong)).await.map_err(Failed::fault)
 }
 
 /// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that
