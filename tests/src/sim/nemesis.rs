@@ -544,6 +544,10 @@ impl Nemesis {
         self.end_current_faults().await;
         self.world.net.heal(true);
         self.world.provider.heal();
+        if !self.refused.is_empty() {
+            // Without the lost node, no majority may be left that outvotes a wrong clock.
+            self.world.clocks.values().for_each(|clock| clock.set(0, 0));
+        }
         self.refused.clone()
     }
 
