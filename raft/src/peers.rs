@@ -100,6 +100,9 @@ pub struct PeerClient {
     round_trips: round_trips::Samples,
     /// What pongs say about this node.
     pub has_slow_disk: AtomicBool,
+    /// The peers that have been less fit than this node for so long that it votes to replace them
+    /// as leaders.
+    pub(crate) outranked: Mutex<BTreeSet<NodeId>>,
     /// When each peer was last slow.
     slow_at: Mutex<BTreeMap<u64, Instant>>,
 }
@@ -138,6 +141,7 @@ impl PeerClient {
             fitness_inputs: fitness::Inputs::default(),
             round_trips: round_trips::Samples::default(),
             has_slow_disk: AtomicBool::new(false),
+            outranked: Mutex::default(),
             slow_at: Mutex::default(),
         };
         if let Some(reason) = peers.identity.refusal() {

@@ -150,6 +150,7 @@ fn the_others_sell_while_one_node_is_slow() {
         ("round-trip", "150", "one"),
         ("round-trip", "450", "one"),
         ("round-trip", "900", "one"),
+        ("bandwidth", "0.08", "one"),
         ("sync-time", "1500", "one"),
         ("pauses", "600", "one"),
     ]);

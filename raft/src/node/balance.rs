@@ -39,7 +39,8 @@ pub async fn run(
         let book = peers.book().current();
         let mut ranks = peers.fitness(&log);
         ranks.retain(|node, _| !book.is_front(*node));
-        standings.update(peers.identity().node, &ranks);
+        standings.update(peers.identity().node, &ranks, peers.unresponsive_minority());
+        *peers.outranked.lock() = standings.outranked();
         // A log that refuses entries cannot wait.
         hand_over(&groups, round, |voter| !log.writable() || standings.yields_to(voter)).await;
 

@@ -1,5 +1,5 @@
-//! Replaces a leader that has died, gone silent or lost its quorum, without waiting for its lease
-//! to expire.
+//! Replaces a leader that has died, gone silent, lost its quorum or failed to yield to fitter
+//! nodes, without waiting for its lease to expire.
 //!
 //! A follower that suspects the leader ends its own lease, and asks for pre-votes. It wins only if
 //! a majority suspects the same, so one mistaken follower changes nothing. Safety does not depend
@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::NodeId;
 use futures::future::join_all;
 use openraft::async_runtime::WatchReceiver;
 use openraft::raft::TransferLeaderRequest;
@@ -57,7 +58,9 @@ fn followed_leader(core: &GroupCore) -> Option<u64> {
 }
 
 fn is_suspect(core: &GroupCore, leader: u64) -> bool {
-    core.peers.is_refusing(leader) || core.silence_ms.load(Relaxed) > core.tuning.election_min_ms
+    core.peers.is_refusing(leader)
+        || core.silence_ms.load(Relaxed) > core.tuning.election_min_ms
+        || core.peers.outranked.lock().contains(&NodeId(leader))
 }
 
 /// Records a message of the leader, whose quorum last responded `quorum_age_ms` before.

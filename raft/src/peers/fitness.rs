@@ -6,6 +6,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::NodeId;
 use parking_lot::Mutex;
 use tokio::time::Instant;
@@ -94,6 +95,15 @@ impl PeerClient {
             !self.is_alive(node.0, ALIVE) || pinged_at.is_none_or(|at| at.elapsed() > ALIVE)
         };
         self.other_data_nodes().into_iter().filter(is_unreachable).count() as u32
+    }
+
+    /// The data nodes that do not respond to pings in time. Empty unless a majority does, because
+    /// otherwise the fault may be this node's, or shared.
+    pub(crate) fn unresponsive_minority(&self) -> Vec<NodeId> {
+        let nodes = self.book.current().data_nodes(CATALOG);
+        let (responsive, unresponsive): (Vec<NodeId>, Vec<NodeId>) =
+            nodes.into_iter().partition(|node| self.is_alive(node.0, ALIVE));
+        if responsive.len() > unresponsive.len() { unresponsive } else { Vec::new() }
     }
 
     pub(crate) fn own_fitness(&self, log: &Log) -> Fitness {

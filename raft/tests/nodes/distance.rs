@@ -72,6 +72,38 @@ async fn a_leader_whose_heartbeats_get_no_reply_is_replaced_although_its_pings_d
     assert_eq!(failed_writes(&cluster, &[1, 2, 3], 2).await, 0);
 }
 
+/// On a congested link, pings can wait for seconds while entries keep the leader's lease alive.
+#[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
+async fn a_leader_that_learns_too_late_of_fitter_nodes_is_replaced() {
+    for (from_leader, to_leader) in
+        [(ms(900), ms(900)), (NEVER, NEVER), (NEVER, ms(0)), (ms(300), ms(900))]
+    {
+        let cluster = balanced().await;
+        cluster.wires.delay(move |_, call| match call.body {
+            Some(Body::Ping(_)) if call.from == 1 => from_leader,
+            Some(Body::Ping(_)) if call.to == 1 => to_leader,
+            _ => Duration::ZERO,
+        });
+        sleep(Duration::from_secs(18)).await;
+        assert!(!leaders(&cluster).contains(&1), "{from_leader:?}, {to_leader:?}");
+        assert_eq!(failed_writes(&cluster, &[2, 3], 2).await, 0);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
+async fn late_pings_between_all_nodes_move_no_leader() {
+    let cluster = balanced().await;
+    let before = terms(&cluster);
+    cluster.wires.delay(|_, call| match call.body {
+        Some(Body::Ping(_)) => ms(900),
+        _ => Duration::ZERO,
+    });
+    sleep(Duration::from_secs(25)).await;
+    assert_eq!(terms(&cluster), before);
+}
+
 #[tokio::test(start_paused = true)]
 #[ignore = "campaign"]
 async fn entries_are_sent_again_if_they_are_lost_but_not_if_the_link_is_slow() {
