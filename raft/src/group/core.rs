@@ -399,6 +399,7 @@ impl GroupCore {
                 self.silence_ms.store(0, Relaxed);
             }
             if new.is_leader && self.led_term.swap(new.term, Relaxed) != new.term {
+                tracing::info!(group = %self.id, term = new.term, "elected as leader");
                 // A quorum has just voted for this node.
                 self.note_report(Report { confirmed: Instant::now(), committed: None });
             }

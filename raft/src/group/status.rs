@@ -20,8 +20,11 @@ pub use crate::peers::refusals::RefusalCounts;
 use crate::peers::round_trips::RoundTrip;
 use crate::peers::settings::Comparison;
 
-/// A leader that has not responded to a ping for this long does not respond.
-const SILENT_AFTER: Duration = Duration::from_secs(5);
+/// A leader that has not responded to a ping for this long does not respond. Replacing a stalled
+/// connection takes less.
+const SILENT_AFTER: Duration = Duration::from_secs(10);
+/// The longest time between two timely responses to pings.
+const PONG_GAP_MAX: Duration = Duration::from_millis(1_800);
 
 /// The role of a node in a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
@@ -46,9 +49,9 @@ pub struct GroupStatus {
     pub role: Role,
     /// The leader, if a quorum is known to follow it. Without one, nothing can be written.
     pub leader: Option<NodeId>,
-    /// Whether the group is between two leaders, for no longer than an ordinary election takes.
-    /// Commands wait meanwhile.
-    pub is_electing: bool,
+    /// Whether there is no such leader, but one is likely soon: it has been missing for no longer
+    /// than an ordinary election takes, or a majority of the voters responds to this node.
+    pub expects_leader: bool,
     /// Whether this node can forward commands to the leader. Entries of the leader may arrive even
     /// if it does not respond.
     pub leader_responds: bool,
@@ -143,7 +146,7 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         group: core.id,
         role: Role::Stopped,
         leader,
-        is_electing: false,
+        expects_leader: false,
         leader_responds: leader.is_some_and(|leader| core.peers.is_alive(leader.0, SILENT_AFTER)),
         term: core.leadership().term,
         membership: EntryId::default(),
@@ -172,7 +175,9 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         has_halted_for_all: halts::is_shared(core),
     };
     let Some(raft) = core.raft() else { return status };
-    status.is_electing = leader.is_none() && status.age.is_some() && !core.has_lost_quorum();
+    status.expects_leader = leader.is_none()
+        && status.age.is_some()
+        && (!core.has_lost_quorum() || reaches_majority(core));
     let receiver = raft.metrics();
     let metrics = receiver.borrow_watched();
     status.role = match metrics.state {
@@ -201,4 +206,10 @@ pub fn of_group(core: &GroupCore) -> GroupStatus {
         status.follower_lag.insert(NodeId(*node), status.last_index.saturating_sub(matched));
     }
     status
+}
+
+fn reaches_majority(core: &GroupCore) -> bool {
+    let voters = core.voters();
+    let responding = voters.iter().filter(|voter| core.peers.is_alive(**voter, PONG_GAP_MAX));
+    responding.count() > voters.len() / 2
 }

@@ -141,14 +141,30 @@ async fn a_node_gets_no_group_while_it_catches_up_with_another() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_group_without_a_leader_is_electing_for_two_seconds() {
+async fn a_node_expects_a_leader_only_while_it_reaches_a_majority() {
     let cluster = balanced().await;
     cluster.wires.refuse(|call| call.from == 1 || matches!(call.body, Some(Body::Vote(_))));
     let status = || cluster.group(3, 0).status();
-    sleep(ms(1_500)).await;
-    assert_eq!((status().leader, status().is_electing), (None, true));
-    sleep(ms(1_000)).await;
-    assert_eq!((status().leader, status().is_electing), (None, false));
+    sleep(ms(2_500)).await;
+    assert_eq!((status().leader, status().expects_leader), (None, true));
+    cluster.wires.isolate(3);
+    sleep(ms(2_000)).await;
+    assert_eq!((status().leader, status().expects_leader), (None, false));
+}
+
+/// With heavy packet loss at the leader, single connections stall until they are replaced.
+#[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
+async fn a_follower_waits_out_a_stalled_connection_to_the_leader() {
+    for stalled in [(1, 3), (3, 1)] {
+        let cluster = balanced().await;
+        cluster
+            .wires
+            .delay(move |_, call| if (call.from, call.to) == stalled { NEVER } else { ms(0) });
+        sleep(Duration::from_secs(7)).await;
+        let status = cluster.group(3, 0).status();
+        assert!(status.leader_responds || status.expects_leader, "{stalled:?}");
+    }
 }
 
 /// Answers every call after this time.

@@ -109,9 +109,9 @@ async fn a_node_that_is_cut_off_reports_no_leader_and_the_others_do() {
 }
 
 /// Its state is fresh, but commands through it fail.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_cannot_call_the_leader_reports_that() {
-    let cluster = Cluster::new(1, quick()).await;
+    let cluster = Cluster::on_this_thread(1, quick()).await;
     while cluster.leader(0).await == 3 {
         let _ = cluster.group(3, 0).transfer_leader(NodeId(1)).await;
     }

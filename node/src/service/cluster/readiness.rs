@@ -109,8 +109,8 @@ fn of_group(status: &GroupStatus) -> Result<(), String> {
     }
 
     match status.leader {
-        // All nodes see a change of leaders, so none would serve better.
-        None if status.is_electing => {}
+        // An election or a leader's bad link affects all nodes, so none would serve better.
+        None if status.expects_leader && status.age <= Some(AGE_MAX) => {}
         None => return Err(format!("this node knows no leader of group {group} with a quorum")),
         Some(leader) if !status.leader_responds => {
             return Err(format!(
