@@ -170,7 +170,7 @@ fn all_nodes_sell_at_the_limits_of_the_supported_range() {
 #[test]
 #[ignore = "long campaign"]
 fn a_node_catches_up_over_a_slow_link() {
-    assert_liveness_at(&[("slow-return", "5", "one")]);
+    assert_liveness_at(&[("slow-return", "5", "one"), ("slow-return", "0.5", "one")]);
 }
 
 #[test]

@@ -45,7 +45,7 @@ impl Network {
     }
 
     fn to(&self, target: u64, lane: Lane) -> Connection {
-        Connection { core: self.core.clone(), target, lane, acknowledged: None }
+        Connection { core: self.core.clone(), target, lane, acknowledged: None, has_failed: false }
     }
 }
 
@@ -81,6 +81,8 @@ pub struct Connection {
     /// The last entry of the last append, if that succeeded. The follower is known to have the same
     /// content, see `reverts`.
     acknowledged: Option<EntryId>,
+    /// Whether the last append was lost or refused.
+    has_failed: bool,
 }
 
 fn unreachable_peer(error: &CallError) -> RpcError {
@@ -131,7 +133,20 @@ impl Connection {
         hedged(interval, send).await
     }
 
-    async fn send_entries(&self, append: proto::Append) -> Result<reply::Body, RpcError> {
+    /// After a failure, an append without entries goes first. A peer that has restarted refuses
+    /// calls until its start is verified, and refused entries would waste its bandwidth.
+    async fn send_entries(&mut self, mut append: proto::Append) -> Result<reply::Body, RpcError> {
+        if self.has_failed && !append.entries.is_empty() {
+            let entries = std::mem::take(&mut append.entries);
+            self.send_append(append.clone()).await?;
+            append.entries = entries;
+        }
+        let response = self.send_append(append).await;
+        self.has_failed = response.is_err();
+        response
+    }
+
+    async fn send_append(&self, append: proto::Append) -> Result<reply::Body, RpcError> {
         self.check_not_silenced()?;
         let append = proto::Append { quorum_age_ms: self.quorum_age_ms(), ..append };
         let body = request::Body::Append(append);

@@ -16,6 +16,8 @@ use crate::sim::world::World;
 
 /// What the node lacks, in bytes.
 const MISSED_BYTES: usize = 9_000_000;
+/// That, and a third more for heartbeats, pings and new entries.
+const RECEIVED_BYTES_MAX: u64 = 12_000_000;
 const COMMAND_BYTES: usize = 30_000;
 /// With less, in Mbit/s, the run would take too long.
 const BANDWIDTH_MIN: f64 = 0.5;
@@ -60,7 +62,7 @@ impl Nemesis {
             "node {node} lacked {MISSED_BYTES} bytes, and received {received} in {:.0?}",
             began.elapsed()
         );
-        if has_caught_up() && received < 2 * MISSED_BYTES as u64 {
+        if has_caught_up() && received < RECEIVED_BYTES_MAX {
             world.trace.log(|| detail);
         } else {
             world.trace.violation("stays_behind", detail);
