@@ -1,5 +1,5 @@
 //! A node that was down returns over a slow link. It must catch up about as quickly as the link
-//! allows, so nothing may be sent to it twice.
+//! allows, so no leader may send it anything twice.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,6 +18,8 @@ use crate::sim::world::World;
 const MISSED_BYTES: usize = 9_000_000;
 /// That, and a third more for heartbeats, pings and new entries.
 const RECEIVED_BYTES_MAX: u64 = 12_000_000;
+/// The same if a leader changes meanwhile. Its successor repeats the batch that was in flight.
+const RECEIVED_BYTES_MAX_AFTER_ELECTION: u64 = 18_000_000;
 const COMMAND_BYTES: usize = 30_000;
 /// With less, in Mbit/s, the run would take too long.
 const BANDWIDTH_MIN: f64 = 0.5;
@@ -47,6 +49,7 @@ impl Nemesis {
         self.end_current_faults().await;
         self.slow_down(Slowdown { size, hits: Hits::One, ..bandwidth }, node);
         let began = Instant::now();
+        let terms_before = terms(&world, peer);
         // Heartbeats and new entries share the link.
         let time_max = START_MAX + Duration::from_secs_f64(1.5 * MISSED_BYTES as f64 * 8e-6 / size);
         let has_caught_up = || {
@@ -62,12 +65,20 @@ impl Nemesis {
             "node {node} lacked {MISSED_BYTES} bytes, and received {received} in {:.0?}",
             began.elapsed()
         );
-        if has_caught_up() && received < RECEIVED_BYTES_MAX {
+        let bytes_max = match terms(&world, peer) == terms_before {
+            true => RECEIVED_BYTES_MAX,
+            false => RECEIVED_BYTES_MAX_AFTER_ELECTION,
+        };
+        if has_caught_up() && received < bytes_max {
             world.trace.log(|| detail);
         } else {
             world.trace.violation("stays_behind", detail);
         }
     }
+}
+
+fn terms(world: &World, node: u64) -> Vec<u64> {
+    world.groups().filter_map(|group| Some(replica(world, node, group)?.status().term)).collect()
 }
 
 /// Commits large commands that the ledger refuses as malformed. Returns the index of the last.
