@@ -50,10 +50,12 @@ async function inviteGuests(page) {
   return link;
 }
 
+/** Uses the list of all events. The home page shows a sold-out one only if it is this weekend. */
 async function findConcert(page) {
   await useStripe(page);
   await page.goto("/");
-  await page.locator("main a[href^='/e/']").first().tap();
+  await page.tap("main .more a");
+  await page.tap(".cards:not(.is-row) .card");
   await page.locator(".areas").waitFor();
 }
 
