@@ -47,7 +47,8 @@ pub fn spawn(
 }
 
 impl Proxy {
-    /// Tries each node once. Only a read goes on to the next one after it was sent.
+    /// Tries each node once. Only a read goes on to the next one after it was sent. The last node
+    /// is never given up: if all seem to hang, the machine is probably only busy.
     async fn forward(&self, mut request: Request) -> Response {
         let upgrade = hyper::upgrade::on(&mut request);
         let (head, mut body) = request.into_parts();
@@ -56,9 +57,10 @@ impl Proxy {
             let node = &self.nodes[index];
             let Ok(stream) = TcpStream::connect(node).await else { continue };
             let request = Request::from_parts(head.clone(), std::mem::take(&mut body));
+            let next = (index + 1) % self.nodes.len();
             let response = tokio::select! {
                 response = send(stream, request) => response.ok(),
-                () = hangs(node) => None,
+                () = hangs(node), if next != first => None,
             };
             if let Some(mut response) = response {
                 self.current.store(index, Relaxed);
@@ -68,7 +70,7 @@ impl Proxy {
                 return response;
             }
             if !head.method.is_safe() {
-                self.current.store((index + 1) % self.nodes.len(), Relaxed);
+                self.current.store(next, Relaxed);
                 let detail = "The node did not respond. Repeat the request with the same key.";
                 return problem(StatusCode::GATEWAY_TIMEOUT, "outcome_unknown", detail);
             }
@@ -147,5 +149,17 @@ mod tests {
             let request = Request::builder().method(method).body(Body::empty()).unwrap();
             assert_eq!(proxy.forward(request).await.status(), expected, "{method} {nodes:?}");
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_last_node_may_take_as_long_as_it_needs() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let slow = listener.local_addr().unwrap().to_string();
+        let proxy = Proxy { nodes: vec![slow.clone(), slow], current: 0.into() };
+        tokio::spawn(async move {
+            sleep(ALIVE_MAX * 10).await;
+            axum::serve(listener, Router::new().fallback(async || StatusCode::NO_CONTENT)).await
+        });
+        assert_eq!(proxy.forward(Request::new(Body::empty())).await.status(), 204);
     }
 }
