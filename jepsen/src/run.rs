@@ -420,8 +420,9 @@ async fn reach_goal(
 fn missed_faults(plan: &Plan, struck: &[InjectedFault]) -> Verdict {
     let missed = plan.faults.iter().filter(|fault| struck.iter().all(|one| one.fault != **fault));
     Verdict::unknown(missed.map(|fault| {
-        let why =
-            fault.why_unavailable(plan).unwrap_or("the run was too short, or had no node to spare");
+        let why = fault
+            .why_unavailable(plan)
+            .unwrap_or("the run was too short (add --finish-round), or had no node to spare");
         format!("the fault {} never happened: {why}", fault.name())
     }))
 }
