@@ -343,7 +343,6 @@ impl AccountLedger {
                 name,
                 password_hash,
                 role,
-                may_be_forgotten,
                 language,
             } => {
                 let well_formed = check::register(email, name, password_hash)
@@ -352,8 +351,7 @@ impl AccountLedger {
                     let email = Arc::from(email.as_str());
                     let hash = password_hash.clone();
                     let new = Account::new(*user, email, name.clone(), hash, *role, ledger.now);
-                    let idle = (*may_be_forgotten == Some(true)).then(|| Idle::new(new.opened));
-                    ledger.register(Account { idle, language: *language, ..new }, changes)
+                    ledger.register(Account { language: *language, ..new }, changes)
                 })
             }
             AccountCommand::SetRole { request, user, role, actor, email } => {

@@ -83,7 +83,7 @@ pub struct Account {
     /// before have ended.
     #[n(23)]
     pub demoted_at: Timestamp,
-    /// `None` = it is never forgotten, or is a guest who was last used below feature level 2.
+    /// `None` = it is no guest, or was last used below feature level 2.
     #[n(24)]
     pub idle: Option<Idle>,
     /// The language in which its owner last used the shop; `None` = the house's.

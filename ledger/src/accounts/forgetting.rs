@@ -1,8 +1,8 @@
-//! Forgets guests and unconfirmed accounts that have nothing and are not used. Anyone can create
-//! them, and every replica has them in memory.
+//! Forgets guests who have nothing and do not return. Anyone can create them, and every replica has
+//! them in memory. An account with a password is never forgotten.
 //!
 //! ```text
-//!  last use ---- a day or a week, less an hour ----> dormant ---- an hour ----> review
+//!  last use ---- a day, less an hour ----> dormant ---- an hour ----> review
 //!  review: does an event group need it?  no: forgotten   yes: reviewed again later
 //! ```
 //!
@@ -30,16 +30,13 @@ pub const REVIEWS_MAX: usize = 2_000;
 /// How long a guest is kept after their last use.
 const GUEST_TTL: Millis = Millis::from_mins(24 * 60);
 
-/// The same for an account whose address is not confirmed.
-const UNCONFIRMED_TTL: Millis = Millis::from_mins(7 * 24 * 60);
-
 /// How long an account is dormant before its review. No request lasts nearly as long.
 const DORMANT_TIME: Millis = Millis::from_mins(60);
 
 /// The pause between two reviews of an account doubles up to this.
 const REVIEW_PAUSE_MAX: Millis = Millis::from_mins(30 * 24 * 60);
 
-/// The times that decide when an account is forgotten.
+/// The times that decide when a guest is forgotten.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Idle {
     /// The last accepted command for the account, such as a log-in or a refresh.
@@ -56,12 +53,6 @@ impl Idle {
     }
 }
 
-impl Account {
-    fn ttl(&self) -> Millis {
-        if self.role == Role::Guest { GUEST_TTL } else { UNCONFIRMED_TTL }
-    }
-}
-
 /// Read access.
 impl AccountLedger {
     /// The accounts whose review is due at `now`, longest due first.
@@ -73,30 +64,27 @@ impl AccountLedger {
     /// Whether an account may soon be forgotten, so that its access tokens must be refused. They
     /// have usually expired long before, but a refresh without a quorum leaves no trace here.
     pub fn is_dormant(&self, account: &Account, now: Steady) -> bool {
-        account.idle.is_some_and(|idle| idle.since.plus(account.ttl()) <= now.plus(DORMANT_TIME))
+        account.idle.is_some_and(|idle| idle.since.plus(GUEST_TTL) <= now.plus(DORMANT_TIME))
             && self.review_at(account).is_some()
     }
 
     /// `None` if this group has a reason to keep the account.
     fn review_at(&self, account: &Account) -> Option<Steady> {
-        let of_old_guest = || (account.role == Role::Guest).then(|| Idle::new(account.opened));
-        let idle = account.idle.or_else(of_old_guest)?;
-        let is_needed = !account.keys.is_empty()
+        let idle = account.idle.unwrap_or(Idle::new(account.opened));
+        let is_needed = account.role != Role::Guest
             // Forgetting it would lift the suspension.
             || account.is_suspended
             || account.erasure.is_some()
-            || account.is_changing_email()
             || self.holdings.contains(&account.id);
-        (!is_needed).then(|| idle.kept_until.unwrap_or(idle.since.plus(account.ttl())))
+        (!is_needed).then(|| idle.kept_until.unwrap_or(idle.since.plus(GUEST_TTL)))
     }
 }
 
 impl AccountLedger {
-    /// Restarts the time after which an account is forgotten.
+    /// Restarts the time after which a guest is forgotten.
     pub(super) fn note_use(&mut self, user: UserId) {
         let Some(account) = self.user(user) else { return };
-        let is_tracked =
-            account.idle.is_some() || (account.role == Role::Guest && self.level >= Level::SECOND);
+        let is_tracked = account.role == Role::Guest && self.level >= Level::SECOND;
         let idle = Some(Idle::new(self.now.steady));
         if is_tracked && account.idle != idle && !self.holdings.contains(&user) {
             self.store(Account { idle, ..account.clone() });

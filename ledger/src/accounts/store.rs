@@ -130,8 +130,7 @@ impl AccountLedger {
         // link at most.
         account.sessions.shrink_to_fit();
         account.resets.shrink_to_fit();
-        // This is final: former staff may still own events.
-        if account.email_confirmed || account.role > Role::Customer {
+        if account.role != Role::Guest {
             account.idle = None;
         }
         self.cancel_review(account.id);

@@ -96,7 +96,6 @@ fn command(line: &Line<'_>, step: u64) -> AccountCommand {
             name: line.repeated("name", "Name"),
             password_hash: line.repeated("password", "$argon2id$hash"),
             role,
-            may_be_forgotten: line.text("forgettable").map(|_| true),
             language: line.text("language").and_then(Language::parse),
         },
         "role" => AccountCommand::SetRole {
@@ -370,7 +369,6 @@ fn full_request_tables_do_not_refuse_accounts() {
             name,
             password_hash,
             role: Role::Customer,
-            may_be_forgotten: None,
             language: None,
         };
         words(&ledger.apply(Timestamp(1), &command, &mut vec![]))

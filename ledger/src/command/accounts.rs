@@ -39,9 +39,6 @@ pub enum AccountCommand {
         password_hash: String,
         #[n(5)]
         role: Role,
-        /// Whether it is forgotten if it stays unconfirmed and unused; `None` = no.
-        #[n(6)]
-        may_be_forgotten: Option<bool>,
         #[n(7)]
         language: Option<Language>,
     },
@@ -231,8 +228,8 @@ pub enum AccountCommand {
         #[n(1)]
         command: AccessCommand,
     },
-    /// The result of a review of idle guests and unconfirmed accounts. Both lists together have at
-    /// most [`REVIEWS_MAX`](crate::accounts::REVIEWS_MAX) ids.
+    /// The result of a review of idle guests. Both lists together have at most
+    /// [`REVIEWS_MAX`](crate::accounts::REVIEWS_MAX) ids.
     #[n(32)]
     Forget {
         /// A time before the event groups were read. Accounts that were not due then, or have been

@@ -55,8 +55,7 @@ levels!(AccountCommand {
        WebhookDisabled Rename OrderLost;
     2: Forget SetAnswers ReviewAnswers SetLanguage;
 } else {
-    Self::Register { may_be_forgotten, language, .. } =>
-        second_if(may_be_forgotten.is_some() || language.is_some()),
+    Self::Register { language, .. } => second_if(language.is_some()),
     Self::Deliver { records, .. } => records.iter().map(Delivery::level).max().unwrap_or_default(),
     Self::Session { command, .. } => command.level(),
     Self::Password { command, .. } => command.level(),

@@ -1,6 +1,6 @@
 //! Removes what an event knows of a person whose account is erased: their address in offers of
 //! tickets, and the reasons that they gave for refunds. Orders and amounts stay. It also finds the
-//! idle accounts that events still need.
+//! idle guests that events still need.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;

@@ -36,8 +36,6 @@ pub struct State {
     address_locks: AddressLocks,
     /// How long guests are kept after their last event.
     guests_kept_for: Millis,
-    /// Without one, nobody can confirm an address, so no account is forgotten.
-    has_mail_server: bool,
     standby: Standby,
     requires_second_factor: bool,
     /// The name of the house in authenticator apps.
@@ -54,7 +52,6 @@ impl State {
             passwords,
             address_locks: AddressLocks::default(),
             guests_kept_for,
-            has_mail_server: config.mail.smtp.is_some(),
             standby,
             requires_second_factor,
             issuer,

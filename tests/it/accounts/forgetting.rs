@@ -1,4 +1,4 @@
-//! Guests and unconfirmed accounts that have nothing do not stay.
+//! Guests who have nothing do not stay. Accounts do.
 
 use boxoffice_bench::mail_server::MailServer;
 use boxoffice_cluster_config::groups::GroupCounts;
@@ -12,7 +12,7 @@ use serde_json::json;
 
 #[tokio::test]
 #[ignore = "long campaign"]
-async fn idle_guests_and_accounts_are_forgotten_unless_they_have_an_order_or_a_place() {
+async fn only_idle_guests_without_an_order_or_a_place_are_forgotten() {
     let skipped = tempfile::NamedTempFile::new().expect("a file");
     let mail = MailServer::start(0).await.expect("a port");
     let cluster = Cluster::start(Options {
@@ -52,12 +52,12 @@ async fn idle_guests_and_accounts_are_forgotten_unless_they_have_an_order_or_a_p
     queue.fan(visitor.clone(), &proof).await.join().await;
     let fan = guest(&email).await;
 
-    std::fs::write(&skipped, (8 * 24 * 3_600).to_string()).expect("the file can be written");
-    let again = json!({"email": unconfirmed.email, "name": "Ada", "password": PASSWORD});
-    let is_free = async || (visitor.post("/user", &again).await.status == 201).then_some(());
-    shop::eventually("the account to be forgotten", TIMEOUT, is_free).await;
+    std::fs::write(&skipped, (9 * 24 * 3_600).to_string()).expect("the file can be written");
+    let is_reviewed = async || cluster.log(1).find("reviewed idle");
+    shop::eventually("the review", TIMEOUT, is_reviewed).await;
     for (session, is_forgotten) in [(idle, true), (buyer, false), (fan, false)] {
         let status = people::refresh(&visitor, &session).await.status;
         assert_eq!(status == 401, is_forgotten, "{}", session["user"]);
     }
+    people::log_in(&visitor, &unconfirmed.email, PASSWORD).await.expect(201);
 }

@@ -1,4 +1,4 @@
-//! Tests of how idle guests and accounts are forgotten: a table of cases, random commands.
+//! Tests of how idle guests are forgotten: a table of cases, random commands.
 
 use super::identity::Bench;
 use super::*;
@@ -36,7 +36,7 @@ fn run(bench: &mut Bench, line: &Line<'_>) -> String {
 #[test]
 fn the_table_of_forgetting() {
     let table = include_str!("../../../tests/tables/forgetting.txt");
-    assert!(tables::run("forgetting.txt", table, Bench::new, run) > 100);
+    assert!(tables::run("forgetting.txt", table, Bench::new, run) > 70);
 }
 
 /// These lines cover all commands.
@@ -44,7 +44,7 @@ const FORGETTING: [&str; 15] = [
     "upgrade",
     "guest user=1",
     "open user=1 session=5 token=a",
-    "register user=2 email=a@b forgettable",
+    "register user=2 email=a@b",
     "review unneeded=1,2,3",
     "review needed=1,2 unneeded=2,3",
     "guest user=3",

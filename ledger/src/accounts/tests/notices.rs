@@ -223,7 +223,6 @@ fn registered() -> AccountLedger {
         name,
         password_hash,
         role: Role::Customer,
-        may_be_forgotten: None,
         language: None,
     };
     ledger.apply(Timestamp(1), &command, &mut vec![]);

@@ -540,7 +540,6 @@ mod tests {
             name: "Ada".into(),
             password_hash: "$argon2id$secret".into(),
             role: Role::Customer,
-            may_be_forgotten: None,
             language: None,
         };
         assert_eq!(

@@ -1,5 +1,5 @@
-//! Reviews idle guests and unconfirmed accounts in batches, by the rules of
-//! `ledger/src/accounts/forgetting.rs`. Runs on the leader of each user group.
+//! Reviews idle guests in batches, by the rules of `ledger/src/accounts/forgetting.rs`.
+//! Runs on the leader of each user group.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, REVIEWS_MAX};
-use boxoffice_ledger::command::{AccountCommand, Role};
+use boxoffice_ledger::command::AccountCommand;
 use boxoffice_ledger::level::Level;
 
 use crate::service::Service;
@@ -40,20 +40,18 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 /// answers.
 async fn review(service: &Service, group: GroupId) -> Result<usize, Failed> {
     let due_at = service.steady(group);
-    let mut due = Vec::new();
-    let mut kept = BTreeSet::new();
-    for account in service.account_ledger(group)?.read().due_reviews(due_at).take(REVIEWS_MAX) {
-        due.push((account.id, account.email.to_string()));
-        if account.role != Role::Guest && !service.accounts.has_mail_server {
-            kept.insert(account.id);
-        }
-    }
+    let due: Vec<_> = {
+        let accounts = service.account_ledger(group)?.read();
+        let guests = accounts.due_reviews(due_at).take(REVIEWS_MAX);
+        guests.map(|guest| (guest.id, guest.email.to_string())).collect()
+    };
     if due.is_empty() {
         return Ok(0);
     }
 
     // An order moves from a hold to the outbox, and then to the account, where the command looks
     // for it. So none can be missed.
+    let mut kept = BTreeSet::new();
     for events in service.counts.event_groups() {
         let read =
             service.ask(linearizable(context()), events).needed_accounts(due.clone()).await?;
@@ -63,6 +61,6 @@ async fn review(service: &Service, group: GroupId) -> Result<usize, Failed> {
         due.iter().map(|(user, _)| *user).partition(|user| kept.contains(user));
     let command = AccountCommand::Forget { due_at, unneeded, needed };
     write::<AccountLedger>(service, group, &command).await?.check()?;
-    tracing::info!(%group, due = due.len(), needed = kept.len(), "reviewed idle accounts");
+    tracing::info!(%group, due = due.len(), needed = kept.len(), "reviewed idle guests");
     Ok(due.len())
 }

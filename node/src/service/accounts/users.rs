@@ -6,11 +6,9 @@ use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, SecondFactor,
     WriteContext, Written,
 };
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::new_id;
@@ -58,8 +56,6 @@ impl Service {
         let email = new.email;
         let name = new.name;
         let role = Role::Customer;
-        let may_be_forgotten =
-            self.accounts.has_mail_server && self.level(CATALOG) >= Level::SECOND;
         let language = self.language_to_store(cx);
         let command = |request| AccountCommand::Register {
             request,
@@ -68,7 +64,6 @@ impl Service {
             name: name.clone(),
             password_hash: password_hash.clone(),
             role,
-            may_be_forgotten: may_be_forgotten.then_some(true),
             language,
         };
         let mut applied = self.write_account(cx, user, &command(request)).await?;
