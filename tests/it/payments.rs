@@ -6,7 +6,7 @@ pub mod exchange;
 mod provider;
 pub mod questions;
 mod reconcile;
-mod seat_change;
+pub mod seat_change;
 mod slow_provider;
 mod unreachable;
 mod worth;

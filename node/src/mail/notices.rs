@@ -408,11 +408,12 @@ fn may_quote(account: &Account) -> bool {
     account.email_confirmed || account.role == Role::Guest
 }
 
-/// Who offers a ticket, for the start of a sentence.
-pub fn sender(texts: &Texts, account: &Account) -> String {
+/// Who offers a ticket, for the start of a sentence. The recipient has proved nothing, so the
+/// sender is named only if the ticket or another order of theirs `is_paid`.
+pub fn sender(texts: &Texts, account: &Account, is_paid: bool) -> String {
     // Mail programs would turn such a word into a link.
     let is_link = |word: &str| word.trim_end_matches('.').contains(['.', ':', '/', '@']);
-    if !may_quote(account) {
+    if !(may_quote(account) && is_paid) {
         texts.get("unnamed-sender")
     } else if account.name.is_empty() || account.name.split(' ').any(is_link) {
         account.email.to_string()

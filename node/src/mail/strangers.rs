@@ -1,18 +1,23 @@
 //! The e-mails that a stranger could cause without being charged. Anybody can get a free ticket in
 //! the name of any address, so these are sent only for accounts that have proved a mailbox or paid.
+//! The others quote nothing that a buyer typed.
 
 use boxoffice_api::backend::unproved_session;
 use boxoffice_ledger::accounts::{Account, AccountLedger, NoticeKind};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::model::orders::{Actor, Order};
+use boxoffice_ledger::states::OrderState;
 
 /// Whether the account has neither opened a mailed link nor paid for an order.
 pub fn is_stranger(ledger: &AccountLedger, account: &Account) -> bool {
     let has_opened_link = account.role == Role::Guest
         && account.sessions.iter().any(|session| session.id != unproved_session(account.id));
-    !(account.has_trusted_address()
-        || has_opened_link
-        || ledger.orders_of(account.id, None).any(|order| order.total > 0))
+    !(account.has_trusted_address() || has_opened_link || has_paid(ledger, account))
+}
+
+pub fn has_paid(ledger: &AccountLedger, account: &Account) -> bool {
+    let mut orders = ledger.orders_of(account.id, None);
+    orders.any(|order| order.total > 0 && order.state != OrderState::CaptureFailed)
 }
 
 /// Whether a stranger can cause this e-mail with a request that is not charged for it. `sold` is

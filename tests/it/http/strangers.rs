@@ -2,6 +2,7 @@
 //! `docs/security.md` says, and keeps nobody else out.
 
 mod attacks;
+mod typed_text;
 
 use std::time::Duration;
 

@@ -170,8 +170,10 @@ impl Service {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
             NoticeKind::Offered(ticket) => {
-                let offer =
-                    accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
+                let ticket = accounts.read().ticket(notice.user, ticket);
+                let is_paid = ticket.as_ref().is_some_and(|ticket| ticket.price > 0)
+                    || strangers::has_paid(&accounts.read(), account);
+                let offer = ticket.and_then(|ticket| ticket.offer);
                 let stands =
                     offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
                 // With the event's id, the page can show the event before the recipient logs in.
@@ -183,7 +185,7 @@ impl Service {
                         to,
                         event,
                         "offered",
-                        args!(sender = notices::sender(texts, account), link),
+                        args!(sender = notices::sender(texts, account, is_paid), link),
                     )
                 }))
             }
@@ -384,14 +386,12 @@ impl Service {
             NoticeKind::EmailChangeAsked { email } => {
                 texts.email(to, "email-change-asked", &args!(email))
             }
-            NoticeKind::EmailChanged { email, link }
+            // The old address may be a stranger's, so the new one is not quoted. A confirmed owner
+            // has it in the e-mail above.
+            NoticeKind::EmailChanged { link, .. }
                 if account.undoable_changes(self.clock()).any(|former| former.link == *link) =>
             {
-                texts.email(
-                    to,
-                    "email-changed",
-                    &args!(email, link = self.undo_link(account.id, *link)),
-                )
+                texts.email(to, "email-changed", &args!(link = self.undo_link(account.id, *link)))
             }
             NoticeKind::KeyCreated(key) => texts.email(
                 to,

@@ -16,7 +16,7 @@ use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_tls::wallet::Signer;
 use bytes::Bytes;
 
-use crate::mail::{MailedTicket, notices};
+use crate::mail::{MailedTicket, notices, strangers};
 use crate::process::blocking::in_background;
 use crate::service::Service;
 use crate::service::base::context::with_half_the_time;
@@ -159,12 +159,16 @@ impl Service {
         self.draw_for_mail(cx, holder, tickets).await
     }
 
+    /// The body of an e-mail to a [stranger](strangers::is_stranger) has no names. The attached
+    /// pages keep them, because the door may check them.
     pub async fn draw_for_mail(
         &self,
         cx: Context,
         holder: &Account,
         tickets: Vec<TicketRecord>,
     ) -> BackendResult<Vec<MailedTicket>> {
+        let accounts = self.account_ledger(self.user_group(holder.id))?;
+        let is_stranger = strangers::is_stranger(&accounts.read(), holder);
         let site = Arc::clone(&self.site);
         let brand = self.brand();
         let texts = self.languages.of(holder.language).clone();
@@ -174,6 +178,7 @@ impl Service {
             views
                 .into_iter()
                 .filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &site, &brand))
+                .map(|ticket| MailedTicket { name: ticket.name.filter(|_| !is_stranger), ..ticket })
                 .collect()
         });
         drawn.await

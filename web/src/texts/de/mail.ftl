@@ -401,7 +401,7 @@ email-change-asked =
     Wenn du das nicht warst, ändere sofort dein Passwort. Jemand anderes kennt es.
     .subject = Deine E-Mail-Adresse soll geändert werden
 email-changed =
-    Die E-Mail-Adresse deines Kontos wurde in { $email } geändert.
+    Die E-Mail-Adresse deines Kontos wurde geändert.
 
     Wenn du das nicht warst, öffne diesen Link. Damit stellst du deine Adresse wieder her, legst ein neues Passwort fest und meldest alle anderen ab:
 

@@ -387,7 +387,7 @@ email-change-asked =
     If it was not you, change your password now. Someone else knows it.
     .subject = Your e-mail address is about to change
 email-changed =
-    The e-mail address of your account was changed to { $email }.
+    The e-mail address of your account was changed.
 
     If it was not you, open this link. It restores your address, lets you set a new password, and logs everybody else out:
 
