@@ -10,6 +10,7 @@ pub mod mailboxes;
 pub mod proofs;
 pub mod refill;
 mod terms;
+pub mod unlisted_proxies;
 pub mod visitor;
 
 use std::net::IpAddr;
@@ -29,7 +30,7 @@ use crate::http::error::{Code, HttpProblem};
 use allowances::{Allowances, Holder};
 use connections::{Share, Shares, household};
 use look_ups::LookUps;
-use mailboxes::Mailboxes;
+use mailboxes::{Counted, Mailboxes};
 use refill::RefillClock;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
@@ -51,6 +52,7 @@ pub struct Limits {
     pub key_owners: LookUps<blake3::Hash, Option<Caller>>,
     pub declines: declines::Declines,
     pub proofs: Arc<proofs::Proofs>,
+    pub unlisted_proxies: unlisted_proxies::UnlistedProxies,
     requests: Semaphore,
     sockets: Arc<Semaphore>,
     sockets_max: usize,
@@ -68,15 +70,6 @@ impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
             Quota::per_minute(at_least_one(rate.per_minute)).allow_burst(at_least_one(rate.burst));
         Self {
             policy: Policy { name, count: rate.per_minute, seconds: 60 },
-            limiter: RateLimiter::dashmap_with_clock(quota, RefillClock),
-        }
-    }
-
-    /// One an hour in the long run, and `burst` at the same time.
-    fn hourly(name: &'static str, burst: u32) -> Self {
-        let quota = Quota::per_hour(NonZeroU32::MIN).allow_burst(at_least_one(burst));
-        Self {
-            policy: Policy { name, count: 1, seconds: 3600 },
             limiter: RateLimiter::dashmap_with_clock(quota, RefillClock),
         }
     }
@@ -124,6 +117,18 @@ impl Policy {
     }
 }
 
+/// The `reason` of a 429 whose limit everybody at the client's address shares.
+pub const SHARED_ADDRESS: &str = "shared_address";
+
+fn with_shared_address(problem: HttpProblem) -> HttpProblem {
+    let detail = format!(
+        "{} Your whole network shares this limit, so another connection may help, such as mobile \
+         data.",
+        problem.detail
+    );
+    HttpProblem { detail: detail.into(), ..problem }.with("reason", SHARED_ADDRESS.into())
+}
+
 impl Limits {
     /// The limits of a configuration.
     pub fn new(config: &ApiConfig) -> Self {
@@ -146,6 +151,7 @@ impl Limits {
             declines: declines::Declines::default(),
             proofs: Arc::new(proofs::Proofs::new(Arc::clone(&allowances))),
             allowances,
+            unlisted_proxies: Default::default(),
             customers: LookUps::default(),
             key_owners: LookUps::default(),
             requests: Semaphore::new(config.requests_max),
@@ -164,7 +170,7 @@ impl Limits {
     /// # Errors
     /// 429 if the address sends too many.
     pub fn address(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) { Ok(()) } else { self.address.take(&household(address)) }
+        self.take_shared(&self.address, address)
     }
 
     /// Counts a request that costs little: a health check, a file of the page, or an unknown path.
@@ -174,7 +180,14 @@ impl Limits {
     /// # Errors
     /// 429 if the address sends too many.
     pub fn light(&self, address: IpAddr) -> Result<(), HttpProblem> {
-        if self.trusts(address) { Ok(()) } else { self.light.take(&household(address)) }
+        self.take_shared(&self.light, address)
+    }
+
+    fn take_shared(&self, bucket: &Bucket<IpAddr>, address: IpAddr) -> Result<(), HttpProblem> {
+        if self.trusts(address) {
+            return Ok(());
+        }
+        bucket.take(&household(address)).map_err(with_shared_address)
     }
 
     /// Counts a request of an account.
@@ -217,16 +230,21 @@ impl Limits {
     ///
     /// # Errors
     /// 429 if too many were sent to it.
-    pub fn mail(&self, email: &str) -> Result<(), HttpProblem> {
-        self.mailboxes.recent.take(&hash(email))
+    pub fn mail(&self, email: &str) -> Result<Counted<'_>, HttpProblem> {
+        self.mailboxes.take_recent(hash(email))
     }
 
     /// Counts an e-mail that a client at `from` causes to `to`, who may be another person.
     ///
     /// # Errors
     /// 429 if this address caused too many, in a short time or within a day.
-    pub fn mail_for(&self, purpose: &str, to: &str, from: IpAddr) -> Result<(), HttpProblem> {
-        self.mailboxes.take(MailClaim::new(purpose, to, Some(from)).keys)
+    pub fn mail_for(
+        &self,
+        purpose: &str,
+        to: &str,
+        from: IpAddr,
+    ) -> Result<Counted<'_>, HttpProblem> {
+        self.mailboxes.take(MailClaim::new(purpose, to, Some(from)).keys.0)
     }
 
     /// Admits one more request for as long as the permit is held.

@@ -10,6 +10,7 @@ mod groups;
 mod machine;
 mod on_sale;
 mod payments;
+mod proxies;
 mod round_trips;
 
 use std::cmp::Reverse;

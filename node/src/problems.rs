@@ -82,8 +82,9 @@ impl Kind {
                  payment.key_file."
             }
             Self::CardTesting => {
-                "Somebody may be testing stolen cards. Set payment.request_three_d_secure = true, \
-                 and restart the nodes one by one. Sales go on."
+                "Somebody may be testing stolen cards. If an address is named, block it at your \
+                 proxy or firewall. Otherwise set payment.request_three_d_secure = true, and \
+                 restart the nodes one by one. Sales go on."
             }
             Self::RefundFailed => {
                 "Refund again, or pay these buyers in another way. The console lists their orders. \

@@ -6,7 +6,7 @@ mod abuse;
 mod addresses;
 mod bad_input;
 mod crowds;
-mod house;
+pub mod house;
 mod mail_quota;
 mod rate_limits;
 mod strangers;

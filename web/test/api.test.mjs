@@ -232,6 +232,14 @@ test("a slow limit is reported at once, with its time", async () => {
   assert.equal(api.clock(), 0);
 });
 
+test("only a limit that the network shares suggests mobile data, however short its wait", async () => {
+  const shared = (code) => [429, { code, reason: "shared_address" }, { "retry-after": 2 }];
+  const { api } = scripted(shared("rate_limited"), shared("too_many_declines"), limited(1800));
+  await assert.rejects(api.post("/x", {}, { attempts: 1 }), /in 2 seconds.*mobile data/);
+  await assert.rejects(api.post("/x", {}), /declined.*mobile data/);
+  await assert.rejects(api.post("/x", {}), /in 30 minutes\.$/);
+});
+
 test("after a code, however late, the request is repeated with the same key and body", async () => {
   const refusal = [403, { code: "step_up_required" }];
   const { api, calls } = scripted(refusal, [503, {}], [201, {}], [504, {}], refusal);

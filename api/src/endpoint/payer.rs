@@ -4,11 +4,12 @@
 use std::net::IpAddr;
 use std::time::Instant;
 
-use axum::http::HeaderMap;
+use axum::http::{HeaderMap, Uri};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{PersonId, UserId};
+use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 
+use super::Route;
 use super::authenticate::{SESSION_COOKIE, bearer, cookie};
 use super::response::HttpResult;
 use crate::auth::api_key;
@@ -26,8 +27,20 @@ pub struct Payer {
 }
 
 impl Payer {
-    pub fn new(app: &AppState, from: IpAddr, account: Option<Caller>, headers: &HeaderMap) -> Self {
-        Self { from, account, member: app.members.read(headers).map(|member| member.person) }
+    /// `event` is the [id in the request's path](event_in_path). A personal link counts only at its
+    /// own event, and only until that is over: old links cost a card tester nothing.
+    pub fn new(
+        app: &AppState,
+        from: IpAddr,
+        account: Option<Caller>,
+        event: Option<&str>,
+        headers: &HeaderMap,
+    ) -> Self {
+        let member = app.members.read(headers).filter(|member| {
+            event.is_none_or(|id| EventId::parse(id) == Ok(member.event))
+                && !app.backend.is_over(member.event)
+        });
+        Self { from, account, member: member.map(|member| member.person) }
     }
 
     /// The role that the sender's credentials name. It grants nothing: they may be revoked.
@@ -48,10 +61,20 @@ impl Payer {
     /// # Errors
     /// 429, with the time until the address can pay.
     pub async fn charge(self, app: &AppState, charges: &'static [Charge]) -> HttpResult<Charged> {
+        self.charge_many(app, charges, 1).await
+    }
+
+    /// Like [`Self::charge`], for `count` of each charge.
+    pub async fn charge_many(
+        self,
+        app: &AppState,
+        charges: &'static [Charge],
+        count: u32,
+    ) -> HttpResult<Charged> {
         if charges.is_empty() || app.limits.trusts(self.from) {
             return Ok(Charged::NOTHING);
         }
-        let take = |source| app.limits.allowances.take(charges, source);
+        let take = |source| app.limits.allowances.take(charges, count, source);
         if let Some(holder) = self.holder()
             && let Ok(charged) = take(Source::Own(holder)).await
         {
@@ -76,7 +99,7 @@ impl Payer {
         const LOGIN: &[Charge] = &[Charge::Login];
         match (self.charge(app, LOGIN).await, device.map(Holder::Devices)) {
             (Err(refusal), Some(devices)) => {
-                app.limits.allowances.take(LOGIN, Source::Own(devices)).await.or(Err(refusal))
+                app.limits.allowances.take(LOGIN, 1, Source::Own(devices)).await.or(Err(refusal))
             }
             (charged, _) => charged,
         }
@@ -92,18 +115,9 @@ impl Payer {
         if app.limits.trusts(self.from) {
             return Ok(Charged::NOTHING);
         }
-        match app.limits.allowances.take(RECORD, Source::Own(Holder::account(email))).await {
+        match app.limits.allowances.take(RECORD, 1, Source::Own(Holder::account(email))).await {
             Err(_) => self.charge(app, RECORD).await,
             charged => charged,
-        }
-    }
-
-    /// Charges for what a request stored that must never be refused for it. The debt delays the
-    /// payer's next guests and holds.
-    pub fn debit_records(self, app: &AppState, count: usize) {
-        if !app.limits.trusts(self.from) {
-            let source = self.holder().map_or(Source::Address(self.from), Source::Own);
-            app.limits.allowances.debit(&[Charge::Record], source, count);
         }
     }
 
@@ -115,14 +129,24 @@ impl Payer {
     }
 }
 
+/// The id of the event that a request is about, as the client wrote it.
+pub fn event_in_path<'a>(route: &Route, uri: &'a Uri) -> Option<&'a str> {
+    uri.path().split('/').nth(2).filter(|_| route.path.starts_with("/event/{id}"))
+}
+
 /// Counts a request for its address or, if that sends too many, for a caller who has a limit of
 /// their own. This grants no access: the request is authenticated afterwards, like any other.
 ///
 /// # Errors
 /// 429 if neither limit has room.
-pub async fn count_request(app: &AppState, from: IpAddr, headers: &HeaderMap) -> HttpResult<()> {
+pub async fn count_request(
+    app: &AppState,
+    from: IpAddr,
+    event: Option<&str>,
+    headers: &HeaderMap,
+) -> HttpResult<()> {
     let Err(refusal) = app.limits.address(from) else { return Ok(()) };
-    let holder = Box::pin(holder_of(app, from, headers)).await;
+    let holder = Box::pin(holder_of(app, from, event, headers)).await;
     if holder.is_some_and(|holder| app.limits.admits_own(holder)) { Ok(()) } else { Err(refusal) }
 }
 
@@ -139,7 +163,12 @@ fn look_up(app: &AppState) -> Context {
 }
 
 /// A flood reaches this function, so it only checks signatures and remembers every look-up.
-async fn holder_of(app: &AppState, from: IpAddr, headers: &HeaderMap) -> Option<Holder> {
+async fn holder_of(
+    app: &AppState,
+    from: IpAddr,
+    event: Option<&str>,
+    headers: &HeaderMap,
+) -> Option<Holder> {
     let account = match bearer(headers).ok()?.or_else(|| cookie(app, headers, SESSION_COOKIE)) {
         Some(key) if api_key::is_key(key) => {
             let ask =
@@ -149,7 +178,7 @@ async fn holder_of(app: &AppState, from: IpAddr, headers: &HeaderMap) -> Option<
         Some(token) => app.tokens.check(token, app.config.now_us()).map(|grant| grant.caller),
         None => None,
     };
-    let payer = Payer::new(app, from, account, headers);
+    let payer = Payer::new(app, from, account, event, headers);
     match payer.holder() {
         None => payer.earlier_customer(app).await,
         holder => holder,

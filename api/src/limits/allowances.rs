@@ -1,9 +1,10 @@
 //! What a caller can make the cluster store, mail, compute or ask of the payment provider, in token
 //! buckets. Guests and accounts are free, so a stranger's address and network pay.
 //!
-//! Every charge is taken before the work, so concurrent requests cannot exceed an allowance. It is
-//! undecided until its request ends, and is then kept or given back. A request that is blocked only
-//! by undecided charges waits for them.
+//! A request takes its whole cost before the work, so concurrent requests cannot exceed an
+//! allowance. The charge is undecided until the request ends, and is then kept or given back. A
+//! request that is blocked only by undecided charges waits for them. No balance falls below zero,
+//! because the neighbours of a stranger would have to pay his debt.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -18,7 +19,7 @@ use tokio::time::{Instant, timeout_at};
 use super::connections::Block;
 pub use super::terms::{Charge, Credit, Holder, Verdict};
 use super::terms::{Tariff, Terms};
-use super::{Policy, refill};
+use super::{Policy, refill, with_shared_address};
 use crate::backend::Context;
 use crate::config::ApiConfig;
 use crate::http::error::{Code, HttpProblem};
@@ -43,6 +44,8 @@ pub enum Source {
 #[derive(Clone, Copy)]
 struct Bill {
     charges: &'static [Charge],
+    /// How many of each.
+    count: u32,
     source: Source,
 }
 
@@ -77,7 +80,7 @@ impl Balance {
     fn add(&mut self, amount: f64, terms: Terms) {
         let now = refill::now();
         let left = self.refilled(terms, now) + amount;
-        self.left = left.clamp(-terms.burst, terms.burst * CREDIT_MAX);
+        self.left = left.clamp(0.0, terms.burst * CREDIT_MAX);
         self.at = now;
         if let Some(changes) = &self.changes {
             changes.send_replace(());
@@ -110,7 +113,7 @@ impl Allowances {
         }
     }
 
-    /// Takes all of these charges, or none.
+    /// Takes `count` of each of these charges, or none.
     ///
     /// # Errors
     /// 429 if an allowance is used up, or if undecided charges block it and the request cannot wait
@@ -118,9 +121,10 @@ impl Allowances {
     pub async fn take(
         self: &Arc<Self>,
         charges: &'static [Charge],
+        count: u32,
         source: Source,
     ) -> Result<Charged, HttpProblem> {
-        let bill = Bill { charges, source };
+        let bill = Bill { charges, count, source };
         let waited = match self.try_take(bill)? {
             None => Duration::ZERO,
             Some(blocked) => Box::pin(self.take_when_decided(bill, blocked)).await?,
@@ -156,13 +160,17 @@ impl Allowances {
         let now = refill::now();
         let mut blocked = None;
         for (charge, key) in bill.items() {
-            let Some(balance) = balances.get_mut(&key) else { continue };
             let terms = self.terms(key);
-            let left = balance.refilled(terms, now);
-            if left < 1.0 {
-                return Err(used_up(charge, terms, left));
+            let balance = balances.get_mut(&key);
+            let left = balance.as_ref().map_or(terms.burst, |known| known.refilled(terms, now));
+            let spare = left - f64::from(bill.count);
+            if spare < 0.0 {
+                return Err(used_up(charge, bill.source, terms, -spare));
             }
-            if blocked.is_none() && left - f64::from(balance.undecided) < 1.0 {
+            if let Some(balance) = balance
+                && blocked.is_none()
+                && spare < f64::from(balance.undecided)
+            {
                 let changes = balance.changes.get_or_insert_default();
                 let waiting = changes.receiver_count();
                 blocked = Some(Blocked { charge, waiting, changes: changes.subscribe() });
@@ -170,7 +178,9 @@ impl Allowances {
         }
 
         if blocked.is_none() {
-            bill.items().for_each(|(_, key)| self.balance(&mut balances, key).undecided += 1);
+            for (_, key) in bill.items() {
+                self.balance(&mut balances, key).undecided += bill.count;
+            }
         }
         Ok(blocked)
     }
@@ -179,23 +189,16 @@ impl Allowances {
         let mut balances = self.balances.lock();
         for (charge, key) in bill.items() {
             let balance = self.balance(&mut balances, key);
-            balance.undecided = balance.undecided.saturating_sub(1);
-            balance.add(if charge.is_kept(verdict) { -1.0 } else { 0.0 }, self.terms(key));
-        }
-    }
-
-    /// Charges `times` for work that is done, even if the allowances are used up.
-    pub fn debit(&self, charges: &'static [Charge], source: Source, times: usize) {
-        let mut balances = self.balances.lock();
-        for (_, key) in (Bill { charges, source }).items() {
-            self.balance(&mut balances, key).add(-(times as f64), self.terms(key));
+            balance.undecided = balance.undecided.saturating_sub(bill.count);
+            let kept = if charge.is_kept(verdict) { bill.count } else { 0 };
+            balance.add(-f64::from(kept), self.terms(key));
         }
     }
 
     /// Raises those allowances of an address and of its network that are in use.
     pub fn credit(&self, from: IpAddr, credit: Credit) {
         let mut balances = self.balances.lock();
-        let all = Bill { charges: Charge::VARIANTS, source: Source::Address(from) };
+        let all = Bill { charges: Charge::VARIANTS, count: 1, source: Source::Address(from) };
         for (charge, key) in all.items() {
             if let Some(balance) = balances.get_mut(&key) {
                 balance.add(charge.earned_by(credit), self.terms(key));
@@ -229,14 +232,19 @@ impl Allowances {
     }
 }
 
-fn used_up(charge: Charge, terms: Terms, left: f64) -> HttpProblem {
-    let wait_ms = ((1.0 - left) * 1_000.0 * f64::from(terms.period_s) / terms.refill).ceil() as u64;
-    if charge == Charge::Decline {
+fn used_up(charge: Charge, source: Source, terms: Terms, missing: f64) -> HttpProblem {
+    let wait_ms = (missing * 1_000.0 * f64::from(terms.period_s) / terms.refill).ceil() as u64;
+    let problem = if charge == Charge::Decline {
         let detail = "Too many payments from your network were declined.";
-        return HttpProblem::new(Code::TooManyDeclines, detail).after_ms(wait_ms);
+        HttpProblem::new(Code::TooManyDeclines, detail).after_ms(wait_ms)
+    } else {
+        Policy { name: charge.into_str(), count: terms.refill as u32, seconds: terms.period_s }
+            .exceeded(Duration::from_millis(wait_ms))
+    };
+    match source {
+        Source::Address(_) => with_shared_address(problem),
+        Source::Own(_) => problem,
     }
-    Policy { name: charge.into_str(), count: terms.refill as u32, seconds: terms.period_s }
-        .exceeded(Duration::from_millis(wait_ms))
 }
 
 /// Undecided charges. Dropping this value keeps them, so a client gains nothing by hanging up.
@@ -287,10 +295,13 @@ impl Drop for Charged {
 pub struct Deferred(Option<(Arc<Allowances>, Bill)>);
 
 impl Deferred {
-    /// Takes the charges from the same allowances as before, even if those are used up.
+    /// Takes the charges from the same allowances as before, as far as those have any left.
     pub fn charge(self) {
-        if let Some((allowances, bill)) = self.0 {
-            allowances.debit(bill.charges, bill.source, 1);
+        let Some((allowances, bill)) = self.0 else { return };
+        let mut balances = allowances.balances.lock();
+        for (_, key) in bill.items() {
+            let terms = allowances.terms(key);
+            allowances.balance(&mut balances, key).add(-f64::from(bill.count), terms);
         }
     }
 }
@@ -316,7 +327,7 @@ mod tests {
     /// Sends requests at once that each take 50 ms and end in this way. Returns how many ran.
     async fn served(all: &Arc<Allowances>, bill: Bill, count: usize, verdict: Verdict) -> usize {
         let request = async |_| {
-            let charged = all.take(bill.charges, bill.source).await.ok()?;
+            let charged = all.take(bill.charges, bill.count, bill.source).await.ok()?;
             sleep(Duration::from_millis(50)).await;
             charged.decide(verdict);
             Some(())
@@ -325,7 +336,7 @@ mod tests {
     }
 
     async fn use_up(all: &Arc<Allowances>, charges: &'static [Charge], source: Source) -> usize {
-        served(all, Bill { charges, source }, 1_000, Verdict::Abandoned).await
+        served(all, Bill { charges, count: 1, source }, 1_000, Verdict::Abandoned).await
     }
 
     #[tokio::test(start_paused = true)]
@@ -346,7 +357,8 @@ mod tests {
         ];
         for (charges, verdict, expected) in cases {
             let count =
-                served(&allowances(), Bill { charges, source: host(1) }, 240, verdict).await;
+                served(&allowances(), Bill { charges, count: 1, source: host(1) }, 240, verdict)
+                    .await;
             assert_eq!(count, expected, "{charges:?} {verdict:?}");
         }
     }
@@ -354,7 +366,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_right_password_gives_back_no_charge_but_its_own() {
         let all = allowances();
-        let bill = Bill { charges: &[Charge::Login], source: host(1) };
+        let bill = Bill { charges: &[Charge::Login], count: 1, source: host(1) };
         assert_eq!(served(&all, bill, 19, Verdict::Failed(Code::BadCredentials)).await, 19);
         assert_eq!(served(&all, bill, 30, Verdict::Done).await, 30);
         assert_eq!(use_up(&all, bill.charges, bill.source).await, 1);
@@ -363,10 +375,11 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn the_wait_is_bounded_in_length_and_in_time() {
         let all = allowances();
-        let bill = Bill { charges: &[Charge::Promo], source: host(1) };
+        let bill = Bill { charges: &[Charge::Promo], count: 1, source: host(1) };
         assert_eq!(served(&all, bill, 1_000, Verdict::Replayed).await, 10 + WAITING_MAX);
 
-        let _undecided = join_all((0..10).map(|_| all.take(bill.charges, bill.source))).await;
+        let _undecided =
+            join_all((0..10).map(|_| all.take(bill.charges, bill.count, bill.source))).await;
         all.remove_idle();
         let started = Instant::now();
         assert_eq!(served(&all, bill, 1, Verdict::Replayed).await, 0);
@@ -376,15 +389,38 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_refused_request_is_charged_nothing() {
         let all = allowances();
-        assert_eq!(use_up(&all, &[Charge::Record, Charge::Email], host(1)).await, 100);
-        assert_eq!(use_up(&all, &[Charge::Record], host(1)).await, 600);
+        assert_eq!(use_up(&all, &[Charge::Record, Charge::Email], host(1)).await, 200);
+        assert_eq!(use_up(&all, &[Charge::Record], host(1)).await, 500);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_request_takes_its_whole_cost_or_nothing() {
+        for count in [1, 2, 33, 699, 700, 701] {
+            let all = allowances();
+            let bill = Bill { charges: &[Charge::Record], count, source: host(1) };
+            served(&all, bill, 50, Verdict::Failed(Code::ValidationFailed)).await;
+            let paid = served(&all, bill, 700, Verdict::Done).await;
+            assert_eq!(paid, 700 / count as usize);
+            assert_eq!(use_up(&all, bill.charges, host(1)).await, 700 % count as usize);
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn late_declines_leave_no_debt() {
+        let all = allowances();
+        let at_the_bank = all.take(&[Charge::Decline], 1, host(1)).await.unwrap();
+        (0..200).for_each(|_| at_the_bank.deferred().charge());
+        at_the_bank.give_back();
+        assert_eq!(use_up(&all, &[Charge::Decline], host(1)).await, 0);
+        sleep(Duration::from_secs(61)).await;
+        assert_eq!(use_up(&all, &[Charge::Decline], host(1)).await, 2);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_customer_has_three_declines_or_wrong_codes_a_day() {
         let all = allowances();
         let customer = Source::Own(Holder::Customer(UserId(7)));
-        let at_the_bank = all.take(&[Charge::Decline], customer).await.unwrap();
+        let at_the_bank = all.take(&[Charge::Decline], 1, customer).await.unwrap();
         let decline = at_the_bank.deferred();
         at_the_bank.give_back();
         decline.charge();
@@ -402,15 +438,15 @@ mod tests {
         for (number, expected) in [(1, 600), (2, 600), (3, 600), (4, 0)] {
             assert_eq!(holds(number).await, expected);
         }
-        let refusal = all.take(&[Charge::Hold], host(1)).await.err().unwrap();
-        assert_eq!(refusal.more.retry_after_ms.unwrap().div_ceil(1_000), 180);
+        let refusal = all.take(&[Charge::Hold], 1, host(1)).await.err().unwrap();
+        assert_eq!(refusal.more.retry_after_ms.unwrap().div_ceil(1_000), 2);
 
         all.credit([192, 0, 2, 1].into(), Credit::PaidOrder);
         assert_eq!(holds(1).await, 2);
-        sleep(HOUR).await;
+        sleep(Duration::from_secs(60)).await;
         all.remove_idle();
-        assert_eq!(holds(1).await, 20);
-        sleep(HOUR * 31).await;
+        assert_eq!(holds(1).await, 30);
+        sleep(HOUR).await;
         all.remove_idle();
         assert!(all.balances.lock().is_empty());
     }

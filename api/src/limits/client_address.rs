@@ -11,25 +11,20 @@ use crate::config::Network;
 pub const UNKNOWN: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 
 /// The client of a request on a connection from `peer`: the last address in `X-Forwarded-For` that
-/// is not one of our proxies. The client can forge everything before that address, in any bytes.
-pub fn client(headers: &HeaderMap, peer: IpAddr, proxies: &[Network]) -> IpAddr {
+/// is not one of our proxies. Also returns the address before it, which the client can forge.
+pub fn client(headers: &HeaderMap, peer: IpAddr, proxies: &[Network]) -> (IpAddr, Option<IpAddr>) {
     let is_proxy = |address: IpAddr| proxies.iter().any(|network| network.contains(address));
-    if !is_proxy(peer) {
-        return peer;
-    }
-
     let values = headers.get_all("x-forwarded-for").iter().rev().map(HeaderValue::as_bytes);
     let names = values.flat_map(|value| value.rsplit(|byte| *byte == b',')).map(<[u8]>::trim_ascii);
-    let addresses =
+    let mut addresses =
         names.filter(|name| !name.is_empty()).map(|name| address(name).unwrap_or(UNKNOWN));
     let mut nearest = peer;
-    for address in addresses {
+    while is_proxy(nearest)
+        && let Some(address) = addresses.next()
+    {
         nearest = address;
-        if !is_proxy(address) {
-            break;
-        }
     }
-    nearest
+    (nearest, addresses.next())
 }
 
 /// Parses an address. Some proxies add the port or brackets.
@@ -70,7 +65,7 @@ mod tests {
                     .append("x-forwarded-for", HeaderValue::from_bytes(value.as_bytes()).unwrap());
             }
             assert_eq!(
-                client(&headers, peer.parse().unwrap(), &proxies).to_string(),
+                client(&headers, peer.parse().unwrap(), &proxies).0.to_string(),
                 expected,
                 "{peer} {forwarded:?}"
             );

@@ -353,6 +353,17 @@ impl Block {
     }
 }
 
+impl std::fmt::Display for Block {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Household(IpAddr::V4(address)) => write!(out, "{address}"),
+            Self::Household(IpAddr::V6(first)) => write!(out, "{first}/56"),
+            Self::Network(IpAddr::V4(first)) => write!(out, "{first}/24"),
+            Self::Network(IpAddr::V6(first)) => write!(out, "{first}/40"),
+        }
+    }
+}
+
 /// Clears the last bits of an address.
 fn cut(address: IpAddr, bits_v4: u32, bits_v6: u32) -> IpAddr {
     match address.to_canonical() {

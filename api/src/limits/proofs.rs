@@ -191,7 +191,7 @@ mod tests {
 
     /// Returns how many e-mails the crowd had left.
     fn use_up(node: &Proofs) -> usize {
-        let take = || node.allowances.take(&[Charge::Email], Source::Address(CROWD));
+        let take = || node.allowances.take(&[Charge::Email], 1, Source::Address(CROWD));
         (0..200).filter(|_| take().now_or_never().unwrap().is_ok()).count()
     }
 

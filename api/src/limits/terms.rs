@@ -7,8 +7,9 @@ use boxoffice_ledger::ids::{PersonId, UserId};
 use strum::{IntoStaticStr, VariantArray};
 
 use super::connections::Block;
+use crate::backend::Written;
 use crate::config::{ApiConfig, Rate};
-use crate::http::error::Code;
+use crate::http::error::{Code, HttpProblem};
 
 const MINUTE: u32 = 60;
 const HOUR: u32 = 60 * MINUTE;
@@ -57,6 +58,19 @@ pub enum Verdict {
     Failed(Code),
     /// Nobody decided, as when the client hangs up. It may learn the result in another way.
     Abandoned,
+}
+
+impl Verdict {
+    pub fn of<T>(result: &Result<T, HttpProblem>) -> Self {
+        result.as_ref().err().map_or(Self::Done, |problem| Self::Failed(problem.code))
+    }
+
+    pub fn of_write<T>(result: &Result<Written<T>, HttpProblem>) -> Self {
+        match result {
+            Ok(Written { replayed: true, .. }) => Self::Replayed,
+            _ => Self::of(result),
+        }
+    }
 }
 
 /// What earns charges back.
@@ -115,7 +129,7 @@ pub enum Holder {
     Shared(Block),
     /// One of the staff, or a gate.
     Staff(UserId),
-    /// The owner of a personal link.
+    /// The owner of a personal link, until its event is over, and not at other events.
     Member(PersonId),
     /// A guest or account with a paid order that is a day old and not refunded.
     Customer(UserId),
@@ -189,19 +203,21 @@ impl Tariff {
         }
     }
 
+    /// Whatever a guest's purchase or a queue needs refills within a minute, so that a stranger who
+    /// has left keeps nobody out.
     fn of_address(&self, charge: Charge) -> Terms {
         let scaled = |burst, refill, period| Terms::new(burst, refill, period).times(self.scale);
         match charge {
-            Charge::Record => scaled(700, 8, HOUR),
+            Charge::Record => scaled(700, 30, MINUTE),
             Charge::Registration => {
                 let raised = f64::from(self.logins.per_minute) / FORMER_LOGINS_PER_MINUTE;
                 Terms::new(60, 1, HOUR).times(self.scale.max(raised))
             }
-            Charge::Hold => scaled(300, 10, HOUR),
-            Charge::Email => scaled(100, 2, HOUR),
+            Charge::Hold => scaled(300, 15, MINUTE),
+            Charge::Email => scaled(200, 10, MINUTE),
             Charge::Payment => scaled(200, 10, MINUTE),
-            Charge::Decline => scaled(15, 6, HOUR),
-            Charge::Promo => scaled(10, 3, MINUTE),
+            Charge::Decline => scaled(15, 2, MINUTE),
+            Charge::Promo => scaled(10, 6, MINUTE),
             Charge::Search => scaled(60, 120, MINUTE),
             Charge::Login => Terms::new(self.logins.burst, self.logins.per_minute, MINUTE),
             Charge::Hashing => Terms::daily(16),

@@ -12,6 +12,7 @@ use crate::endpoint::schemas::{self, Schemas};
 use crate::http::error::Code;
 use crate::http::error::seats::{Alternative, AreaConflict, ProblemSeat, SeatConflict};
 use crate::http::json::{MoneyOut, Named, Rfc3339};
+use crate::limits::SHARED_ADDRESS;
 use crate::route::booking::hold::HoldOut;
 use boxoffice_ledger::model::promos::PromoReason;
 use boxoffice_ledger::model::queue::QueueReason;
@@ -146,6 +147,9 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<Member> {
         ],
         Code::OrphanSeats => vec![required("seats", list::<ProblemSeat>(schemas))],
         Code::AddressLimit | Code::CardLimit => vec![required("limit", count())],
+        Code::RateLimited | Code::TooManyDeclines => {
+            vec![optional("reason", json!({"type": "string", "const": SHARED_ADDRESS}))]
+        }
         Code::LimitReached => vec![required("limit", count()), required("current", count())],
         Code::PriceChanged => vec![required("total", schemas::response::<MoneyOut>(schemas))],
         Code::SaleNotOpen => {

@@ -106,7 +106,10 @@ impl Api {
         request: Request,
         from: IpAddr,
     ) -> impl Future<Output = Response> + use<> {
-        let from = client(request.headers(), from, &self.app.config.proxies);
+        let (from, claimed) = client(request.headers(), from, &self.app.config.proxies);
+        if let Some(claimed) = claimed.filter(|_| !self.app.limits.trusts(from)) {
+            self.app.limits.unlisted_proxies.note(from, claimed);
+        }
         self.respond_to_client(request, from)
     }
 

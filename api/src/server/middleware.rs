@@ -89,7 +89,10 @@ async fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> Ht
     }
     match route.class {
         Class::Probe => app.limits.light(from),
-        Class::Normal => payer::count_request(app, from, &parts.headers).await,
+        Class::Normal => {
+            let event = payer::event_in_path(route, &parts.uri);
+            payer::count_request(app, from, event, &parts.headers).await
+        }
     }
 }
 
@@ -108,7 +111,8 @@ async fn check_and_run(
     if let Some(caller) = who.caller() {
         app.limits.user(caller.user)?;
     }
-    let payer = Payer::new(app, from, who.caller(), &parts.headers);
+    let event = payer::event_in_path(route, &parts.uri);
+    let payer = Payer::new(app, from, who.caller(), event, &parts.headers);
 
     let mut who = authenticate::with_access(
         app,

@@ -110,7 +110,7 @@ async fn shop_page(
 ) -> Response {
     let exchange = Exchange::begin(app, Verb::Get, "/{page}", Class::Normal, headers);
     let responding = async {
-        payer::count_request(app, from, headers).await?;
+        payer::count_request(app, from, None, headers).await?;
         let _permit = app.limits.request()?;
         let pages = PageReader::anonymous(app, uri, headers);
         let response = page.respond(app, exchange.context(app, from), &pages).await;

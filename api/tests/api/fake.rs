@@ -455,6 +455,7 @@ fn node_view() -> NodeView {
         memory_bytes,
         search_index: Some(8),
         live_sockets: 0,
+        unlisted_proxies: Vec::new(),
         version: "0.0.0".into(),
         feature_level: 1,
         feature_level_supported: 1,

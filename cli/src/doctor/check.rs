@@ -39,6 +39,7 @@ pub enum Check {
     Payments,
     Permissions,
     Problems,
+    Proxies,
     PublishableKey,
     Reachable,
     Ready,
@@ -76,6 +77,7 @@ impl Check {
             Self::Configuration
             | Self::Permissions
             | Self::Networks
+            | Self::Proxies
             | Self::Folders
             | Self::OpenFiles
             | Self::FirstSale

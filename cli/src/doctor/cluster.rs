@@ -100,6 +100,7 @@ pub async fn check_cluster(
     findings.extend(super::groups::check(&members, &statuses));
     findings.extend(check_all(&responded));
     findings.extend(super::round_trips::check(&samples));
+    findings.extend(super::proxies::check(&statuses));
     findings.extend(super::deliveries::check_deliveries(&samples));
     findings.extend(super::payments::check(&samples));
     findings.push(super::archive::check(&samples));

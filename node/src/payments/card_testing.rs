@@ -1,13 +1,18 @@
 //! Notices that somebody tests stolen cards. It follows the applied changes, so it sees the
-//! payments of all nodes and events of the shard. It only reports: a limit for the whole house
-//! would let a stranger stop the sale.
+//! payments of all nodes and events of the shard. One tester can hide among those, so each address
+//! and network is also judged by its own payments at this node. It only reports: a limit for the
+//! whole house would let a stranger stop the sale.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::net::IpAddr;
+use std::num::NonZeroUsize;
 
 use boxoffice_api::backend::PaymentResult;
+use boxoffice_api::limits::connections::Block;
 use boxoffice_ledger::ids::AttemptId;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
+use lru::LruCache;
 
 use super::Origin;
 use crate::problems::{Kind, Problem};
@@ -24,20 +29,40 @@ const HONEST_PERCENT_MAX: usize = 25;
 const HOURLY_DECLINES_MIN: usize = 5;
 /// The most attempts that wait for [`CardTesting::take_decided`]. The oldest are dropped.
 const DECIDED_MAX: usize = 20_000;
+/// The most addresses and networks that are watched: those with the latest declines.
+const BLOCKS_MAX: NonZeroUsize = NonZeroUsize::new(2_000).unwrap();
 
-#[derive(Default)]
 pub struct CardTesting {
     /// An attempt also changes after its decision. It counts once, when it leaves this map.
     live: BTreeMap<AttemptId, AttemptState>,
     decided: VecDeque<Origin>,
-    /// By minutes since the Unix epoch.
-    counts: BTreeMap<u64, Counts>,
+    of_shard: History,
+    /// Each starts with its first decline.
+    of_blocks: LruCache<Block, History>,
+    /// The last one whose own payments were a wave.
+    suspect: Option<Block>,
 }
+
+/// The payments of a day, by minutes since the Unix epoch.
+#[derive(Default)]
+struct History(BTreeMap<u64, Counts>);
 
 #[derive(Clone, Copy, Default)]
 struct Counts {
     paid: usize,
     declined: usize,
+}
+
+impl Default for CardTesting {
+    fn default() -> Self {
+        Self {
+            live: BTreeMap::new(),
+            decided: VecDeque::new(),
+            of_shard: History::default(),
+            of_blocks: LruCache::new(BLOCKS_MAX),
+            suspect: None,
+        }
+    }
 }
 
 impl CardTesting {
@@ -65,37 +90,67 @@ impl CardTesting {
     }
 
     pub fn count(&mut self, result: PaymentResult, decided_at: Timestamp) {
-        let counts = self.counts.entry(minute_of(decided_at)).or_default();
-        counts.paid += usize::from(result == PaymentResult::Paid);
-        counts.declined += usize::from(result == PaymentResult::Declined);
-        if self.counts.len() as u64 > DAY_MINUTES {
-            self.counts.pop_first();
+        self.of_shard.count(result, decided_at);
+    }
+
+    /// Counts a payment for its address and its network. It needs [`Self::count`] as well.
+    pub fn count_from(&mut self, from: IpAddr, result: PaymentResult, now: Timestamp) {
+        // The address comes last, because it tells the operator more than its network.
+        for block in Block::around(from).into_iter().rev() {
+            if result == PaymentResult::Declined {
+                let at_bank = self.at_bank();
+                let history = self.of_blocks.get_or_insert_mut(block, History::default);
+                history.count(result, now);
+                self.suspect = history.wave(now, at_bank).map(|_| block).or(self.suspect);
+            } else if let Some(history) = self.of_blocks.peek_mut(&block) {
+                history.count(result, now);
+            }
         }
     }
 
     pub fn problem(&self, now: Timestamp) -> Option<Problem> {
+        let at_bank = self.at_bank();
+        let of_suspect = self.suspect.and_then(|block| {
+            let wave = self.of_blocks.peek(&block)?.wave(now, at_bank)?;
+            Some(format!("from {block}, {wave}"))
+        });
+        let cause = of_suspect.or_else(|| self.of_shard.wave(now, at_bank))?;
+        Some(Kind::CardTesting.because(cause))
+    }
+
+    fn at_bank(&self) -> usize {
+        self.live.values().filter(|state| **state == AttemptState::RequiresAction).count()
+    }
+}
+
+impl History {
+    fn count(&mut self, result: PaymentResult, at: Timestamp) {
+        let counts = self.0.entry(minute_of(at)).or_default();
+        counts.paid += usize::from(result == PaymentResult::Paid);
+        counts.declined += usize::from(result == PaymentResult::Declined);
+        if self.0.len() as u64 > DAY_MINUTES {
+            self.0.pop_first();
+        }
+    }
+
+    /// Describes the declines, if they are a wave. When a sale opens, they arrive at once, while
+    /// most other buyers are at their banks. So those count as if they had paid.
+    fn wave(&self, now: Timestamp, at_bank: usize) -> Option<String> {
         if self.within(60, now).declined < HOURLY_DECLINES_MIN {
             return None;
         }
-
-        // When a sale opens, declines arrive at once, while most other buyers are at their banks.
-        let at_bank =
-            self.live.values().filter(|state| **state == AttemptState::RequiresAction).count();
         WINDOWS.into_iter().find_map(|(minutes, name)| {
             let Counts { paid, declined } = self.within(minutes, now);
-            let all = paid + declined + at_bank;
-            (declined >= DECLINES_MIN && declined * 100 > all * HONEST_PERCENT_MAX).then(|| {
-                let cause =
-                    format!("{declined} of {all} payments in the last {name} were declined");
-                Kind::CardTesting.because(cause)
-            })
+            let all = paid + declined;
+            (declined >= DECLINES_MIN && declined * 100 > (all + at_bank) * HONEST_PERCENT_MAX)
+                .then(|| format!("{declined} of {all} payments in the last {name} were declined"))
         })
     }
 
     fn within(&self, minutes: u64, now: Timestamp) -> Counts {
         let last = minute_of(now);
         let mut sum = Counts::default();
-        for (_, counts) in self.counts.range(last.saturating_sub(minutes)..=last) {
+        for (_, counts) in self.0.range(last.saturating_sub(minutes)..=last) {
             sum.paid += counts.paid;
             sum.declined += counts.declined;
         }
@@ -149,6 +204,33 @@ mod tests {
             cards.problem(at(1_200)).unwrap().cause,
             "300 of 300 payments in the last 10 minutes were declined"
         );
+    }
+
+    /// Each minute, a carrier's address has 90 paid orders and 10 declines, and `tester` two
+    /// declines. Returns the cause of the problem after this many minutes.
+    fn busy_house(minutes: u64, tester: fn(u64) -> [u8; 4]) -> Option<String> {
+        let mut cards = CardTesting::default();
+        for minute in 0..minutes {
+            let honest = (0..100).map(|n| ([100, 64, 0, 1], if n < 10 { Declined } else { Paid }));
+            for (from, result) in honest.chain([(tester(minute), Declined); 2]) {
+                cards.count(result, at(minute * 60));
+                cards.count_from(from.into(), result, at(minute * 60));
+            }
+        }
+        assert_eq!(cards.problem(at(minutes * 60 + 3_660)), None);
+        cards.problem(at(minutes * 60)).map(|problem| problem.cause)
+    }
+
+    #[test]
+    fn one_address_or_network_cannot_hide_in_a_busy_house() {
+        let declines = "50 of 50 payments in the last hour were declined";
+        assert_eq!(busy_house(24, |_| [192, 0, 2, 7]), None);
+        assert_eq!(busy_house(25, |_| [192, 0, 2, 7]), Some(format!("from 192.0.2.7, {declines}")));
+        assert_eq!(
+            busy_house(25, |minute| [192, 0, 2, minute as u8]),
+            Some(format!("from 192.0.2.0/24, {declines}"))
+        );
+        assert_eq!(busy_house(200, |minute| [10, 0, minute as u8, 1]), None);
     }
 
     #[test]

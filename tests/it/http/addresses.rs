@@ -198,3 +198,25 @@ async fn guests_of_one_address_do_not_hold_the_whole_house() {
     }
     assert_eq!(hold("198.51.101.2", 100).await.status, 201, "a guest from elsewhere");
 }
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn doctor_warns_of_a_cdn_that_is_not_listed_as_a_proxy() {
+    let cluster = start(Limits { proxies: vec!["127.0.0.1".into()], ..Limits::default() });
+    let client = cluster.anonymous_client(1);
+    let doctor = || String::from_utf8(cluster.command(&["doctor"]).stdout).expect("text");
+    for fan in 0..100 {
+        statuses(&client, &format!("10.0.{fan}.1"), 1).await;
+        statuses(&client, &format!("10.0.{}.1, 198.51.100.7", fan % 19), 1).await;
+    }
+    assert!(!doctor().contains("limits.proxies"), "a listed proxy, and one with few clients");
+
+    for fan in 0..100 {
+        statuses(&client, &format!("10.0.{fan}.1, 203.0.113.9"), 1).await;
+    }
+    let report = doctor();
+    let line = report.lines().find(|line| line.contains("limits.proxies")).expect("a warning");
+    assert!(line.starts_with("warn") && line.contains("behind 203.0.113.9,"), "{line}");
+    let status = cluster.client(1, Role::Operator).get("/status").await.expect(200);
+    assert_eq!(status["problems"], json!([]), "a forged header must send no alert");
+}

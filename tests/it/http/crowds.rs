@@ -1,5 +1,7 @@
 //! With the default limits, honest people behind one address are served, whatever somebody else
-//! does there. `strangers` runs the same crowds for a day.
+//! does there.
+
+mod for_hours;
 
 use std::time::Duration;
 
@@ -11,7 +13,7 @@ use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms};
 use futures::future::join_all;
 use serde_json::{Value, json};
 
-use super::house::{HOUR, House, best, limit_of};
+use super::house::{HOUR, House, best, limit_of, within_request_limits};
 
 const CODE: &str = "FRIENDS";
 const TYPO: &str = "FREINDS";
@@ -133,8 +135,47 @@ async fn only_an_old_paid_order_gives_three_declines_or_wrong_codes_a_day() {
     }
 }
 
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_personal_link_pays_only_at_its_own_event_until_that_is_over() {
+    let house = House::start().await;
+    let event = shop::put_on_sale(&house.staff, &Terms::free(9).priced(2_000)).await;
+    let promo = json!({"code": CODE, "personal": true, "percent_bps": 1_000});
+    house.staff.post(&format!("/event/{event}/promo"), &promo).await.expect(201);
+    let token = member_tokens(&house, &event, 1).await.remove(0);
+    test_cards(&house).await;
+
+    let wifi = house.neighbour(1).with_header(MEMBER, &token);
+    let member = people::guest(&wifi, &new_email("member")).await;
+    house.try_card(&member, BAD_CARD).await.problem(429, "too_many_declines");
+    assert_eq!(guess_codes(&wifi, &house.event, CodeRoute::Read).await, 10, "those of the address");
+    let held = shop::hold(&member, &event, &[0]).await.expect(201);
+    let hold = format!("/event/{event}/hold/{}", shop::id(&held));
+    shop::pay_with(&member, &hold, BAD_CARD).await.problem(402, "payment_declined");
+
+    // Paying a released hold costs nothing, but needs an allowance.
+    member.delete(&hold).await.expect(204);
+    assert_eq!(shop::pay_with(&member, &hold, BAD_CARD).await.status, 410);
+    shop::start_soon(&house.staff, &event).await;
+    shop::eventually("the end of the link's allowance", TIMEOUT, async || {
+        let pay = async || shop::pay_with(&member, &hold, BAD_CARD).await;
+        let reply = within_request_limits(&house.cluster, pay).await;
+        (reply.body["code"] == "too_many_declines").then_some(())
+    })
+    .await;
+}
+
+/// The tokens in the links of this many members.
+async fn member_tokens(house: &House, event: &str, count: u32) -> Vec<String> {
+    let names = Vec::from_iter((0..count).map(|number| format!("member {number}")));
+    let path = format!("/event/{event}/promo/{CODE}/links");
+    let links = house.staff.post(&path, &json!({"members": names})).await.expect(200);
+    let token = |row: &Value| Some(row["link"].as_str()?.split_once("&member=")?.1.to_owned());
+    links["data"].as_array().into_iter().flatten().filter_map(token).collect()
+}
+
 /// A guest who has bought a ticket at home.
-pub struct Customer {
+struct Customer {
     email: String,
     session: Value,
     order: Value,
@@ -143,7 +184,7 @@ pub struct Customer {
 }
 
 impl Customer {
-    pub async fn five(house: &House) -> Vec<Self> {
+    async fn five(house: &House) -> Vec<Self> {
         join_all((0..5).map(|home| Self::buy(house, &house.event, home))).await
     }
 
@@ -165,7 +206,7 @@ impl Customer {
     }
 }
 
-pub async fn customers_pay(house: &House, customers: &[Customer], wifi: &Client) {
+async fn customers_pay(house: &House, customers: &[Customer], wifi: &Client) {
     let payments = customers.iter().map(async |customer| {
         house.try_card(&customer.return_at(wifi).await, CARD_THAT_PAYS).await.expect(200);
     });
@@ -173,13 +214,13 @@ pub async fn customers_pay(house: &House, customers: &[Customer], wifi: &Client)
 }
 
 /// The buyers of an event whose doors are open.
-pub struct Audience {
+struct Audience {
     event: String,
     buyers: Vec<Customer>,
 }
 
 impl Audience {
-    pub async fn gather(house: &House, count: u32) -> Self {
+    async fn gather(house: &House, count: u32) -> Self {
         let terms = Terms { more: json!({"starts_at": shop::in_an_hour()}), ..Terms::free(100) };
         let event = shop::put_on_sale(&house.staff, &terms).await;
         let buyers = join_all((0..count).map(|home| Customer::buy(house, &event, home))).await;
@@ -187,7 +228,7 @@ impl Audience {
     }
 
     /// All open their links at once, after somebody on the wifi has guessed links and passwords.
-    pub async fn open_links(&self, wifi: &Client) {
+    async fn open_links(&self, wifi: &Client) {
         let open =
             async |token: &str| wifi.post("/user/guest/open", &json!({"token": token})).await;
         for number in 0..25 {
@@ -203,7 +244,7 @@ impl Audience {
     }
 
     /// A gate scans all tickets at once, while a phone floods the wifi.
-    pub async fn enter_during_flood(&self, house: &House, wifi: &Client) {
+    async fn enter_during_flood(&self, house: &House, wifi: &Client) {
         let path = format!("/event/{}/gate/North/token", self.event);
         let link = house.staff.post(&path, &json!({})).await.expect(201);
         let token = link["token"].as_str().expect("a token");
@@ -223,7 +264,7 @@ impl Audience {
     }
 }
 
-pub async fn pupils_register_and_log_in(wifi: &Client) {
+async fn pupils_register_and_log_in(wifi: &Client) {
     let pupils = (0..30).map(async |_| {
         let email = new_email("pupil");
         let account = json!({"email": email, "name": "Pupil", "password": PASSWORD});
@@ -241,17 +282,13 @@ pub async fn pupils_register_and_log_in(wifi: &Client) {
 }
 
 /// All buy at once in a small hall, after one in five has typed a wrong code without their link.
-pub async fn members_buy_with_links(house: &House, wifi: &Client, count: u32) {
+async fn members_buy_with_links(house: &House, wifi: &Client, count: u32) {
     let event = presale(house, 200, json!({"personal": true})).await;
-    let names = Vec::from_iter((0..count).map(|number| format!("member {number}")));
-    let path = format!("/event/{event}/promo/{CODE}/links");
-    let links = house.staff.post(&path, &json!({"members": names})).await.expect(200);
+    let tokens = member_tokens(house, &event, count).await;
     join_all((0..count / 5).map(|_| CodeRoute::Read.send(wifi, &event, TYPO))).await;
 
     let purchases = (0..count).map(async |seat| {
-        let link = links["data"][seat as usize]["link"].as_str().expect("a link");
-        let (_, token) = link.split_once("&member=").expect("a token");
-        let phone = wifi.with_header(MEMBER, token);
+        let phone = wifi.with_header(MEMBER, &tokens[seat as usize]);
         let mut member = Member { phone, email: new_email("member"), seat, next: Step::ReadCode };
         let refusal = member.go_on(&event).await;
         assert!(refusal.is_none(), "{refusal:?}");
@@ -261,7 +298,7 @@ pub async fn members_buy_with_links(house: &House, wifi: &Client, count: u32) {
 
 /// All start at once, and one in five mistypes the code. Like the page, they repeat a refused
 /// request after its `Retry-After`.
-pub async fn members_buy_with_shared_code(house: &House, wifi: &Client, count: u32) {
+async fn members_buy_with_shared_code(house: &House, wifi: &Client, count: u32) {
     // Guests at one address may hold a twentieth of the seats.
     let event = presale(house, 20 * count, json!({})).await;
     let mut members = Vec::from_iter((0..count).map(|seat| {
@@ -354,7 +391,7 @@ fn retry_after(refusal: &Reply) -> Duration {
 
 /// The requests that tell whether a code exists.
 #[derive(Clone, Copy, Debug)]
-pub enum CodeRoute {
+enum CodeRoute {
     Read,
     Hold,
 }
@@ -372,7 +409,7 @@ impl CodeRoute {
 }
 
 /// Sends 240 wrong codes at once. Returns how many were answered.
-pub async fn guess_codes(wifi: &Client, event: &str, route: CodeRoute) -> usize {
+async fn guess_codes(wifi: &Client, event: &str, route: CodeRoute) -> usize {
     // One guest alone would reach the limit of an account's requests.
     let guessers = match route {
         CodeRoute::Read => vec![wifi.clone(); 2],
@@ -388,7 +425,7 @@ pub async fn guess_codes(wifi: &Client, event: &str, route: CodeRoute) -> usize 
 
 /// Sends 14 bad payments from one neighbouring address after the other, until the network is
 /// refused. Returns how many reached a bank.
-pub async fn test_cards(house: &House) -> usize {
+async fn test_cards(house: &House) -> usize {
     let mut declined = 0;
     for number in 100..150 {
         let tester = people::guest(&house.neighbour(number), &new_email("tester")).await;

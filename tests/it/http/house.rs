@@ -9,10 +9,11 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options, skip};
 use boxoffice_tests::faketime;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT};
-use boxoffice_tests::queue::Queue;
+use boxoffice_tests::queue::{Queue, code_in};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
+pub const MINUTE: Duration = Duration::from_mins(1);
 pub const HOUR: Duration = Duration::from_hours(1);
 
 /// One node behind a proxy, so that clients can have any address.
@@ -77,6 +78,20 @@ impl House {
         (result, String::from_utf8_lossy(&message.expect("an e-mail")).into_owned())
     }
 
+    /// Asks for the code of the queue, which must be granted. Returns the e-mail.
+    pub async fn ask_for_code(&self, client: &Client, email: &str) -> String {
+        let path = format!("{}/pass", self.queue.path());
+        let ask = async { client.post(&path, &json!({"email": email})).await.expect(202) };
+        self.with_email(email, ask).await.1
+    }
+
+    /// Joins the queue with a mailed code.
+    pub async fn join_queue(&self, client: &Client, email: &str) {
+        let message = self.ask_for_code(client, email).await;
+        let proof = json!({"email": email, "code": code_in(&message)});
+        self.queue.fan(client.clone(), &proof).await.join().await;
+    }
+
     /// Holds any seat and tries to pay. Releases the seat if that fails.
     pub async fn try_card(&self, buyer: &Client, method: &str) -> Reply {
         let holds = format!("/event/{}/hold", self.event);
@@ -119,6 +134,18 @@ impl House {
         let mut newest = BTreeMap::new();
         newest.extend(files.iter().map(|(name, bytes)| (name.split('-').next(), *bytes)));
         newest.values().sum()
+    }
+}
+
+/// Repeats a request while the limits that count every request refuse it, and lets them refill for
+/// a second each time. That hardly refills an allowance.
+pub async fn within_request_limits(cluster: &Cluster, send: impl AsyncFn() -> Reply) -> Reply {
+    loop {
+        let reply = send().await;
+        if !matches!(limit_of(&reply), Some("address" | "user" | "login_account")) {
+            return reply;
+        }
+        cluster.refill_for(Duration::from_secs(1));
     }
 }
 

@@ -1,75 +1,41 @@
-//! With the default limits, a stranger cannot use up the house's mail quota, and a crowd that opens
-//! its e-mails does not run out.
+//! Every e-mail that a stranger causes is charged, and a crowd earns back those that it opens.
 
-use boxoffice_bench::mail_server::{Behaviour, MailServer};
 use boxoffice_cluster_config::file::Limits;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
+use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD, new_email};
 use boxoffice_tests::queue::{Queue, code_in};
 use boxoffice_tests::shop::{self, Terms};
-use serde_json::{Value, json};
+use serde_json::json;
 
+use super::house::within_request_limits;
 use crate::cluster::members::is;
 
 const ADDRESS: &str = "192.0.2.1";
 
 fn one_node() -> Options {
     let limits = Limits { proxies: vec!["127.0.0.1".into()], ..Limits::default() };
-    Options { nodes: 1, limits, ..Options::default() }
+    Options::without_refill(limits)
 }
 
-/// Sends a request as soon as the limits of all requests allow it.
-async fn send(client: &Client, method: &str, path: &str, body: &Value) -> Reply {
-    shop::eventually("the rate limit", TIMEOUT, async || {
-        let request = client.request(method, path).header("Idempotency-Key", new_key());
-        let request = if body.is_null() { request } else { request.json(body) };
-        let reply = client.send_once(request).await.expect("a response");
-        let limit = reply.header("ratelimit").and_then(|text| text.split('"').nth(1));
-        (!matches!(limit, Some("address" | "user"))).then_some(reply)
-    })
-    .await
-}
-
-async fn ask_for_code(client: &Client, queue: &Queue, email: &str) -> u16 {
-    send(client, "POST", &format!("{}/pass", queue.path()), &json!({"email": email})).await.status
+async fn ask_for_code(cluster: &Cluster, client: &Client, queue: &Queue, email: &str) -> u16 {
+    let path = format!("{}/pass", queue.path());
+    let body = json!({"email": email});
+    let ask = async || client.try_post(&path, &new_key(), &body).await.expect("a response");
+    within_request_limits(cluster, ask).await.status
 }
 
 /// Asks for codes until the allowance is used up. Returns how many were accepted.
-async fn flood(client: &Client, queue: &Queue) -> usize {
+async fn flood(cluster: &Cluster, client: &Client, queue: &Queue) -> usize {
     let mut count = 0;
     loop {
-        match ask_for_code(client, queue, &new_email("victim")).await {
+        match ask_for_code(cluster, client, queue, &new_email("victim")).await {
             202 => count += 1,
             429 => return count,
             status => assert_eq!(status, 503),
         }
-        assert!(count <= 150, "one address causes at most 150 e-mails a day");
     }
-}
-
-#[tokio::test]
-#[ignore = "long campaign"]
-async fn a_buyer_gets_tickets_after_a_stranger_floods_a_quota_of_300() {
-    let mail = MailServer::start(0).await.expect("a port");
-    mail.set(Behaviour { quota: Some(300), ..Behaviour::default() });
-    let cluster =
-        Cluster::start(Options { smtp: Some(mail.url()), ..one_node() }).expect("the node starts");
-    let staff = cluster.client(1, Role::Coordinator);
-    let event = shop::put_on_sale(&staff, &Terms::free(2).priced(2_000)).await;
-    let queue = Queue::open(&staff, 4, shop::in_an_hour).await;
-    let client = cluster.anonymous_client(1).at_address(ADDRESS);
-    let buy = async |seat| {
-        let email = new_email("fan");
-        let inbox = mail.next_to(&email);
-        shop::buy(&people::guest(&client, &email).await, &event, seat).await;
-        tokio::time::timeout(TIMEOUT, inbox).await.expect("the tickets").expect("the tickets");
-    };
-
-    tokio::join!(flood(&client, &queue), buy(0));
-    flood(&client, &queue).await;
-    buy(1).await;
 }
 
 #[tokio::test]
@@ -82,14 +48,15 @@ async fn a_code_earns_its_e_mail_back_at_the_front_node_that_mailed_it() {
     let queue = Queue::open(&cluster.client(1, Role::Coordinator), 4, shop::in_an_hour).await;
     let front = cluster.anonymous_client(2).at_address(ADDRESS);
     let email = new_email("fan");
-    assert_eq!(ask_for_code(&front, &queue, &email).await, 202);
-    flood(&front, &queue).await;
+    assert_eq!(ask_for_code(&cluster, &front, &queue, &email).await, 202);
+    flood(&cluster, &front, &queue).await;
 
     let message = cluster.email_to(&email).await.expect("a code");
     let code = code_in(&message);
     queue.fan(cluster.anonymous_client(1), &json!({"email": email, "code": code})).await;
-    let is_credited = async || (flood(&front, &queue).await > 0).then_some(());
+    let is_credited = async || (flood(&cluster, &front, &queue).await > 0).then_some(());
     shop::eventually("the credit", TIMEOUT, is_credited).await;
+    assert!(cluster.refill_time().as_secs() < 6, "it was no refill");
 }
 
 #[tokio::test]

@@ -1,5 +1,5 @@
 //! One address can make the cluster store, mail and ask of the provider only what
-//! `docs/security.md` says, and keeps nobody else out.
+//! `docs/security.md` says, and keeps nobody out once he has left.
 
 mod attacks;
 mod typed_text;
@@ -12,109 +12,101 @@ use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::Options;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD, new_email};
-use boxoffice_tests::queue::code_in;
-use boxoffice_tests::shop;
+use boxoffice_tests::shop::{self, Terms};
 use futures::{StreamExt, stream};
 use serde_json::json;
 
-use super::crowds::{self, Audience, CodeRoute, Customer};
-use super::house::{HOUR, House};
-use attacks::{Attack, Stranger, VICTIM};
+use super::house::{HOUR, House, MINUTE};
+use attacks::{Attack, Stranger, VICTIM, answers};
 
-/// What one address without any proof may cause in a day.
-const EMAILS_MAX: usize = 150;
-const STATE_BYTES_MAX: u64 = 2_000_000;
-
-/// The sessions that an account may have beside its first.
-const FURTHER_SESSIONS: u32 = 15;
-const WRONG_PASSWORDS_PER_DAY: u64 = 20 + 3 * 24 * 60;
-
-/// Every hour, the stranger uses up all that has refilled. The day passes only for the limits, so
-/// the ledger forgets nothing, and his state at the end is its peak.
 #[tokio::test]
 #[ignore = "long campaign"]
-async fn crowds_are_served_for_a_day_beside_a_patient_stranger() {
+async fn a_minute_after_a_stranger_has_used_up_all_allowances_a_neighbour_buys() {
     let _permit = permit(Load::Heavy);
-    let Some(house) = House::start_with_clock().await else { return };
-    let address = house.neighbour(0);
-    let mut stranger = Stranger::new(&house, &address).await;
-    let mut others_bytes = house.state_bytes().await;
+    let house = House::start().await;
+    let wifi = house.neighbour(0);
+    let mut stranger = Stranger::new(&house, &wifi).await;
     stranger.call_every_route().await;
-    stranger.run(Attack::Account).await.expect("an account");
-    let sessions_bytes = growth(&house, &mut stranger, Attack::Session, FURTHER_SESSIONS).await;
-    let guess_bytes = growth(&house, &mut stranger, Attack::WrongPassword, 10).await / 10;
-
-    let mut bytes = 0;
-    for hour in 0..=24_u32 {
-        house.cluster.refill_for((hour * HOUR).saturating_sub(house.cluster.refill_time()));
-        stranger.use_up(&Attack::CHARGED).await;
-        if hour == 0 {
-            let calls = house.cluster.provider().calls().await;
-            assert!((15..=48).contains(&calls), "{calls} calls for the first declines");
-        }
-        if hour.is_multiple_of(8) {
-            bytes = house.state_bytes().await.saturating_sub(others_bytes);
-            println!("after {hour} hours: {bytes} bytes");
-            // His guesses leave no state, so all that is added now belongs to the crowd.
-            let guesses = crowds::guess_codes(&address, &house.event, CodeRoute::Read);
-            tokio::join!(Box::pin(serve_crowd(&house, hour)), guesses);
-            others_bytes = house.state_bytes().await.saturating_sub(bytes);
+    for attack in [Attack::Account, Attack::FreeOrder].into_iter().chain([Attack::Answers; 10]) {
+        stranger.run(attack).await.expect("an allowance");
+    }
+    // The 15 declines that he has need as many payments.
+    stranger.use_up(Attack::AbandonedPayment).await;
+    house.cluster.refill_for(Duration::from_secs(90));
+    // He goes on until nothing has refilled meanwhile.
+    let mut started_at = None;
+    while started_at.replace(house.cluster.refill_time()) != Some(house.cluster.refill_time()) {
+        for attack in Attack::AGAINST_BUYERS {
+            stranger.use_up(attack).await;
         }
     }
+    assert_eq!(stranger.limits(), ["decline", "email", "hold", "payment", "promo", "record"]);
+    while wifi.get("/event").await.status == 200 {}
 
-    let customers = Customer::five(&house).await;
-    house.skip_to_tomorrow().await;
-    crowds::test_cards(&house).await;
-    crowds::customers_pay(&house, &customers, &house.neighbour(6)).await;
-
-    // Hashing a password for every guess, and every session of every account, would take minutes.
-    bytes += sessions_bytes * (stranger.accounts - 1) + guess_bytes * WRONG_PASSWORDS_PER_DAY;
-    // His e-mails were sent before those of the last crowd.
+    house.cluster.refill_for(MINUTE);
+    serve_fan(&house, &wifi, 1_996).await;
     let emails = house.mail.take_arrivals().iter().filter(|(to, _)| to.starts_with(VICTIM)).count();
-    println!(
-        "in a day: {emails} e-mails, and {bytes} bytes with {} full accounts",
-        stranger.accounts
-    );
-    assert!((EMAILS_MAX / 5..=EMAILS_MAX).contains(&emails), "{emails} e-mails");
-    assert!((STATE_BYTES_MAX / 5..=STATE_BYTES_MAX).contains(&bytes), "{bytes} bytes");
+    let refilled = house.cluster.refill_time().as_secs() as usize / 6;
+    assert!(emails <= 200 + refilled, "{emails} e-mails");
 }
 
-async fn serve_crowd(house: &House, hour: u32) {
-    match hour {
-        0 => crowds::pupils_register_and_log_in(&house.neighbour(1)).await,
-        8 => crowds::members_buy_with_links(house, &house.neighbour(2), 60).await,
-        16 => crowds::members_buy_with_shared_code(house, &house.neighbour(3), 60).await,
-        _ => {
-            let audience = Audience::gather(house, 60).await;
-            audience.enter_during_flood(house, &house.neighbour(4)).await;
-            audience.open_links(&house.neighbour(5)).await;
-        }
+#[tokio::test]
+#[ignore = "campaign"]
+async fn refused_answers_cost_nothing() {
+    let house = House::start().await;
+    let wifi = house.neighbour(0);
+    let guest = people::guest(&wifi, &new_email("guest")).await;
+    let hold = shop::id(&shop::hold(&guest, &house.event, &[0]).await.expect(201));
+    let path = format!("/event/{}/hold/{hold}/answers", house.event);
+    for _ in 0..20 {
+        guest.put(&path, &answers(110)).await.expect(422);
     }
-    serve_fan(house, &house.neighbour(7), 1_900 + hour).await;
+    serve_fan(&house, &wifi, 1).await;
 }
 
-/// An attack that is always refused would make the day's figures meaningless. Also prints the
-/// state that each one leaves, from which the allowances follow.
 #[tokio::test]
 #[ignore = "long campaign"]
-async fn every_attack_works_within_the_allowances() {
+async fn only_the_return_of_free_tickets_needs_an_allowance() {
+    let house = House::start().await;
+    let wifi = house.neighbour(0);
+    let fan = people::guest(&wifi, &new_email("fan")).await;
+    let mut refunds = Vec::new();
+    for price in [2_000, 0] {
+        let terms = Terms { more: json!({"refunds": {"who": "buyer"}}), ..Terms::free(1) };
+        let event = shop::put_on_sale(&house.staff, &terms.priced(price)).await;
+        refunds.push(format!("/order/{}/refund", shop::id(&shop::buy(&fan, &event, 0).await)));
+    }
+    Stranger::new(&house, &wifi).await.use_up(Attack::Guest).await;
+
+    fan.post(&refunds[0], &json!({})).await.expect(201);
+    fan.post(&refunds[1], &json!({})).await.problem(429, "rate_limited");
+    house.cluster.refill_for(Duration::from_secs(2));
+    fan.post(&refunds[1], &json!({})).await.expect(201);
+}
+
+/// `docs/security.md` has these figures.
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn every_attack_works_and_leaves_bounded_state() {
+    const RUNS: u32 = 5;
     let house = House::start().await;
     let mut stranger = Stranger::new(&house, &house.neighbour(0)).await;
-    let others =
-        [Attack::Session, Attack::WrongPassword, Attack::RefusedRequest, Attack::LogOutEverywhere];
     let mut before = house.state_bytes().await;
-    for attack in Attack::CHARGED.into_iter().chain(others) {
-        for _ in 0..5 {
+    for (attack, per_day) in Attack::PER_DAY {
+        for _ in 0..RUNS {
             house.cluster.refill_for(48 * HOUR);
             assert!(stranger.run(attack).await.is_some(), "{attack:?} was refused");
         }
         let after = house.state_bytes().await;
-        println!("{attack:?}: {} bytes each", after.saturating_sub(before) / 5);
+        let each = after.saturating_sub(before) / u64::from(RUNS);
+        let daily_mb = each * per_day / 1_000_000;
+        println!("{attack:?}: {each} bytes each, {daily_mb} MB a day");
+        assert!(daily_mb <= 60, "{attack:?}: {daily_mb} MB a day");
         before = after;
     }
 }
 
-/// An address may send millions of requests a day, which the day's campaign cannot. So a request
+/// An address may send millions of requests a day, which no test can. So a request
 /// must stop leaving lasting state, long before the limit of all requests. Refusals do not: they
 /// are kept for 15 minutes.
 #[tokio::test]
@@ -126,7 +118,7 @@ async fn a_stranger_without_allowances_cannot_keep_adding_state() {
     let house = House::start().await;
     let mut stranger = Stranger::new(&house, &house.neighbour(0)).await;
     stranger.run(Attack::Account).await.expect("an account");
-    stranger.use_up(&[Attack::Guest]).await;
+    stranger.use_up(Attack::Guest).await;
 
     growth(&house, &mut stranger, Attack::LogOutEverywhere, 10).await;
     let bytes = growth(&house, &mut stranger, Attack::LogOutEverywhere, 15).await;
@@ -200,11 +192,7 @@ async fn ask_for_code(house: &House, client: &Client, email: &str) -> Reply {
 /// Joins the queue, and buys a seat as a guest. Every fourth person releases a hold first.
 async fn serve_fan(house: &House, client: &Client, seat: u32) {
     let email = new_email("fan");
-    let ask = async { ask_for_code(house, client, &email).await.expect(202) };
-    let (_, message) = house.with_email(&email, ask).await;
-    let proof = json!({"email": email, "code": code_in(&message)});
-    house.queue.fan(client.clone(), &proof).await.join().await;
-
+    house.join_queue(client, &email).await;
     let guest = people::guest(client, &email).await;
     if seat.is_multiple_of(4) {
         let hold = shop::id(&shop::hold(&guest, &house.event, &[seat]).await.expect(201));

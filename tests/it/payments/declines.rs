@@ -1,5 +1,7 @@
 //! What payments cost of the default allowances, and waves of stolen cards.
 
+use std::time::Duration;
+
 use boxoffice_cluster_config::file::Limits;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
@@ -8,13 +10,13 @@ use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
 use crate::cluster::damage::wait_for_problems;
+use crate::http::house::within_request_limits;
 
 const FOYER: &str = "203.0.113.7";
 
-/// The buyers poll, so the limit of requests must refill. One decline takes ten minutes to do so.
 fn options() -> Options {
     let limits = Limits { proxies: vec!["127.0.0.0/8".into()], ..Options::default().limits };
-    Options { nodes: 1, limits, ..Options::default() }
+    Options::without_refill(limits)
 }
 
 async fn sale(cluster: &Cluster) -> String {
@@ -22,22 +24,29 @@ async fn sale(cluster: &Cluster) -> String {
 }
 
 /// A new buyer with a hold.
-struct Buyer {
+struct Buyer<'a> {
+    cluster: &'a Cluster,
     client: Client,
     path: String,
 }
 
-impl Buyer {
+impl<'a> Buyer<'a> {
     /// Holds from an exempt address, so that only the payments are limited.
-    async fn new(cluster: &Cluster, node: u64, address: &str, event: &str, seat: u32) -> Self {
+    async fn new(cluster: &'a Cluster, node: u64, address: &str, event: &str, seat: u32) -> Self {
         let client = cluster.client(node, Role::Customer);
         let hold = shop::id(&shop::hold(&client, event, &[seat]).await.expect(201));
-        Self { client: client.at_address(address), path: format!("/event/{event}/hold/{hold}") }
+        Self {
+            cluster,
+            client: client.at_address(address),
+            path: format!("/event/{event}/hold/{hold}"),
+        }
     }
 
     async fn pay(&self, method: &str, key: &str) -> Reply {
         let body = json!({"payment_method": method});
-        self.client.try_post(&format!("{}/pay", self.path), key, &body).await.expect("a response")
+        let path = format!("{}/pay", self.path);
+        let send = async || self.client.try_post(&path, key, &body).await.expect("a response");
+        within_request_limits(self.cluster, send).await
     }
 
     /// Repeats the request until the payment is decided.
@@ -49,14 +58,14 @@ impl Buyer {
     }
 
     /// Pays, and accepts or declines on the provider's page. Returns the problem of the failure.
-    async fn fail_at_bank(&self, cluster: &Cluster, method: &str, accepts: bool) -> Value {
+    async fn fail_at_bank(&self, method: &str, accepts: bool) -> Value {
         let key = new_key();
         let url = shop::eventually("the bank's page", TIMEOUT, async || {
             let pending = self.pay(method, &key).await.expect(202);
             pending["next_action"]["url"].as_str().map(str::to_owned)
         })
         .await;
-        cluster.provider().act(&url, accepts).await;
+        self.cluster.provider().act(&url, accepts).await;
         self.result(method, &key).await.problem(402, "payment_declined")
     }
 }
@@ -80,8 +89,8 @@ async fn twenty_buyers_pay_after_an_error_of_the_provider_and_after_turning_back
         let buyer = Buyer::new(&cluster, 1, FOYER, &event, seat).await;
         let _ =
             buyer.result("pm_test_error", &new_key()).await.problem(503, "payments_unavailable");
-        buyer.fail_at_bank(&cluster, "pm_test_paypal", false).await;
-        buyer.fail_at_bank(&cluster, "pm_test_3ds", false).await;
+        buyer.fail_at_bank("pm_test_paypal", false).await;
+        buyer.fail_at_bank("pm_test_3ds", false).await;
         buyers.push(buyer);
     }
 
@@ -104,12 +113,13 @@ async fn with_three_d_secure_for_every_card_a_later_decline_is_charged_once() {
 
     for seat in 0..15 {
         let tester = Buyer::new(&cluster, 1, FOYER, &event, seat).await;
-        tester.fail_at_bank(&cluster, "pm_test_declined", true).await;
+        tester.fail_at_bank("pm_test_declined", true).await;
         // Neither another payment nor the end of the hold hides the decline.
         if seat % 2 == 1 {
             let _ = tester.pay("pm_test_ok", &new_key()).await.expect(202);
         } else {
-            assert_eq!(tester.client.delete(&tester.path).await.status, 204);
+            let release = async || tester.client.delete(&tester.path).await;
+            assert_eq!(within_request_limits(&cluster, release).await.status, 204);
         }
     }
     await_declines(&cluster, 15).await;
@@ -143,14 +153,30 @@ async fn bad_cards_from_twenty_networks_are_reported_and_stop_nobody_else() {
 
 #[tokio::test]
 #[ignore = "long campaign"]
+async fn one_address_that_keeps_testing_cards_is_named() {
+    let cluster = Cluster::start(options()).expect("the node starts");
+    let event = sale(&cluster).await;
+    for seat in 0..50 {
+        let tester = Buyer::new(&cluster, 1, FOYER, &event, seat).await;
+        assert_eq!(tester.result("pm_test_declined", &new_key()).await.status, 402);
+        cluster.refill_for(Duration::from_secs(30));
+    }
+
+    wait_for_problems(&cluster, 1, "card_testing", true).await;
+    let status = cluster.client(1, Role::Operator).get("/status").await.text;
+    assert!(status.contains(&format!("from {FOYER}, 50 of 50 payments")), "{status}");
+}
+
+#[tokio::test]
+#[ignore = "long campaign"]
 async fn free_orders_use_up_the_allowance_for_emails_and_paid_orders_need_none() {
     let cluster = Cluster::start(options()).expect("the node starts");
-    let free = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(200)).await;
-    for seat in 0..102 {
+    let free = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(202)).await;
+    for seat in 0..202 {
         let method = if seat % 2 == 0 { "" } else { "pm_test_ok" };
         let buyer = Buyer::new(&cluster, 1, FOYER, &free, seat).await;
         let status = buyer.result(method, &new_key()).await.status;
-        assert_eq!(status, if seat < 100 { 200 } else { 429 }, "order {seat}");
+        assert_eq!(status, if seat < 200 { 200 } else { 429 }, "order {seat}");
     }
 
     let buyer = Buyer::new(&cluster, 1, FOYER, &sale(&cluster).await, 0).await;

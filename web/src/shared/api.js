@@ -88,18 +88,20 @@ function explainField({ pointer = "", detail, code }) {
 
 /**
  * The message about a refusal that passes with time; empty for others, and for a short wait.
- * @param {string} code
+ * @param {Problem} problem
  * @param {string | null} [retryAfter] the header, in seconds
  */
-function explainWait(code, retryAfter) {
+function explainWait({ code = "", reason }, retryAfter) {
+  // A neighbour can keep such a limit used up, however short the wait is.
+  const isShared = reason === "shared_address";
   const seconds = Math.max(Number(retryAfter) || 0, 2);
-  const isBusy = ["overloaded", "rate_limited"].includes(code) && seconds >= 5;
+  const isBusy = ["overloaded", "rate_limited"].includes(code) && (seconds >= 5 || isShared);
   if (!isBusy && code !== "too_many_declines") return "";
   const minutes = Math.ceil(seconds / 60);
   let when = t("error-wait-seconds", { seconds });
   if (seconds >= 120) when = t("error-wait-minutes", { minutes });
   if (minutes >= 120) when = t("error-wait-hours", { hours: Math.ceil(minutes / 60) });
-  const advice = code !== "overloaded" && seconds >= 120 ? ` ${t("error-wait-network")}` : "";
+  const advice = isShared ? ` ${t("error-wait-network")}` : "";
   return `${t(isBusy ? "error-wait" : "error-too_many_declines")} ${when}${advice}`;
 }
 
@@ -212,7 +214,7 @@ export class Api {
       if (response.ok) return response.blob();
       if (response.status === 401 && !renewed && this.renew && (await this.renew())) continue;
       const problem = await response.json().catch(() => ({}));
-      const wait = explainWait(problem.code, response.headers.get("retry-after"));
+      const wait = explainWait(problem, response.headers.get("retry-after"));
       throw new ApiError(wait || explain(response.status, problem), {
         status: response.status,
         code: problem.code,
@@ -296,7 +298,7 @@ export class Api {
       // These refusals are only about this attempt. An earlier one may still take effect.
       const isHidden = wasUnknown && isTemporary && !isUnknown;
       const isRead = method === "GET" || path === "/session/refresh";
-      const wait = explainWait(code, retryAfter);
+      const wait = explainWait(problem ?? {}, retryAfter);
       let message;
       if (status === 0)
         message = t(isUnknown && !wasOffline ? "error-interrupted" : "error-network");

@@ -151,12 +151,13 @@ async function start() {
       }
       $("note").textContent = "";
       if (answer.object) return answer;
+      const advice = answer.reason === "shared_address" ? ` ${t("wait-network")}` : "";
       const isLong = status === 429 && method === "POST" && after > 60;
       if (isLong || (status >= 400 && status < 500 && status !== 429)) {
         const reason = answer.reason ?? answer.errors?.[0].code;
         const known = [`wait-error-${reason}`, `wait-error-${answer.code}`].find(hasText);
         const text = isLong
-          ? t("wait-too-many", { duration: duration(after) })
+          ? t("wait-too-many", { duration: duration(after) }) + advice
           : t(known ?? "wait-error");
         throw Object.assign(new Error(text), { status, reason });
       }
@@ -164,7 +165,8 @@ async function start() {
       const longest = after && to.endsWith("/join") ? 1000 : 60000;
       const seconds = backoff(attempt, [4000, status ? longest : 30000], `${after}`) / 1000;
       const why = t(status ? "wait-crowded" : "wait-offline", { seconds: Math.ceil(seconds) });
-      $("note").textContent = method === "POST" ? `${why} ${t("wait-keep-open")}` : why;
+      $("note").textContent = (method === "POST" ? `${why} ${t("wait-keep-open")}` : why) + advice;
+      if (advice && attempt === 0) $("note").scrollIntoView({ block: "nearest" });
       await sleep(seconds);
     }
   }

@@ -103,6 +103,8 @@ pub trait Events: Send + Sync + 'static {
     /// The number of other dates in the event's series that are published and not over, as far as
     /// this node knows.
     fn more_dates(&self, event: &Event) -> usize;
+    /// Whether the event is over, cancelled or unknown, as far as this node knows.
+    fn is_over(&self, event: EventId) -> bool;
     /// One event. Only those who manage it see a draft.
     async fn event(
         &self,

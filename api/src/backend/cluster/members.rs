@@ -37,8 +37,12 @@ pub struct NodeView {
     pub memory_bytes: u64,
     // The catalog index that the search index reflects.
     pub search_index: Option<u64>,
-    // The backend leaves this 0, and the API server sets it.
+    // The backend leaves the next two empty, and the API server sets them.
     pub live_sockets: usize,
+    /// Up to ten addresses outside `limits.proxies` that have named many clients in
+    /// `X-Forwarded-For`. Anybody can forge that header.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unlisted_proxies: Vec<String>,
     pub version: String,
     /// The feature level of the cluster. It rises when an upgrade is finalized.
     pub feature_level: u32,

@@ -1,5 +1,7 @@
 //! Paying a hold, online or at the box office.
 
+use std::net::IpAddr;
+
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::model::orders::{Attempt, Tender, failure};
@@ -86,6 +88,10 @@ pub trait Payments: Send + Sync + 'static {
         event: EventId,
         hold: HoldId,
     ) -> Option<LocalPayment>;
+
+    /// Reports the result of a payment that this node took from an address, so that it can name
+    /// one that tests cards.
+    fn count_payment_from(&self, from: IpAddr, result: PaymentResult);
 
     /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is
     /// zero, and empty if the caller sent none.

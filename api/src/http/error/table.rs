@@ -258,8 +258,8 @@ static TABLE: &[Entry] = &[
         "Too many payments from your address or network were declined. The seats stay held: pay \
          again after Retry-After."),
     entry(Code::RateLimited, "rate_limited", 429, "Too many requests", true,
-        "Try again after the time in Retry-After. RateLimit-Policy \
-         has the limit."),
+        "Try again after the time in Retry-After. RateLimit-Policy has the limit. With the reason \
+         shared_address, others in your network may have used it up."),
     entry(Code::Internal, "internal", 500, "Internal error", false,
         "Please report it with the request_id. If it was a write, check the current state before \
          you repeat it."),

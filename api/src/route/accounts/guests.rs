@@ -98,8 +98,9 @@ async fn open(
     );
     check.done()?;
     // Order e-mails go to this address.
-    app.limits.mail_for("guest", &email, from)?;
-    let opened = app.backend.open_guest(cx, &email, name, visitor(&app, from, &headers)).await?;
+    let counted = app.limits.mail_for("guest", &email, from)?;
+    let visitor = visitor(&app, from, &headers);
+    let opened = counted.settle(app.backend.open_guest(cx, &email, name, visitor).await)?;
     Ok(session_response(&app, &opened, body.refresh, None)?.status(StatusCode::CREATED))
 }
 

@@ -79,8 +79,8 @@ async fn export(
     caller: Caller,
 ) -> JsonResult<ExportOut<'static>> {
     // As few as e-mails, because the size of an export has no limit.
-    app.limits.mail(&format!("export {}", caller.user))?;
-    let found = app.backend.export(cx, caller).await?;
+    let counted = app.limits.mail(&format!("export {}", caller.user))?;
+    let found = counted.settle(app.backend.export(cx, caller).await)?;
     let waitlists = app.backend.waitlists(cx, caller).await?;
     Ok(JsonResponse::read(&found, ExportOut::new(&app, &found.value, &waitlists)))
 }

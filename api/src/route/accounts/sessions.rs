@@ -130,7 +130,7 @@ async fn log_in(
     let cx = session.after_wait(guess.after_wait(hashing.after_wait(cx)));
     let opened = app.backend.log_in(cx, &address, body.password, body.code, visitor).await;
     let opened = opened.map_err(HttpProblem::from);
-    let verdict = opened.as_ref().err().map_or(Verdict::Done, |wrong| Verdict::Failed(wrong.code));
+    let verdict = Verdict::of(&opened);
     guess.decide(verdict);
     session.decide(verdict);
     let opened = opened?;

@@ -252,8 +252,9 @@ async fn request_email_change(
     app.limits.login_account(&caller.user.to_string(), None, from)?;
     // Counted apart from password reset links, so that these requests cannot block those for the
     // same address.
-    app.limits.mail_for("confirm", &email, from)?;
-    app.backend.request_email_change(cx, caller, body.password, email.clone()).await?;
+    let counted = app.limits.mail_for("confirm", &email, from)?;
+    counted
+        .settle(app.backend.request_email_change(cx, caller, body.password, email.clone()).await)?;
     app.limits.proofs.mailed(&email, from);
     Ok(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED))
 }

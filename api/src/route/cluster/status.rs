@@ -60,7 +60,11 @@ pub fn routes(routes: &mut Routes) {
 }
 
 async fn status(State(app): State<App>) -> JsonResponse<NodeView> {
-    JsonResponse::new(NodeView { live_sockets: app.limits.sockets_open(), ..app.backend.status() })
+    JsonResponse::new(NodeView {
+        live_sockets: app.limits.sockets_open(),
+        unlisted_proxies: app.limits.unlisted_proxies.addresses(),
+        ..app.backend.status()
+    })
 }
 
 async fn health() -> JsonResponse<HealthOut> {

@@ -8,8 +8,6 @@
 //! | pending | `Payment`. `Decline` is charged again if it is declined later |
 //! | a free order | `Email`, unless the buyer's address is confirmed |
 //! | refused or replayed | nothing |
-//!
-//! An attempt that fails is stored, so it also costs a `Record` afterwards.
 
 use std::time::{Duration, Instant};
 
@@ -203,12 +201,12 @@ impl OnlinePayment {
     }
 
     fn count(&self, result: PaymentResult) {
-        if result == PaymentResult::Paid {
-            return self.app.limits.proofs.paid(self.payer.from);
-        }
-        self.payer.debit_records(&self.app, 1);
-        if result == PaymentResult::Declined {
-            self.app.limits.declines.count_declined();
+        let Self { app, payer, .. } = self;
+        app.backend.count_payment_from(payer.from, result);
+        match result {
+            PaymentResult::Paid => app.limits.proofs.paid(payer.from),
+            PaymentResult::Declined => app.limits.declines.count_declined(),
+            PaymentResult::Failed => {}
         }
     }
 }

@@ -17,10 +17,11 @@ use crate::backend::{AnswersOf, AnswersView, Caller, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
-use crate::endpoint::{BOOK, GUEST, Routes, TICKETS};
+use crate::endpoint::{BOOK, Charge, GUEST, Routes, TICKETS};
 use crate::http::check::Check;
 use crate::http::error::Code::{HoldEnded, HoldExpired, WrongState};
 use crate::http::error::HttpProblem;
+use crate::limits::allowances::Verdict;
 use crate::state::App;
 
 /// The memory that one `Charge::Record` pays for.
@@ -39,6 +40,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[HoldExpired, HoldEnded]);
     routes
         .put("/event/{id}/hold/{hold}/answers", GUEST, BOOK, set_of_hold)
+        .charges_in_handler(&[Charge::Record])
         .summary("setHoldAnswers", "Answer the event's questions")
         .description(
             "Replaces all answers for the hold. It cannot be paid online until every required \
@@ -56,6 +58,7 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .put("/order/{id}/answers", GUEST, BOOK, set_of_order)
+        .charges_in_handler(&[Charge::Record])
         .summary("setOrderAnswers", "Correct the answers for an order")
         .description(
             "Replaces all answers that the caller may change. Buyers can do so until the doors \
@@ -116,11 +119,13 @@ async fn set(
     body: AnswersBody,
 ) -> JsonResult<AnswersOut> {
     let sent = body.checked()?;
-    // The route has charged the first record. The others are also charged before the work, so that
-    // a client gains nothing by hanging up.
     let bytes: usize = sent.entries.iter().map(stored_bytes).sum();
-    payer.debit_records(app, bytes / RECORD_BYTES);
-    let done = app.backend.set_answers(write, of, sent).await?;
+    let records = u32::try_from(1 + bytes / RECORD_BYTES).unwrap_or(u32::MAX);
+    let charged = payer.charge_many(app, &[Charge::Record], records).await?;
+    let write = WriteContext { cx: charged.after_wait(write.cx), ..write };
+    let done = app.backend.set_answers(write, of, sent).await.map_err(HttpProblem::from);
+    charged.decide(Verdict::of_write(&done));
+    let done = done?;
     Ok(JsonResponse::written(&done, AnswersOut::new(&done.value)))
 }
 

@@ -151,8 +151,8 @@ async fn resend(
     ClientAddress(from): ClientAddress,
     Path(order): Path<OrderId>,
 ) -> HttpResult<StatusCode> {
-    app.limits.mail_for("resend", &format!("{order} {}", write.caller.user), from)?;
-    app.backend.resend_order(write, order).await?;
+    let counted = app.limits.mail_for("resend", &format!("{order} {}", write.caller.user), from)?;
+    counted.settle_write(app.backend.resend_order(write, order).await)?;
     Ok(StatusCode::ACCEPTED)
 }
 

@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::limits::REASON_CHARS_MAX;
 use boxoffice_ledger::model::orders::order_of;
@@ -10,14 +11,18 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::backend::{Caller, OrderOptions, RefundInput, RefundView, WriteContext};
+use crate::backend::{
+    Caller, Context, Freshness, OrderOptions, RefundInput, RefundView, WriteContext,
+};
 use crate::endpoint::extract::{Json, Linearizable, Path, Query};
 use crate::endpoint::payer::Payer;
-use crate::endpoint::response::{JsonResponse, JsonResult};
-use crate::endpoint::{BOOK, GUEST, Routes, TICKETS};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::{BOOK, Charge, GUEST, Routes, TICKETS};
 use crate::http::check::Check;
 use crate::http::error::Code::{PaymentInProgress, PaymentsUnavailable, WrongState};
+use crate::http::error::HttpProblem;
 use crate::http::json::{AmountBody, Text};
+use crate::limits::allowances::{Charged, Verdict};
 use crate::state::{App, AppState};
 
 /// Most tickets in one refund.
@@ -35,7 +40,7 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .post("/order/{id}/refund", GUEST, BOOK, refund_order)
-        .charges(&[])
+        .charges_in_handler(&[Charge::Record])
         .summary("refundOrder", "Refund an order, or some of its tickets")
         .description(
             "The event's refund policy applies to buyers, but not to its staff. Only staff can set \
@@ -49,7 +54,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
     routes
         .post("/user/ticket/{id}/refund", GUEST, BOOK, refund_ticket)
-        .charges(&[])
+        .charges_in_handler(&[Charge::Record])
         .summary("refundTicket", "Refund a ticket")
         .request(json!({"reason": "We are ill."}))
         .response(201, "The refund.")
@@ -191,12 +196,34 @@ async fn refund(
     order: OrderId,
     input: RefundInput,
 ) -> JsonResult<RefundView> {
-    let done = app.backend.refund(write, order, input).await?;
-    // Free tickets that come back can be ordered again, and each order is kept.
-    if done.value.amount.amount == 0 && !done.replayed {
-        payer.debit_records(app, 1 + done.value.tickets.len() / TICKETS_PER_RECORD);
+    let charged = charge_if_free(app, write, payer, order, input.tickets.len()).await?;
+    let write = WriteContext { cx: charged.after_wait(write.cx), ..write };
+    let done = app.backend.refund(write, order, input).await.map_err(HttpProblem::from);
+    charged.decide(Verdict::of_write(&done));
+    Ok(JsonResponse::from(done?).status(StatusCode::CREATED))
+}
+
+/// Free tickets that come back can be ordered again, and each order is kept. So only their return
+/// costs records: no allowance stands between a buyer and their money. `named` is zero for all
+/// tickets.
+async fn charge_if_free(
+    app: &AppState,
+    write: WriteContext,
+    payer: Payer,
+    order: OrderId,
+    named: usize,
+) -> HttpResult<Charged> {
+    if write.caller.role > Role::Customer {
+        return Ok(Charged::NOTHING);
     }
-    Ok(JsonResponse::from(done).status(StatusCode::CREATED))
+    let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
+    // If the order cannot be read, the refund says why.
+    let found = app.backend.order(cx, write.caller, order).await.ok();
+    let Some(free) = found.map(|found| found.value.order).filter(|order| order.total == 0) else {
+        return Ok(Charged::NOTHING);
+    };
+    let tickets = if named == 0 { free.tickets.len() } else { named };
+    payer.charge_many(app, &[Charge::Record], 1 + (tickets / TICKETS_PER_RECORD) as u32).await
 }
 
 /// Body of `POST /order/{id}/refund`.

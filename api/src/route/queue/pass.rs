@@ -179,14 +179,13 @@ fn mail_code(
     event: EventId,
     email: &str,
 ) -> HttpResult<bool> {
-    app.limits.mail_for("queue", email, from)?;
+    let counted = app.limits.mail_for("queue", email, from)?;
     let content = format!("queue {event} {}", mailbox(email));
-    if app.limits.mail(&content).is_err() {
-        return Ok(false);
-    }
+    let Ok(counted_for_all) = app.limits.mail(&content) else { return Ok(false) };
     let claim = MailClaim::new("queue", email, app.limits.stranger(from)).with_content(&content);
     let code = app.passes.code(event, email);
-    app.backend.mail_queue_code(event, email.into(), code, cx.language, Some(claim))?;
+    let queued = app.backend.mail_queue_code(event, email.into(), code, cx.language, Some(claim));
+    counted.settle(counted_for_all.settle(queued))?;
     Ok(true)
 }
 

@@ -27,6 +27,7 @@ use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, Charge, NO_SCOPE, PUBLIC, Routes};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::{headers, text};
+use crate::limits::SHARED_ADDRESS;
 use crate::pages::assets::Assets;
 use crate::pages::brand::LogoUrls;
 use crate::pages::page_cache::Key;
@@ -338,7 +339,9 @@ async fn page_response(
 /// A problem in the site's language. The script of the page chooses among the same texts.
 fn explain(texts: &Texts, problem: &HttpProblem) -> String {
     if problem.code.entry().retryable {
-        return texts.format("page-try-again", &args!(seconds = retry_s(problem).max(2)));
+        let when = texts.format("page-try-again", &args!(seconds = retry_s(problem).max(2)));
+        let is_shared = problem.more.members.contains(&("reason", SHARED_ADDRESS.into()));
+        return if is_shared { format!("{when} {}", texts.get("wait-network")) } else { when };
     }
     let reasons = problem.more.members.iter().filter_map(|(name, value)| match *name {
         "errors" => value[0]["code"].as_str(),

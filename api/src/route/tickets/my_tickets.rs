@@ -195,8 +195,9 @@ async fn download(
 ) -> HttpResult {
     let tickets = app.backend.own_order_tickets(cx, caller, order).await?;
     // As few as e-mails, because a season can have hundreds of pages.
-    app.limits.mail(&format!("download {order}"))?;
-    Ok(with_media_type("application/pdf", app.backend.draw_own_pdf(cx, caller, tickets).await?))
+    let counted = app.limits.mail(&format!("download {order}"))?;
+    let pdf = counted.settle(app.backend.draw_own_pdf(cx, caller, tickets).await)?;
+    Ok(with_media_type("application/pdf", pdf))
 }
 
 async fn reissue(
@@ -205,8 +206,8 @@ async fn reissue(
     Path(ticket): Path<TicketId>,
 ) -> HttpResult<NoContent> {
     // As few as e-mails: concurrent requests must not get far beyond the limit on codes per ticket.
-    app.limits.mail(&format!("reissue {ticket} {}", write.caller.user))?;
-    Ok(NoContent::written(&app.backend.reissue_ticket(write, ticket).await?))
+    let counted = app.limits.mail(&format!("reissue {ticket} {}", write.caller.user))?;
+    Ok(NoContent::written(&counted.settle_write(app.backend.reissue_ticket(write, ticket).await)?))
 }
 
 async fn keys(State(app): State<App>, pages: PageReader) -> JsonResult<TicketKeysOut> {

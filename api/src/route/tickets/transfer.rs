@@ -75,8 +75,12 @@ async fn offer(
 
     // One e-mail leads to all offers for its recipient. Above the limit, the offer is made without
     // another e-mail.
-    let notify = app.limits.mail_for("offer", &to, from).is_ok();
-    let done = app.backend.offer_ticket(write, ticket, to, notify).await?;
+    let done = match app.limits.mail_for("offer", &to, from) {
+        Ok(counted) => {
+            counted.settle_write(app.backend.offer_ticket(write, ticket, to, true).await)?
+        }
+        Err(_) => app.backend.offer_ticket(write, ticket, to, false).await?,
+    };
     if !done.replayed {
         app.limits.proofs.mailed(&done.value.to, from);
     }

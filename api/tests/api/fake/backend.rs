@@ -550,6 +550,8 @@ impl Payments for Fake {
         Some(LocalPayment { hold: self.the_hold(write.caller, hold).ok()?, attempt: None })
     }
 
+    fn count_payment_from(&self, _: std::net::IpAddr, _: PaymentResult) {}
+
     async fn pay(
         &self,
         write: WriteContext,

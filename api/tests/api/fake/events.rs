@@ -31,6 +31,10 @@ impl Events for Fake {
         0
     }
 
+    fn is_over(&self, event: EventId) -> bool {
+        event != event_id()
+    }
+
     async fn event(
         &self,
         cx: Context,

@@ -1,7 +1,9 @@
 //! Rate limits and overload.
 
+use boxoffice_api::backend::Failure;
 use boxoffice_api::config::{ApiConfig, Network, Rate, RateLimits};
 use boxoffice_ledger::command::Role;
+use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::states::SeatState;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
@@ -153,8 +155,32 @@ async fn only_what_a_stranger_makes_us_store_is_charged() {
     }
     let refused = hold(Role::Guest, seat).await;
     assert_eq!(refused.status, 429);
-    assert_eq!(refused.header("ratelimit-policy"), "\"hold\";q=10;w=3600");
+    assert_eq!(refused.header("ratelimit-policy"), "\"hold\";q=15;w=60");
+    assert_eq!(refused.json["reason"], "shared_address");
     assert_eq!(hold(Role::Seller, seat).await.status, 201);
+}
+
+#[tokio::test]
+async fn retries_during_an_outage_use_up_no_limit_of_a_mailbox() {
+    let limits = RateLimits { mail: RateLimits::default().mail, ..config().limits };
+    let account = r#"{"email":"ada@example.org","password":"correct horse"}"#;
+    for (role, path, body) in [
+        (Role::Seller, format!("/order/{}/resend", OrderId(1)), "{}"),
+        (Role::Customer, format!("/user/ticket/{}/reissue", TicketId(1)), ""),
+        (Role::Customer, "/user/email".into(), account),
+        (Role::Customer, "/user/guest".into(), r#"{"email":"ada@example.org"}"#),
+    ] {
+        let app = TestApp::with(ApiConfig { limits, ..config() });
+        // After a 504, the e-mail may be on its way.
+        for (failure, expected) in
+            [(Failure::NoQuorum(1_000), [503; 4]), (Failure::Unknown, [504, 504, 504, 429])]
+        {
+            app.fake.fail(Some(failure));
+            for status in expected {
+                assert_eq!(app.as_role(role, "POST", &path, body).await.status, status, "{path}");
+            }
+        }
+    }
 }
 
 #[tokio::test]

@@ -69,6 +69,14 @@ impl Events for Service {
         self.catalog.popular.more_dates(series, event.id, self.clock())
     }
 
+    fn is_over(&self, event: EventId) -> bool {
+        let now = self.clock();
+        let catalog = self.replicas.catalog.read();
+        catalog
+            .event(event)
+            .is_none_or(|event| event.status == EventStatus::Cancelled || event.over_at() <= now)
+    }
+
     async fn event(
         &self,
         cx: Context,

@@ -54,6 +54,7 @@ impl Diagnostics for Service {
             memory_bytes: used.resident_bytes,
             search_index: self.catalog.search_index().indexed_upto(),
             live_sockets: 0,
+            unlisted_proxies: Vec::new(),
             version: env!("CARGO_PKG_VERSION").into(),
             feature_level: self.level(CATALOG).0,
             feature_level_supported: Level::newest().0,

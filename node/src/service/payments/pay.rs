@@ -2,11 +2,12 @@
 //! continue after a crash at any point. A retry with the same idempotency key joins the same
 //! attempt.
 
+use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, HoldView, LocalPayment, Payment, Payments,
-    Progress, Revision, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Freshness, HoldView, LocalPayment, Payment,
+    PaymentResult, Payments, Progress, Revision, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::payment::PaymentMethod;
@@ -86,6 +87,11 @@ impl Payments for Service {
         let enabled =
             [PaymentMethod::Card].into_iter().chain(has_paypal.then_some(PaymentMethod::Paypal));
         enabled.filter(|method| self.payments.provider.offers(*method, currency)).collect()
+    }
+
+    fn count_payment_from(&self, from: IpAddr, result: PaymentResult) {
+        let now = self.clock();
+        self.feed.card_testing.lock().count_from(from, result, now);
     }
 
     fn local_payment(

@@ -31,7 +31,7 @@ use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::with_half_the_time;
-use crate::service::base::writes::audited;
+use crate::service::base::writes::{audited, unconfirmed};
 use matcher::Matcher;
 
 /// Longer than an election takes.
@@ -206,7 +206,9 @@ impl Records for Service {
             self.write_account(cx, user, &AccountCommand::MailTickets { user, order: Some(order) })
                 .await?;
         }
-        self.audit_export(write, found.event, &format!("mailed {order} again")).await
+        self.audit_export(write, found.event, &format!("mailed {order} again"))
+            .await
+            .map_err(unconfirmed)
     }
 }
 

@@ -1,22 +1,26 @@
 //! Everything with which a stranger causes e-mails or state. Each text is as long as it may be. He
 //! has no proof: he opens no link, and pays for nothing.
 
-use std::time::Duration;
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 
 use boxoffice_api::routes;
 use boxoffice_ledger::limits::{
     EMAIL_BYTES_MAX, HOLD_ITEMS_MAX, PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX,
     REASON_CHARS_MAX,
 };
+use boxoffice_ledger::model::questions::{ANSWERS_BYTES_MAX, QUESTIONS_MAX};
 use boxoffice_tests::http::{Client, Reply, new_key};
 use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
-use crate::http::house::{House, best, limit_of};
+use crate::http::house::{House, best, limit_of, within_request_limits};
 
 /// The start of every e-mail address that he names.
 pub const VICTIM: &str = "victim";
+
+const LABELS: [&str; QUESTIONS_MAX] = ["a", "b", "c", "d", "e", "f", "g", "h", "i", "j"];
 
 #[derive(Clone, Copy, Debug)]
 pub enum Attack {
@@ -30,7 +34,12 @@ pub enum Attack {
     Transfer,
     DeclinedCard,
     UnknownCard,
+    /// A payment that he leaves at the bank's page.
+    AbandonedPayment,
     DroppedHold,
+    /// The longest that a hold may have.
+    Answers,
+    WrongCode,
     QueueCode,
     PasswordReset,
     NewEmail,
@@ -42,55 +51,77 @@ pub enum Attack {
 }
 
 impl Attack {
-    /// Those that an allowance with a slow refill ends.
-    pub const CHARGED: [Self; 12] = [
-        Self::Account,
-        Self::Guest,
-        Self::Key,
-        Self::FreeOrder,
-        Self::Transfer,
-        Self::DeclinedCard,
-        Self::UnknownCard,
-        Self::DroppedHold,
-        Self::QueueCode,
-        Self::PasswordReset,
-        Self::NewEmail,
-        Self::NewName,
+    /// In this order, each uses up another allowance that a purchase or a queue needs.
+    pub const AGAINST_BUYERS: [Self; 5] =
+        [Self::DeclinedCard, Self::WrongCode, Self::QueueCode, Self::DroppedHold, Self::Guest];
+
+    /// How often the refills allow each in a day. Zero = it leaves no lasting state.
+    pub const PER_DAY: [(Self, u64); 19] = [
+        (Self::Account, 24),
+        (Self::Guest, 43_200),
+        (Self::Key, 14_400),
+        (Self::FreeOrder, 43_200 / 51),
+        (Self::Transfer, 14_400 / 3),
+        (Self::DeclinedCard, 2_880),
+        (Self::UnknownCard, 2_880),
+        (Self::AbandonedPayment, 14_400),
+        (Self::DroppedHold, 21_600),
+        (Self::Answers, 43_200 / 34),
+        (Self::WrongCode, 0),
+        (Self::QueueCode, 0),
+        (Self::PasswordReset, 14_400),
+        (Self::NewEmail, 14_400),
+        (Self::NewName, 43_200),
+        (Self::Session, 43_200),
+        (Self::WrongPassword, 4_320),
+        (Self::RefusedRequest, 0),
+        (Self::LogOutEverywhere, 43_200),
     ];
 }
 
 pub struct Stranger<'a> {
     house: &'a House,
-    /// Buyers may refund its tickets.
+    /// Buyers may refund its tickets, and answer its questions.
     free_event: String,
     visitor: Client,
     /// His newest account, and its address.
     account: Client,
     email: String,
-    /// How many he has registered.
-    pub accounts: u64,
+    /// The allowances that have refused him.
+    limits: RefCell<BTreeSet<String>>,
 }
 
 impl<'a> Stranger<'a> {
     /// He has no account until the first [`Attack::Account`].
     pub async fn new(house: &'a House, visitor: &Client) -> Self {
-        let terms = Terms { more: json!({"refunds": {"who": "buyer"}}), ..Terms::free(2_000) };
+        let question = |label| json!({"label": label, "kind": "text", "per": "ticket"});
+        let more = json!({"refunds": {"who": "buyer"}, "questions": LABELS.map(question)});
+        let terms = Terms { more, ..Terms::free(2_000) };
         let free_event = shop::put_on_sale(&house.staff, &terms).await;
         let visitor = visitor.with_header("user-agent", &"x".repeat(500));
-        Self { house, free_event, account: visitor.clone(), visitor, email: victim(), accounts: 0 }
+        Self {
+            house,
+            free_event,
+            account: visitor.clone(),
+            visitor,
+            email: victim(),
+            limits: RefCell::default(),
+        }
     }
 
-    /// Takes turns with these attacks, until each is refused.
-    pub async fn use_up(&mut self, attacks: &[Attack]) {
-        let mut open = attacks.to_vec();
+    /// Repeats an attack until it is refused.
+    pub async fn use_up(&mut self, attack: Attack) {
         for _ in 0..1_000 {
-            for attack in std::mem::take(&mut open) {
-                if self.run(attack).await.is_some() {
-                    open.push(attack);
-                }
+            if self.run(attack).await.is_none() {
+                return;
             }
         }
-        assert!(open.is_empty(), "no limit ends {open:?}");
+        panic!("no limit ends {attack:?}");
+    }
+
+    /// The names of the allowances that have refused him, sorted.
+    pub fn limits(&self) -> Vec<String> {
+        self.limits.borrow().iter().cloned().collect()
     }
 
     /// Returns the last response, or `None` if the attack was refused.
@@ -102,7 +133,6 @@ impl<'a> Stranger<'a> {
                 let body = json!({"email": email, "name": name, "password": PASSWORD});
                 self.post(&self.visitor, "/user", body).await?;
                 self.email = email;
-                self.accounts += 1;
                 self.log_in().await
             }
             Attack::Guest => {
@@ -118,8 +148,21 @@ impl<'a> Stranger<'a> {
             Attack::UnknownCard => {
                 self.fail_payment(&format!("pm_{}", "x".repeat(PAYMENT_METHOD_BYTES_MAX - 3))).await
             }
+            Attack::AbandonedPayment => self.fail_payment("pm_test_3ds").await,
             Attack::DroppedHold => {
                 self.delete(&self.hold(&self.house.event, HOLD_ITEMS_MAX).await?).await
+            }
+            Attack::Answers => {
+                let hold = self.hold(&self.free_event, HOLD_ITEMS_MAX).await?;
+                let body = answers(ANSWERS_BYTES_MAX / LABELS.len() / HOLD_ITEMS_MAX as usize);
+                let reply =
+                    self.send(&self.account, "PUT", &format!("{hold}/answers"), &body).await;
+                self.delete(&hold).await;
+                accepted(reply)
+            }
+            Attack::WrongCode => {
+                let path = format!("/event/{}/code/GUESS", self.house.event);
+                answered(self.send(&self.visitor, "GET", &path, &Value::Null).await)
             }
             Attack::QueueCode => {
                 let path = format!("{}/pass", self.house.queue.path());
@@ -254,14 +297,18 @@ impl<'a> Stranger<'a> {
             let request = if body.is_null() { request } else { request.json(body) };
             client.send(request).await.expect("a response")
         };
-        let mut reply = attempt().await;
-        if matches!(limit_of(&reply), Some("address" | "user" | "login_account")) {
-            self.house.cluster.refill_for(Duration::from_secs(6));
-            reply = attempt().await;
-        }
+        let reply = within_request_limits(&self.house.cluster, attempt).await;
+        let decline = (reply.body["code"] == "too_many_declines").then_some("decline");
+        self.limits.borrow_mut().extend(limit_of(&reply).or(decline).map(str::to_owned));
         assert_ne!(reply.status, 500, "{path}");
         reply
     }
+}
+
+/// The body with an answer of this length to every question, for the largest hold.
+pub fn answers(length: usize) -> Value {
+    let of_ticket = Value::from_iter(LABELS.map(|label| (label, "x".repeat(length))));
+    json!({"tickets": vec![of_ticket; HOLD_ITEMS_MAX as usize]})
 }
 
 fn accepted(reply: Reply) -> Option<Value> {

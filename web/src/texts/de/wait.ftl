@@ -105,6 +105,7 @@ wait-crowded = Gerade ist viel los. Nächster Versuch in { $seconds } Sekunden.
 wait-offline = Keine Verbindung. Nächster Versuch in { $seconds } Sekunden.
 wait-keep-open = Lass diese Seite offen.
 wait-too-many = Zu viele Anfragen. Versuche es in { $duration } noch einmal.
+wait-network = Wenn du in einem geteilten WLAN bist, versuche es mit mobilen Daten.
 wait-error = Das hat nicht geklappt. Lade die Seite neu und versuche es noch einmal.
 wait-error-validation_failed = Prüfe deine E-Mail-Adresse oder deinen Link und stell dich noch einmal an.
 wait-error-wrong_code = Das ist nicht der Code aus der E-Mail.

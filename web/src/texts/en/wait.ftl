@@ -105,6 +105,7 @@ wait-crowded = Many people are here right now. Trying again in { $seconds } seco
 wait-offline = No connection. Trying again in { $seconds } seconds.
 wait-keep-open = Keep this page open.
 wait-too-many = Too many requests. Try again in { $duration }.
+wait-network = If you are on a shared wifi, try mobile data.
 wait-error = That did not work. Reload the page, and try again.
 wait-error-validation_failed = Check your e-mail address or your link, and join again.
 wait-error-wrong_code = That is not the code from the e-mail.
