@@ -31,6 +31,7 @@ pub mod fuzz;
 pub mod lists;
 pub mod location;
 pub mod media;
+pub mod reach;
 pub mod reading;
 pub mod replay;
 pub mod restore;

@@ -6,6 +6,7 @@ mod bucket;
 pub mod clusters;
 mod drill;
 mod shards;
+mod survivor;
 mod unattended;
 
 use std::path::{Path, PathBuf};
@@ -115,6 +116,14 @@ pub fn configs(cluster: &Cluster) -> String {
 /// Starts and activates the cluster, and waits until sales are open. Returns the status of the
 /// restore.
 pub async fn reopened(cluster: &Cluster) -> Value {
+    reopened_with(cluster, &[]).await
+}
+
+/// The option of `activate` after a restore with `--until`.
+pub const ACCEPT_LOSS: &[&str] = &["--accept-lost-sales"];
+
+/// The same, with options for `activate`.
+pub async fn reopened_with(cluster: &Cluster, options: &[&str]) -> Value {
     (1..=cluster.size()).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready");
     let operator = cluster.client(1, Role::Operator);
@@ -126,13 +135,14 @@ pub async fn reopened(cluster: &Cluster) -> Value {
         (active == cluster.size()).then_some(())
     })
     .await;
-    activated(cluster, &(1..=cluster.size()).collect::<Vec<_>>()).await
+    activated(cluster, &(1..=cluster.size()).collect::<Vec<_>>(), options).await
 }
 
 /// Activates a restored cluster, and waits until sales are open on these nodes. Returns the status
 /// of the restore.
-async fn activated(cluster: &Cluster, nodes: &[u64]) -> Value {
-    cluster.json(&["backup", "activate", "--yes", "-o", "json"]).expect("it is activated");
+async fn activated(cluster: &Cluster, nodes: &[u64], options: &[&str]) -> Value {
+    let activate = [&["backup", "activate", "--yes", "-o", "json"], options].concat();
+    cluster.json(&activate).expect("it is activated");
     let mut recovery = Value::Null;
     for operator in nodes.iter().map(|node| cluster.client(*node, Role::Operator)) {
         let open = async || {
@@ -317,7 +327,7 @@ async fn a_lost_cluster_is_restored_from_its_backup() {
     );
     let again = refusal_of(&restore);
     assert!(again.1.contains("is not empty"), "{again:?}");
-    let recovery = reopened(&second).await;
+    let recovery = reopened_with(&second, ACCEPT_LOSS).await;
     assert_eq!(recovery["payments_refunded"], 1, "one payment was made after the cut: {recovery}");
     assert_same_content(&second, &restored, &drill.buyer).await;
     let buyer = drill.at(&second);

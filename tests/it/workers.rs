@@ -16,7 +16,9 @@ use boxoffice_tests::receiver::Receiver;
 use boxoffice_tests::shop::{self, Terms, eventually};
 use serde_json::{Value, json};
 
-use crate::backup::{config_of, configs, json_of, other, reopened, shipped, write_config};
+use crate::backup::{
+    ACCEPT_LOSS, config_of, configs, json_of, other, reopened_with, shipped, write_config,
+};
 use crate::tickets::scan::at_second;
 
 /// How the id of an item of this worker starts. A new worker needs a row, and work in the test.
@@ -167,7 +169,7 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
         "--until",
         &cut,
     ]);
-    reopened(&copy).await;
+    reopened_with(&copy, ACCEPT_LOSS).await;
     assert!(has_panicked(&copy.log(1), Worker::AfterRestore));
     let is_returned = async || {
         let payment = cluster.provider().ledger().await.pop()?;

@@ -189,6 +189,16 @@ pub struct LostPayment {
 }
 
 /// A cluster that started from a restore, for operators.
+/// The checks before an activation that the operator does without.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Waiver {
+    None,
+    /// The original's backups may have more than the restored state, or be unreadable.
+    LostSales,
+    /// Also whether the original has stopped.
+    AllChecks,
+}
+
 #[async_trait]
 pub trait Restores: Send + Sync + 'static {
     /// The lost payments on one page of the provider's list. A page may be empty although more
@@ -199,11 +209,11 @@ pub trait Restores: Send + Sync + 'static {
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<LostPayment>>>;
     /// Ends the standby. Refused unless the cluster started with the restore of this incarnation.
-    /// Unless `is_forced`, it is also refused if the original cluster may still run.
+    /// It is also refused if the original cluster may still run, or its backups may reach further.
     async fn activate(
         &self,
         write: WriteContext,
         incarnation: u64,
-        is_forced: bool,
+        waiver: Waiver,
     ) -> BackendResult<Written<()>>;
 }

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::backend::{BackupStatus, BackupView, Context, LostPayment, WriteContext};
+use crate::backend::{BackupStatus, BackupView, Context, LostPayment, Waiver, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{OPERATE, OPERATOR, Routes};
@@ -61,9 +61,9 @@ pub fn routes(routes: &mut Routes) {
         .summary("activateRestore", "Activate a restored cluster")
         .description(
             "Returns all lost payments, mails their buyers, and then opens sales. This cannot be \
-             undone. The original cluster must be stopped for good. Without `force`, the request \
-             is refused if that cluster has sold or backed up since the restore, or if this is \
-             not known.",
+             undone. The original cluster must be stopped for good. The request is refused if \
+             that cluster has sold or backed up since the restore, if one of its backups has log \
+             entries that the restored state lacks, or if either is not known.",
         )
         .request(json!({"incarnation": 1_790_000_000}))
         .response(204, "The standby is over. `GET /backup` shows when sales are open.")
@@ -89,7 +89,10 @@ struct ActivateBody {
     /// `recovery.incarnation` of `GET /backup`. It keeps a request that is meant for one restored
     /// cluster from activating another.
     incarnation: u64,
-    /// Skips the check that the original cluster has stopped.
+    /// Accepts that the original's backups have more than the restored state, or are unreadable.
+    #[serde(default)]
+    accept_lost_sales: bool,
+    /// Skips all checks, also that the original cluster has stopped.
     #[serde(default)]
     force: bool,
 }
@@ -99,7 +102,12 @@ async fn activate(
     write: WriteContext,
     Json(body): Json<ActivateBody>,
 ) -> HttpResult<NoContent> {
-    Ok(NoContent::written(&app.backend.activate(write, body.incarnation, body.force).await?))
+    let waiver = match body {
+        ActivateBody { force: true, .. } => Waiver::AllChecks,
+        ActivateBody { accept_lost_sales: true, .. } => Waiver::LostSales,
+        _ => Waiver::None,
+    };
+    Ok(NoContent::written(&app.backend.activate(write, body.incarnation, waiver).await?))
 }
 
 async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {

@@ -19,8 +19,12 @@ pub struct ActivateArgs {
     connection: Connection,
     #[command(flatten)]
     consent: Consent,
-    /// Activate even if the original cluster has sold or backed up since the restore, or if that is
-    /// not known. If it still runs, both sell the same seats.
+    /// Activate even if a backup of the original cluster has more than was restored, as after
+    /// --until, or if its backups cannot be read. Those sales are refunded.
+    #[arg(long)]
+    accept_lost_sales: bool,
+    /// The same, and even if the original cluster has sold or backed up since the restore, or if
+    /// that is not known. If it still runs, both sell the same seats.
     #[arg(long)]
     force: bool,
     /// How to print the lost payments.
@@ -31,8 +35,8 @@ pub struct ActivateArgs {
 /// Prints the lost payments. If the cluster is on standby, activates it after a confirmation.
 ///
 /// # Errors
-/// When the cluster was not restored, it or its payment provider does not respond, or the original
-/// may still run.
+/// When the cluster was not restored, it or its payment provider does not respond, the original
+/// may still run, or its backups reach further.
 pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let recovery = client.get("/backup?consistency=linearizable").await?["recovery"].take();
@@ -70,13 +74,12 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
         cell(&recovery["cut_at"]),
         refunds(&lost)
     ))? {
-        client
-            .post(
-                "/restore/activate",
-                &json!({"incarnation": incarnation, "force": args.force}),
-                &format!("activate-{incarnation}"),
-            )
-            .await?;
+        let mut body = json!({"incarnation": incarnation, "force": args.force});
+        // Version 0.1.0 does not know this field.
+        if args.accept_lost_sales {
+            body["accept_lost_sales"] = true.into();
+        }
+        client.post("/restore/activate", &body, &format!("activate-{incarnation}")).await?;
         eprintln!(
             "activated. The cluster will {}, and then open its sales: see `boxoffice \
              backup schedule`",

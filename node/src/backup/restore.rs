@@ -22,6 +22,7 @@ use boxoffice_raft::peers::address_book::AddressBook;
 use boxoffice_raft::peers::bootstrap::prepare;
 use boxoffice_raft::storage::history::{NewIncarnation, Seed, seed};
 
+use super::reach::Reach;
 use super::reading::Stored;
 use super::replay::Replayed;
 use super::target::Target;
@@ -222,6 +223,7 @@ impl Plan {
             let dir = &config.data_dir;
             let shard = book.shard_of(config.node);
             self.write_files(target, stored, state, (config, shard), report).await?;
+            Reach::of_state(stored, state).save(dir)?;
             std::fs::remove_file(dir.join(INCOMPLETE)).context("cannot complete the restore")?;
             std::fs::File::open(dir)
                 .and_then(|dir| dir.sync_all())

@@ -57,7 +57,7 @@ async fn a_cluster_that_lost_all_disks_waits_and_is_restored_as_another_one() {
         NODES
     );
 
-    activated(&cluster, &NODES).await;
+    activated(&cluster, &NODES, &[]).await;
     // With `keep = 1`, each backup deletes all earlier ones of its cluster.
     cluster.json(&["backup", "create", "-o", "json"]).expect("a backup is made");
     assert!(

@@ -182,16 +182,18 @@ impl House {
             "{said}"
         );
         shipped(&self.live).await;
-        assert_refused(&copy, "it has backed up since the restore");
+        assert_refused(&copy, ACCEPT_LOSS, "it has backed up since the restore");
         assert_eq!(self.effects().await, before);
     }
 }
 
+/// Returns the message of an activation with these options.
 #[track_caller]
-fn assert_refused(copy: &Cluster, why: &str) {
-    let output = copy.command(&["backup", "activate", "--yes"]);
+pub(super) fn assert_refused(copy: &Cluster, options: &[&str], why: &str) -> String {
+    let output = copy.command(&[&["backup", "activate", "--yes"], options].concat());
     let said = String::from_utf8_lossy(&output.stderr);
-    assert!(!output.status.success() && said.contains(why) && said.contains("--force"), "{said}");
+    assert!(!output.status.success() && said.contains(why), "{said}");
+    said.into_owned()
 }
 
 #[tokio::test]
@@ -208,14 +210,15 @@ async fn every_buyer_ends_with_a_valid_ticket_or_with_her_money_and_an_e_mail() 
         house.live.client(1, Role::Operator).get("/status").await.expect(200)["cluster_id"].take();
     house.live.kill(1);
     let early = house.restore(&["--until", &cut]);
-    activated(&early, &[1]).await;
+    assert_refused(&early, &[], "--accept-lost-sales");
+    activated(&early, &[1], ACCEPT_LOSS).await;
     house.await_mail(&bea, "no longer valid").await;
     let cat = house.sell(&early, "cat", 1).await;
     drop(early);
 
     // It cannot know whether the discarded cluster got to send its e-mails.
     let again = house.restore(&["--cluster-id", live_id.as_str().expect("an id"), "--until", &cut]);
-    activated(&again, &[1]).await;
+    activated(&again, &[1], ACCEPT_LOSS).await;
     let told = || {
         house
             .mail
@@ -228,7 +231,7 @@ async fn every_buyer_ends_with_a_valid_ticket_or_with_her_money_and_an_e_mail() 
     drop(again);
 
     let last = house.restore(&["--cluster-id", live_id.as_str().expect("an id")]);
-    activated(&last, &[1]).await;
+    activated(&last, &[1], &[]).await;
     house.await_mail(&cat, "no longer valid").await;
     house.await_mail(&bea, "Your refund").await;
     let dot = house.sell(&last, "dot", 1).await;
@@ -264,13 +267,13 @@ async fn a_late_sale_needs_force_and_operators_learn_that_it_was_not_refunded() 
     let copy = house.restore(&["--until", &cut]);
     let away = house.backups.path().with_extension("away");
     std::fs::rename(house.backups.path(), &away).expect("it was there");
-    assert_refused(&copy, "its backups cannot be read");
+    assert_refused(&copy, &[], "its backups cannot be read");
     std::fs::rename(&away, house.backups.path()).expect("it was there");
 
     house.live.spawn(1).and_then(|()| house.live.wait_ready()).expect("it starts again");
     house.sell(&house.live, "ada", 0).await;
     house.live.kill(1);
-    assert_refused(&copy, "it has sold tickets since the restore");
+    assert_refused(&copy, ACCEPT_LOSS, "it has sold tickets since the restore");
     copy.json(&["backup", "activate", "--yes", "--force", "-o", "json"]).expect("it is activated");
     let is_told = async || {
         String::from_utf8_lossy(&copy.command(&["doctor"]).stdout)
@@ -290,7 +293,7 @@ async fn sales_open_although_a_refund_fails_and_it_is_paid_once_after_a_restart(
     house.live.kill(1);
     provider.set_faults(&json!({"error_before": 1.0})).await;
     let copy = house.restore(&["--until", &cut]);
-    activated(&copy, &[1]).await;
+    activated(&copy, &[1], ACCEPT_LOSS).await;
     house.await_mail(&ada, "no longer valid").await;
 
     // The provider repeats its error until it forgets the key.

@@ -100,7 +100,7 @@ async fn a_seat_that_a_bug_did_not_free_costs_no_backup_and_pauses_one_sale() {
     flip(&snapshot);
     assert_eq!(json_of(&restore)["backup"], newest);
     start_mended(&cluster, false);
-    activated(&cluster, &[1]).await;
+    activated(&cluster, &[1], &[]).await;
     resume(&cluster, &broken).await;
     shop::buy(&buyer, &sound, 0).await;
     cluster.json(&["check", "ledger", "-o", "json"]).expect("the ledgers are sound");

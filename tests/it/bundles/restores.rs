@@ -14,7 +14,7 @@ use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
 
 use super::*;
-use crate::backup::{config_of, configs, json_of, reopened, shipped};
+use crate::backup::{ACCEPT_LOSS, config_of, configs, json_of, reopened_with, shipped};
 
 /// A season in the original cluster, or in a restored one.
 struct House {
@@ -182,7 +182,7 @@ impl House {
             shop::group(&restored, entry.group)["index"].as_u64() >= Some(entry.index)
         };
         assert!(has(kept) && !has(lost), "not between {kept:?} and {lost:?}: {restored}");
-        reopened(&cluster).await;
+        reopened_with(&cluster, ACCEPT_LOSS).await;
 
         let Season { staff, dates, bundle } = &self.season;
         let staff = staff.moved_to(&cluster.url(1));

@@ -176,7 +176,7 @@ async fn a_restore_that_loses_the_new_order_names_both() {
     std::fs::remove_dir_all(cluster.data_dir(1)).expect("it was there");
     let config = backup::configs(&cluster);
     backup::json_of(&["restore", "--config", &config, "--into", &config, "--until", &cut]);
-    backup::reopened(&cluster).await;
+    backup::reopened_with(&cluster, backup::ACCEPT_LOSS).await;
     let lost = admin.get("/restore/payment").await.expect(200)["data"][0].take();
     assert_eq!([&lost["order"], &lost["replaces"]], [&new["order"], &old["id"]]);
     assert_eq!(lost["outstanding"]["amount"], 0);

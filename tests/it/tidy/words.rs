@@ -45,6 +45,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "node/src/payments",
             "node/src/queue/beacon.rs",
             "node/src/backup/location.rs",
+            "node/src/backup/reach.rs",
             "node/src/tickets/wallet.rs",
         ],
     ),

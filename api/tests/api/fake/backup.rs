@@ -89,7 +89,7 @@ impl Restores for Fake {
         self.stub()
     }
 
-    async fn activate(&self, _: WriteContext, _: u64, _: bool) -> BackendResult<Written<()>> {
+    async fn activate(&self, _: WriteContext, _: u64, _: Waiver) -> BackendResult<Written<()>> {
         self.stub()
     }
 }

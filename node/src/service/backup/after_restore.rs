@@ -6,7 +6,8 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Context, Failure, LostPayment, Page, Read, Restores, WriteContext, Written,
+    BackendResult, Context, Failure, LostPayment, Page, Read, Restores, Waiver, WriteContext,
+    Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text, money};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -108,7 +109,7 @@ impl Restores for Service {
         &self,
         WriteContext { cx, caller, .. }: WriteContext,
         incarnation: u64,
-        is_forced: bool,
+        waiver: Waiver,
     ) -> BackendResult<Written<()>> {
         let Read { value: recovery, revision, .. } = self
             .read(linearizable(cx), &self.replicas.catalog, |catalog| {
@@ -116,14 +117,11 @@ impl Restores for Service {
                 status.recovery.filter(|one| status.is_standby() && one.incarnation == incarnation)
             })
             .await?;
-        if let Some(recovery) = recovery.filter(|_| !is_forced)
-            && let Err(sign) = self.check_original_stopped(&recovery, cx.deadline).await
-        {
-            let detail = format!(
-                "the original cluster may still run, and both would sell the same seats: {sign:#}. \
-                 Stop it for good and restore again, or use --force if you know that it is stopped"
-            );
-            return refused(Rejection::WrongState { detail }, revision, false);
+        if let Some(recovery) = recovery {
+            let detail = self.objections(&recovery, waiver, cx.deadline).await.join(". Also, ");
+            if !detail.is_empty() {
+                return refused(Rejection::WrongState { detail }, revision, false);
+            }
         }
 
         let command = CatalogCommand::Audited(audited(
