@@ -1,7 +1,8 @@
 //! How an operator hears of problems: the e-mail, the record of what was mailed, and the call of a
-//! monitor.
+//! monitor. Also the checks that need files or requests of their own.
 
 pub mod mailed;
+pub mod public_url;
 pub mod starts;
 
 use boxoffice_api::backend::ProblemView;

@@ -4,4 +4,4 @@
 pub mod certificates;
 pub mod damage;
 pub mod inspect;
-pub(crate) mod shared_settings;
+pub mod shared_settings;

@@ -23,6 +23,8 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::language::Language;
 use boxoffice_macros::async_trait;
 use fluent_bundle::{FluentArgs, FluentValue};
+use minicbor::bytes::ByteVec;
+use minicbor::{Decode, Encode};
 
 use crate::brand::PaperLogo;
 use crate::texts::Texts;
@@ -98,6 +100,16 @@ impl Email {
     }
 }
 
+/// An e-mail in its final form, which another node can send.
+#[derive(Clone, Encode, Decode)]
+pub struct RenderedEmail {
+    #[n(0)]
+    to: String,
+    /// The message as RFC 5322 defines it, in ASCII, so that any mail server accepts it.
+    #[n(1)]
+    message: ByteVec,
+}
+
 /// Makes e-mails from texts.
 pub(crate) trait Compose {
     /// The e-mail with the text `id` and its `.subject`. A variable `link` must end a line, and
@@ -142,15 +154,20 @@ pub enum SendError {
 }
 
 /// Whose fault a refusal is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
 pub enum Refusal {
     /// The recipient does not exist, or the address cannot be used.
+    #[n(0)]
     Undeliverable,
     /// The recipient's, such as a full mailbox or a domain that is not found.
+    #[n(1)]
     Recipient,
     /// The server refuses the recipient, and does not say why in a form that programs can read.
+    #[n(2)]
     Unexplained,
     /// Ours, such as a quota, or that we may not relay.
+    #[n(3)]
     Ours,
 }
 
@@ -165,6 +182,17 @@ pub trait Mailer: Send + Sync {
     /// Sends an e-mail, or stores it for sending. Once this returns, a crash of this node does not
     /// lose it.
     async fn send(&self, email: Email) -> Result<(), SendError>;
+
+    /// Prepares an e-mail for [`Self::send_rendered`], on any node.
+    fn render(&self, email: &Email) -> Result<RenderedEmail, SendError>;
+
+    /// Like [`Self::send`].
+    async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError>;
+
+    /// Connects and logs in. A server that replies "try again later" passes, because quotas do so.
+    async fn check_connection(&self) -> Result<(), SendError> {
+        Ok(())
+    }
 
     /// How many e-mails it sends at a time.
     fn connections(&self) -> usize {

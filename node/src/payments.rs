@@ -12,6 +12,7 @@ pub mod pacer;
 pub mod reachability;
 pub mod signature;
 pub mod stripe;
+pub mod unknown_methods;
 
 use std::sync::Arc;
 

@@ -29,6 +29,9 @@ pub enum Kind {
     WorkStuck,
     RequestsFailing,
     PaymentsFailing,
+    UnknownPaymentMethods,
+    ShopUnreachable,
+    ShopCertificate,
     CrashLoop,
     Panic,
 }
@@ -107,8 +110,20 @@ impl Kind {
                  503 and 504, check the disks and the network between the nodes."
             }
             Self::PaymentsFailing => {
-                "Buyers cannot pay. Check the provider's status page, the network and the node's \
-                 log."
+                "Buyers cannot pay. Check the provider's status page and dashboard, the network \
+                 and the node's log."
+            }
+            Self::UnknownPaymentMethods => {
+                "Try to buy a ticket. If that fails, payment.publishable_key is not of the account \
+                 of payment.key_file. If it works, a stranger has sent made-up methods."
+            }
+            Self::ShopUnreachable => {
+                "Open the shop from outside. If it fails, check the proxy, its certificate and the \
+                 DNS. If it works, check this node's way to the internet."
+            }
+            Self::ShopCertificate => {
+                "Get a new certificate, and install it on every proxy. Once it has expired, \
+                 browsers refuse the shop."
             }
             Self::CrashLoop => {
                 "Read the node's log before each start. If it has no reason, check whether the \
@@ -143,7 +158,9 @@ impl Kind {
             Self::StartShifted => "an-event-shows-the-wrong-time",
             Self::WorkStuck => "background-work-is-stuck",
             Self::RequestsFailing => "requests-fail",
-            Self::PaymentsFailing => "nobody-can-pay",
+            Self::PaymentsFailing | Self::UnknownPaymentMethods => "nobody-can-pay",
+            Self::ShopUnreachable => "nobody-reaches-the-shop",
+            Self::ShopCertificate => "the-certificate-of-the-shop-expires",
             Self::CrashLoop | Self::Panic => "a-node-crashes-or-panics",
         }
     }
@@ -163,6 +180,7 @@ impl Kind {
     pub fn stops_ping(self) -> bool {
         match self {
             Self::CardTesting
+            | Self::UnknownPaymentMethods
             | Self::RefundFailed
             | Self::EmailGivenUp
             | Self::StartShifted
@@ -182,6 +200,8 @@ impl Kind {
             | Self::WorkStuck
             | Self::RequestsFailing
             | Self::PaymentsFailing
+            | Self::ShopUnreachable
+            | Self::ShopCertificate
             | Self::CrashLoop
             | Self::Panic => true,
         }
@@ -190,9 +210,11 @@ impl Kind {
     /// The kinds during which this one is expected, and gets no e-mail of its own.
     pub fn explained_by(self) -> &'static [Self] {
         match self {
-            Self::NodeDown | Self::BackupFailing | Self::WorkStuck | Self::RequestsFailing => {
-                &[Self::NotReady]
-            }
+            Self::NodeDown
+            | Self::BackupFailing
+            | Self::WorkStuck
+            | Self::RequestsFailing
+            | Self::ShopUnreachable => &[Self::NotReady],
             Self::PaymentsFailing => &[Self::PaymentAccount, Self::ProviderUnreachable],
             _ => &[],
         }

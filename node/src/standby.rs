@@ -6,11 +6,12 @@
 //! | effect | place |
 //! |---|---|
 //! | money | `Wire::post` in `payments/stripe/wire.rs` |
-//! | e-mails | `State::send` in `service/mail.rs` |
+//! | e-mails | `State::check_active` in `service/mail.rs` |
 //! | alerts | `run` in `service/cluster/alerts_worker.rs` |
 //! | webhooks | `call_webhook` in `service/changes/webhooks.rs` |
 //! | the bucket of images | `Store::write` in `media/store.rs` |
 //! | backups | `run` in `service/backup/jobs_worker.rs` |
+//! | tests of the mail server and of backups | `watch_duty` in `service/base/duties.rs` |
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};

@@ -269,6 +269,7 @@ pub(crate) fn assemble(
         backup: service::backup::State::new(config.backup.clone(), config.data_dir.clone(), secret),
         cluster: service::cluster::State::new(
             config,
+            secret,
             founders(config),
             outside.certificates,
             shared_files,
@@ -381,13 +382,13 @@ pub fn check_data_format(data_dir: &std::path::Path) -> anyhow::Result<()> {
         .with_context(context)
 }
 
-/// Checks that this node is a founder, or that `boxoffice cluster join` prepared its directory.
+/// Checks that this node is a founder, or has joined.
 fn check_member(config: &Config) -> anyhow::Result<()> {
     ensure!(
         config.is_founder() || is_prepared(&RealDisk, &config.data_dir),
-        "node {} is not a member of the cluster, and {} was not prepared for joining it: ask an \
-         admin to run `boxoffice cluster add`, or `boxoffice cluster replace` if it has lost its \
-         data, then run `boxoffice cluster join` on this machine",
+        "node {} is not a member of the cluster: {} has no data, and there is no invitation beside \
+         the configuration. Run `boxoffice cluster add`, or `boxoffice cluster replace` if it has \
+         lost its data, and install the folder that the command writes",
         config.node.0,
         config.data_dir.display()
     );

@@ -529,6 +529,10 @@ pub struct Fitness {
     pub reaches_provider: ::core::option::Option<bool>,
     #[prost(uint64, optional, tag = "4")]
     pub majority_round_trip_us: ::core::option::Option<u64>,
+    #[prost(bool, optional, tag = "5")]
+    pub can_mail: ::core::option::Option<bool>,
+    #[prost(bool, optional, tag = "6")]
+    pub can_back_up: ::core::option::Option<bool>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReplicaState {

@@ -2,6 +2,7 @@
 //! down in order.
 
 pub(crate) mod balance;
+mod duties;
 mod failover;
 mod handler;
 mod housekeeping;
@@ -47,7 +48,7 @@ use crate::peers::blobs::{BlobPeers, BlobServer, Blobs};
 use crate::peers::bootstrap::{Bootstrap, BootstrapError};
 use crate::peers::builds;
 use crate::peers::calls::Calls;
-use crate::peers::fitness::Fitness;
+use crate::peers::fitness::{Duty, Fitness};
 use crate::peers::records::PeerRecords;
 use crate::peers::settings::Fingerprints;
 use crate::peers::synced::{SyncedGroup, SyncedGroups};
@@ -224,6 +225,17 @@ impl RaftNode {
     /// Tells peers whether this node reaches the payment provider; `None` if that is unknown.
     pub fn set_reaches_provider(&self, reaches: Option<bool>) {
         self.inner.peers.set_reaches_provider(reaches);
+    }
+
+    /// Lets the leader of a group yield to a node that can do this duty, if it cannot itself.
+    pub fn assign_duty(&self, group: GroupId, duty: Duty) {
+        self.inner.peers.assign_duty(group, duty);
+    }
+
+    /// Tells peers whether this node can do a duty; `None` if that is unknown. Groups move at once,
+    /// so report only what has lasted.
+    pub fn set_can_do(&self, duty: Duty, can_do: Option<bool>) {
+        self.inner.peers.set_can_do(duty, can_do);
     }
 
     /// The fitness of this node, and of the peers that have reported theirs in the last 3 seconds.
@@ -530,7 +542,7 @@ impl Inner {
     /// Transfers each group that this node leads to a reachable voter, all concurrently.
     async fn hand_over(&self) {
         let groups: Vec<_> = self.groups.values().cloned().collect();
-        balance::hand_over(&groups, 0, |_| true).await;
+        balance::hand_over(&groups, 0, |_, _| true).await;
     }
 }
 

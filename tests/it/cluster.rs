@@ -2,6 +2,7 @@
 
 pub mod alerts;
 pub mod damage;
+mod duties;
 mod failover;
 mod forwarding;
 mod front;

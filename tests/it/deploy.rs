@@ -3,6 +3,7 @@
 mod balancer;
 mod guide;
 mod proxies;
+mod public_url;
 mod settings;
 
 use std::fs::{self, File};

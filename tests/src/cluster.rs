@@ -262,6 +262,13 @@ impl Cluster {
         self.spawn_to_crash(node, None)
     }
 
+    /// Like [`Cluster::spawn`], with further variables for this node alone.
+    pub fn spawn_with(&self, node: u64, variables: &[(&str, &str)]) -> anyhow::Result<()> {
+        let mut command = self.command_with_clock(node, binary::boxoffice());
+        command.envs(self.options.environment.iter().cloned()).envs(variables.iter().copied());
+        self.start_node_with(node, command)
+    }
+
     /// Like [`Cluster::spawn`], with an armed crash point: `name`, or `name:n` for its n-th use.
     pub fn spawn_to_crash(&self, node: u64, point: Option<&str>) -> anyhow::Result<()> {
         self.spawn_program(node, binary::boxoffice(), point)

@@ -462,6 +462,9 @@ fn node_view() -> NodeView {
         writable: true,
         unreachable_nodes: Vec::new(),
         reaches_provider: None,
+        can_mail: None,
+        can_back_up: None,
+        public_url_error: None,
         expelled: None,
         problems: Vec::new(),
     }

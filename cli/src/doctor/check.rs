@@ -40,6 +40,7 @@ pub enum Check {
     Permissions,
     Problems,
     Proxies,
+    PublicUrl,
     PublishableKey,
     Reachable,
     Ready,
@@ -63,6 +64,7 @@ impl Check {
         match self {
             Self::Problems => "start-here",
             Self::Connection => "commands-cannot-reach-the-cluster",
+            Self::PublicUrl => "nobody-reaches-the-shop",
             Self::Ready => "a-node-is-not-ready",
             Self::Reachable | Self::Member | Self::FrontNode => "a-node-is-down",
             Self::RoundTrip => "a-node-is-slow",

@@ -101,6 +101,7 @@ pub async fn check_cluster(
     findings.extend(check_all(&responded));
     findings.extend(super::round_trips::check(&samples));
     findings.extend(super::proxies::check(&statuses));
+    findings.extend(super::proxies::check_public_url(&statuses));
     findings.extend(super::deliveries::check_deliveries(&samples));
     findings.extend(super::payments::check(&samples));
     findings.push(super::archive::check(&samples));
@@ -232,6 +233,14 @@ fn check_faults(samples: &[&Sample]) -> Vec<Finding> {
                 NodeFault::Provider => (
                     Check::PaymentProvider,
                     "check this node's DNS and firewall, and the provider's status",
+                ),
+                NodeFault::Mail => (
+                    Check::MailServer,
+                    "check this node's firewall and [mail]; nodes that reach it send its e-mails",
+                ),
+                NodeFault::Backups => (
+                    Check::Backup,
+                    "check this node's mount or key; a node that can write makes the backups",
                 ),
             };
             findings.push(Finding::new(Verdict::Fail, check, &name, fault.to_string(), advice));

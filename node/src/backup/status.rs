@@ -11,6 +11,8 @@ const FAILED_ROUNDS: u32 = 10;
 /// Fewer rounds are enough if the backup lacks this much time, in microseconds.
 const FAILED_ROUNDS_MIN: u32 = 3;
 const LACKS_US: u64 = 600_000_000;
+/// A round that takes longer may be waiting for the location.
+const SLOW_ROUND: Duration = Duration::from_secs(20);
 /// A round that takes longer hangs, and so does a full backup.
 const ROUND_TIME: Duration = Duration::from_secs(30 * 60);
 const FULL_TIME: Duration = Duration::from_secs(12 * 60 * 60);
@@ -59,6 +61,12 @@ impl StatusSnapshot {
     /// happened since then.
     pub fn lacks_from_us(&self) -> Option<u64> {
         self.chain.map(|_| self.until_us).or(self.since_us)
+    }
+
+    /// Whether there are signs that this node cannot write to the location of the backups.
+    pub fn doubts_location(&self) -> bool {
+        let is_slow = self.round_began.is_some_and(|began| began.elapsed() > SLOW_ROUND);
+        is_slow || self.failed_rounds.is_some() || self.dir_failure.is_some()
     }
 
     pub fn end_round(&mut self, failure: Option<String>) {

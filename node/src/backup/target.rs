@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use boxoffice_api::bugs;
-use boxoffice_cluster_config::ids::ClusterId;
+use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::ids::{BackupId, Slot};
 use bytes::Bytes;
 use futures::TryStreamExt;
@@ -162,6 +162,17 @@ impl Target {
             .await
             .map(drop)
             .with_context(|| format!("cannot write {name}"))
+    }
+
+    /// Writes a small object of this node, and tries to delete it again.
+    ///
+    /// # Errors
+    /// As for [`Self::put`].
+    pub async fn try_write(&self, node: NodeId) -> anyhow::Result<()> {
+        let name = format!("test-of-{node}");
+        self.put(&name, Bytes::from_static(b"test")).await?;
+        let _ = self.objects.delete(&Place::from(name)).await;
+        Ok(())
     }
 
     /// Writes an object unless it exists. Returns whether it did. That is atomic, except in a

@@ -57,6 +57,12 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
     values.into_iter().map(|(name, value)| (name.to_owned(), fingerprint(name, &value))).collect()
 }
 
+/// [`fingerprints`] as `GET /cluster/status` shows them.
+pub fn hex_fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, String> {
+    let all = fingerprints(config, secret).into_iter();
+    all.map(|(name, fingerprint)| (name, format!("{fingerprint:016x}"))).collect()
+}
+
 /// A one-way function. The secret has 256 random bits, so it cannot be found by trying.
 fn fingerprint(name: &str, value: &str) -> u64 {
     let key =

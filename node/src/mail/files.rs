@@ -9,7 +9,7 @@ use boxoffice_api::bugs;
 use boxoffice_macros::async_trait;
 
 use super::message::{Sender, recipient};
-use super::{Email, Mailer, SendError};
+use super::{Email, Mailer, RenderedEmail, SendError};
 use crate::new_id;
 use crate::process::blocking::task_error;
 
@@ -23,19 +23,30 @@ impl FileMailer {
     pub fn new(dir: PathBuf, sender: Sender) -> Self {
         Self { dir, sender }
     }
-}
 
-#[async_trait]
-impl Mailer for FileMailer {
-    async fn send(&self, email: Email) -> Result<(), SendError> {
+    async fn store(&self, message: Vec<u8>) -> Result<(), SendError> {
         let dir = self.dir.clone();
-        let message = self.sender.message(&recipient(&email)?, &email, true)?;
         let written = tokio::task::spawn_blocking(move || write(&dir, &message));
         let written =
             bugs::joined(written).await.unwrap_or_else(|failure| Err(task_error(failure)));
         written.map_err(|error| {
             SendError::Unavailable(format!("cannot write to {}: {error}", self.dir.display()))
         })
+    }
+}
+
+#[async_trait]
+impl Mailer for FileMailer {
+    async fn send(&self, email: Email) -> Result<(), SendError> {
+        self.store(self.sender.message(&recipient(&email)?, &email, true)?).await
+    }
+
+    fn render(&self, email: &Email) -> Result<RenderedEmail, SendError> {
+        self.sender.render(email)
+    }
+
+    async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError> {
+        self.store(email.message.into()).await
     }
 
     async fn probe(&self) -> Result<String, SendError> {

@@ -8,7 +8,7 @@ use lettre::address::Envelope;
 use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
 use lettre::message::{Attachment, Body, Mailbox, Message, MultiPart, SinglePart};
 
-use super::{Email, Refusal, SendError, html};
+use super::{Email, Refusal, RenderedEmail, SendError, html};
 use crate::new_id;
 use crate::texts::{Languages, Texts, args};
 
@@ -35,6 +35,11 @@ impl Sender {
 
     pub fn address(&self) -> &Address {
         &self.from.email
+    }
+
+    pub fn render(&self, email: &Email) -> Result<RenderedEmail, SendError> {
+        let to = recipient(email)?;
+        Ok(RenderedEmail { to: to.to_string(), message: self.message(&to, email, false)?.into() })
     }
 
     /// The complete message. `allows_8bit` says whether its text may have bytes that are not ASCII.

@@ -17,7 +17,7 @@ use lettre::transport::smtp::{Error, commands};
 
 use super::message::{Sender, recipient, undeliverable};
 use super::pool::Pool;
-use super::{Email, Mailer, Refusal, SendError};
+use super::{Email, Mailer, Refusal, RenderedEmail, SendError};
 
 /// The time limit of an e-mail, and that of a new connection.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -31,6 +31,17 @@ pub struct SmtpMailer {
     credentials: Option<Credentials>,
     sender: Sender,
     pool: Pool,
+}
+
+struct NotConnected {
+    step: String,
+    error: Error,
+}
+
+impl From<NotConnected> for SendError {
+    fn from(failed: NotConnected) -> Self {
+        unavailable(&failed.step, &failed.error)
+    }
 }
 
 impl SmtpMailer {
@@ -59,6 +70,42 @@ impl SmtpMailer {
         Ok(Self { server, tls, hello, credentials, sender, pool: Pool::new(config.connections) })
     }
 
+    /// `message` learns whether the server accepts bytes that are not ASCII.
+    async fn deliver(
+        &self,
+        to: &Address,
+        message: impl Fn(bool) -> Result<Vec<u8>, SendError>,
+    ) -> Result<(), SendError> {
+        loop {
+            let mut lease = self.pool.lease().await;
+            let (mut connection, is_reused) = match lease.connection.take() {
+                Some(connection) => (connection, true),
+                None => match Box::pin(in_time(CONNECT_TIMEOUT, self.connect())).await {
+                    Ok(connection) => (connection, false),
+                    Err(error) => {
+                        lease.refused().then_some(()).ok_or(error)?;
+                        continue;
+                    }
+                },
+            };
+            let message =
+                message(connection.server_info().supports_feature(Extension::EightBitMime))?;
+            match in_time(
+                TIMEOUT,
+                self.start_transaction(&mut connection, to.clone(), !message.is_ascii()),
+            )
+            .await
+            {
+                // Servers end a connection after some time, or some e-mails.
+                Err(SendError::Unavailable(_)) if is_reused => continue,
+                started => started?,
+            }
+            in_time(TIMEOUT, Self::transmit(&mut connection, &message)).await?;
+            lease.connection = Some(connection);
+            return Ok(());
+        }
+    }
+
     /// Sends an e-mail whose transaction has started.
     async fn transmit(
         connection: &mut AsyncSmtpConnection,
@@ -68,7 +115,8 @@ impl SmtpMailer {
         connection.message(message).await.map(drop).map_err(|error| refused(Step::Data, &error))
     }
 
-    async fn connect(&self) -> Result<AsyncSmtpConnection, SendError> {
+    async fn connect(&self) -> Result<AsyncSmtpConnection, NotConnected> {
+        let failed = |step: &str, error| NotConnected { step: step.to_owned(), error };
         let MailServer { host, port, encryption, .. } = &self.server;
         let tls = self.tls.clone().filter(|_| *encryption == Encryption::Tls);
         let connected = AsyncSmtpConnection::connect_tokio1(
@@ -80,17 +128,17 @@ impl SmtpMailer {
         )
         .await;
         let mut connection = connected
-            .map_err(|error| unavailable(&format!("cannot connect to {host}:{port}"), &error))?;
+            .map_err(|error| failed(&format!("cannot connect to {host}:{port}"), error))?;
         let upgrades = *encryption == Encryption::StartTls || connection.can_starttls();
         if let Some(tls) = self.tls.clone().filter(|_| upgrades) {
             connection
                 .starttls(tls, &self.hello)
                 .await
-                .map_err(|error| unavailable("cannot start TLS", &error))?;
+                .map_err(|error| failed("cannot start TLS", error))?;
         }
         if let Some(credentials) = &self.credentials {
             let accepted = connection.auth(DEFAULT_MECHANISMS, credentials).await;
-            accepted.map_err(|error| unavailable("cannot log in at the mail server", &error))?;
+            accepted.map_err(|error| failed("cannot log in at the mail server", error))?;
         }
         Ok(connection)
     }
@@ -166,37 +214,28 @@ impl SmtpMailer {
 impl Mailer for SmtpMailer {
     async fn send(&self, email: Email) -> Result<(), SendError> {
         let to = recipient(&email)?;
-        loop {
-            let mut lease = self.pool.lease().await;
-            let (mut connection, is_reused) = match lease.connection.take() {
-                Some(connection) => (connection, true),
-                None => match Box::pin(in_time(CONNECT_TIMEOUT, self.connect())).await {
-                    Ok(connection) => (connection, false),
-                    Err(error) => {
-                        lease.refused().then_some(()).ok_or(error)?;
-                        continue;
-                    }
-                },
-            };
-            let message = self.sender.message(
-                &to,
-                &email,
-                connection.server_info().supports_feature(Extension::EightBitMime),
-            )?;
-            match in_time(
-                TIMEOUT,
-                self.start_transaction(&mut connection, to.clone(), !message.is_ascii()),
-            )
-            .await
-            {
-                // Servers end a connection after some time, or some e-mails.
-                Err(SendError::Unavailable(_)) if is_reused => continue,
-                started => started?,
+        self.deliver(&to, |allows_8bit| self.sender.message(&to, &email, allows_8bit)).await
+    }
+
+    fn render(&self, email: &Email) -> Result<RenderedEmail, SendError> {
+        self.sender.render(email)
+    }
+
+    async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError> {
+        let to = email.to.parse().map_err(undeliverable)?;
+        self.deliver(&to, |_| Ok(email.message.to_vec())).await
+    }
+
+    async fn check_connection(&self) -> Result<(), SendError> {
+        let check = async {
+            match self.connect().await {
+                Ok(mut connection) => connection.abort().await,
+                Err(failed) if failed.error.is_transient() => {}
+                Err(failed) => return Err(failed),
             }
-            in_time(TIMEOUT, Self::transmit(&mut connection, &message)).await?;
-            lease.connection = Some(connection);
-            return Ok(());
-        }
+            Ok(())
+        };
+        in_time(CONNECT_TIMEOUT, check).await
     }
 
     fn connections(&self) -> usize {
@@ -220,9 +259,9 @@ async fn name_recipient(
     accepted.map(drop).map_err(|error| refused(Step::Recipient, &error))
 }
 
-async fn in_time<T>(
+async fn in_time<T, E: Into<SendError>>(
     limit: Duration,
-    work: impl Future<Output = Result<T, SendError>>,
+    work: impl Future<Output = Result<T, E>>,
 ) -> Result<T, SendError> {
     let late = |_| {
         Err(SendError::Unavailable(format!(
@@ -230,7 +269,7 @@ async fn in_time<T>(
             limit.as_secs()
         )))
     };
-    tokio::time::timeout(limit, work).await.unwrap_or_else(late)
+    tokio::time::timeout(limit, work).await.map_or_else(late, |result| result.map_err(Into::into))
 }
 
 /// The host of a URL, if it is a name in the DNS. Large mail servers refuse a greeting with any

@@ -97,7 +97,7 @@ impl CardTesting {
     pub fn count_from(&mut self, from: IpAddr, result: PaymentResult, now: Timestamp) {
         // The address comes last, because it tells the operator more than its network.
         for block in Block::around(from).into_iter().rev() {
-            if result == PaymentResult::Declined {
+            if result.is_decline() {
                 let at_bank = self.at_bank();
                 let history = self.of_blocks.get_or_insert_mut(block, History::default);
                 history.count(result, now);
@@ -127,7 +127,7 @@ impl History {
     fn count(&mut self, result: PaymentResult, at: Timestamp) {
         let counts = self.0.entry(minute_of(at)).or_default();
         counts.paid += usize::from(result == PaymentResult::Paid);
-        counts.declined += usize::from(result == PaymentResult::Declined);
+        counts.declined += usize::from(result.is_decline());
         if self.0.len() as u64 > DAY_MINUTES {
             self.0.pop_first();
         }

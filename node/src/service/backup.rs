@@ -9,6 +9,7 @@ mod invariants;
 mod jobs;
 pub mod jobs_worker;
 mod original;
+pub mod reachability_worker;
 mod remote_history;
 
 use std::collections::BTreeMap;

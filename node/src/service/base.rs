@@ -4,6 +4,7 @@ pub mod access;
 pub mod ask;
 pub mod clocks;
 pub mod context;
+pub mod duties;
 pub mod groups;
 pub mod input;
 pub mod items;

@@ -5,25 +5,37 @@ pub mod mailboxes_worker;
 mod metrics;
 mod notices;
 pub mod proofs_worker;
+pub mod reachability_worker;
 pub mod sender_worker;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::time::Duration;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::time::{Duration, Instant};
 
+use boxoffice_api::backend::Context;
 use boxoffice_api::config::RateLimits;
 use boxoffice_api::limits::mailboxes::Mailboxes;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_raft::peers::fitness::Duty;
 use parking_lot::Mutex;
 
 use super::Service;
-use crate::mail::{Email, Letterhead, MailStats, Mailer, SendError};
+use super::base::workers::context;
+use crate::mail::{Email, Letterhead, MailStats, Mailer, RenderedEmail, SendError};
 use crate::process::blocking::compute;
 use crate::standby::Standby;
 
+/// How long another node may take to send an e-mail. Its own time limits are shorter.
+const STAND_IN_TIME: Duration = Duration::from_secs(80);
+
 pub struct State {
     mailer: Arc<dyn Mailer>,
+    has_server: bool,
+    /// Whether the connection to the mail server should be tested, as it is after a start.
+    is_in_doubt: AtomicBool,
     standby: Standby,
     stats: MailStats,
     /// The least time between two e-mails of this node.
@@ -43,6 +55,8 @@ impl State {
         let (stats, bouncing) = Default::default();
         Self {
             mailer,
+            has_server: config.mail.server().is_some(),
+            is_in_doubt: AtomicBool::new(true),
             standby,
             stats,
             interval,
@@ -51,15 +65,21 @@ impl State {
         }
     }
 
-    /// Every e-mail of this node leaves here. Returns whether there was one. See [`Mailer::send`].
-    pub async fn send(&self, email: Option<Email>) -> Result<bool, SendError> {
-        match email {
-            Some(_) if self.standby.is_on() => {
-                Err(SendError::Unavailable("the cluster is on standby after a restore".into()))
-            }
-            Some(email) => self.mailer.send(email).await.map(|()| true),
-            None => Ok(false),
+    /// Sends an e-mail for a node that cannot. See [`Mailer::send`].
+    pub async fn send_for_peer(&self, email: RenderedEmail) -> Result<(), SendError> {
+        self.check_active()?;
+        self.mailer.send_rendered(email).await.inspect_err(|error| self.note_error(error))
+    }
+
+    fn check_active(&self) -> Result<(), SendError> {
+        if self.standby.is_on() {
+            return Err(SendError::Unavailable("the cluster is on standby after a restore".into()));
         }
+        Ok(())
+    }
+
+    fn note_error(&self, error: &SendError) {
+        self.is_in_doubt.fetch_or(matches!(error, SendError::Unavailable(_)), Relaxed);
     }
 
     /// The limits of mailboxes for the whole cluster, while this node leads the catalog.
@@ -69,7 +89,30 @@ impl State {
 }
 
 impl Service {
-    /// Like [`State::send`], with the logo and the colour of the house.
+    /// Every e-mail of this node leaves here, through another node if only others reach the mail
+    /// server. See [`Mailer::send`].
+    pub async fn send_email(&self, email: Email) -> Result<(), SendError> {
+        let mail = &self.mail;
+        mail.check_active()?;
+        match self.stand_in_for(Duty::Mail) {
+            Some(node) => self.send_through(node, mail.mailer.render(&email)?).await,
+            None => mail.mailer.send(email).await.inspect_err(|error| mail.note_error(error)),
+        }
+    }
+
+    async fn send_through(&self, node: NodeId, email: RenderedEmail) -> Result<(), SendError> {
+        let cx = Context { deadline: Instant::now() + STAND_IN_TIME, ..context() };
+        let answer = self.ask_node(cx, CATALOG, node).send_rendered_email(email).await;
+        match answer.map(|answer| answer.value) {
+            Ok(Ok(())) => Ok(()),
+            Ok(Err((why, Some(refusal)))) => Err(SendError::Refused(why, refusal)),
+            Ok(Err((why, None))) => Err(SendError::Unavailable(format!("through {node}: {why}"))),
+            Err(_) => Err(SendError::Unavailable(format!("through {node}: no response"))),
+        }
+    }
+
+    /// Like [`Self::send_email`], with the logo and the colour of the house. Returns whether there
+    /// was an e-mail.
     async fn send_with_letterhead(&self, email: Option<Email>) -> Result<bool, SendError> {
         let Some(email) = email else { return Ok(false) };
         let brand = self.brand();
@@ -77,6 +120,6 @@ impl Service {
         if brand.view().has_logo {
             letterhead.logo = compute(move || brand.paper_logo().cloned()).await?;
         }
-        self.mail.send(Some(Email { letterhead, ..email })).await
+        self.send_email(Email { letterhead, ..email }).await.map(|()| true)
     }
 }

@@ -38,6 +38,7 @@ use crate::payments::health::EventStats;
 use crate::payments::observed::ObservedProvider;
 use crate::payments::pacer::{GlobalLimiter, Pacer};
 use crate::payments::reachability::Reachability;
+use crate::payments::unknown_methods::UnknownMethods;
 use crate::payments::{NoResponse, PaymentProvider, Payments};
 
 /// How long a node waits for a reservation from the catalog's leader. After that, it paces by
@@ -53,6 +54,7 @@ pub struct State {
     reachability: Arc<Reachability>,
     event_stats: EventStats,
     outcomes: Outcomes,
+    unknown_methods: parking_lot::Mutex<UnknownMethods>,
     /// The attempts that this node is authorizing; see `calls.rs`.
     calls: parking_lot::Mutex<BTreeSet<AttemptId>>,
     /// When the provider was last asked about each attempt at a bank. Locked while it is asked; see
@@ -73,6 +75,7 @@ impl State {
             reachability,
             event_stats: EventStats::default(),
             outcomes: Outcomes::default(),
+            unknown_methods: Default::default(),
             calls: Default::default(),
             bank_checks: Cache::new(bank::CHECKS_MAX),
             bank_time_ms: config.bank_time_ms(),

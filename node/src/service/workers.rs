@@ -25,8 +25,10 @@ pub fn start(service: &Arc<Service>) {
     all.start(Worker::Invariants, backup::checks_worker::run);
     all.start(Worker::Draws, queue::draw_worker::run);
     all.start(Worker::FirstAdmin, accounts::admin_worker::run);
-    let proofs: Loop = Box::new(|service| mail::proofs_worker::run(service).boxed());
-    all.spawn(Worker::Mail, "the loop of proofs".into(), proofs);
+    all.start_as("proofs", Worker::Mail, mail::proofs_worker::run);
+    all.start_as("probes", Worker::Mail, mail::reachability_worker::run);
+    all.start_as("probes", Worker::Backups, backup::reachability_worker::run);
+    all.start_as("public_url", Worker::Alerts, cluster::public_url_worker::run);
     for group in service.followable_groups().filter(|group| service.has_group(*group)) {
         all.start_in(group, Worker::Webhooks, changes::webhooks_worker::run);
     }
@@ -85,6 +87,17 @@ impl Starter<'_> {
         run: fn(Arc<Service>) -> F,
     ) {
         self.spawn(worker, "the loop".into(), Box::new(move |service| run(service).boxed()));
+    }
+
+    /// Starts a further loop of a worker.
+    fn start_as<F: Future<Output = ()> + Send + 'static>(
+        &mut self,
+        name: &str,
+        worker: Worker,
+        run: fn(Arc<Service>) -> F,
+    ) {
+        let id = format!("the loop of {name}");
+        self.spawn(worker, id, Box::new(move |service| run(service).boxed()));
     }
 
     fn start_in<F: Future<Output = ()> + Send + 'static>(

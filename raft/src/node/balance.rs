@@ -5,10 +5,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use futures::future::join_all;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 
+use super::duties::Duties;
 use super::standings::Standings;
 use crate::error::TransferError;
 use crate::group::Group;
@@ -34,18 +35,26 @@ pub async fn run(
     let mut backoff = POLL_INTERVAL;
     let mut next_at = Instant::now();
     let mut standings = Standings::default();
+    let mut duties = Duties::default();
+    let own = peers.identity().node;
     for round in 0.. {
         ticks.tick().await;
         let book = peers.book().current();
         let mut ranks = peers.fitness(&log);
         ranks.retain(|node, _| !book.is_front(*node));
-        standings.update(peers.identity().node, &ranks, peers.unresponsive_minority());
+        standings.update(own, &ranks, peers.unresponsive_minority());
+        duties.update(&peers.duties(), &ranks);
         *peers.outranked.lock() = standings.outranked();
-        // A log that refuses entries cannot wait.
-        hand_over(&groups, round, |voter| !log.writable() || standings.yields_to(voter)).await;
+        let is_eligible = |group, voter| {
+            // A log that refuses entries cannot wait.
+            !log.writable()
+                || standings.yields_to(voter)
+                || (standings.is_trusted(voter) && duties.favours(group, own, voter))
+        };
+        hand_over(&groups, round, is_eligible).await;
 
         if Instant::now() >= next_at
-            && let Some((core, to)) = first_misplaced_group(&groups, &peers, spread_after)
+            && let Some((core, to)) = first_misplaced_group(&groups, &peers, &duties, spread_after)
             && standings.is_trusted(NodeId(to))
         {
             if transfer(core, to).await.is_ok() {
@@ -63,11 +72,11 @@ pub async fn run(
 pub async fn hand_over(
     groups: &[Arc<GroupCore>],
     round: usize,
-    is_eligible: impl Fn(NodeId) -> bool,
+    is_eligible: impl Fn(GroupId, NodeId) -> bool,
 ) {
     let mut transfers = Vec::new();
     for core in groups.iter().filter(|core| core.leadership().is_leader) {
-        let successors = successors(core, &is_eligible);
+        let successors = successors(core, |voter| is_eligible(core.id, voter));
         let turn = (core.id.0 as usize + round) % successors.len().max(1);
         transfers.extend(successors.get(turn).map(|to| transfer(core, *to)));
     }
@@ -89,6 +98,7 @@ async fn transfer(core: &Arc<GroupCore>, to: u64) -> Result<(), TransferError> {
 fn first_misplaced_group<'a>(
     groups: &'a [Arc<GroupCore>],
     peers: &PeerClient,
+    duties: &Duties,
     spread_after: Duration,
 ) -> Option<(&'a Arc<GroupCore>, u64)> {
     if spread_after.is_zero()
@@ -107,7 +117,8 @@ fn first_misplaced_group<'a>(
     }
 
     let misled = |core: &Arc<GroupCore>| {
-        core.preferred_leader().filter(|wanted| core.leadership().leader != Some(NodeId(*wanted)))
+        let wanted = core.preferred_leader().filter(|node| duties.allows(core.id, NodeId(*node)));
+        wanted.filter(|wanted| core.leadership().leader != Some(NodeId(*wanted)))
     };
     let (first, wanted) = groups.iter().find_map(|core| Some((core, misled(core)?)))?;
     // A leader needs the other groups too, and its link must have room for its own entries.

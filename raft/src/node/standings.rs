@@ -17,7 +17,7 @@ const REPLACE_AFTER: Duration = YIELD_AFTER.saturating_add(Duration::from_secs(2
 /// it takes a few pings to hear from all peers.
 const PROBATION_AFTER: Duration = Duration::from_secs(4);
 /// How long a node must then be as fit as all others before it gets groups back.
-const PROBATION: Duration = Duration::from_secs(60);
+pub const PROBATION: Duration = Duration::from_secs(60);
 
 #[derive(Default)]
 pub struct Standings {

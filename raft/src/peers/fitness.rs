@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -21,7 +21,15 @@ const ALIVE: Duration = Duration::from_secs(3);
 /// A node reports its log as not writable when a write has taken this long.
 pub(crate) const REPORT_STALL_AFTER: Duration = Duration::from_secs(1);
 
-/// The rank of a node. Each field outweighs the ones after it.
+/// Background work of a group's leader that needs an outside system, and that no sale waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Duty {
+    Mail,
+    Backups,
+}
+
+/// The rank of a node. Each field outweighs the ones after it. The last two count only for the
+/// groups with that [`Duty`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fitness {
     /// False if its disk is full or hangs.
@@ -33,10 +41,20 @@ pub struct Fitness {
     /// The time until a majority of the data nodes has responded to it. Only a large difference
     /// counts. `None` = unknown, which is equal to every time.
     pub majority_round_trip: Option<Duration>,
+    can_mail: Option<bool>,
+    can_back_up: Option<bool>,
 }
 
 impl Fitness {
-    /// Whether this node would be the better leader.
+    /// `None` = unknown, which is equal to both values.
+    pub fn can_do(self, duty: Duty) -> Option<bool> {
+        match duty {
+            Duty::Mail => self.can_mail,
+            Duty::Backups => self.can_back_up,
+        }
+    }
+
+    /// Whether this node would be the better leader for sales.
     pub fn exceeds(self, other: Self) -> bool {
         let provider = self.reaches_provider.zip(other.reaches_provider);
         let distance = self.majority_round_trip.zip(other.majority_round_trip);
@@ -57,6 +75,8 @@ impl From<proto::Fitness> for Fitness {
             unreachable: sent.unreachable,
             reaches_provider: sent.reaches_provider,
             majority_round_trip: sent.majority_round_trip_us.map(Duration::from_micros),
+            can_mail: sent.can_mail,
+            can_back_up: sent.can_back_up,
         }
     }
 }
@@ -68,6 +88,8 @@ impl From<Fitness> for proto::Fitness {
             unreachable: own.unreachable,
             reaches_provider: own.reaches_provider,
             majority_round_trip_us: own.majority_round_trip.map(|time| time.as_micros() as u64),
+            can_mail: own.can_mail,
+            can_back_up: own.can_back_up,
         }
     }
 }
@@ -78,6 +100,8 @@ pub(super) struct Inputs {
     /// When each peer's last ping arrived.
     pinged_at: Mutex<BTreeMap<u64, Instant>>,
     reaches_provider: Mutex<Option<bool>>,
+    can_do: Mutex<BTreeMap<Duty, Option<bool>>>,
+    duties: Mutex<BTreeMap<GroupId, Duty>>,
 }
 
 impl PeerClient {
@@ -87,6 +111,18 @@ impl PeerClient {
 
     pub(crate) fn set_reaches_provider(&self, reaches: Option<bool>) {
         *self.fitness_inputs.reaches_provider.lock() = reaches;
+    }
+
+    pub(crate) fn set_can_do(&self, duty: Duty, can_do: Option<bool>) {
+        self.fitness_inputs.can_do.lock().insert(duty, can_do);
+    }
+
+    pub(crate) fn assign_duty(&self, group: GroupId, duty: Duty) {
+        self.fitness_inputs.duties.lock().insert(group, duty);
+    }
+
+    pub(crate) fn duties(&self) -> BTreeMap<GroupId, Duty> {
+        self.fitness_inputs.duties.lock().clone()
     }
 
     fn unreachable(&self) -> u32 {
@@ -107,11 +143,14 @@ impl PeerClient {
     }
 
     pub(crate) fn own_fitness(&self, log: &Log) -> Fitness {
+        let can_do = |duty| self.fitness_inputs.can_do.lock().get(&duty).copied().flatten();
         Fitness {
             is_writable: log.writable() && log.stalled_for() < REPORT_STALL_AFTER,
             unreachable: self.unreachable(),
             reaches_provider: *self.fitness_inputs.reaches_provider.lock(),
             majority_round_trip: self.majority_round_trip(),
+            can_mail: can_do(Duty::Mail),
+            can_back_up: can_do(Duty::Backups),
         }
     }
 
@@ -134,6 +173,8 @@ mod tests {
             unreachable: 0,
             reaches_provider: Some(true),
             majority_round_trip: Some(Duration::from_millis(2)),
+            can_mail: None,
+            can_back_up: None,
         };
         let ranks = [
             best,

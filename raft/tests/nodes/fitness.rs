@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use boxoffice_cluster_config::groups::Shard;
-use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_raft::options::Tuning;
+use boxoffice_raft::peers::fitness::Duty;
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
 
@@ -96,6 +97,56 @@ async fn only_a_leader_that_alone_lacks_the_provider_gives_way() {
     assert_eq!(leaders(&cluster), BALANCED);
     assert_eq!(failed_writes(&cluster, &[1, 2, 3], 4).await, 0);
     assert!(!leaders(&cluster).contains(&1));
+}
+
+/// Group 0 makes backups, and group 3 sends e-mails. Node 1 leads both.
+async fn with_duties() -> Cluster {
+    let cluster = balanced().await;
+    for node in cluster.nodes.values() {
+        node.assign_duty(GroupId(0), Duty::Backups);
+        node.assign_duty(GroupId(3), Duty::Mail);
+    }
+    cluster
+}
+
+async fn report(cluster: &Cluster, duty: Duty, reports: [Option<bool>; 3]) {
+    cluster.nodes.values().zip(reports).for_each(|(node, can_do)| node.set_can_do(duty, can_do));
+    sleep(Duration::from_secs(30)).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_duty_moves_only_its_group_and_only_once_to_a_node_that_can_do_it() {
+    for (duty, expected) in [(Duty::Backups, [3, 2, 3, 1]), (Duty::Mail, [1, 2, 3, 3])] {
+        let cluster = with_duties().await;
+        let before = terms(&cluster);
+        report(&cluster, duty, [Some(false); 3]).await;
+        report(&cluster, duty, [Some(false), None, None]).await;
+        assert_eq!(terms(&cluster), before);
+
+        report(&cluster, duty, [Some(false), None, Some(true)]).await;
+        let moved = terms(&cluster);
+        sleep(Duration::from_secs(150)).await;
+        assert_eq!((leaders(&cluster), terms(&cluster)), (expected.into(), moved));
+
+        cluster.group(2, 1).transfer_leader(NodeId(3)).await.unwrap();
+        eventually("the other groups to be balanced", || leaders(&cluster) == expected).await;
+        report(&cluster, duty, [None; 3]).await;
+        assert_eq!(leaders(&cluster), expected, "it is on probation");
+        sleep(Duration::from_secs(30)).await;
+        eventually("balanced leaders", || leaders(&cluster) == BALANCED).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_duty_moves_a_group_to_a_node_that_is_less_fit_to_sell() {
+    let cluster = with_duties().await;
+    for (number, node) in &cluster.nodes {
+        node.set_reaches_provider(Some(*number == 1));
+    }
+    report(&cluster, Duty::Mail, [None; 3]).await;
+    let before = terms(&cluster);
+    report(&cluster, Duty::Mail, [Some(false), Some(true), Some(true)]).await;
+    assert_eq!((leaders(&cluster), terms(&cluster)), (vec![1; 4], before));
 }
 
 #[tokio::test(start_paused = true)]

@@ -228,6 +228,9 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
         sold.push(shown["sale"]["sold"].as_u64());
     }
     assert!(sold.iter().max() >= Some(&Some(2)), "what the walk-through bought is there: {sold:?}");
+    let doctor = "cargo run -- doctor --all --config boxoffice-data/n1.toml";
+    let report = String::from_utf8(run(folder.path(), doctor).stdout).expect("text");
+    assert!(report.contains(" ready ") && !report.contains(" reachable "), "new ports: {report}");
     follow_guide(folder.path());
     again.stop().await;
 }

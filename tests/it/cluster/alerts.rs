@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options, skip};
-use boxoffice_tests::http::{TIMEOUT, new_key};
+use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::receiver::Receiver;
 use boxoffice_tests::shop::{self, Terms, eventually};
 use boxoffice_tests::{faketime, people};
@@ -38,9 +38,13 @@ impl Watched {
 
     /// A new guest tries once to pay for each seat.
     async fn pay(&self, seats: std::ops::Range<u32>, method: &str) {
+        self.pay_from(&self.cluster.anonymous_client(1), seats, method).await;
+    }
+
+    async fn pay_from(&self, visitor: &Client, seats: std::ops::Range<u32>, method: &str) {
         for seat in seats {
             let email = people::new_email("fan");
-            let guest = people::guest(&self.cluster.anonymous_client(1), &email).await;
+            let guest = people::guest(visitor, &email).await;
             let hold = shop::id(&shop::hold(&guest, &self.event, &[seat]).await.expect(201));
             let path = format!("/event/{}/hold/{hold}/pay", self.event);
             let body = json!({"payment_method": method});
@@ -91,6 +95,52 @@ async fn failing_payments_are_mailed_when_they_begin_end_and_begin_again() {
 
     club.pay(4..7, "pm_test_error").await;
     club.await_alerts("Problem: payments_failing", 2).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "long campaign"]
+async fn refused_captures_are_mailed_until_one_succeeds() {
+    let club = Watched::start(one_node()).await;
+    club.pay(0..3, "pm_test_capture_fails").await;
+    club.await_alerts("refused to capture", 1).await;
+    club.pay(3..4, "pm_test_ok").await;
+    wait_for_problems(&club.cluster, 1, "payments_failing", false).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "long campaign"]
+async fn unknown_methods_of_several_networks_are_mailed_and_do_not_stop_the_ping() {
+    const KIND: &str = "unknown_payment_methods";
+    if faketime::library().is_none() {
+        return skip("faketime", "install libfaketime");
+    }
+    let mut options = Options { clocks: vec!["+0".into()], ..one_node() };
+    options.limits.proxies = vec!["127.0.0.1".into()];
+    let club = Watched::start(options).await;
+    let at = |address| club.cluster.anonymous_client(1).at_address(address);
+    let await_ping = async |offset| {
+        let pings = club.monitor.requests().len();
+        club.cluster.set_clock(1, offset);
+        let has_pinged = async || (club.monitor.requests().len() > pings).then_some(());
+        eventually("another ping", TIMEOUT, has_pinged).await;
+    };
+
+    club.pay_from(&at("192.0.2.1"), 0..4, "pm_of_another_account").await;
+    club.pay_from(&at("192.0.2.2"), 4..7, "pm_of_another_account").await;
+    await_ping("+6m").await;
+    assert_eq!(club.alerts_with("Problem: "), 0);
+
+    club.pay_from(&at("198.51.100.1"), 7..8, "pm_of_another_account").await;
+    club.pay_from(&at("203.0.113.1"), 8..9, "pm_of_another_account").await;
+    club.await_alerts(&format!("Problem: {KIND}"), 1).await;
+
+    // A free order proves nothing about the key.
+    let free = shop::put_on_sale(&club.cluster.client(1, Role::Admin), &Terms::free(1)).await;
+    shop::buy(&club.cluster.client(1, Role::Customer), &free, 0).await;
+    await_ping("+12m").await;
+    wait_for_problems(&club.cluster, 1, KIND, true).await;
+    club.pay(9..10, "pm_test_ok").await;
+    wait_for_problems(&club.cluster, 1, KIND, false).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

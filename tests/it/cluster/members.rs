@@ -151,7 +151,7 @@ async fn an_old_number_does_not_come_back(cluster: &Cluster) {
     fs::rename(&data, &kept).expect("moved");
     cluster.spawn(4).expect("the process starts");
     shop::eventually("node 4 to end", SOON, async || cluster.has_died(4).then_some(())).await;
-    assert!(cluster.log(4).contains("was not prepared for joining"), "{}", cluster.log(4));
+    assert!(cluster.log(4).contains("there is no invitation"), "{}", cluster.log(4));
     fs::create_dir_all(&data).expect("made");
     fs::copy(kept.join("peers"), data.join("peers")).expect("copied");
     cluster.spawn(4).expect("the process starts");

@@ -25,6 +25,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "jepsen/",
             "sandbox/",
             "node/src/payments",
+            "node/src/alerts/public_url.rs",
             "node/src/changes/webhooks",
             "node/src/queue/beacon.rs",
         ],

@@ -35,6 +35,8 @@ pub struct ClusterStatus {
     /// Identifies the CAs whose certificates the answering node accepts from its peers, in
     /// hexadecimal. Empty without TLS between nodes.
     pub ca_public_keys: Vec<String>,
+    /// A hash of each setting that must be the same on all nodes, as the answering node has it.
+    pub setting_fingerprints: std::collections::BTreeMap<String, String>,
 }
 
 /// Whether bookings work, or the most serious reason why not.
@@ -60,6 +62,10 @@ pub enum NodeFault {
     Link(u64),
     #[error("it cannot reach the payment provider")]
     Provider,
+    #[error("it cannot reach the mail server")]
+    Mail,
+    #[error("it cannot write backups")]
+    Backups,
 }
 
 impl NodeView {
@@ -68,8 +74,14 @@ impl NodeView {
     pub fn faults(&self, running: &[u64]) -> Vec<NodeFault> {
         let disk = (!self.writable).then_some(NodeFault::Disk);
         let cut = self.unreachable_nodes.iter().copied().filter(|node| running.contains(node));
-        let provider = (self.reaches_provider == Some(false)).then_some(NodeFault::Provider);
-        disk.into_iter().chain(cut.map(NodeFault::Link)).chain(provider).collect()
+        let outside = [
+            (self.reaches_provider, NodeFault::Provider),
+            (self.can_mail, NodeFault::Mail),
+            (self.can_back_up, NodeFault::Backups),
+        ];
+        let lacking = outside.into_iter().filter(|(works, _)| *works == Some(false));
+        let lacking = lacking.map(|(_, fault)| fault);
+        disk.into_iter().chain(cut.map(NodeFault::Link)).chain(lacking).collect()
     }
 }
 

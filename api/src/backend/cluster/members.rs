@@ -55,6 +55,15 @@ pub struct NodeView {
     pub unreachable_nodes: Vec<u64>,
     /// Whether the payment provider responds to it. Null if that is not known.
     pub reaches_provider: Option<bool>,
+    /// False if it has failed to connect to the mail server for a minute. Null if that is not
+    /// known.
+    pub can_mail: Option<bool>,
+    /// False if it has failed to write to the location of backups for a minute. Null if that is not
+    /// known.
+    pub can_back_up: Option<bool>,
+    /// Why its last fetch of `public_url` has failed, in English.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub public_url_error: Option<String>,
     /// Why the cluster no longer accepts this node: it was removed, or its data directory is an old
     /// copy or was lost.
     #[serde(skip_serializing_if = "Option::is_none")]

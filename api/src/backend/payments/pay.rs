@@ -39,8 +39,10 @@ const NOT_DECLINES: [&str; 14] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PaymentResult {
     Paid,
-    /// A bank refused it, or the provider does not know its payment method.
+    /// A bank refused it.
     Declined,
+    /// The provider does not know its payment method.
+    UnknownMethod,
     /// It failed for any other reason.
     Failed,
 }
@@ -57,7 +59,16 @@ impl PaymentResult {
 
     /// `code` is the provider's, or one of [`failure`].
     pub fn of_failure(code: &str) -> Self {
-        if NOT_DECLINES.contains(&code) { Self::Failed } else { Self::Declined }
+        match code {
+            failure::UNKNOWN_METHOD => Self::UnknownMethod,
+            _ if NOT_DECLINES.contains(&code) => Self::Failed,
+            _ => Self::Declined,
+        }
+    }
+
+    /// Whether it counts against the buyer.
+    pub fn is_decline(self) -> bool {
+        matches!(self, Self::Declined | Self::UnknownMethod)
     }
 }
 
@@ -90,7 +101,7 @@ pub trait Payments: Send + Sync + 'static {
     ) -> Option<LocalPayment>;
 
     /// Reports the result of a payment that this node took from an address, so that it can name
-    /// one that tests cards.
+    /// one that tests cards, and notice a wrong publishable key.
     fn count_payment_from(&self, from: IpAddr, result: PaymentResult);
 
     /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is

@@ -152,7 +152,7 @@ impl OnlinePayment {
                 // An earlier request with this key may have ended without a result.
                 self.app.limits.declines.take_pending(self.write.request.id);
                 self.count(result);
-                give_back([email, decline.filter(|_| result != PaymentResult::Declined)]);
+                give_back([email, decline.filter(|_| !result.is_decline())]);
             }
             Effect::Pending => {
                 give_back([email]);
@@ -178,7 +178,7 @@ impl OnlinePayment {
         tokio::spawn(async move {
             let result = self.await_result().await;
             let Some(decline) = self.app.limits.declines.take_pending(request) else { return };
-            if result == PaymentResult::Declined {
+            if result.is_decline() {
                 decline.charge();
             }
             self.count(result);
@@ -205,7 +205,9 @@ impl OnlinePayment {
         app.backend.count_payment_from(payer.from, result);
         match result {
             PaymentResult::Paid => app.limits.proofs.paid(payer.from),
-            PaymentResult::Declined => app.limits.declines.count_declined(),
+            PaymentResult::Declined | PaymentResult::UnknownMethod => {
+                app.limits.declines.count_declined()
+            }
             PaymentResult::Failed => {}
         }
     }

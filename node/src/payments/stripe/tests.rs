@@ -128,14 +128,14 @@ fn only_errors_of_the_buyer_are_declines() {
 
 #[test]
 fn only_a_refusal_of_the_bank_or_an_unknown_method_counts_against_the_buyer() {
-    use PaymentResult::{Declined, Failed};
+    use PaymentResult::{Declined, Failed, UnknownMethod};
     let card = |code: &str, reason: &str| json!({"code": code, "decline_code": reason});
     for (error, result) in [
         (card("card_declined", "generic_decline"), Declined),
         (card("card_declined", "a_reason_of_tomorrow"), Declined),
         (card("payment_method_provider_decline", "generic_decline"), Declined),
-        (json!({"code": "payment_method_unexpected_state"}), Declined),
-        (json!({"message": "The provided PaymentMethod was previously used."}), Declined),
+        (json!({"code": "payment_method_unexpected_state"}), UnknownMethod),
+        (json!({"message": "The provided PaymentMethod was previously used."}), UnknownMethod),
         (card("payment_method_customer_decline", "generic_decline"), Failed),
         (card("card_declined", "issuer_not_available"), Failed),
         (card("processing_error", "processing_error"), Failed),

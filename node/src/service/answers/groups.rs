@@ -27,6 +27,7 @@ use prost::Message;
 use super::Local;
 use crate::backup::chain::{Snapshot, Source};
 use crate::changes::journal::JournalRows;
+use crate::mail::{Refusal, RenderedEmail, SendError};
 use crate::process::blocking::blocking;
 use crate::service::base::replies::{
     GroupMembers, JournalRange, SnapshotHead, WireEntry, WireEntryId,
@@ -211,6 +212,16 @@ impl Local<'_> {
             proofs.receive(ProofBatch { opened, paid });
         }
         self.done(())
+    }
+
+    pub async fn send_rendered_email(
+        self,
+        email: RenderedEmail,
+    ) -> BackendResult<Read<Result<(), (String, Option<Refusal>)>>> {
+        self.done(self.service.mail.send_for_peer(email).await.map_err(|error| match error {
+            SendError::Refused(why, refusal) => (why, Some(refusal)),
+            other => (other.to_string(), None),
+        }))
     }
 
     pub async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {

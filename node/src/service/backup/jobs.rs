@@ -43,7 +43,7 @@ impl super::State {
         }
     }
 
-    fn is_local_disk(&self) -> bool {
+    pub(super) fn is_local_disk(&self) -> bool {
         self.config.s3.is_none() && self.config.dir.is_none()
     }
 }

@@ -39,6 +39,7 @@ use super::wire;
 use super::wire::Streamed;
 use crate::changes::journal::JournalRows;
 use crate::cluster::inspect::check::{Compared, Expected};
+use crate::mail::{Refusal, RenderedEmail};
 use crate::service::Service;
 use crate::service::answers::Local;
 
@@ -143,6 +144,10 @@ queries! {
     90 fn is_sound() -> Read<bool>;
     /// Opened e-mails, and the client addresses of paid orders, for this node's allowances.
     100 [once] fn credit_proofs(opened: Vec<OpenedKeys>, paid: Vec<String>) -> Read<()>;
+    /// Sends an e-mail for a node that cannot. An error has the reason, and whose fault it is if
+    /// the mail server has refused it.
+    125 [once] fn send_rendered_email(email: RenderedEmail)
+        -> Read<Result<(), (String, Option<Refusal>)>>;
 
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;

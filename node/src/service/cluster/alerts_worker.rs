@@ -11,6 +11,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::alerts;
 use crate::alerts::mailed::{Alert, Mailed};
+use crate::mail::SendError;
 use crate::problems::Kind;
 use crate::process::blocking::blocking;
 use crate::service::Service;
@@ -84,8 +85,13 @@ async fn tell(service: &Service, alert: &Alert, current: &[ProblemView]) -> bool
     let work = async {
         if let Some(to) = service.cluster.alerts.email.clone() {
             let place = format!("{} of {}", service.node, service.cluster_name.0);
-            let sent = service.mail.send(Some(alerts::email(to, &place, alert, current))).await;
-            sent.map_err(|error| Failed::fault(error).reported_as(None))?;
+            let sent = service.send_email(alerts::email(to, &place, alert, current)).await;
+            // An outage is retried soon, because another node may send it by then.
+            let failed = sent.map_err(|error| match error {
+                SendError::Unavailable(_) => Failed::outage(error),
+                _ => Failed::fault(error),
+            });
+            failed.map_err(|failed| failed.reported_as(None))?;
         }
         match alert {
             Alert::Problems(due) => {

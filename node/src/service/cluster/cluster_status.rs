@@ -59,12 +59,15 @@ impl Service {
                 .iter()
                 .zip(reports)
                 .map(|(member, report)| {
-                    node_health(member, shown_state(&registry, &votes, member), report, &running)
+                    let (_, http) = self.cluster.addresses_of(member);
+                    let state = shown_state(&registry, &votes, member);
+                    node_health(member, http, state, report, &running)
                 })
                 .collect(),
             groups,
             backup,
             ca_public_keys: self.cluster.certificates.ca_public_keys(),
+            setting_fingerprints: self.cluster.setting_fingerprints.clone(),
         })
     }
 
@@ -120,6 +123,7 @@ impl Blobs for Service {
 
 fn node_health(
     member: &Member,
+    http: String,
     state: MemberState,
     report: Result<NodeReport, String>,
     running: &[u64],
@@ -138,7 +142,7 @@ fn node_health(
     NodeHealth {
         node: member.node,
         shard: Shard::from_pair(member.shard).to_string(),
-        http: member.http.clone(),
+        http,
         state: Named(state),
         reachable,
         problem,

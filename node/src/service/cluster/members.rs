@@ -323,10 +323,11 @@ impl Service {
         let state = shown_state(members, groups, member);
         let unsettled =
             !matches!(state, MemberState::Invited | MemberState::Active) && !member.is_gone;
+        let (peer, http) = self.cluster.addresses_of(member);
         MemberView {
             node,
-            peer: member.peer.clone(),
-            http: member.http.clone(),
+            peer,
+            http,
             shard: Shard::from_pair(member.shard).to_string(),
             state: wire::Named(state),
             gone: member.is_gone,

@@ -62,7 +62,6 @@ impl Service {
             let before = seen.uptime;
             seen.update(process, now);
             seen.problems.extend(self.failing_payments(now));
-            seen.problems.extend(self.detect_card_testing(now));
             before < SUCCESS_AFTER && SUCCESS_AFTER <= seen.uptime
         };
         if has_succeeded {

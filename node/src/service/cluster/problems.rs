@@ -3,7 +3,7 @@
 
 use boxoffice_api::backend::{Metric, ProblemView, Sample};
 use boxoffice_cluster_config::ids::NodeId;
-use boxoffice_tls::certificate::format_duration;
+use boxoffice_tls::certificate::{Certificate, format_duration};
 use strum::VariantArray;
 
 use crate::problems::{Kind, Problem};
@@ -16,6 +16,9 @@ const FREE_BYTES_MIN: u64 = 2 << 30;
 /// A certificate is a problem for this long before it expires, or for a quarter of its life if that
 /// is shorter. ACME clients renew after two thirds.
 const EXPIRY_S: u64 = 30 * 86_400;
+/// The same for the certificate at `public_url`, or a tenth of its life. Proxies and CDNs that
+/// renew it by themselves do so earlier.
+const SHOP_EXPIRY_S: u64 = 14 * 86_400;
 /// The most causes that are shown for a kind.
 const CAUSES_MAX: usize = 8;
 
@@ -32,6 +35,7 @@ impl Service {
         problems.extend(self.payment_problems());
         problems.extend(self.outcome_problems());
         problems.extend(self.machine_problems());
+        problems.extend(self.shop_certificate_problem());
         problems.extend(self.wallet_problem());
         problems.extend(self.shifted_starts());
         problems.extend(self.past_failures(now));
@@ -88,20 +92,19 @@ impl Service {
         }
         let has_peers = !self.other_members().is_empty();
         for (of, certificate) in self.cluster.certificates.current() {
-            let life_s = certificate.not_after_s.saturating_sub(certificate.not_before_s);
-            let left_s = certificate.not_after_s.saturating_sub(boxoffice_tls::now_s());
-            if left_s < EXPIRY_S.min(life_s / 4) && (has_peers || of == "clients") {
-                let cause = match left_s {
-                    0 => format!("the certificate of tls ({of}) has expired"),
-                    _ => format!(
-                        "the certificate of tls ({of}) expires in {}",
-                        format_duration(left_s)
-                    ),
-                };
+            let state = expiry(&certificate, EXPIRY_S, 4, boxoffice_tls::now_s());
+            if let Some(state) = state.filter(|_| has_peers || of == "clients") {
+                let cause = format!("the certificate of tls ({of}) {state}");
                 problems.push(Kind::CertificateExpiring.because(cause));
             }
         }
         problems
+    }
+
+    fn shop_certificate_problem(&self) -> Option<Problem> {
+        let certificate = self.cluster.public_url.last_certificate()?;
+        let state = expiry(&certificate, SHOP_EXPIRY_S, 10, boxoffice_tls::now_s())?;
+        Some(Kind::ShopCertificate.because(format!("the certificate at {} {state}", self.base_url)))
     }
 
     fn wallet_problem(&self) -> Option<Problem> {
@@ -145,5 +148,37 @@ impl Service {
             "Current problems; `boxoffice doctor` explains them",
             samples.collect(),
         )
+    }
+}
+
+/// Describes a certificate that is in the last of `parts` equal parts of its life, and has less
+/// than `left_s_max` seconds left.
+fn expiry(certificate: &Certificate, left_s_max: u64, parts: u64, now_s: u64) -> Option<String> {
+    let life_s = certificate.not_after_s.saturating_sub(certificate.not_before_s);
+    match certificate.not_after_s.saturating_sub(now_s) {
+        0 => Some("has expired".into()),
+        left_s if left_s >= left_s_max.min(life_s / parts) => None,
+        left_s => Some(format!("expires in {}", format_duration(left_s))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_shops_certificate_is_a_problem_in_its_last_tenth_and_for_at_most_two_weeks() {
+        for (life_hours, first_left_hours) in [(160, 15), (90 * 24, 9 * 24 - 1), (9_000, 335)] {
+            let certificate = Certificate {
+                names: Vec::new(),
+                addresses: Vec::new(),
+                not_before_s: 0,
+                not_after_s: life_hours * 3600,
+                public_key: Vec::new(),
+            };
+            let is_problem =
+                |hour: &u64| expiry(&certificate, SHOP_EXPIRY_S, 10, hour * 3600).is_some();
+            assert_eq!((0..).find(is_problem), Some(life_hours - first_left_hours));
+        }
     }
 }

@@ -6,6 +6,7 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
+use boxoffice_raft::peers::fitness::Duty;
 
 use crate::cluster::inspect::check::kind_name;
 use crate::service::Service;
@@ -61,6 +62,9 @@ impl Diagnostics for Service {
             writable: status.writable && fitness.is_none_or(|own| own.is_writable),
             unreachable_nodes,
             reaches_provider: fitness.and_then(|own| own.reaches_provider),
+            can_mail: fitness.and_then(|own| own.can_do(Duty::Mail)),
+            can_back_up: fitness.and_then(|own| own.can_do(Duty::Backups)),
+            public_url_error: self.cluster.public_url.last_error(),
             expelled: status.expelled,
             problems: self.problem_views(),
         }

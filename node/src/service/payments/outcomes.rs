@@ -8,11 +8,12 @@ use boxoffice_ledger::model::orders::{Attempt, failure};
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 
-use crate::payments::Origin;
+use crate::payments::{Origin, ProviderStatus};
 use crate::problems::{Kind, Problem};
 use crate::service::Service;
 
 const AUTHORIZATION: Action = Action { verb: "authorize", object: "payment" };
+const CAPTURE: Action = Action { verb: "capture", object: "payment" };
 
 impl Service {
     /// `command` records the provider's response about an attempt in the state `before`.
@@ -22,27 +23,54 @@ impl Service {
         }
     }
 
-    /// Call it about every second.
-    pub fn failing_payments(&self, now: Timestamp) -> Option<Problem> {
-        let cause = "most recent payments got an error or no response from the provider";
-        self.payments.outcomes.tick(now).pop().map(|_| Kind::PaymentsFailing.because(cause))
+    /// `status` is that of a payment after a request to capture it. On standby, none is sent.
+    pub(super) fn count_capture(&self, status: &ProviderStatus) {
+        if let Some(outcome) = of_capture(status).filter(|_| !self.replicas.standby().is_on()) {
+            self.payments.outcomes.count(CAPTURE, outcome);
+        }
     }
 
     /// Call it about every second.
-    pub fn detect_card_testing(&self, now: Timestamp) -> Option<Problem> {
+    pub fn failing_payments(&self, now: Timestamp) -> Vec<Problem> {
+        let failing = self.payments.outcomes.tick(now).into_iter().map(|action| {
+            Kind::PaymentsFailing.because(match action {
+                CAPTURE => "the provider has refused to capture most recent payments",
+                _ => "most recent payments got an error or no response from the provider",
+            })
+        });
+        let mut problems: Vec<Problem> = failing.collect();
+        self.count_decided_payments();
+        problems.extend(self.feed.card_testing.lock().problem(now));
+        problems.extend(self.payments.unknown_methods.lock().problem(now));
+        problems
+    }
+
+    fn count_decided_payments(&self) {
         let cards = &self.feed.card_testing;
         let decided = cards.lock().take_decided();
         for attempt in decided.into_iter().filter_map(|origin| self.local_attempt(origin)) {
-            if let Some(result) = PaymentResult::of(&attempt) {
-                cards.lock().count(result, attempt.decided_at);
+            let Some(result) = PaymentResult::of(&attempt) else { continue };
+            cards.lock().count(result, attempt.decided_at);
+            if result == PaymentResult::Paid {
+                self.payments.unknown_methods.lock().record_authorization(attempt.decided_at);
             }
         }
-        cards.lock().problem(now)
     }
 
     fn local_attempt(&self, Origin { event, order, attempt }: Origin) -> Option<Attempt> {
         let order = self.seats(event).ok()?.read().order(event, order)?.order;
         order.attempts.into_iter().find(|known| known.id == attempt)
+    }
+}
+
+fn of_capture(status: &ProviderStatus) -> Option<Outcome> {
+    use ProviderStatus::{
+        Authorized, Cancelled, Captured, Declined, Processing, RateLimited, RequiresAction,
+    };
+    match status {
+        Captured { .. } => Some(Outcome::Success),
+        Authorized { .. } | Declined { .. } | Cancelled => Some(Outcome::Failure),
+        Processing | RequiresAction { .. } | RateLimited => None,
     }
 }
 

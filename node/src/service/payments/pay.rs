@@ -92,6 +92,9 @@ impl Payments for Service {
     fn count_payment_from(&self, from: IpAddr, result: PaymentResult) {
         let now = self.clock();
         self.feed.card_testing.lock().count_from(from, result, now);
+        if result == PaymentResult::UnknownMethod {
+            self.payments.unknown_methods.lock().record(from, now);
+        }
     }
 
     fn local_payment(

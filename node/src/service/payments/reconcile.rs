@@ -101,6 +101,7 @@ impl Service {
         let Origin { event, order, attempt } = origin_of(open);
         let status = self.payments.provider.capture(&open.attempt.reference).await?;
         crash_point!("payment.after_capture");
+        self.count_capture(&status);
         Ok(match status {
             ProviderStatus::Captured { amount, .. } => {
                 if amount != open.total {
