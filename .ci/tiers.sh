@@ -27,6 +27,7 @@ release_tier() {
   phase scripts/campaigns --tier release
   phase scripts/archive target/debug.tar.gz target/debug/boxoffice
   phase tests/deploy/one-server target/debug.tar.gz
+  phase tests/deploy/emergencies target/debug/boxoffice
   phase tests/deploy/kubernetes target/debug/boxoffice
   phase scripts/ten-years-ahead
 }

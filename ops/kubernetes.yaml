@@ -44,17 +44,13 @@ spec:
       containers:
         - name: boxoffice
           image: registry.example.net/boxoffice:0.1.0
-          # A pod whose node was replaced finds its new number and a join token in the Secret.
+          # A pod whose node was replaced finds its new number in the Secret, and there `serve` finds its invitation.
           command:
             - sh
             - -ec
             - |
-              invitation=/etc/boxoffice/$POD.json
-              if [ -s "$invitation" ]; then
-                BOXOFFICE_NODE=$(grep -o '"node": *[0-9]*' "$invitation" | tr -dc 0-9)
-                BOXOFFICE_JOIN_TOKEN=$(grep -o '"token": *"[^"]*' "$invitation" | cut -d '"' -f 4) \
-                  boxoffice cluster join --idempotency-key "join-$BOXOFFICE_NODE"
-              fi
+              successor=/etc/boxoffice/$POD.json
+              if [ -s "$successor" ]; then BOXOFFICE_NODE=$(grep -o '"node": *[0-9]*' "$successor" | tr -dc 0-9); fi
               exec boxoffice serve
           env:
             - name: POD

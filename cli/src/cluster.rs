@@ -8,10 +8,11 @@ pub mod coverage;
 mod drain;
 mod finalize;
 mod init;
-mod join;
+pub mod join;
 mod leaders;
 pub mod log;
 mod members;
+mod node_folder;
 mod plan;
 mod remove;
 mod replace;
@@ -74,15 +75,16 @@ pub enum ClusterCommand {
                       --shards 4 --copies 5 -o json"
     )]
     Plan(plan::PlanArgs),
-    /// Invite a new node: prints its number and a join token. Needs an admin's token.
-    #[command(
-        after_help = "Examples:\n  boxoffice cluster add --peer box4.example.net:7580 --http \
-                      http://box4.example.net:7480\n  \
-                      boxoffice cluster add --shard 1/2 --peer box5:7580 --http http://box5:7480"
-    )]
+    /// Invite a new node, and write its folder as `init` does. Run it where the CA's key is. The
+    /// node joins when it starts.
+    #[command(after_help = "Examples:\n  \
+        boxoffice cluster add --config arena/n1/node.toml --peer box4:7580 --http \
+        http://box4:7480\n  \
+        boxoffice cluster add --shard 1/2 --dir certificates --peer box5:7580 --http \
+        http://box5:7480")]
     Add(add::AddArgs),
     /// Join a running cluster with a join token, and prepare this node's data directory for
-    /// `serve`.
+    /// `serve`. A node with a folder from `add` or `replace` does not need this.
     #[command(after_help = "Example:\n  boxoffice cluster join --config /etc/boxoffice/node.toml \
                             --token-file token && rm token")]
     Join(join::JoinArgs),
@@ -97,11 +99,12 @@ pub enum ClusterCommand {
                       remove 3 --yes"
     )]
     Remove(remove::RemoveArgs),
-    /// Replace a lost node: remove it, invite its successor, issue its certificate, and wait until
-    /// it votes. Run it where the CA's key is. If it is interrupted, repeat it.
+    /// Replace a lost node: remove it, invite its successor, write its folder, and wait until it
+    /// votes. Run it where the CA's key is. If it is interrupted, repeat it.
     #[command(after_help = "Examples:\n  \
         boxoffice cluster replace 3 --config arena/n1/node.toml --dir arena/certificates\n  \
-        boxoffice cluster replace 3 --dir certificates --peer box4:7580 --http http://box4:7480")]
+        boxoffice cluster replace 3 --config arena/n1/node.toml --dir arena/certificates \\\n    \
+        --peer box4:7580 --http http://box4:7480")]
     Replace(replace::ReplaceArgs),
     /// Transfer the leadership of a group to a node, for at least ten minutes.
     #[command(after_help = "Example:\n  boxoffice cluster transfer-leader --group 3 --to 2")]

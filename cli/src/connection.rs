@@ -140,19 +140,6 @@ impl Connection {
         Ok(Client::new(self.find(false)?.endpoints, None)?)
     }
 
-    /// The registry's list. It keeps the URL that a node had when it joined, so the URLs of a
-    /// configuration that names the cluster take precedence.
-    pub async fn members(&self) -> anyhow::Result<Vec<MemberView>> {
-        let mut members = self.client()?.members().await?;
-        let Some(path) = self.with_variables().config else { return Ok(members) };
-        for founder in read_config_anywhere(&path)?.members {
-            if let Some(member) = members.iter_mut().find(|member| member.node == founder.node.0) {
-                member.http = founder.http;
-            }
-        }
-        Ok(members)
-    }
-
     /// One client per node, each with the node's address. A configuration lists only the founders,
     /// so the cluster is asked for its members.
     pub async fn each(&self) -> anyhow::Result<Vec<(String, Client)>> {
@@ -162,7 +149,7 @@ impl Connection {
             let is_serving = |member: &MemberView| {
                 member.is_serving() && (member.reachable || !member.is_front())
             };
-            match self.members().await {
+            match self.client()?.members().await {
                 Ok(members) => {
                     target.endpoints =
                         members.into_iter().filter(is_serving).map(|member| member.http).collect()

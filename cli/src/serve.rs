@@ -55,7 +55,7 @@ pub fn read_config_anywhere(path: &std::path::Path) -> anyhow::Result<Config> {
     Ok(config)
 }
 
-/// Runs a node.
+/// Runs a node. One that is invited joins its cluster first.
 ///
 /// # Errors
 /// When it cannot start or cannot continue.
@@ -83,11 +83,16 @@ fn serve(config: Config, args: &ServeArgs) -> anyhow::Result<ExitCode> {
         config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http,
     )?;
     ignore_hangups(&runtime)?;
-    runtime.block_on(critical::task(boxoffice_node::start::run(
-        config,
-        args.accept_broken_invariants,
-        Box::pin(stop(args.until_stdin_closes)),
-    )))?;
+    runtime.block_on(async {
+        let mut stop = Box::pin(stop(args.until_stdin_closes));
+        tokio::select! {
+            biased;
+            joined = crate::cluster::join::accept_invitation(&args.config, &config) => joined?,
+            () = &mut stop => return Ok(()),
+        }
+        critical::task(boxoffice_node::start::run(config, args.accept_broken_invariants, stop))
+            .await
+    })?;
     Ok(ExitCode::SUCCESS)
 }
 

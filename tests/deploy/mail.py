@@ -1,4 +1,4 @@
-"""The mail server of the test `one-server`. It demands TLS and the password, and writes e-mails to the folder `mailbox`."""
+"""The mail server of servers.sh. It demands TLS and the password, and writes e-mails to the folder `mailbox`."""
 
 import signal
 import ssl

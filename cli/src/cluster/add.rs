@@ -1,8 +1,9 @@
-//! `boxoffice cluster add`: invites a node. Prints its number, a join token and the next steps.
+//! `boxoffice cluster add`: invites a node, and writes its folder.
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{anyhow, ensure};
+use anyhow::{Context as _, anyhow, ensure};
 use boxoffice_api::backend::{MemberView, NodeView};
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::addresses::{check_node_url, check_peer_address, check_reachable};
@@ -14,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::coverage;
+use super::node_folder::Template;
 use crate::connection::Connection;
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, definite_result};
@@ -26,6 +28,11 @@ pub const HOURS: u64 = 24;
 pub struct AddArgs {
     #[command(flatten)]
     connection: Connection,
+    /// The directory with the CA's key. The node's folder is written beside it, with the settings
+    /// of --config. Default: where `cluster init` has put it; if it is not there, only a token for
+    /// `cluster join` is printed.
+    #[arg(long, value_name = "DIR")]
+    dir: Option<PathBuf>,
     /// The address where other nodes will reach it.
     #[arg(long, value_name = "HOST:PORT")]
     peer: String,
@@ -84,10 +91,14 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
         );
     }
     let addresses = Addresses { peer: args.peer.clone(), http: args.http.clone() };
+    let template = ca_dir(args).map(|dir| Template::open(&args.connection, &dir)).transpose()?;
+    let members = client.members().await?;
+    let next = next_number(&members);
+    if let Some(template) = &template {
+        template.check(next, &addresses, &[client.get("/cluster/status").await?])?;
+    }
     if args.dry_run {
-        let members = client.members().await?;
         addresses.check(members.iter())?;
-        let next = members.iter().map(|member| member.node).max().unwrap_or(0) + 1;
         eprintln!(
             "dry run: would invite node {next} at {} and {}, with shard {}",
             args.peer, args.http, shard
@@ -95,22 +106,35 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
 
-    let cluster = status.cluster;
     let key = args.attempt.key();
     let invited = invite(&client, &addresses, shard, args.hours, &key).await;
     let invitation = definite_result(&key, invited)?;
     invitation.print(args.output);
-
-    let node = invitation.node;
-    let hosts = addresses.hosts().join(" --host ");
-    eprintln!("\nnext, on the machine with the CA:");
-    eprintln!(
-        "  boxoffice cluster cert node --dir certificates --cluster {cluster} --node {node} \
-         --host {hosts}"
-    );
-    eprintln!("save the token on the new machine as n{node}.token, which only you may read,");
-    print_join_steps(node);
+    let Some(template) = template else {
+        eprintln!(
+            "\nno folder was written, because --dir is missing. To let the node join with this \
+             token, see docs/members.md#with-your-own-ca"
+        );
+        return Ok(ExitCode::SUCCESS);
+    };
+    template.write(&invitation, &addresses, &members).with_context(|| {
+        format!("the node is invited: to write its folder, repeat with --idempotency-key {key}")
+    })?;
+    template.print_next_steps(invitation.node, &addresses)?;
     Ok(ExitCode::SUCCESS)
+}
+
+fn ca_dir(args: &AddArgs) -> Option<PathBuf> {
+    let of_init = || {
+        let config = std::path::absolute(args.connection.config_path()?).ok()?;
+        Some(config.parent()?.with_file_name(super::init::CA_DIR))
+    };
+    args.dir.clone().or_else(|| of_init().filter(|dir| dir.join("ca.key").exists()))
+}
+
+/// The number that the next invited node will get.
+pub fn next_number(members: &[MemberView]) -> u64 {
+    members.iter().map(|member| member.node).max().unwrap_or(0) + 1
 }
 
 /// Gets a number and a token that is valid for `hours`. `key` is the idempotency key.
@@ -124,17 +148,6 @@ pub async fn invite(
     let body = json!({"peer": peer, "http": http, "shard": shard, "ttl_s": hours * 3600});
     serde_json::from_value(client.post("/cluster/member", &body, key).await?)
         .map_err(|error| ClientError::Response(error.to_string()))
-}
-
-/// Tells the operator, on stderr, what to do on the new machine.
-pub fn print_join_steps(node: u64) {
-    eprintln!(
-        "then copy the configuration and secrets of another node there. Set node = {node}, check \
-         its addresses, and add its certificate;"
-    );
-    eprintln!("do not change members. With an empty data directory, run as the node's user:");
-    eprintln!("  boxoffice cluster join --config node.toml --token-file n{node}.token");
-    eprintln!("  boxoffice serve --config node.toml");
 }
 
 impl Addresses {

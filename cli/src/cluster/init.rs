@@ -21,6 +21,9 @@ use serde_json::{Value, json};
 use self::production::{Production, absolute, quoted};
 use crate::terminal::output::{Output, table_without};
 
+/// The folder with the CA, beside those of the nodes.
+pub const CA_DIR: &str = "certificates";
+
 /// Arguments.
 #[derive(Args)]
 pub struct InitArgs {
@@ -226,13 +229,13 @@ fn config(args: &InitArgs, nodes: &[Node], node: &Node) -> anyhow::Result<String
 }
 
 /// The part of a URL after the scheme.
-fn authority(url: &str) -> &str {
+pub fn authority(url: &str) -> &str {
     url.split_once("://").map_or(url, |(_, rest)| rest)
 }
 
 /// The address to listen on, so that `address` reaches the node: loopback if `address` is,
 /// otherwise all interfaces of its family.
-fn listen(address: &str) -> Option<String> {
+pub fn listen(address: &str) -> Option<String> {
     let (host, port) = address.rsplit_once(':')?;
     let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
     let near = match ip {
@@ -246,7 +249,7 @@ fn listen(address: &str) -> Option<String> {
 
 /// Creates a CA beside the nodes' folders, and a certificate in each of them.
 fn certify(args: &InitArgs, nodes: &[Node]) -> anyhow::Result<()> {
-    let dir = args.dir.join("certificates");
+    let dir = args.dir.join(CA_DIR);
     let made = Folder::at(&dir, &args.cluster);
     made.make_ca(Validity::days(CA_DAYS), Existing::Keep).context("cannot create the CA")?;
     for node in nodes {
@@ -338,7 +341,7 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
     if !args.insecure_peers {
         eprintln!(
             "keep {} off the nodes: its CA signs the certificates of nodes that join later",
-            args.dir.join("certificates").display()
+            args.dir.join(CA_DIR).display()
         );
     }
 }

@@ -1,12 +1,14 @@
-//! `boxoffice cluster join`: lets a new node join a running cluster, before its first start.
+//! Lets a new node join a running cluster before its first start: `serve` with the invitation in
+//! the node's folder, or `boxoffice cluster join` with a token.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_api::backend::Joined;
-use boxoffice_api::client::Client;
+use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
 use boxoffice_ledger::level::Level;
@@ -14,8 +16,10 @@ use boxoffice_raft::disk::{Disk, RealDisk};
 use boxoffice_raft::peers::address_book::{self, AddressBook};
 use boxoffice_raft::peers::bootstrap;
 use clap::Args;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::node_folder::write_private;
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, definite_result};
 use boxoffice_node::process::secret;
@@ -23,6 +27,33 @@ use boxoffice_node::process::settings;
 
 /// The environment variable with the token, if there is no file.
 const TOKEN_VARIABLE: &str = "BOXOFFICE_JOIN_TOKEN";
+
+/// The file in the data directory with the idempotency key of this node's request to join.
+const KEY_FILE: &str = "join-key";
+const RETRY_PAUSE: Duration = Duration::from_secs(2);
+
+/// What a new node needs to join. It is a file beside the node's configuration.
+#[derive(Serialize, Deserialize)]
+pub struct InvitationFile {
+    pub token: String,
+    /// The base URLs of the nodes that were serving, because the founders may be gone.
+    pub endpoints: Vec<String>,
+}
+
+impl InvitationFile {
+    pub fn path(folder: &Path, node: u64) -> PathBuf {
+        folder.join(format!("n{node}.invitation"))
+    }
+
+    pub fn write(&self, folder: &Path, node: u64) -> anyhow::Result<()> {
+        write_private(&Self::path(folder, node), &serde_json::to_string(self)?)
+    }
+
+    fn read(path: &Path) -> anyhow::Result<Self> {
+        let failed = || format!("cannot read {}", path.display());
+        serde_json::from_slice(&std::fs::read(path).with_context(failed)?).with_context(failed)
+    }
+}
 
 /// Arguments.
 #[derive(Args)]
@@ -100,15 +131,7 @@ pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
         );
     }
 
-    let groups = config.groups;
-    ensure!(
-        (groups.events, groups.users) == (joined.event_groups, joined.user_groups),
-        "node {} has joined, but its configuration is wrong: set events = {} and users = {} in \
-         [groups] before you start it",
-        joined.node,
-        joined.event_groups,
-        joined.user_groups
-    );
+    check_groups(&config, &joined)?;
     eprintln!(
         "node {} has joined {}; next: boxoffice serve --config {}",
         joined.node,
@@ -116,6 +139,66 @@ pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
         args.config.display()
     );
     Ok(ExitCode::SUCCESS)
+}
+
+/// Joins the cluster if the node has an invitation beside the configuration at `path`, and an empty
+/// data directory. Waits for as long as the cluster does not respond.
+///
+/// # Errors
+/// When the cluster refuses the invitation, or the node could not start afterwards.
+pub async fn accept_invitation(path: &Path, config: &Config) -> anyhow::Result<()> {
+    let node = config.node.0;
+    let file = InvitationFile::path(path.parent().unwrap_or(path), node);
+    if config.is_founder() || !file.exists() || address_book::is_taken(&RealDisk, &config.data_dir)
+    {
+        return Ok(());
+    }
+    let InvitationFile { token, endpoints } = InvitationFile::read(&file)?;
+    // These checks come first, because the token can be used only once.
+    boxoffice_node::start::check(config)?;
+    boxoffice_node::cluster::certificates::check(config)?;
+    let key = stored_key(&config.data_dir)?;
+
+    let client = Client::new(endpoints, None)?;
+    let joined = loop {
+        match client.join(node, Level::newest().0, &token, &key).await {
+            Ok(joined) => break joined,
+            Err(error @ ClientError::Refused { status: 400..=428, .. }) => bail!(
+                "the cluster refuses {}: {error}. If the invitation has expired, or this node has \
+                 lost its data, run `boxoffice cluster replace {node}`",
+                file.display()
+            ),
+            Err(error) => tracing::warn!(%error, "cannot join the cluster yet, retrying"),
+        }
+        tokio::time::sleep(RETRY_PAUSE).await;
+    };
+    prepare(config, &joined)?;
+    tracing::info!(node, cluster = joined.cluster, "joined the cluster");
+    check_groups(config, &joined)
+}
+
+/// The key outlasts a crash, so that the node can repeat its request. It does not outlast the data,
+/// so a node that has lost its votes cannot join again.
+fn stored_key(data_dir: &Path) -> anyhow::Result<String> {
+    let file = data_dir.join(KEY_FILE);
+    if !file.exists() {
+        std::fs::create_dir_all(data_dir)
+            .with_context(|| format!("cannot create {}", data_dir.display()))?;
+        write_private(&file, &Attempt::default().key())?;
+    }
+    secret::read_text(&file)
+}
+
+fn check_groups(config: &Config, joined: &Joined) -> anyhow::Result<()> {
+    ensure!(
+        (config.groups.events, config.groups.users) == (joined.event_groups, joined.user_groups),
+        "node {} has joined, but its configuration is wrong: set events = {} and users = {} in \
+         [groups] before you start it",
+        joined.node,
+        joined.event_groups,
+        joined.user_groups
+    );
+    Ok(())
 }
 
 fn token(args: &JoinArgs) -> anyhow::Result<String> {

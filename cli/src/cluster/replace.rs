@@ -1,5 +1,5 @@
-//! `boxoffice cluster replace`: removes a lost node, invites its successor, issues its certificate,
-//! and waits until it votes.
+//! `boxoffice cluster replace`: removes a lost node, invites its successor, writes its folder, and
+//! waits until it votes.
 //!
 //! A removal is final, so all checks come before it. The cluster checks the quorum and the last
 //! copies in the request that removes. Every later step can be repeated.
@@ -15,17 +15,14 @@ use anyhow::{Context as _, ensure};
 use boxoffice_api::backend::{MemberView, NodeView};
 use boxoffice_api::client::{Client, List};
 use boxoffice_cluster_config::groups::Shard;
-use boxoffice_ledger::ids::Hex;
 use boxoffice_ledger::model::members::MemberState;
-use boxoffice_node::cluster::certificates::Certificates;
-use boxoffice_tls::issue::{Existing, Folder, NODE_DAYS, Validity};
 use clap::Args;
 use futures::future::select_ok;
-use serde_json::Value;
 
 use self::progress::Progress;
 use super::add::{self, Addresses, Invitation};
-use super::{cert, coverage, remove, wait_for_member};
+use super::node_folder::Template;
+use super::{coverage, remove, wait_for_member};
 use crate::connection::{Connection, Target};
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, Consent};
@@ -38,8 +35,8 @@ pub struct ReplaceArgs {
     /// The number of the lost node.
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
-    /// The directory with the CA's key, such as arena/certificates. It receives the successor's
-    /// certificate and join token, and the progress of this command.
+    /// The directory with the CA's key, such as arena/certificates. It keeps the progress of this
+    /// command. The successor's folder is written beside it, with the settings of --config.
     #[arg(long, value_name = "DIR")]
     dir: PathBuf,
     /// The address where other nodes will reach the successor. Give it with --http, or neither
@@ -66,6 +63,7 @@ pub struct ReplaceArgs {
 
 struct Replacement<'a> {
     args: &'a ReplaceArgs,
+    template: Template,
     /// The other nodes, beginning with one that has responded.
     others: Target,
     client: Client,
@@ -92,18 +90,18 @@ pub async fn run(args: &ReplaceArgs) -> anyhow::Result<ExitCode> {
     let mut progress = Progress::resume(saved, cluster_id, named, lost, members)?;
 
     if progress.invitation.is_none() {
-        let authority = replacement.check(&progress).await?;
+        replacement.check(&progress).await?;
         if !args.consent.confirm(&replacement.describe(&progress.addresses))? {
             return Ok(ExitCode::SUCCESS);
         }
         // This also proves that the directory is writable.
         progress.write(&args.dir)?;
         replacement.remove().await?;
-        progress.invitation = Some(replacement.invite(&progress, authority.as_ref()).await?);
+        progress.invitation = Some(replacement.invite(&progress).await?);
         progress.write(&args.dir)?;
     }
     if let Some(invitation) = &progress.invitation {
-        replacement.wait_for_successor(invitation).await?;
+        replacement.wait_for_successor(invitation, &progress.addresses).await?;
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -112,6 +110,7 @@ impl<'a> Replacement<'a> {
     /// Reads the members from a node other than the lost one, whose own list may be outdated.
     async fn connect(args: &'a ReplaceArgs) -> anyhow::Result<Self> {
         let node = args.node;
+        let template = Template::open(&args.connection, &args.dir)?;
         let mut target = args.connection.target()?;
         ensure!(!target.endpoints.is_empty(), "name a running node with --endpoint");
         let asked = target
@@ -134,19 +133,20 @@ impl<'a> Replacement<'a> {
         target.endpoints.insert(0, url);
         let others = remove::target_without(target, &members, &lost);
         let client = Client::new(others.endpoints.clone(), others.token.clone())?;
-        Ok(Self { args, others, client, status, members, lost, shard })
+        Ok(Self { args, template, others, client, status, members, lost, shard })
     }
 
-    /// Changes nothing. Returns the CA's folder, or `None` if the nodes use no certificates.
-    async fn check(&self, progress: &Progress) -> anyhow::Result<Option<Folder>> {
-        if progress.successor(&self.members).is_none() {
+    /// Changes nothing.
+    async fn check(&self, progress: &Progress) -> anyhow::Result<()> {
+        let successor = progress.successor(&self.members);
+        if successor.is_none() {
             let others = self.members.iter().filter(|member| member.node != self.lost.node);
             progress.addresses.check(others)?;
         }
+        let node = successor.unwrap_or_else(|| add::next_number(&self.members));
         let reports = health::reports(&self.others, &self.lost).await;
-        let authority = self.check_authority(&reports, &progress.addresses)?;
-        self.check_lost().await?;
-        Ok(authority)
+        self.template.check(node, &progress.addresses, &reports)?;
+        self.check_lost().await
     }
 
     async fn check_lost(&self) -> anyhow::Result<()> {
@@ -154,42 +154,6 @@ impl<'a> Replacement<'a> {
             return Ok(());
         }
         health::check_lost(&self.others, &self.status, self.lost.node).await
-    }
-
-    /// Checks that the key in the directory can sign a certificate that the nodes accept.
-    fn check_authority(
-        &self,
-        reports: &[Value],
-        addresses: &Addresses,
-    ) -> anyhow::Result<Option<Folder>> {
-        let mut trusted: Vec<Vec<String>> = reports
-            .iter()
-            .filter_map(|report| serde_json::from_value(report["ca_public_keys"].clone()).ok())
-            .collect();
-        // Version 0.1.0 does not report its CAs.
-        if trusted.is_empty() {
-            let config = self.args.connection.config()?;
-            let config = config.context("no node reports its CA: name its files with --config")?;
-            trusted.push(Certificates::open(&config)?.ca_public_keys());
-        }
-        if trusted.iter().all(Vec::is_empty) {
-            return Ok(None);
-        }
-
-        let cluster = &self.status.cluster;
-        let folder = Folder::at(&self.args.dir, cluster);
-        cert::check_key_exists(&folder)?;
-        let names = cert::names(cluster, self.lost.node, &addresses.hosts());
-        let key = folder.check_ca(&names).with_context(|| {
-            format!("cannot issue the successor's certificate with {}", folder.ca().key.display())
-        })?;
-        let key = Hex(&key).to_string();
-        ensure!(
-            trusted.iter().all(|keys| keys.contains(&key)),
-            "{} is not the key of this cluster's CA: the nodes would refuse the successor",
-            folder.ca().key.display()
-        );
-        Ok(Some(folder))
     }
 
     fn describe(&self, Addresses { peer, http }: &Addresses) -> String {
@@ -214,12 +178,8 @@ impl<'a> Replacement<'a> {
         wait_for_member(&self.client, node, timeout, |member| member.gone).await.map(drop)
     }
 
-    /// Gets the successor's number, and writes its certificate and its token.
-    async fn invite(
-        &self,
-        progress: &Progress,
-        authority: Option<&Folder>,
-    ) -> anyhow::Result<Invitation> {
+    /// Gets the successor's number, and writes its folder.
+    async fn invite(&self, progress: &Progress) -> anyhow::Result<Invitation> {
         // A repeat by the same admin within a day gets the same invitation. Any other is refused,
         // because the addresses are taken.
         let key = format!("replace-{}-{}", progress.cluster_id, self.lost.node);
@@ -233,35 +193,24 @@ impl<'a> Replacement<'a> {
             None => "cannot invite the successor: repeat this command".to_owned(),
         })?;
 
-        let node = invitation.node;
-        if let Some(folder) = authority {
-            let names = cert::names(&self.status.cluster, node, &addresses.hosts());
-            folder.make_node(node, &names, Validity::days(NODE_DAYS), Existing::Replace)?;
-        }
-        progress::write_private(&self.token_file(node), &invitation.token)?;
+        self.template.write(&invitation, addresses, &self.client.members().await?)?;
         Ok(invitation)
     }
 
-    fn token_file(&self, node: u64) -> PathBuf {
-        self.args.dir.join(format!("n{node}.token"))
-    }
-
     /// Prints the invitation and what is left to do, and waits until the successor is active.
-    async fn wait_for_successor(&self, invitation: &Invitation) -> anyhow::Result<()> {
+    async fn wait_for_successor(
+        &self,
+        invitation: &Invitation,
+        addresses: &Addresses,
+    ) -> anyhow::Result<()> {
         let node = invitation.node;
         let lost = self.lost.node;
         let successor = super::member(&self.client, node).await?;
         check_successor(&successor, jiff::Timestamp::now())?;
         invitation.print(self.args.output);
         if successor.state.0 == MemberState::Invited {
-            let own = Folder::at(&self.args.dir, &self.status.cluster).node(node).own;
-            eprintln!("\nnext, stop n{lost} if it still runs, and copy to the new machine:");
-            for file in [own.certificate, own.key, self.token_file(node)] {
-                if file.exists() {
-                    eprintln!("  {}", file.display());
-                }
-            }
-            add::print_join_steps(node);
+            self.template.print_next_steps(node, addresses)?;
+            eprintln!("stop n{lost} if it still runs, and remove an unused address from both");
         }
         if self.args.wait == 0 || self.args.consent.is_dry_run() {
             return Ok(());

@@ -19,19 +19,20 @@ use crate::terminal::output::{Output, level, table_without};
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Queries all nodes, and prints their status. The exit code is that of a violation if a node does
-/// not respond or is expelled, if it lacks its disk, a peer or the payment provider, or if no
-/// replica of a group responds. Front nodes may be off.
+/// not respond or is expelled, if it lacks its disk, a peer or an outside system, or if no replica
+/// of a group responds. Front nodes and invited ones may be off.
 ///
 /// # Errors
 /// When no node of the cluster responds.
 pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     let token = args.connection.target()?.token;
-    let members = args.connection.members().await?;
-    let members: Vec<MemberView> = members
-        .into_iter()
-        .filter(|member| !matches!(member.state.0, MemberState::Removed | MemberState::Invited))
-        .collect();
-    let asked = members.iter().map(|member| ask(&member.http, token.clone()));
+    let mut members = args.connection.client()?.members().await?;
+    members.retain(|member| member.state.0 != MemberState::Removed);
+    // The lost node may still respond at the address of an invited one.
+    let asked = members.iter().map(async |member| match member.state.0 {
+        MemberState::Invited => None,
+        _ => ask(&member.http, token.clone()).await,
+    });
     let responses: Vec<Option<Value>> = futures::future::join_all(asked).await;
 
     // Every node has the backup status, because it is replicated. The command works without it,
@@ -76,8 +77,20 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
         })),
         Output::Jsonl => args.output.print_json(&Value::from(lines)),
     }
+    members.iter().filter_map(invitation_note).for_each(|note| eprintln!("{note}"));
     problems.iter().for_each(|problem| eprintln!("{problem}"));
     Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
+}
+
+/// What is left to do for a node that has not joined yet.
+fn invitation_note(member: &MemberView) -> Option<String> {
+    let node = member.node;
+    let end: jiff::Timestamp = member.expires_at.as_ref()?.to_string().parse().ok()?;
+    Some(if jiff::Timestamp::now() < end {
+        format!("n{node} is invited: install and start it before {end:.0}")
+    } else {
+        format!("the invitation of n{node} has expired: run `boxoffice cluster replace {node}`")
+    })
 }
 
 /// The nodes that take no part in the cluster, and the groups that this stops, each with what to
@@ -95,7 +108,7 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
         let node = &line["node"];
         match (line["reachable"] == true, stopped.is_empty()) {
             (true, _) => line["expelled"].as_str().map(|reason| format!("n{node}: {reason}")),
-            (false, _) if line["shard"] == "front" => None,
+            (false, _) if line["shard"] == "front" || line["state"] == "invited" => None,
             (false, true) => Some(format!(
                 "n{node} does not respond: start it, or replace it with `boxoffice cluster \
                  replace {node}`"
@@ -217,6 +230,8 @@ fn line(member: &MemberView, response: Option<&Value>, lags: &BTreeMap<u64, u64>
         "feature_level_supported",
         "unreachable_nodes",
         "reaches_provider",
+        "can_mail",
+        "can_back_up",
     ] {
         line[field] = response[field].clone();
     }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::Value;
 
@@ -62,13 +63,27 @@ async fn one_command_replaces_a_lost_node_and_can_be_repeated() {
     fs::write(&file, saved.to_string()).expect("written");
     assert_eq!(replace(&dir, &options).expect("it continues"), invited);
 
-    cluster.join(4, &key.with_file_name("n4.token")).expect("it joins");
-    cluster.spawn(4).expect("it starts");
+    let status = cluster.command(&["cluster", "status"]);
+    let [table, notes] = [&status.stdout, &status.stderr].map(|text| String::from_utf8_lossy(text));
+    assert!(table.contains("4  invited") && notes.contains("n4 is invited"), "{status:?}");
+
+    // The launcher keeps all configurations in one folder.
+    let written = key.parent().expect("a folder").with_file_name("n4");
+    fs::copy(written.join("n4.invitation"), cluster.dir.join("n4.invitation")).expect("a copy");
+    fs::remove_dir_all(&written).expect("it is the node's data directory here");
+    cluster.spawn(4).expect("it joins and starts");
     assert_eq!(replace(&dir, &["--wait", "120"]).expect("it votes"), invited);
     assert!(listed(&cluster, 1, 5).await.is_null());
     cluster.kill(2);
     cluster.wait_ready().expect("n1 and n4 are a majority");
     let _ = shop::buy(&cluster.client(4, Role::Customer), &event, 0).await;
+
+    cluster.kill(4);
+    fs::remove_dir_all(cluster.data_dir(4)).expect("the disk is lost");
+    cluster.spawn(2).and_then(|()| cluster.spawn(4)).expect("they start");
+    let has_died = async || cluster.has_died(4).then_some(());
+    shop::eventually("the used invitation to be refused", TIMEOUT, has_died).await;
+    assert!(cluster.log(4).contains("boxoffice cluster replace 4"), "{}", cluster.log(4));
 }
 
 #[tokio::test]

@@ -2,11 +2,12 @@
 //! loopback, and the sandbox provider, moto and a local mail server stand in for the real ones.
 
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use boxoffice_bench::mail_server::MailServer;
 use boxoffice_tests::budget::{Load, permit};
-use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::moto::Moto;
 use boxoffice_tests::ports::free_ports;
 use boxoffice_tests::provider::Provider;
@@ -53,6 +54,18 @@ fn local_init(init: &str, nodes: &[String], [public, smtp, provider, s3]: [&str;
     changes.iter().fold(init, |init, (from, to)| replace(&init, from, to))
 }
 
+/// Few groups, because the nodes share this machine.
+const GROUPS: [(&str, &str); 2] =
+    [("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1")];
+
+fn serve(folder: &Path, node: u64, balancer: &Balancer) -> Daemon {
+    let mut serve = Command::new(binary::boxoffice());
+    serve.arg("serve").env("BOXOFFICE_CONFIG", folder.join(format!("arena/n{node}/node.toml")));
+    serve.envs(GROUPS).env("BOXOFFICE_RAFT__ELECTION_MAX_MS", "1500");
+    serve.env("SSL_CERT_FILE", &balancer.ca);
+    Daemon::start(serve, &folder.join(format!("log{node}")))
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "long campaign"]
 async fn the_production_guide_leads_to_a_sold_ticket() {
@@ -83,17 +96,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
         folder,
         &local_init(&init, &nodes, [&balancer.url(), &mail.url(), &provider.url(), &s3]),
     ));
-    let daemons = [1, 2, 3].map(|node| {
-        let mut serve = Command::new(binary::boxoffice());
-        serve.arg("serve").env("BOXOFFICE_CONFIG", folder.join(format!("arena/n{node}/node.toml")));
-        // Few groups and slow timers, because the nodes share this machine.
-        serve.envs([
-            ("BOXOFFICE_GROUPS__EVENTS", "1"),
-            ("BOXOFFICE_GROUPS__USERS", "1"),
-            ("BOXOFFICE_RAFT__ELECTION_MAX_MS", "1500"),
-        ]);
-        Daemon::start(serve, &folder.join(format!("log{node}")))
-    });
+    let daemons = [1, 2, 3].map(|node| serve(folder, node, &balancer));
     output(&mut shell(folder, &bootstrap));
     let link = output(&mut shell(folder, &admin_link));
     assert!(link.starts_with(&balancer.url()), "{link}");
@@ -141,35 +144,48 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     }
     // The payment may not be captured yet, which is exit code 9.
     output(&mut shell(folder, &format!("{status}\n{schedule}\n{payments} || [ $? = 9 ]")));
-    drop(daemons);
+    let fourth = add_node(folder, &balancer).await;
+    let alerts = mail.messages().into_iter().filter(|email| email.contains("To: help@"));
+    assert_eq!(alerts.collect::<Vec<_>>(), [""; 0]);
+    drop((daemons, fourth));
     restore_elsewhere(folder);
 }
 
+/// The folder of a further node needs no changes.
+async fn add_node(folder: &Path, balancer: &Balancer) -> Daemon {
+    let ports = free_ports(2).expect("ports");
+    let (peer, http) = (ports[0], format!("http://127.0.0.1:{}", ports[1]));
+    let add = format!("boxoffice cluster add --peer 127.0.0.1:{peer} --http {http} 2>&1");
+    let mut add = shell(folder, &add);
+    let said = output(add.env("BOXOFFICE_CONFIG", "arena/n1/node.toml"));
+    assert!(said.contains("other values for: groups.") && said.contains("Prometheus"), "{said}");
+
+    let fourth = serve(folder, 4, balancer);
+    let reached = folder.join("arena/n4/data/reached-url");
+    shop::eventually("the new node", TIMEOUT, async || {
+        let is_ready = Client::at(&http).try_get("/readyz").await.ok()?.status == 200;
+        (is_ready && reached.exists()).then_some(())
+    })
+    .await;
+    fourth
+}
+
 /// Runs the restores of docs/emergencies.md on the operator's machine, where no file is at the path
-/// that the configurations name.
-fn restore_elsewhere(folder: &std::path::Path) {
+/// that the configurations name. tests/deploy/emergencies runs the other commands too.
+fn restore_elsewhere(folder: &Path) {
     let laptop = folder.join("laptop");
-    fs::create_dir(&laptop).expect("it is new");
+    fs::create_dir_all(laptop.join("copies")).expect("it is new");
     fs::rename(folder.join("arena"), laptop.join("arena")).expect("it is moved");
-    let restore = |commands: &str| {
-        let mut restore = shell(&laptop, commands);
-        restore.envs([("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1")]);
+    output(&mut shell(&laptop, "for n in 1 2 3; do mv arena/n$n/data copies/n$n; done"));
+    let mut blocks = shell_blocks("docs/emergencies.md");
+    blocks.retain(|block| block.contains("backup restore") && !block.contains("$BACKUP"));
+    assert_eq!(blocks.len(), 3, "from one node, from all nodes, and from the backup");
+    for block in blocks {
+        let ours: Vec<&str> = block.lines().filter(|line| line.contains(" backup ")).collect();
+        let said = output(shell(&laptop, &ours.join("\n")).envs(GROUPS));
         assert!(
-            output(&mut restore).contains("for nodes [1, 2, 3]")
-                && laptop.join("restored/n3/identity").exists()
+            said.contains("for nodes [1, 2, 3]") && laptop.join("restored/n3/identity").exists()
         );
-    };
-    let [from_one_node, from_all_nodes, from_backup, _activate] =
-        &shell_blocks("docs/emergencies.md")[..]
-    else {
-        panic!("four blocks")
-    };
-    restore(from_backup);
-    let point_to_copies = "for n in 1 2 3; do \
-        sed -i.old \"s|^data_dir.*|data_dir = 'data'|\" arena/n$n/node.toml; done";
-    output(&mut shell(&laptop, &format!("rm -r restored && {point_to_copies}")));
-    for commands in [from_one_node, from_all_nodes] {
-        restore(commands);
-        output(&mut shell(&laptop, "rm -r restored rescue"));
+        output(&mut shell(&laptop, "rm -rf restored rescue"));
     }
 }

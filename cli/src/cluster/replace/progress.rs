@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, ensure};
 use boxoffice_api::backend::MemberView;
 use boxoffice_ledger::model::members::MemberState;
-use boxoffice_tls::issue::write_atomically;
 use serde::{Deserialize, Serialize};
 
 use crate::cluster::add::{Addresses, Invitation};
+use crate::cluster::node_folder::write_private;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Progress {
@@ -38,6 +38,8 @@ impl Progress {
     }
 
     pub fn write(&self, dir: &Path) -> anyhow::Result<()> {
+        // Without TLS between the nodes, `cluster init` has not created it.
+        std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
         write_private(&path(dir, self.lost), &serde_json::to_string(self)?)
     }
 
@@ -83,11 +85,6 @@ impl Progress {
         });
         self.invitation.as_ref().map(|invited| invited.node).or(found.map(|member| member.node))
     }
-}
-
-/// Replaces a file atomically by one that only its owner can read.
-pub fn write_private(path: &Path, text: &str) -> anyhow::Result<()> {
-    write_atomically(path, text, 0o600).with_context(|| format!("cannot write {}", path.display()))
 }
 
 fn path(dir: &Path, lost: u64) -> PathBuf {
