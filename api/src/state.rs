@@ -55,7 +55,7 @@ pub struct AppState {
     pub queue_terms: TermSignatures,
     /// Passes of queues.
     pub passes: Passes,
-    pub members: MemberTokens,
+    pub member_tokens: MemberTokens,
     pub visitors: VisitorMarks,
     pub request_log: RequestLog,
     /// The OpenAPI document.

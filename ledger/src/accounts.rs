@@ -8,6 +8,7 @@ mod check;
 mod cluster;
 mod emails;
 mod erasure;
+mod first_level;
 mod forgetting;
 mod guests;
 mod holdings;
@@ -33,8 +34,8 @@ use crate::codec::{self, CodecError};
 use crate::command::{AccountCommand, Audited, Role};
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{Request, UserId};
-use crate::level::Level;
 use crate::machine::{Machine, Violation};
 use crate::model::change::Change;
 use crate::model::language::Language;
@@ -95,7 +96,7 @@ pub struct Pointer {
 #[derive(Clone, Debug, Default)]
 pub struct AccountLedger {
     now: Now,
-    level: Level,
+    level: FeatureLevel,
     accounts: CowMap<UserId, Arc<Account>>,
     /// The accounts that still have their first address.
     emails: CowMap<Arc<str>, UserId>,
@@ -471,12 +472,12 @@ impl Machine for AccountLedger {
         }
     }
 
-    fn level(&self) -> Level {
+    fn feature_level(&self) -> FeatureLevel {
         self.level
     }
 
-    fn needed_level(command: &AccountCommand) -> Level {
-        command.level()
+    fn needed_level(command: &AccountCommand) -> FeatureLevel {
+        command.feature_level()
     }
 
     fn is_revocation(command: &AccountCommand, outcome: &AccountOutcome) -> bool {
@@ -487,7 +488,7 @@ impl Machine for AccountLedger {
             )
     }
 
-    fn raise(level: Level) -> AccountCommand {
+    fn raise(level: FeatureLevel) -> AccountCommand {
         AccountCommand::Raise(level)
     }
 

@@ -26,8 +26,8 @@ use crate::codec::{self, CodecError};
 use crate::command::{CatalogCommand, Event, Performer, SaleSummary, Venue};
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, PerformerId, PlanHash, Request, Slot, VenueId};
-use crate::level::Level;
 use crate::limits::PAYMENT_URL_BYTES_MAX;
 use crate::machine::{Machine, Violation};
 use crate::model::backup::BackupStatus;
@@ -71,7 +71,7 @@ const CLOCK: u32 = 15;
 #[derive(Clone, Debug, Default)]
 pub struct CatalogLedger {
     now: Now,
-    level: Level,
+    level: FeatureLevel,
     venues: CowMap<VenueId, Arc<Venue>>,
     performers: CowMap<PerformerId, Arc<Performer>>,
     events: CowMap<EventId, Arc<Event>>,
@@ -452,7 +452,7 @@ impl Machine for CatalogLedger {
         }
     }
 
-    fn level(&self) -> Level {
+    fn feature_level(&self) -> FeatureLevel {
         self.level
     }
 
@@ -460,11 +460,11 @@ impl Machine for CatalogLedger {
         command.is_revocation()
     }
 
-    fn needed_level(command: &CatalogCommand) -> Level {
-        command.level()
+    fn needed_level(command: &CatalogCommand) -> FeatureLevel {
+        command.feature_level()
     }
 
-    fn raise(level: Level) -> CatalogCommand {
+    fn raise(level: FeatureLevel) -> CatalogCommand {
         CatalogCommand::Raise(level)
     }
 

@@ -9,6 +9,7 @@ mod deadlines;
 mod deliveries;
 mod erasure;
 mod events;
+mod first_level;
 mod levels;
 mod payments;
 mod queue;

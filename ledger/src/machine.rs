@@ -6,8 +6,8 @@ use core::fmt;
 
 use crate::codec::CodecError;
 use crate::digest::Digest;
+use crate::feature_level::FeatureLevel;
 use crate::ids::EventId;
-use crate::level::Level;
 use crate::model::change::Change;
 use crate::outcome::Reply;
 use crate::time::{Now, Steady};
@@ -32,11 +32,11 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     ) -> Reply<Self::Outcome>;
 
     /// The feature level of the state. It never falls.
-    fn level(&self) -> Level;
+    fn feature_level(&self) -> FeatureLevel;
 
     /// The lowest feature level at which a command may be proposed. Below it, some members cannot
     /// decode the command.
-    fn needed_level(command: &Self::Command) -> Level;
+    fn needed_level(command: &Self::Command) -> FeatureLevel;
 
     /// The archived event that must come back into memory before this command is repeated; `None`
     /// if the outcome is final.
@@ -51,7 +51,7 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     }
 
     /// Creates the command that raises the feature level.
-    fn raise(level: Level) -> Self::Command;
+    fn raise(level: FeatureLevel) -> Self::Command;
 
     /// The next time at which something expires; `None` = nothing is waiting. A group that is past
     /// this time and has no traffic gets a Pulse.

@@ -14,7 +14,8 @@
 //! ```
 //! The rules are in the folders of the areas: `booking`, `payments`, `tickets`, `queue` and
 //! `archive`. `transaction` changes seats, areas, holds, orders and users together with everything
-//! derived from them. The modules of the commands change the other records.
+//! derived from them. The modules of the commands change the other records. `first_level` has the
+//! rules of 0.1.0 that have changed since.
 
 mod apply;
 mod archive;
@@ -25,6 +26,7 @@ mod deadlines;
 mod dispatch;
 mod erasure;
 mod event;
+mod first_level;
 mod hashes;
 mod invariants;
 mod payments;
@@ -65,8 +67,8 @@ use alloc::sync::Arc;
 use crate::audit::Trails;
 use crate::blobs::Blobs;
 use crate::digest::Accumulator;
+use crate::feature_level::FeatureLevel;
 use crate::ids::EventId;
-use crate::level::Level;
 use crate::outbox::Outbox;
 use crate::requests::Requests;
 use crate::time::{Now, Timestamp};
@@ -77,7 +79,7 @@ use schedule::Schedule;
 pub struct SeatLedger {
     /// The times of the last applied entry.
     now: Now,
-    level: Level,
+    feature_level: FeatureLevel,
     /// When the state was last restored from a backup. Receipt numbers depend on it.
     restored_at: Option<Timestamp>,
     events: BTreeMap<EventId, Arc<EventSale>>,
@@ -101,7 +103,7 @@ impl Clone for SeatLedger {
     fn clone(&self) -> Self {
         Self {
             now: self.now,
-            level: self.level,
+            feature_level: self.feature_level,
             restored_at: self.restored_at,
             events: self.events.clone(),
             stubs: self.stubs.clone(),

@@ -10,7 +10,7 @@ use minicbor::{CborLen, Decode, Encode};
 
 use crate::codec::{CodecError, VERSION, read_record, write_record};
 use crate::digest::Digest;
-use crate::level::Level;
+use crate::feature_level::FeatureLevel;
 use crate::time::Now;
 
 /// A frame is written once it has this many bytes.
@@ -39,7 +39,7 @@ pub struct Header {
     pub now: Now,
     /// The limit of remembered requests.
     pub request_limit: u64,
-    pub level: Level,
+    pub level: FeatureLevel,
 }
 
 /// The encoded form of the header.
@@ -54,7 +54,7 @@ struct HeaderRecord {
     #[n(3)]
     request_limit: u64,
     #[n(4)]
-    level: Level,
+    level: FeatureLevel,
 }
 
 pub struct FrameWriter<'a> {
@@ -238,7 +238,7 @@ mod tests {
             machine: "test",
             now: Timestamp(7).into(),
             request_limit: 9,
-            level: Level::FIRST,
+            level: FeatureLevel::FIRST,
         };
         let mut writer = FrameWriter::new(&mut sink, &header);
         for number in 0..count {

@@ -4,5 +4,6 @@
 pub(crate) mod checks;
 
 pub mod planted;
+pub mod record;
 #[cfg(test)]
 pub(crate) mod tables;

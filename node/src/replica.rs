@@ -218,7 +218,7 @@ impl<M: Machine> StateMachine for Applier<M> {
         self.changes.clear();
         let is_new_level = {
             let mut ledger = self.state.write();
-            let level = ledger.level();
+            let level = ledger.feature_level();
             let applied = catch_unwind(AssertUnwindSafe(|| {
                 for command in &decoded {
                     let reply = match command {
@@ -239,7 +239,7 @@ impl<M: Machine> StateMachine for Applier<M> {
                 resume_unwind(panic);
             }
             self.reached.applied.store(position.index, Ordering::Release);
-            ledger.level() != level
+            ledger.feature_level() != level
         };
         if is_new_level {
             self.feed.outdate_pages();

@@ -3,7 +3,6 @@
 //! `base` and `views`: ARCHITECTURE.md draws them, and `tests/it/tidy/areas.rs` enforces them.
 
 pub mod accounts;
-pub mod answers;
 pub mod archive;
 pub mod backup;
 pub mod base;
@@ -16,6 +15,7 @@ pub mod mail;
 pub mod media;
 pub mod payments;
 pub mod queue;
+pub mod responder;
 pub mod tickets;
 pub mod views;
 pub mod workers;
@@ -84,7 +84,7 @@ pub struct Service {
     pub archive: archive::State,
     pub backup: backup::State,
     pub cluster: cluster::State,
-    pub answers: answers::State,
+    pub responder: responder::State,
 }
 
 impl Backend for Service {}

@@ -11,7 +11,7 @@ use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::members::Founder;
 use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::env::Env;
@@ -154,7 +154,7 @@ async fn start(
     api.clock = Arc::new(move || clock.clock().0);
     let api = Api::new(Arc::clone(&service) as Arc<dyn Backend>, api, hub)
         .context("cannot set up the HTTP API")?;
-    service.answers.api.get_or_init(|| api.clone());
+    service.responder.api.get_or_init(|| api.clone());
     service.share_proofs(&api.state().limits.proofs);
     service.record_start(&config.data_dir, Arc::clone(&api.state().outcomes));
     workers::start(&service);
@@ -274,7 +274,7 @@ pub(crate) fn assemble(
             outside.certificates,
             shared_files,
         ),
-        answers: Default::default(),
+        responder: Default::default(),
     });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
     raft.calls().serve(Arc::downgrade(&service) as Weak<dyn CallHandler>);
@@ -304,7 +304,7 @@ async fn serve(
     boxoffice_api::server::serve(listener, api, Box::pin(leaving))
         .await
         .context("cannot serve HTTP")?;
-    service.finish_answers().await;
+    service.finish_responses().await;
     service.snapshot_broken_groups().await;
     service.record_successful_start().await;
     service.raft.shutdown().await;
@@ -377,7 +377,7 @@ fn founders(config: &Config) -> Vec<Founder> {
 pub fn check_data_format(data_dir: &std::path::Path) -> anyhow::Result<()> {
     let context = || format!("cannot use {}", data_dir.display());
     check_format(&RealDisk, data_dir).with_context(context)?;
-    check_level(&RealDisk, data_dir, Level::newest().0)
+    check_level(&RealDisk, data_dir, FeatureLevel::newest().0)
         .map_err(anyhow::Error::msg)
         .with_context(context)
 }
@@ -426,7 +426,7 @@ fn raft_options(
         shards: config.shards(),
         shard,
         groups: config.groups.of_shard(shard).collect(),
-        level: Level::newest().0,
+        level: FeatureLevel::newest().0,
         tuning,
     })
 }

@@ -721,6 +721,9 @@ pub struct Discovered {
     /// The founders and their shards in the sender's configuration, as text.
     #[prost(string, tag = "4")]
     pub layout: ::prost::alloc::string::String,
+    /// As in the identity file. Before the bootstrap, the newest level that the sender supports.
+    #[prost(uint32, tag = "5")]
+    pub founding_level: u32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Refused {
@@ -895,6 +898,9 @@ pub struct Identity {
     pub founders: ::prost::alloc::vec::Vec<u64>,
     #[prost(message, optional, tag = "10")]
     pub shard: ::core::option::Option<ShardId>,
+    /// The feature level that all founders supported at the bootstrap. 0 if one ran 0.1.0, or `founders` is empty.
+    #[prost(uint32, tag = "11")]
+    pub founding_level: u32,
 }
 /// Shard index/count.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

@@ -141,6 +141,12 @@ impl RaftNode {
         self.inner.peers.cluster_id()
     }
 
+    /// The feature level that all founders supported when they created the cluster; 0 if one ran
+    /// 0.1.0, or if this node was restored or joined later.
+    pub fn founding_level(&self) -> u32 {
+        self.inner.peers.identity().founding().map_or(0, |founding| founding.feature_level)
+    }
+
     /// Creates a cluster of the founders, if all of them respond and none belongs to one. It is
     /// safe to repeat, on any node.
     pub async fn bootstrap(&self) -> Result<ClusterId, BootstrapError> {

@@ -1,5 +1,5 @@
 //! This build opens the data directory and restores the backup of every version in
-//! `tests/data/corpus`, and responds as that version did. `ledger/tests/corpus.rs` replays their
+//! `tests/data/corpus`, and responds as that version did. `ledger/tests/corpus` replays their
 //! commands.
 
 use std::fs;
@@ -20,10 +20,17 @@ use serde_json::{Value, json};
 
 use crate::archive::{self, move_start};
 use crate::backup::{configs, json_of, reopened, shipped};
+use crate::booking::prices;
+use crate::bundles::{self, Season};
+use crate::payments::{exchange, questions};
 use crate::tickets::scan::SOON;
 
 /// Fields of responses that depend on the moment of the request, or that a restore changes.
 const VOLATILE: [&str; 2] = ["revision", "sale_round"];
+
+/// Where a corpus that is kept is made. Every Linux machine has this folder, so its path tells
+/// nothing about the one that was used.
+const NEUTRAL_FOLDER: &str = "/dev/shm";
 
 const ADVICE: &str = "Data of an earlier version must give the same responses. Undo the change of \
                       the format, or put the new rule behind a feature level: see \"The frozen \
@@ -59,10 +66,61 @@ async fn read(client: &Client, path: &str) -> Value {
     client.get(&format!("{path}?consistency=linearizable")).await.expect(200)
 }
 
-/// Sells tickets for a past and a distant event. Writes the node's files and its responses to
-/// `corpus`.
-async fn freeze(corpus: &Path) {
-    let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
+/// Sells a bundle, and tickets with an exchange, a presale, a price by scarcity and answers to
+/// questions. Returns the orders, and the paths at which staff see these sales.
+async fn sell_with_every_feature(staff: &Client, buyer: &Client) -> (Vec<Value>, Vec<String>) {
+    let at = |day: &str| format!("{}-{day}T19:30:00Z", year() + 70);
+    let venue = shop::build_venue(staff, bundles::SEATS).await;
+    let date = async |day, mut more: Value| {
+        more["starts_at"] = json!(at(day));
+        bundles::date(staff, &venue, more).await
+    };
+
+    let run = json!({"series": "run", "exchange": {"keep_fixed": 200}});
+    let dates = vec![date("06-01", run.clone()).await, date("06-02", run).await];
+    let season = Season::of(staff, dates.clone(), json!({})).await;
+    let pass = exchange::buy(buyer, &season.bundle, &json!({"seats": [0]})).await;
+    season.tickets(buyer).await;
+    season.settled("selling").await;
+
+    let old = exchange::buy(buyer, &dates[0], &json!({"seats": [5]})).await;
+    let new = json!({"seats": [6], "replaces": old["tickets"]});
+    let new = exchange::buy(buyer, &dates[1], &new).await;
+    exchange::reaches(buyer, &old["id"], "/refunds/0/state", "done").await;
+
+    let more = json!({
+        "on_sale_at": at("01-01"),
+        "pricing": [{"type": "scarcity", "ceiling": 8_000}],
+        "questions": [{"label": "Name", "kind": "name", "required": true}],
+    });
+    let popular = date("06-03", more).await;
+    let code = json!({"code": "FANS", "presale": true, "from": "2020-01-01T00:00:00Z"});
+    let _ = staff.post(&format!("/event/{popular}/promo"), &code).await.expect(201);
+    let held = questions::hold(buyer, &popular, json!({"seats": [0], "promo": "FANS"})).await;
+    let answers = json!({"tickets": [{"Name": "Grace Hopper"}]});
+    let _ = buyer.put(&format!("{held}/answers"), &answers).await.expect(200);
+    let early = shop::pay_with(buyer, &held, shop::CARD_THAT_PAYS).await.expect(200);
+    exchange::reaches(buyer, &early["id"], "/payment", "captured").await;
+    assert_eq!(prices::price(buyer, &popular).await["price"]["amount"], 4_600);
+
+    let events = [&season.bundle, &dates[0], &dates[1], &popular];
+    let mut paths = events.map(|event| paths_of(event)).concat();
+    paths.push(format!("/event/{}/bundle", season.bundle));
+    paths
+        .extend(["price", "price/history", "promo"].map(|part| format!("/event/{popular}/{part}")));
+    (vec![pass, old, new, early], paths)
+}
+
+fn paths_of(event: &str) -> [String; 3] {
+    ["", "/ticket", "/order"].map(|part| format!("/event/{event}{part}"))
+}
+
+/// Sells tickets for a past and a distant event, and with every feature. Writes the node's
+/// files and its responses to `corpus`. The node runs in a folder below `parent`, whose path its
+/// files record.
+async fn freeze(corpus: &Path, parent: &Path) {
+    let folder =
+        tempfile::Builder::new().prefix("boxoffice-").tempdir_in(parent).expect("a folder");
     let dir = folder.path().join("backups");
     let key = folder.path().join("backup-key");
     fs::create_dir(&dir).and_then(|()| fs::write(&key, "5a".repeat(32))).expect("they are new");
@@ -87,6 +145,7 @@ async fn freeze(corpus: &Path) {
         shop::buy(&buyer, &event, 1).await,
         shop::buy(&buyer, &past, 0).await,
     ];
+    let (more_orders, mut of_staff) = sell_with_every_feature(&staff, &buyer).await;
     move_start(&staff, &past, 2).await;
     archive::archive(&cluster, &past).await;
     json_of(&[
@@ -128,9 +187,9 @@ async fn freeze(corpus: &Path) {
     let mut of_buyer = vec!["/user".to_owned(), "/user/order".to_owned()];
     of_buyer
         .extend(orders.iter().flat_map(|order| [format!("/order/{}", id(order)), ticket(order)]));
-    let of_staff = [&event, &past]
-        .map(|event| ["", "/ticket", "/order"].map(|part| format!("/event/{event}{part}")))
-        .concat();
+    of_buyer.extend(more_orders.iter().map(|order| format!("/order/{}", id(order))));
+    of_buyer.push("/user/ticket".into());
+    of_staff.extend([&event, &past].map(|event| paths_of(event)).concat());
     let mut frozen = json!({"event": event, "password": PASSWORD, "api_key": key, "scans": scans});
     for (who, client, email, paths) in
         [("buyer", &buyer, &ada.email, of_buyer), ("staff", &staff, &organiser.email, of_staff)]
@@ -246,8 +305,8 @@ async fn the_data_of_every_version_is_opened_and_restored() {
         let bytes: u64 =
             list(corpus).iter().map(|file| file.metadata().expect("a file").len()).sum();
         assert!(
-            bytes < 1_000_000,
-            "{} has {bytes} bytes: keep a corpus below 1 MB",
+            bytes < 1_500_000,
+            "{} has {bytes} bytes: keep a corpus below 1.5 MB",
             corpus.display()
         );
         check(corpus, false).await;
@@ -260,9 +319,11 @@ async fn the_data_of_every_version_is_opened_and_restored() {
 #[ignore = "campaign"]
 async fn a_new_corpus_is_frozen() {
     let scratch = tempfile::tempdir().expect("a folder");
-    let corpus =
-        std::env::var_os("FREEZE_CORPUS").map_or_else(|| scratch.path().into(), PathBuf::from);
-    freeze(&corpus).await;
+    let (corpus, parent) = match std::env::var_os("FREEZE_CORPUS") {
+        Some(corpus) => (PathBuf::from(corpus), NEUTRAL_FOLDER.into()),
+        None => (scratch.path().into(), binary::scratch()),
+    };
+    freeze(&corpus, &parent).await;
     check(&corpus, false).await;
     check(&corpus, true).await;
 }

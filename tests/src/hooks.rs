@@ -5,6 +5,7 @@
 //! |---|---|
 //! | `BOXOFFICE_CRASH` | a [crash point](boxoffice_raft::testing::crash) |
 //! | `BOXOFFICE_PLANTED` | [planted bugs](boxoffice_raft::testing::planted) |
+//! | `FOUNDING_LEVEL` | a new cluster starts at [this feature level](limit_founding_level) |
 //! | `STOP_REFILL` | rate limits and allowances [refill](control_refill) by the time in this file |
 //! | `SKIP_STEADY` | [steady time](control_steady_time) is ahead by the time in this file |
 
@@ -13,6 +14,7 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use boxoffice_api::limits::refill::control_refill;
+use boxoffice_raft::testing::founding::limit_founding_level;
 use boxoffice_raft::testing::steady::control_steady_time;
 
 /// Call it first in `main`.
@@ -22,6 +24,9 @@ use boxoffice_raft::testing::steady::control_steady_time;
 pub fn enable() -> anyhow::Result<()> {
     if let Some(point) = variable("BOXOFFICE_CRASH")? {
         boxoffice_raft::testing::crash::arm(point);
+    }
+    if let Some(level) = variable("FOUNDING_LEVEL")? {
+        limit_founding_level(level.parse()?);
     }
     if let Some(file) = variable("STOP_REFILL")? {
         control_refill(move || time_in(Path::new(&file)));

@@ -20,7 +20,7 @@ const TOKEN_BYTES_MAX: usize = 300;
 
 /// The content of a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Member {
+pub struct CodeMember {
     pub event: EventId,
     /// In its normal form.
     pub code: String,
@@ -52,7 +52,7 @@ impl MemberTokens {
     }
 
     /// `None` if the request has no token, or a damaged one. Its code may have ended.
-    pub fn read(&self, headers: &HeaderMap) -> Option<Member> {
+    pub fn read(&self, headers: &HeaderMap) -> Option<CodeMember> {
         let token = headers.get(MEMBER).filter(|token| token.len() <= TOKEN_BYTES_MAX)?;
         let bytes = BASE64.decode(token.as_bytes()).ok()?;
         let (mac, content) = bytes.split_first_chunk::<16>()?;
@@ -63,7 +63,7 @@ impl MemberTokens {
 
         let (event, rest) = content.split_first_chunk::<16>()?;
         let (person, code) = rest.split_first_chunk::<16>()?;
-        Some(Member {
+        Some(CodeMember {
             event: EventId(u128::from_be_bytes(*event)),
             code: String::from_utf8(code.to_vec()).ok()?,
             person: PersonId(u128::from_be_bytes(*person)),
@@ -83,7 +83,7 @@ mod tests {
 
     const EVENT: EventId = EventId(7 << 90);
 
-    fn read(token: &str) -> Option<Member> {
+    fn read(token: &str) -> Option<CodeMember> {
         let mut headers = HeaderMap::new();
         headers.insert(MEMBER, token.parse().unwrap());
         MemberTokens::new(&[1; 32]).read(&headers)

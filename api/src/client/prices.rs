@@ -2,7 +2,7 @@
 //! again.
 
 use boxoffice_ledger::model::pricing::{
-    Inputs, Policy, PriceCause, PriceChange, ScarcityInputs, TierStart, Trail,
+    Inputs, Policy, PriceCause, PriceChange, SaleProgress, ScarcityInputs, TierStart, Trail,
 };
 use serde::Deserialize;
 use serde_json::Value;
@@ -273,7 +273,7 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
             capacity: inputs.capacity,
             sold: inputs.sold,
             clock: inputs.clock.0,
-            opened_at: inputs.opened_at.0,
+            progress: SaleProgress { at: inputs.counted_from.0, elapsed_ppm: inputs.elapsed_ppm },
             ends_at: inputs.ends_at.map(|at| at.0),
         }),
         tier_start: change
@@ -376,7 +376,7 @@ mod tests {
                     capacity: 20,
                     sold: 12,
                     clock: Timestamp(since.0 + 1),
-                    opened_at: since,
+                    progress: SaleProgress { at: since, elapsed_ppm: 250_000 },
                     ends_at: Some(Timestamp(since.0 + 2)),
                 }),
                 tier_start: matches!(cause, PriceCause::TierEnded { .. })

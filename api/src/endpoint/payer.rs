@@ -36,7 +36,7 @@ impl Payer {
         event: Option<&str>,
         headers: &HeaderMap,
     ) -> Self {
-        let member = app.members.read(headers).filter(|member| {
+        let member = app.member_tokens.read(headers).filter(|member| {
             event.is_none_or(|id| EventId::parse(id) == Ok(member.event))
                 && !app.backend.is_over(member.event)
         });

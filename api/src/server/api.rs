@@ -83,7 +83,7 @@ impl Api {
             texts: Texts::of(&config.site.language).map_err(SetupError::Texts)?,
             queue_terms: TermSignatures::default(),
             passes: Passes::new(&config.secret),
-            members: MemberTokens::new(&config.secret),
+            member_tokens: MemberTokens::new(&config.secret),
             visitors: VisitorMarks::new(&config.secret),
             request_log: RequestLog::default(),
             openapi: openapi::text,

@@ -37,7 +37,7 @@ pub struct BootstrapArgs {
     output: Output,
 }
 
-/// Creates the cluster at the newest feature level, and waits until its nodes are ready.
+/// Creates the cluster, and waits until its nodes are ready and have raised its feature level.
 ///
 /// # Errors
 /// When a node already belongs to a cluster, refuses the token, or does not respond in time.
@@ -74,9 +74,9 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
     // The cluster exists now, so a node that stays behind is no reason to fail, and to be run
     // again.
     let begun = Instant::now();
-    while let Err(why) = super::finalize::new_cluster(&client).await {
+    while !has_all_features(&client).await {
         if begun.elapsed() >= ROUND_MAX {
-            eprintln!("warning: run `boxoffice cluster finalize` to enable all features: {why}");
+            eprintln!("warning: some features are still off: run `boxoffice doctor`");
             break;
         }
         tokio::time::sleep(PAUSE).await;
@@ -93,6 +93,10 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
         }
     }
     Ok(ExitCode::SUCCESS)
+}
+
+async fn has_all_features(client: &Client) -> bool {
+    client.status().await.is_ok_and(|status| status.feature_level >= status.feature_level_supported)
 }
 
 /// Tries for a few seconds to create the cluster.

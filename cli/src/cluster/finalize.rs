@@ -49,12 +49,3 @@ pub async fn run(args: &FinalizeArgs) -> anyhow::Result<ExitCode> {
 async fn finalize(client: &Client, dry_run: bool) -> Result<Value, ClientError> {
     client.post("/cluster/finalize", &json!({"dry_run": dry_run}), "finalize").await
 }
-
-/// Gives a new cluster the newest level of its nodes.
-pub(super) async fn new_cluster(client: &Client) -> Result<(), ClientError> {
-    let status = client.status().await?;
-    if status.feature_level < status.feature_level_supported {
-        finalize(client, false).await?;
-    }
-    Ok(())
-}

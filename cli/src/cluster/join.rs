@@ -11,7 +11,7 @@ use boxoffice_api::backend::Joined;
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_raft::disk::{Disk, RealDisk};
 use boxoffice_raft::peers::address_book::{self, AddressBook};
 use boxoffice_raft::peers::bootstrap;
@@ -122,7 +122,9 @@ pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
     let key = args.attempt.key();
     let joined = definite_result(
         &key,
-        Client::new(endpoints, None)?.join(config.node.0, Level::newest().0, &token, &key).await,
+        Client::new(endpoints, None)?
+            .join(config.node.0, FeatureLevel::newest().0, &token, &key)
+            .await,
     )?;
     prepare(&config, &joined)?;
     if args.output != Output::Table {
@@ -161,7 +163,7 @@ pub async fn accept_invitation(path: &Path, config: &Config) -> anyhow::Result<(
 
     let client = Client::new(endpoints, None)?;
     let joined = loop {
-        match client.join(node, Level::newest().0, &token, &key).await {
+        match client.join(node, FeatureLevel::newest().0, &token, &key).await {
             Ok(joined) => break joined,
             Err(error @ ClientError::Refused { status: 400..=428, .. }) => bail!(
                 "the cluster refuses {}: {error}. If the invitation has expired, or this node has \

@@ -353,7 +353,8 @@ fn check_versions(responses: &[&NodeResponses]) -> Finding {
             &format!(", at feature level {level} of {supported} until the upgrade is finalized");
     }
     let verdict = if versions.len() > 1 || level < supported { Verdict::Warn } else { Verdict::Ok };
-    let advice = "upgrade all nodes; if you keep the new version, run `boxoffice cluster finalize`";
+    let advice = "upgrade all nodes; if you keep the new version, run `boxoffice cluster \
+                  finalize`. A new cluster only needs all its nodes to respond";
     Finding::new(verdict, Check::Version, "the cluster", detail, advice)
 }
 

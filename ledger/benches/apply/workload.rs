@@ -3,6 +3,7 @@
 use boxoffice_ledger::command::{
     BlobChunk, BlockAction, Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand,
 };
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId,
 };
@@ -84,6 +85,7 @@ fn plan() -> Plan {
 pub fn on_sale(price: u64) -> (SeatLedger, Clock) {
     let mut ledger = SeatLedger::default();
     let mut clock = Clock(MILLIS * 1000);
+    ledger.apply(clock.tick(), &SeatCommand::Raise(FeatureLevel::newest()), &mut Vec::new());
     let hash = PlanHash([9; 32]);
     let bytes = encode_plan(&plan());
     let mut apply = |command: SeatCommand| {

@@ -17,10 +17,10 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
+use super::first_level;
 use super::{Account, AccountLedger, check};
 use crate::command::Role;
 use crate::ids::UserId;
-use crate::level::Level;
 use crate::outcome::{AccountOutcome, Rejection};
 use crate::time::{Millis, Steady};
 
@@ -84,7 +84,7 @@ impl AccountLedger {
     /// Restarts the time after which a guest is forgotten.
     pub(super) fn note_use(&mut self, user: UserId) {
         let Some(account) = self.user(user) else { return };
-        let is_tracked = account.role == Role::Guest && self.level >= Level::SECOND;
+        let is_tracked = account.role == Role::Guest && !first_level::records_no_use(self.level);
         let idle = Some(Idle::new(self.now.steady));
         if is_tracked && account.idle != idle && !self.holdings.contains(&user) {
             self.store(Account { idle, ..account.clone() });

@@ -7,14 +7,13 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::check;
 use super::purchase::Packed;
 use super::{Account, AccountLedger, Idle, RESETS_MAX, Reset, not_found};
+use super::{check, first_level};
 use crate::audit::AuditAction;
 use crate::command::{GuestCommand, Role};
 use crate::ids::SecretHash;
 use crate::ids::{EventId, UserId, text};
-use crate::level::Level;
 use crate::model::change::Change;
 use crate::model::language::Language;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
@@ -22,21 +21,6 @@ use crate::time::{Millis, Timestamp};
 
 /// How long a link to a guest's tickets is valid.
 pub const GUEST_LINK_TTL: Millis = Millis::from_mins(400 * 24 * 60);
-
-/// How long a guest who bought nothing is kept at feature level 1.
-const GUEST_TTL: Millis = Millis::from_mins(30 * 24 * 60);
-
-/// The number of guests without orders in a group above which they are kept for
-/// [`CROWDED_GUEST_TTL`] only: anyone can create guests, and every node has them in memory.
-pub(super) const IDLE_GUESTS_MAX: usize = 20_000;
-
-/// How long a guest who bought nothing is kept while there are too many. Guests who return later
-/// enter their address again.
-pub(super) const CROWDED_GUEST_TTL: Millis = Millis::from_mins(24 * 60);
-
-/// The most guests that one command deletes. Greater than one, so that deletion keeps up with new
-/// guests.
-const FORGET_STEPS: usize = 4;
 
 impl Account {
     /// Whether this token belongs to a valid link to this guest's tickets.
@@ -91,9 +75,7 @@ impl AccountLedger {
         language: Option<Language>,
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
-        if self.level < Level::SECOND {
-            self.forget_guests();
-        }
+        first_level::forget_oldest_guests(self);
         match self.user(user) {
             Some(known) if known.role == Role::Guest && *known.email == *email => {
                 return Ok(AccountOutcome::Registered { user });
@@ -105,7 +87,8 @@ impl AccountLedger {
             }
             None => self.store(Account {
                 resets: alloc::vec![Reset { token: link, asked_at: self.now.at }],
-                idle: (self.level >= Level::SECOND).then(|| Idle::new(self.now.steady)),
+                idle: (!first_level::records_no_use(self.level))
+                    .then(|| Idle::new(self.now.steady)),
                 language,
                 ..Account::new(
                     user,
@@ -183,22 +166,6 @@ impl AccountLedger {
         act: impl FnOnce(&mut Account) -> Result<AccountOutcome, Rejection>,
     ) -> Result<AccountOutcome, Rejection> {
         if self.is_guest(user) { self.change(user, changes, act) } else { Err(not_found("user")) }
-    }
-
-    /// Deletes the oldest guests who bought nothing. From level 2 on, `forgetting.rs` has the rule.
-    fn forget_guests(&mut self) {
-        let ttl = if self.guests.len() > IDLE_GUESTS_MAX { CROWDED_GUEST_TTL } else { GUEST_TTL };
-        let Some(before) = self.now.steady.0.checked_sub(ttl.0.saturating_mul(1000)) else {
-            return;
-        };
-        let due: Vec<UserId> = self
-            .guests
-            .iter()
-            .take_while(|(at, _)| at.0 <= before)
-            .take(FORGET_STEPS)
-            .map(|&(_, user)| user)
-            .collect();
-        due.into_iter().for_each(|user| self.remove_account(user));
     }
 
     /// Updates the indexes of guests after an account or its orders and tickets changed.

@@ -5,12 +5,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::check;
+use super::first_level;
 use super::{Account, AccountLedger, Key, NoticeKind, not_found};
 use crate::audit::AuditAction;
 use crate::command::KeyCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
-use crate::level::Level;
 use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply, StateReason};
 use crate::time::Timestamp;
@@ -60,7 +60,7 @@ impl AccountLedger {
                         text(id),
                         name,
                     );
-                    if ledger.level >= Level::SECOND {
+                    if !first_level::announces_no_keys(ledger.level) {
                         ledger.queue_access_notice(user, NoticeKind::KeyCreated(id));
                     }
                     Ok(made)

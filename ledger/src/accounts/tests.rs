@@ -2,11 +2,13 @@
 
 mod audited;
 mod erasure;
+mod first_level;
 mod forgetting;
 mod guests;
 mod identity;
 mod notices;
 mod questions;
+mod rare;
 
 use super::*;
 use crate::codec::VERSION;
@@ -18,7 +20,7 @@ use crate::money::Currency;
 use crate::requests::Kind;
 use crate::states::OrderState;
 use crate::testing::checks::{
-    apply_recorded, check_replay, check_round_trips, frames, ledger_after, restore,
+    Fresh, apply_recorded, check_replay, check_round_trips, frames, ledger_after, restore,
 };
 use crate::testing::tables::{self, Line};
 use alloc::string::ToString;
@@ -184,7 +186,7 @@ fn run_line((ledger, step): &mut (AccountLedger, u64), line: &Line<'_>) -> Strin
 #[test]
 fn the_table_of_moves_and_refusals() {
     let table = include_str!("../../tests/tables/accounts.txt");
-    assert!(tables::run("accounts.txt", table, || (AccountLedger::default(), 0), run_line) > 50);
+    assert!(tables::run("accounts.txt", table, || (AccountLedger::fresh(), 0), run_line) > 50);
 }
 
 /// These lines cover all commands. The random tests choose from them.
@@ -255,13 +257,13 @@ proptest! {
                 }
             })
             .collect();
-        let mut straight = AccountLedger::default();
+        let mut straight = AccountLedger::fresh();
         straight.apply(
             Timestamp(1),
             &AccountCommand::Deliver { records: records.clone() },
             &mut vec![],
         );
-        let mut mixed = AccountLedger::default();
+        let mut mixed = AccountLedger::fresh();
         let shuffled = picks
             .into_iter()
             .map(|pick| records[pick].clone())
@@ -315,7 +317,7 @@ fn an_earlier_customer_paid_a_day_ago_and_did_not_get_it_back() {
         let order = OrderRecord { state, total, refunded, ..paid.clone() };
         let newer = OrderRecord { id: order_id(6), confirmed_at: day_later, ..paid.clone() };
         let records = vec![Delivery::Order(order), Delivery::Order(newer), ticket(2, 0, 3, false)];
-        let mut ledger = AccountLedger::default();
+        let mut ledger = AccountLedger::fresh();
         ledger.apply(day_later, &AccountCommand::Deliver { records }, &mut vec![]);
         assert_eq!(ledger.is_earlier_customer(UserId(1), day_later), expected, "{state:?}");
         assert!(!ledger.is_earlier_customer(UserId(1), Timestamp(day_later.0 - 1)));

@@ -7,9 +7,9 @@ use alloc::string::String;
 use super::check::malformed;
 use super::put::not_found;
 use super::{CatalogLedger, reply_of};
+use crate::feature_level::FeatureLevel;
 use crate::ids::SecretHash;
 use crate::ids::{Request, Slot};
-use crate::level::Level;
 use crate::model::members::{
     ADDRESS_BYTES_MAX, FRONT, Founder, INVITATION_MAX, INVITATION_MIN, Invitation, MEMBERS_MAX,
     Member, MemberCommand, MemberState, Members, NUMBERS_MAX,
@@ -144,7 +144,7 @@ impl CatalogLedger {
         let node = self.members.next();
         let state = MemberState::Invited;
         let version = 1;
-        let level = Level::FIRST;
+        let level = FeatureLevel::FIRST;
         let peer = peer.into();
         let http = http.into();
         let since = self.now.at;
@@ -163,7 +163,7 @@ impl CatalogLedger {
         Ok(CatalogOutcome::Stored { id: node.into(), version })
     }
 
-    fn join(&mut self, token: SecretHash, level: Level) -> Outcome {
+    fn join(&mut self, token: SecretHash, level: FeatureLevel) -> Outcome {
         let is_theirs = |invitation: &Invitation| {
             invitation.token == token && invitation.expires_at > self.now.at
         };
@@ -187,7 +187,7 @@ impl CatalogLedger {
 
     /// Records the feature level of a node's build. The build may be older than before, as long as
     /// it knows the cluster's level.
-    fn record_build(&mut self, node: u64, level: Level) -> Outcome {
+    fn record_build(&mut self, node: u64, level: FeatureLevel) -> Outcome {
         let Some(old) = self.members.present().find(|member| member.node == node) else {
             return Err(not_found("member"));
         };
@@ -206,7 +206,7 @@ impl CatalogLedger {
 
     /// Raises the feature level if the builds of all nodes know it. Nodes that join later are
     /// checked when they join.
-    pub(super) fn raise_to(&mut self, level: Level) -> Outcome {
+    pub(super) fn raise_to(&mut self, level: FeatureLevel) -> Outcome {
         if self.members.is_empty() {
             return Err(wrong_state(String::from(
                 "the first nodes of the cluster are not registered yet: try again",

@@ -9,7 +9,7 @@ use crate::model::plan::tests::small;
 use crate::model::ticket_types::{TicketType, TypePrice};
 use crate::money::Currency;
 use crate::testing::checks::{
-    apply_recorded, check_replay, check_round_trips, frames, ledger_after,
+    Fresh, apply_recorded, check_replay, check_round_trips, frames, ledger_after,
 };
 use crate::testing::tables::{self, Line};
 use crate::time::Millis;
@@ -22,7 +22,9 @@ mod backups;
 mod bundles;
 mod demand;
 mod events;
+mod first_level;
 mod members;
+mod rare;
 mod series_gates;
 mod webhooks;
 
@@ -310,7 +312,7 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
 #[test]
 fn the_table_of_moves_and_refusals() {
     let table = include_str!("../../tests/tables/catalog.txt");
-    assert!(tables::run("catalog.txt", table, || (CatalogLedger::default(), 0), run_line) > 80);
+    assert!(tables::run("catalog.txt", table, || (CatalogLedger::fresh(), 0), run_line) > 80);
 }
 
 /// These lines cover all commands. The random tests choose from them.

@@ -8,8 +8,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{AccessCommand, Audited, Delivery, ErasureCommand, Role, Scopes};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, KeyId, OrderId, Request, SecretHash, SessionId, UserId, WebhookId};
-use crate::level::Level;
 use crate::model::backup::LostOrder;
 use crate::model::language::Language;
 use crate::model::questions::{AnswerSet, AnswersKey};
@@ -69,7 +69,7 @@ pub enum AccountCommand {
     Pulse,
     /// Raise the group's feature level. No effect if the group has reached it.
     #[n(4)]
-    Raise(#[n(0)] Level),
+    Raise(#[n(0)] FeatureLevel),
     #[n(5)]
     Session {
         #[n(0)]

@@ -1,8 +1,8 @@
 //! Commands of the catalog group.
 
 use super::{Audited, BlobChunk, Event, EventViews, Performer, SaleSummary, Venue};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, Request};
-use crate::level::Level;
 use crate::model::brand::BrandRecord;
 use crate::model::gates::GateChange;
 use crate::model::webhooks::WebhookCommand;
@@ -111,7 +111,7 @@ pub enum CatalogCommand {
     /// Raise the group's feature level. No effect if the group has reached it. Refused while a node
     /// runs a build that does not know it.
     #[n(12)]
-    Raise(#[n(0)] Level),
+    Raise(#[n(0)] FeatureLevel),
     /// The provider's list of events is handled up to this position, of at most 2,048 bytes.
     #[n(13)]
     PaymentCursor(#[n(0)] String),

@@ -1,11 +1,7 @@
 //! The deadlines of an event: how they are read, set, and moved with its start.
-//!
-//! At feature level 1, the fixed deadline for refunds of a published event has its own rule. It is
-//! stored for the first start, stays if the event is postponed, and keeps its distance if the event
-//! is brought forward. [`Event::upgrade_deadlines`] ends that.
+//! `first_level` has the older rule for refunds.
 
 use super::{Event, EventStatus, RefundPolicy, RefundWho};
-use crate::level::Level;
 use crate::model::orders::ExchangeTerms;
 use crate::time::{Millis, Timestamp};
 
@@ -179,22 +175,6 @@ impl Event {
         let at =
             policy.until.map(|at| Timestamp(at.0.saturating_sub(self.first_level_offset_us())));
         Due::new(at, policy.before_start)
-    }
-
-    /// How much later the stored deadline for refunds is than the real one.
-    fn first_level_offset_us(&self) -> u64 {
-        let first = self.first_start.filter(|_| self.terms.moves.is_none());
-        first.map_or(0, |first| first.0.saturating_sub(self.expected_start().0))
-    }
-
-    /// Puts a published event under the rules of the catalog's `level`. Call it before the event
-    /// gets another start, or loses its date.
-    pub fn upgrade_deadlines(&mut self, level: Level) {
-        if level >= Level::SECOND && self.status == EventStatus::Published {
-            let due = self.due(Deadline::Refunds);
-            self.terms.moves = self.terms.moves.or(Some(0));
-            self.set_due(Deadline::Refunds, due);
-        }
     }
 
     /// Removes all traces of earlier starts, for a copy. The deadlines keep their times.

@@ -7,7 +7,7 @@ use super::{
     KeyCommand, PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction,
     SaleSummary, SaleTerms, SeatCommand, SessionCommand,
 };
-use crate::level::Level;
+use crate::feature_level::FeatureLevel;
 use crate::model::backup::BackupCommand;
 use crate::model::members::MemberCommand;
 use crate::model::pricing::Policy;
@@ -20,10 +20,10 @@ use crate::model::webhooks::WebhookCommand;
 macro_rules! levels {
     ($name:ident { $($level:literal: $($variant:ident)+;)+ } $(else { $($arms:tt)+ })?) => {
         impl $name {
-            pub(crate) fn level(&self) -> Level {
+            pub(crate) fn feature_level(&self) -> FeatureLevel {
                 match self {
                     $($($arms)+)?
-                    $($(Self::$variant { .. })|+ => Level($level),)+
+                    $($(Self::$variant { .. })|+ => FeatureLevel($level),)+
                 }
             }
         }
@@ -35,20 +35,20 @@ levels!(SeatCommand {
        Reprice SetCapacity SetTypes OutboxAck Pulse Raise;
     2: SetDates;
 } else {
-    Self::SetPolicy { policy, .. } => policy.level(),
-    Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. } => terms.level(),
+    Self::SetPolicy { policy, .. } => policy.feature_level(),
+    Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. } => terms.feature_level(),
     Self::Hold { replaces, bounds, .. } => second_if(replaces.is_some() || bounds.proof.is_some()),
     Self::Confirm { tender, .. } => second_if(tender.is_some()),
-    Self::SetSale { action, .. } => action.level(),
-    Self::Payment(command) => command.level(),
-    Self::Block { action, .. } => action.level(),
-    Self::Reservation { action, .. } => action.level(),
-    Self::Ticket { action, .. } => action.level(),
-    Self::Promo { action, .. } => action.level(),
-    Self::Bundle { action, .. } => action.level(),
-    Self::Queue(command) => command.level(),
-    Self::Archive(command) => command.level(),
-    Self::Audited(audited) => audited.command.level(),
+    Self::SetSale { action, .. } => action.feature_level(),
+    Self::Payment(command) => command.feature_level(),
+    Self::Block { action, .. } => action.feature_level(),
+    Self::Reservation { action, .. } => action.feature_level(),
+    Self::Ticket { action, .. } => action.feature_level(),
+    Self::Promo { action, .. } => action.feature_level(),
+    Self::Bundle { action, .. } => action.feature_level(),
+    Self::Queue(command) => command.feature_level(),
+    Self::Archive(command) => command.feature_level(),
+    Self::Audited(audited) => audited.command.feature_level(),
 });
 levels!(AccountCommand {
     1: SetRole Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
@@ -56,29 +56,31 @@ levels!(AccountCommand {
     2: Forget SetAnswers ReviewAnswers SetLanguage;
 } else {
     Self::Register { language, .. } => second_if(language.is_some()),
-    Self::Deliver { records, .. } => records.iter().map(Delivery::level).max().unwrap_or_default(),
-    Self::Session { command, .. } => command.level(),
-    Self::Password { command, .. } => command.level(),
-    Self::Email { command, .. } => command.level(),
-    Self::Guest { command, .. } => command.level(),
-    Self::Key { command, .. } => command.level(),
-    Self::Cluster(command) => command.level(),
-    Self::Audited(audited) => audited.command.level(),
-    Self::Erasure { command, .. } => command.level(),
-    Self::Access { command, .. } => command.level(),
+    Self::Deliver { records, .. } => {
+        records.iter().map(Delivery::feature_level).max().unwrap_or_default()
+    }
+    Self::Session { command, .. } => command.feature_level(),
+    Self::Password { command, .. } => command.feature_level(),
+    Self::Email { command, .. } => command.feature_level(),
+    Self::Guest { command, .. } => command.feature_level(),
+    Self::Key { command, .. } => command.feature_level(),
+    Self::Cluster(command) => command.feature_level(),
+    Self::Audited(audited) => audited.command.feature_level(),
+    Self::Erasure { command, .. } => command.feature_level(),
+    Self::Access { command, .. } => command.feature_level(),
 });
 levels!(CatalogCommand {
     1: PlanChunk PutVenue PutPerformer DeleteEvent Exported MarkNotified
        Views Pulse Raise PaymentCursor RotateKey;
     2: ChangeBrand ChangeGate;
 } else {
-    Self::PutEvent { event, .. } => event.level(),
+    Self::PutEvent { event, .. } => event.feature_level(),
     Self::Provisioned { summary, .. } => of_summaries(summary.as_slice()),
     Self::Summaries(summaries) => of_summaries(summaries),
-    Self::Webhook(command) => command.level(),
-    Self::Member(command) => command.level(),
-    Self::BackupStatus(command) => command.level(),
-    Self::Audited(audited) => audited.command.level(),
+    Self::Webhook(command) => command.feature_level(),
+    Self::Member(command) => command.feature_level(),
+    Self::BackupStatus(command) => command.feature_level(),
+    Self::Audited(audited) => audited.command.feature_level(),
 });
 levels!(SaleAction { 1: Open Pause Resume Close Cancel; });
 levels!(PaymentCommand {
@@ -95,14 +97,16 @@ levels!(TicketAction {
     Self::Scan(scan) => second_if(scan.series.is_some()),
 });
 levels!(PromoAction { 1: Allocate; } else {
-    Self::Create { terms, .. } => terms.level(),
-    Self::Change { terms, .. } => terms.as_ref().map_or(Level::FIRST, PromoTerms::level),
+    Self::Create { terms, .. } => terms.feature_level(),
+    Self::Change { terms, .. } => {
+        terms.as_ref().map_or(FeatureLevel::FIRST, PromoTerms::feature_level)
+    }
 });
 levels!(QueueCommand {
     1: Create Join Close Draw Enter Restored JoinWaitlist LeaveWaitlist SalesEnd Watch Void;
 } else {
     Self::Admit { brake, .. } => second_if(brake.is_some()),
-    Self::Control { action, .. } => action.level(),
+    Self::Control { action, .. } => action.feature_level(),
 });
 levels!(BundleAction {
     2: Lend Lent Reduce Reduced Issue Issued Stop EndLoan LoanEnded DateCancelled
@@ -115,8 +119,10 @@ levels!(EmailCommand { 1: Ask Confirm Reserve Switch Abandon Release Own Expire 
 levels!(GuestCommand {
     1: Ask Claim;
 } else {
-    Self::Open { language: Some(_), .. } => Level::SECOND,
-    Self::Open { session, .. } => session.as_ref().map_or(Level::FIRST, SessionCommand::level),
+    Self::Open { language: Some(_), .. } => FeatureLevel::SECOND,
+    Self::Open { session, .. } => {
+        session.as_ref().map_or(FeatureLevel::FIRST, SessionCommand::feature_level)
+    }
 });
 levels!(KeyCommand { 1: Create Revoke; });
 levels!(ClusterCommand { 1: Claim EndClaim; });
@@ -129,43 +135,43 @@ levels!(QueueAction { 1: Pause Resume Drain Bypass Change Remove; });
 levels!(Delivery { 1: SeatsHeld WaitlistEnded; 2: ExchangeRefused; } else {
     Self::Ticket(ticket) => second_if(ticket.bundle.is_some()),
     Self::Order(order) => second_if(order.bundle.is_some()),
-    Self::Incident { incident, .. } => incident.kind.level(),
+    Self::Incident { incident, .. } => incident.kind.feature_level(),
 });
 levels!(IncidentKind { 1: RefundFailed Dispute; 2: ExchangeRefused; });
 
 impl Event {
     /// The feature level that a command with this event needs.
-    pub fn level(&self) -> Level {
-        self.terms.level().max(second_if(self.questions.is_some()))
+    pub fn feature_level(&self) -> FeatureLevel {
+        self.terms.feature_level().max(second_if(self.questions.is_some()))
     }
 }
 
 impl SaleTerms {
     /// The feature level that a command with these terms needs.
-    pub fn level(&self) -> Level {
+    pub fn feature_level(&self) -> FeatureLevel {
         let own =
             second_if(self.exchange.is_some() || self.moves.is_some() || self.bundle.is_some());
-        self.pricing.iter().map(Policy::level).fold(own, Level::max)
+        self.pricing.iter().map(Policy::feature_level).fold(own, FeatureLevel::max)
     }
 }
 
 impl PromoTerms {
-    fn level(&self) -> Level {
+    fn feature_level(&self) -> FeatureLevel {
         second_if(self.presale.is_some() || self.personal.is_some())
     }
 }
 
 impl Policy {
     /// The feature level that a command with this policy needs.
-    pub fn level(&self) -> Level {
+    pub fn feature_level(&self) -> FeatureLevel {
         second_if(self.needs_dates() || self.tiers().iter().any(|tier| tier.name.is_some()))
     }
 }
 
-fn of_summaries(summaries: &[SaleSummary]) -> Level {
+fn of_summaries(summaries: &[SaleSummary]) -> FeatureLevel {
     second_if(summaries.iter().any(|one| one.presale.is_some() || one.from_bundles.is_some()))
 }
 
-fn second_if(has_new_field: bool) -> Level {
-    if has_new_field { Level::SECOND } else { Level::FIRST }
+fn second_if(has_new_field: bool) -> FeatureLevel {
+    if has_new_field { FeatureLevel::SECOND } else { FeatureLevel::FIRST }
 }

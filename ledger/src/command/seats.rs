@@ -4,8 +4,8 @@ use super::{
     ArchiveCommand, Audited, BlobChunk, BlockAction, BundleAction, Choice, HoldBounds,
     PaymentCommand, QueueCommand, SaleAction, SaleTerms,
 };
+use crate::feature_level::FeatureLevel;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
-use crate::level::Level;
 use crate::model::orders::{Actor, Exchange, Tender};
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::model::pricing::{Policy, SaleDates};
@@ -350,7 +350,7 @@ pub enum SeatCommand {
     Pulse,
     /// Raise the group's feature level. No effect if the group has reached it.
     #[n(20)]
-    Raise(#[n(0)] Level),
+    Raise(#[n(0)] FeatureLevel),
     /// Commands of an event's queue.
     #[n(22)]
     Queue(#[n(0)] QueueCommand),

@@ -11,7 +11,7 @@ use crate::limits::{BLOCKED_RANGES_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX
 use crate::model::bundles::BundleTerms;
 use crate::model::invalid_field::InvalidField;
 use crate::model::orders::{ExchangeTerms, TaxRate};
-use crate::model::pricing::{Policy, SaleDates, invalid_policies_field};
+use crate::model::pricing::{Policy, SaleDates, SaleProgress, invalid_policies_field};
 use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice, invalid_types_field};
 use crate::model::tickets::EntryTerms;
 use crate::money::Currency;
@@ -90,9 +90,10 @@ pub struct SaleTerms {
     /// event's group, from feature level 2.
     #[n(20)]
     pub refunds_opened_at: Option<Timestamp>,
-    /// When the sale first opened, or will. Set only by the event's group, from feature level 2.
+    /// The point from which the plan of a price by scarcity runs. Set only by the event's group,
+    /// from feature level 2.
     #[n(21)]
-    pub opened_at: Option<Timestamp>,
+    pub progress: Option<SaleProgress>,
     /// Set only by the event's group, and current only while a price policy needs them.
     #[n(22)]
     pub dates: Option<Box<SaleDates>>,
@@ -125,7 +126,7 @@ impl SaleTerms {
             exchange: None,
             moves: None,
             refunds_opened_at: None,
-            opened_at: None,
+            progress: None,
             dates: None,
             bundle: None,
             blocked: Vec::new(),

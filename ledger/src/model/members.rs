@@ -11,9 +11,9 @@ use alloc::vec::Vec;
 
 use crate::codec::{self, CodecError};
 use crate::digest::{Accumulator, RecordHasher};
+use crate::feature_level::FeatureLevel;
 use crate::ids::Request;
 use crate::ids::SecretHash;
-use crate::level::Level;
 use crate::snapshot::FrameWriter;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -98,7 +98,7 @@ pub struct Member {
     /// The newest feature level that the node's build supports, as last reported. Once the node has
     /// joined, never below the cluster's level, unless it is a front node.
     #[n(7)]
-    pub level: Level,
+    pub level: FeatureLevel,
     /// The groups that the node holds, as `(i, n)`; see [`Member::holds`]. It never changes.
     #[n(8)]
     pub shard: (u32, u32),
@@ -174,7 +174,7 @@ pub enum MemberCommand {
         token: SecretHash,
         /// The newest feature level that the node's build supports.
         #[n(2)]
-        level: Level,
+        level: FeatureLevel,
     },
     /// Report the newest feature level that a node's build supports.
     #[n(3)]
@@ -182,7 +182,7 @@ pub enum MemberCommand {
         #[n(0)]
         node: u64,
         #[n(1)]
-        level: Level,
+        level: FeatureLevel,
     },
     /// A joining node has received all its replicas. Has no effect on a node in another state.
     #[n(4)]
@@ -258,7 +258,7 @@ impl Members {
     }
 
     /// A member whose build keeps the cluster from using this feature level.
-    pub(crate) fn first_below(&self, level: Level) -> Option<&Arc<Member>> {
+    pub(crate) fn first_below(&self, level: FeatureLevel) -> Option<&Arc<Member>> {
         self.present().find(|member| member.level < level && !member.is_front())
     }
 
@@ -294,7 +294,7 @@ impl Members {
     }
 
     /// Checks the invariants of all members.
-    pub(crate) fn check(&self, cluster: Level) -> Result<(), String> {
+    pub(crate) fn check(&self, cluster: FeatureLevel) -> Result<(), String> {
         let mut digest = Accumulator::default();
         for (node, member) in &*self.all {
             digest.add(hash(member));

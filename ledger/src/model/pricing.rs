@@ -14,7 +14,7 @@ mod trail;
 
 pub use curve::CurvePoint;
 pub use demand::{Demand, GAIN_MAX, HELD_WEIGHT, INTERVAL_RANGE, Inputs, PriceStep};
-pub use scarcity::{Scarcity, ScarcityInputs, default_unit};
+pub use scarcity::{SaleProgress, Scarcity, ScarcityInputs, default_unit};
 pub use simulate::{Pace, SalePoint, Simulated, SimulatedSale, Simulation, simulate};
 pub use tiers::{TIER_NAME_CHARS_MAX, TIERS_MAX, Tier, TierStart, tier_of};
 pub use trail::{PriceCause, PriceChange, Trail};
@@ -120,7 +120,7 @@ impl Policy {
     }
 
     /// The price that follows from the state of a sale, in minor units. Tiers use `start` and
-    /// `taken`. Scarcity uses `inputs`, which are `None` before the opening.
+    /// `taken`. Scarcity uses `inputs`, and gives its base without them.
     pub(crate) fn price_for(
         &self,
         current: u64,

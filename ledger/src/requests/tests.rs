@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::digest::Digest;
+use crate::feature_level::FeatureLevel;
 use crate::ids::RequestId;
-use crate::level::Level;
 use crate::snapshot::{FrameReader, Header};
 use crate::time::Now;
 use alloc::vec;
@@ -137,7 +137,7 @@ fn through_a_snapshot(requests: &Requests) -> Result<Requests, CodecError> {
         machine: "test",
         now: Now::default(),
         request_limit: requests.limit(),
-        level: Level::FIRST,
+        level: FeatureLevel::FIRST,
     };
     let mut writer = FrameWriter::new(&mut sink, &header);
     requests.write_snapshot(&mut writer);

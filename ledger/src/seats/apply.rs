@@ -16,8 +16,8 @@ use super::{SeatLedger, archive, hashes};
 use crate::codec::{self, CodecError};
 use crate::command::{ArchiveCommand, SaleTerms, SeatCommand};
 use crate::digest::Digest;
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, PlanHash, Slot};
-use crate::level::Level;
 use crate::machine::{Machine, Violation};
 use crate::model::change::Change;
 use crate::model::promos::PromoAction;
@@ -59,16 +59,16 @@ impl Machine for SeatLedger {
         reply
     }
 
-    fn level(&self) -> Level {
-        self.level
+    fn feature_level(&self) -> FeatureLevel {
+        self.feature_level
     }
 
     fn is_revocation(command: &SeatCommand, _: &SeatOutcome) -> bool {
         command.is_revocation()
     }
 
-    fn needed_level(command: &SeatCommand) -> Level {
-        command.level()
+    fn needed_level(command: &SeatCommand) -> FeatureLevel {
+        command.feature_level()
     }
 
     fn event_to_recall(command: &SeatCommand, outcome: &SeatOutcome) -> Option<EventId> {
@@ -77,8 +77,8 @@ impl Machine for SeatLedger {
             .flatten()
     }
 
-    fn raise(level: Level) -> SeatCommand {
-        SeatCommand::Raise(level)
+    fn raise(feature_level: FeatureLevel) -> SeatCommand {
+        SeatCommand::Raise(feature_level)
     }
 
     fn next_deadline(&self) -> Option<Steady> {
@@ -91,7 +91,7 @@ impl Machine for SeatLedger {
     fn digest(&self) -> Digest {
         let mut all = self.digest;
         all.add(hashes::clock(self.now));
-        all.add(self.level.hash());
+        all.add(self.feature_level.hash());
         self.restored_at.into_iter().for_each(|at| all.add(hashes::restore(at)));
         all.merge(self.requests.accumulator());
         all.merge(self.stubs.accumulator());
@@ -246,7 +246,7 @@ impl SeatLedger {
                 let sale = Arc::make_mut(sale);
                 let mut tx = Transaction {
                     now: self.now,
-                    level: self.level,
+                    feature_level: self.feature_level,
                     restored_at: self.restored_at,
                     sale,
                     digest: &mut self.digest,
@@ -292,7 +292,7 @@ impl SeatLedger {
                 Ok(())
             }
             SeatCommand::Raise(level) => {
-                self.level = self.level.max(*level);
+                self.feature_level = self.feature_level.max(*level);
                 Ok(())
             }
             SeatCommand::Pulse => Ok(()),
@@ -409,7 +409,7 @@ impl SeatLedger {
         let sale = Arc::make_mut(self.events.get_mut(&event)?);
         Some(Transaction {
             now: self.now,
-            level: self.level,
+            feature_level: self.feature_level,
             restored_at: self.restored_at,
             sale,
             digest: &mut self.digest,

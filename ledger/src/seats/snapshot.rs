@@ -63,7 +63,7 @@ impl SeatLedger {
             machine: MACHINE,
             now: self.now,
             request_limit: self.requests.limit(),
-            level: self.level,
+            level: self.feature_level,
         };
         let mut writer = FrameWriter::new(sink, &header);
         self.requests.write_snapshot(&mut writer);
@@ -87,7 +87,7 @@ impl SeatLedger {
         frames: &mut dyn Iterator<Item = Vec<u8>>,
     ) -> Result<(Self, Vec<Violation>), CodecError> {
         let (mut reader, header) = FrameReader::new(frames, MACHINE)?;
-        let mut ledger = Self { now: header.now, level: header.level, ..Self::default() };
+        let mut ledger = Self { now: header.now, feature_level: header.level, ..Self::default() };
         ledger.requests.set_limit(header.request_limit);
         let mut open: Option<EventSale> = None;
         let mut target = None;

@@ -38,7 +38,7 @@ use crate::money::Currency;
 use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
 use crate::states::RefundState;
 use crate::states::{HoldState, SaleState};
-use crate::testing::checks::{apply_recorded, check_round_trips, frames, restore};
+use crate::testing::checks::{Fresh, apply_recorded, check_round_trips, frames, restore};
 use crate::time::{Millis, Now, Steady, Timestamp};
 
 mod audited;
@@ -276,7 +276,7 @@ fn populated() -> SeatLedger {
 const BEFORE_MONEY: usize = 20;
 
 fn ledger_after_steps(count: usize) -> SeatLedger {
-    let mut ledger = SeatLedger::default();
+    let mut ledger = SeatLedger::fresh();
     ledger.set_request_limit(1000);
     for (number, command) in (1_u64..).zip(scenario()).take(count) {
         let reply =
@@ -315,7 +315,7 @@ fn on_sale(terms: SaleTerms, first: u64, step: usize, commands: Vec<SeatCommand>
         SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms },
         scenario()[2].clone(),
     ];
-    let mut ledger = SeatLedger::default();
+    let mut ledger = SeatLedger::fresh();
     accept(&mut ledger, first, step, opening.into_iter().chain(commands));
     ledger
 }
@@ -496,7 +496,7 @@ fn unknown_bytes_stop_the_group_and_broken_ones_are_refused_alike_everywhere() {
 
 #[test]
 fn an_event_needs_its_plan_fitting_prices_and_a_sound_ttl_and_is_created_once() {
-    let mut ledger = SeatLedger::default();
+    let mut ledger = SeatLedger::fresh();
     let mut create = |plan: bool, terms: SaleTerms| {
         if plan {
             ledger.apply(Timestamp(1), &scenario()[0], &mut Vec::new());
@@ -552,7 +552,7 @@ fn steady_time_never_goes_back() {
 #[test]
 fn holds_begin_and_end_at_either_end_of_time() {
     for at in [Timestamp(0), Timestamp(u64::MAX - 1), Timestamp(u64::MAX)] {
-        let mut ledger = SeatLedger::default();
+        let mut ledger = SeatLedger::fresh();
         let create = SeatCommand::CreateEvent {
             event: EVENT,
             plan: PLAN,

@@ -10,8 +10,8 @@ use super::records::{Cell, Counts, Hold, Item, UserCount};
 use super::schedule::{AttemptDeadline, EndedHold, Schedule};
 use crate::command::Delivery;
 use crate::digest::Accumulator;
+use crate::feature_level::FeatureLevel;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
-use crate::level::Level;
 use crate::model::change::Change;
 use crate::model::orders::{Attempt, Order, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
@@ -23,8 +23,7 @@ use crate::time::{Now, Timestamp};
 pub(crate) struct Transaction<'a> {
     /// The entry's times.
     pub(crate) now: Now,
-    /// The group's feature level.
-    pub(crate) level: Level,
+    pub(crate) feature_level: FeatureLevel,
     pub(crate) restored_at: Option<Timestamp>,
     pub(crate) sale: &'a mut EventSale,
     pub(crate) digest: &'a mut Accumulator,

@@ -4,16 +4,22 @@
 //! With `UPDATE_SEEDS` set, the round trips also write their bytes to `fuzz/ledger-seeds.txt`.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Debug;
 use std::sync::Mutex;
 use std::{env, fs};
 
+use super::record::machine_name;
+use crate::accounts::AccountLedger;
+use crate::catalog::CatalogLedger;
+use crate::command::CatalogCommand;
+use crate::feature_level::FeatureLevel;
 use crate::ids::Hex;
 use crate::machine::Machine;
 use crate::model::change::Change;
+use crate::model::members::{Founder, MemberCommand};
 use crate::outcome::Reply;
+use crate::seats::SeatLedger;
 use crate::time::Timestamp;
 
 /// The snapshot of a ledger.
@@ -33,6 +39,39 @@ pub(crate) fn restore<M: Machine>(ledger: &M) -> M {
     copy
 }
 
+/// A ledger as the tests begin with it. `default` gives one at feature level 1, which only the
+/// tests in the modules `first_level` and those of founding a cluster use.
+pub(crate) trait Fresh: Machine {
+    /// What a new cluster applies before it raises the level.
+    fn founding() -> Vec<Self::Command> {
+        Vec::new()
+    }
+
+    /// An empty ledger at the newest feature level.
+    fn fresh() -> Self {
+        let mut ledger = Self::default();
+        for command in Self::founding().into_iter().chain([Self::raise(FeatureLevel::newest())]) {
+            apply_recorded(&mut ledger, Timestamp(0), &command, &mut Vec::new());
+        }
+        assert_eq!(ledger.feature_level(), FeatureLevel::newest());
+        ledger
+    }
+}
+
+impl Fresh for SeatLedger {}
+
+impl Fresh for AccountLedger {}
+
+impl Fresh for CatalogLedger {
+    fn founding() -> Vec<CatalogCommand> {
+        let (peer, http) = ("founder:7580".into(), "http://founder:7480".into());
+        let found =
+            MemberCommand::Found(Vec::from([Founder { node: 1, peer, http, shard: (1, 1) }]));
+        let runs = MemberCommand::Runs { node: 1, level: FeatureLevel::newest() };
+        [found, runs].map(CatalogCommand::Member).into()
+    }
+}
+
 /// Applies a command. With `FREEZE_CORPUS` set, also prints it for `scripts/freeze-corpus`.
 pub(crate) fn apply_recorded<M: Machine>(
     ledger: &mut M,
@@ -40,26 +79,17 @@ pub(crate) fn apply_recorded<M: Machine>(
     command: &M::Command,
     changes: &mut Vec<Change>,
 ) -> Reply<M::Outcome> {
-    if env::var_os("FREEZE_CORPUS").is_some() {
-        let is_first = ledger.digest() == M::default().digest();
-        std::println!(
-            "record {} {is_first} {} {}",
-            machine_name::<M>(),
-            at.0,
-            Hex(&M::encode_command(command))
-        );
+    if env::var_os("FREEZE_CORPUS").is_none() {
+        return ledger.apply(at, command, changes);
     }
-    ledger.apply(at, command, changes)
-}
-
-/// `seat`, `account` or `catalog`.
-fn machine_name<M>() -> String {
-    core::any::type_name::<M>().rsplit("::").next().unwrap().replace("Ledger", "").to_lowercase()
+    let (reply, record) = super::record::apply(ledger, at, command, changes);
+    std::println!("{record}");
+    reply
 }
 
 /// A new ledger after these commands, one each microsecond.
-pub(crate) fn ledger_after<M: Machine>(commands: &[M::Command]) -> M {
-    let mut ledger = M::default();
+pub(crate) fn ledger_after<M: Fresh>(commands: &[M::Command]) -> M {
+    let mut ledger = M::fresh();
     for (at, command) in (1..).zip(commands) {
         apply_recorded(&mut ledger, Timestamp(at), command, &mut Vec::new());
         ledger.check_invariants().unwrap();
@@ -111,12 +141,12 @@ pub(crate) fn check_replay<M, S>(
     cut: usize,
     mut next: impl FnMut(&M, usize, S) -> (u64, M::Command),
 ) where
-    M: Machine<Command: Debug + PartialEq, Outcome: Debug + PartialEq>,
+    M: Fresh<Command: Debug + PartialEq, Outcome: Debug + PartialEq>,
 {
     let cut = cut % steps.len();
     let mut at = Timestamp(1_790_000_000_000_000);
-    let mut ledger = M::default();
-    let mut others = Vec::from([M::default()]);
+    let mut ledger = M::fresh();
+    let mut others = Vec::from([M::fresh()]);
     for (number, step) in steps.into_iter().enumerate() {
         if number == cut {
             others.push(restore(&ledger));

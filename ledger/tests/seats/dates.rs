@@ -67,9 +67,9 @@ pub fn group_of(date: Date) -> usize {
 
 impl Dates {
     pub fn new(own: SeatLedger) -> Self {
+        let other = house::empty(own.feature_level());
         Self {
-            groups: [own, SeatLedger::default(), SeatLedger::default(), SeatLedger::default()]
-                .map(Script::new),
+            groups: [own, other.clone(), other.clone(), other].map(Script::new),
             entries: Vec::new(),
             starts: BTreeMap::new(),
             exchanges: exchange::Worker::default(),
@@ -119,9 +119,6 @@ impl Dates {
     }
 
     fn open_season(&mut self, terms: &str) {
-        for date in GROUPS {
-            self.run(&format!("raise on={date}"));
-        }
         for date in DATES {
             assert_eq!(self.run(&format!("date {terms} on={date}")), "done");
             self.run(&format!("open on={date}"));

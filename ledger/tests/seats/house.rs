@@ -10,7 +10,8 @@
 use boxoffice_ledger::command::{
     Audited, BlobChunk, PaymentCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand,
 };
-use boxoffice_ledger::ids::{EventId, Hex, PlanHash, Request, RequestId, Slot, UserId};
+use boxoffice_ledger::feature_level::FeatureLevel;
+use boxoffice_ledger::ids::{EventId, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::plan::encode_plan;
@@ -21,6 +22,7 @@ use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::testing::record;
 use boxoffice_ledger::time::Timestamp;
 
 pub const SLOT: Slot = Slot::new(7);
@@ -125,36 +127,45 @@ pub fn apply_recorded(
     command: &SeatCommand,
     changes: &mut Vec<Change>,
 ) -> Reply<SeatOutcome> {
-    if std::env::var_os("FREEZE_CORPUS").is_some() {
-        let is_first = ledger.digest() == SeatLedger::default().digest();
-        println!("record seat {is_first} {} {}", at.0, Hex(&SeatLedger::encode_command(command)));
+    if std::env::var_os("FREEZE_CORPUS").is_none() {
+        return ledger.apply(at, command, changes);
     }
-    ledger.apply(at, command, changes)
+    let (reply, line) = record::apply(ledger, at, command, changes);
+    println!("{line}");
+    reply
 }
 
-/// A ledger with an event on this plan that is not on sale yet. It has the feature level that the
-/// price policies need.
-pub fn published(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
+/// A ledger without events.
+pub fn empty(feature_level: FeatureLevel) -> SeatLedger {
     let mut ledger = SeatLedger::default();
-    let pricing = SaleTerms { pricing: terms.pricing.clone(), ..self::terms() };
-    let raise = (pricing.level() > ledger.level()).then(|| SeatCommand::Raise(pricing.level()));
-    for command in raise.into_iter().chain(provision(plan, terms)) {
+    apply_recorded(&mut ledger, START, &SeatCommand::Raise(feature_level), &mut Vec::new());
+    ledger
+}
+
+/// A ledger at the newest feature level, with an event on this plan that is not on sale yet.
+pub fn published(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
+    published_at(FeatureLevel::newest(), plan, terms)
+}
+
+pub fn published_at(feature_level: FeatureLevel, plan: &Plan, terms: &SaleTerms) -> SeatLedger {
+    let mut ledger = empty(feature_level);
+    for command in provision(plan, terms) {
         let reply = apply_recorded(&mut ledger, START, &command, &mut Vec::new());
         assert_eq!(reply.outcome, SeatOutcome::Done);
     }
     ledger
 }
 
-/// A ledger with an event on this plan that is on sale.
+/// A ledger at the newest feature level, with an event on this plan that is on sale.
 pub fn on_sale(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
-    let mut ledger = published(plan, terms);
+    opened(published(plan, terms))
+}
+
+/// Opens the sale of a published event.
+pub fn opened(mut ledger: SeatLedger) -> SeatLedger {
     let request = Request { id: RequestId(u128::MAX), fingerprint: 0 };
-    apply_recorded(
-        &mut ledger,
-        START,
-        &SeatCommand::SetSale { request, event: event(), action: SaleAction::Open },
-        &mut Vec::new(),
-    );
+    let open = SeatCommand::SetSale { request, event: event(), action: SaleAction::Open };
+    apply_recorded(&mut ledger, START, &open, &mut Vec::new());
     ledger
 }
 

@@ -153,7 +153,8 @@ pub fn set_dates(words: &Words<'_>) -> SeatCommand {
 
 /// What the worker would propose first at this time.
 pub fn due_step(ledger: &SeatLedger, event: EventId, now: Timestamp) -> Option<SeatCommand> {
-    let due = ledger.event(event)?.due_steps(now, ledger.level()).find(|due| due.at <= now)?;
+    let due =
+        ledger.event(event)?.due_steps(now, ledger.feature_level()).find(|due| due.at <= now)?;
     Some(SeatCommand::Reprice { event, level: due.level, version: due.version, from: due.from })
 }
 

@@ -16,7 +16,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use fastrand::Rng;
 
 use crate::house::{self, START, event};
-use crate::script::{Script, attempt_id, hold_id, order_id, user_id};
+use crate::script::{Script, Words, attempt_id, hold_id, order_id, user_id};
 use crate::{price, terms};
 
 const PLACES: usize = 500;
@@ -25,6 +25,14 @@ const SEEDS: u64 = 5;
 const DAY_S: f64 = 86_400.0;
 const SALE_S: f64 = 90.0 * DAY_S;
 const RUSH_S: f64 = 1800.0;
+
+/// How long a presale lasts. It is the first part of the 90 days.
+const PRESALE_S: f64 = 7.0 * DAY_S;
+
+/// A postponed event is first set for day 45. It loses that date on day 40, and gets day 90 as its
+/// new one on day 50.
+const FIRST_DATE_S: f64 = 45.0 * DAY_S;
+const POSTPONEMENT: [(f64, &str); 2] = [(40.0 * DAY_S, "v=2 undated"), (50.0 * DAY_S, "v=3")];
 
 /// Leaves time to set up a queue.
 const OPENING_S: u64 = 60;
@@ -44,10 +52,14 @@ enum Arrival {
     Late,
     BothEnds,
     Rush,
+    /// Some come during a presale, and the others late.
+    WithPresale,
+    /// Half come late for a first date, and half for the one to which it is postponed.
+    AfterPostponement,
 }
 
 struct Visitor {
-    /// Since the opening.
+    /// Since the first seat was offered.
     second: u64,
     /// The most that they pay, in minor units.
     limit: u64,
@@ -61,7 +73,7 @@ struct Checkout {
 
 struct Sale {
     ledger: SeatLedger,
-    /// Since the opening.
+    /// Since the first seat was offered.
     second: u64,
     free: usize,
     checkouts: VecDeque<Checkout>,
@@ -70,7 +82,14 @@ struct Sale {
 #[test]
 fn the_default_policy_earns_more_than_a_fixed_price() {
     let spread = [400, 850, POPULAR].into_iter().flat_map(|count| {
-        [Arrival::Even, Arrival::Late, Arrival::BothEnds].map(|arrival| (count, arrival))
+        [
+            Arrival::Even,
+            Arrival::Late,
+            Arrival::BothEnds,
+            Arrival::WithPresale,
+            Arrival::AfterPostponement,
+        ]
+        .map(|arrival| (count, arrival))
     });
     let mut table = String::from(
         "| visitors | they come | fixed at €40 | by scarcity | ratio |\n|---|---|---|---|---|\n",
@@ -87,7 +106,13 @@ fn the_default_policy_earns_more_than_a_fixed_price() {
             sales.into_iter().map(|sale| sale.join().unwrap()).sum()
         });
         let ratio = earned as f64 / fixed as f64;
-        if ratio < if count >= POPULAR { 1.25 } else { 0.93 } {
+        let ratio_min = match arrival {
+            _ if count < POPULAR => 0.93,
+            // The plan stays as far as it was before the first date, which keeps the price low.
+            Arrival::AfterPostponement => 1.1,
+            _ => 1.25,
+        };
+        if ratio < ratio_min {
             missed.push((count, arrival.label()));
         }
         let [count, fixed, earned] =
@@ -136,7 +161,13 @@ fn revenue(policy: &str, arrival: Arrival, visitors: &[Visitor]) -> u64 {
     if arrival == Arrival::Rush {
         sale.sell_through_queue(visitors);
     } else {
+        let mut news =
+            POSTPONEMENT.iter().filter(|_| arrival == Arrival::AfterPostponement).peekable();
         for (number, visitor) in (0..).zip(visitors) {
+            while let Some((second, words)) = news.next_if(|(at, _)| *at as u64 <= visitor.second) {
+                sale.wait_until(*second as u64);
+                sale.apply(&price::set_dates(&Words::of(&dates(words, SALE_S))));
+            }
             sale.wait_until(visitor.second);
             if sale.has_ticket_for(visitor) {
                 sale.hold(number, visitor);
@@ -159,7 +190,12 @@ fn time(second: u64) -> Timestamp {
     START.plus(Millis::from_secs(OPENING_S + second))
 }
 
-/// Differs from the ids of a script.
+/// The line of a table that gives the event a start, in seconds since the opening.
+fn dates(words: &str, start_s: f64) -> String {
+    format!("dates {words} start={}s", OPENING_S + start_s as u64)
+}
+
+/// A request whose id differs from those of a script.
 fn request(number: u64) -> Request {
     Request { id: RequestId(u128::from(number + 1) << 32), fingerprint: 0 }
 }
@@ -170,7 +206,10 @@ impl Arrival {
         let second = match self {
             Self::Even => uniform * SALE_S,
             Self::BothEnds if rng.f64() < 0.35 => uniform * 3.0 * DAY_S,
-            Self::Late | Self::BothEnds => uniform.sqrt().sqrt() * SALE_S,
+            Self::WithPresale if rng.f64() < 0.35 => uniform * PRESALE_S,
+            Self::WithPresale => PRESALE_S + uniform.sqrt().sqrt() * (SALE_S - PRESALE_S),
+            Self::AfterPostponement if rng.bool() => uniform.sqrt().sqrt() * FIRST_DATE_S,
+            Self::Late | Self::BothEnds | Self::AfterPostponement => uniform.sqrt().sqrt() * SALE_S,
             Self::Rush => uniform * RUSH_S,
         };
         second as u64
@@ -182,18 +221,24 @@ impl Arrival {
             Self::Late => "late",
             Self::BothEnds => "at both ends",
             Self::Rush => "in a rush",
+            Self::WithPresale => "to a presale, and late",
+            Self::AfterPostponement => "late, and it is postponed",
         }
     }
 }
 
 impl Sale {
     fn new(policy: &str, arrival: Arrival) -> Self {
-        let words = format!("prices={PRICE},0 pricing={policy}|fixed opens={OPENING_S}s");
+        let presale_s = if arrival == Arrival::WithPresale { PRESALE_S as u64 } else { 0 };
+        let opens_s = OPENING_S + presale_s;
+        let words = format!("prices={PRICE},0 pricing={policy}|fixed opens={opens_s}s");
         let terms = terms::changed(house::terms(), words.split(' '));
         let plan = house::plan(&format!("Floor*{PLACES}"));
         let mut script = Script::new(house::on_sale(&plan, &terms));
-        let dates = format!("dates v=1 start={}s", OPENING_S + SALE_S as u64);
-        let mut lines = vec!["raise", &dates];
+        let start_s = if arrival == Arrival::AfterPostponement { FIRST_DATE_S } else { SALE_S };
+        let dates = dates("v=1", start_s);
+        let mut lines = vec![dates.as_str()];
+        lines.extend((presale_s > 0).then_some("code FANS presale since=0s"));
         if arrival == Arrival::Rush {
             lines.extend(["queue create closes=10s", "queue close at=30s"]);
         }
@@ -254,7 +299,7 @@ impl Sale {
             user: user_id(number),
             choice: Choice::Chosen { seats: Vec::new(), areas: vec![(AreaIndex(0), 1)] },
             expect_total: Some(visitor.limit),
-            promo: None,
+            promo: (!self.event().has_opened(time(self.second))).then(|| "FANS".into()),
             bounds: HoldBounds::default(),
             replaces: None,
         });

@@ -36,10 +36,10 @@
 use boxoffice_ledger::command::{
     BlockAction, Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand,
 };
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, Hex, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId,
 };
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::bundles::Places;
 use boxoffice_ledger::model::change::Change;
@@ -353,7 +353,7 @@ impl Script {
             "entered" => price::entered(sale, price::level(name)),
             "history" => price::history(sale, price::level(name)),
             "due" => sale
-                .due_steps(self.ledger.at(), self.ledger.level())
+                .due_steps(self.ledger.at(), self.ledger.feature_level())
                 .map(|due| format!("{} {}", due.level.0, render::time(due.at)))
                 .collect::<Vec<_>>()
                 .join("; "),
@@ -497,7 +497,7 @@ impl Script {
             },
             "replace" | "replaced" => self.exchange_step(words),
             "reseat" => SeatCommand::Ticket { request, event, action: self.seat_change(words) },
-            "raise" => SeatCommand::Raise(Level::newest()),
+            "raise" => SeatCommand::Raise(FeatureLevel::newest()),
             "pulse" => SeatCommand::Pulse,
             "reprice" | "policy" | "dates" => price::command(self.sale(), words, request),
             "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {

@@ -2,6 +2,9 @@
 //! `house: ...` (see `house.rs`), optionally `terms: ...` (see `terms.rs`; `unopened` leaves the
 //! sale closed), then lines `command -> reply` (see `script.rs` and `dates.rs`).
 //!
+//! Cases run at the newest feature level. Those of older rules are in `first_level.txt`, and have
+//! `first_level` among their terms.
+//!
 //! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the
 //! difference before you keep it. `CASES=hold` runs only `hold.txt`.
 
@@ -9,6 +12,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
 
@@ -17,12 +21,17 @@ use crate::house::{self, frames};
 use crate::script::Script;
 use crate::terms;
 
-fn begin(plan: &str, words: &str) -> Dates {
-    let terms =
-        terms::changed(house::terms(), words.split_whitespace().filter(|word| *word != "unopened"));
-    let open = !words.contains("unopened");
-    let plan = house::plan(plan);
-    Dates::new(if open { house::on_sale(&plan, &terms) } else { house::published(&plan, &terms) })
+/// The only table whose cases begin at feature level 1.
+const FIRST_LEVEL_TABLE: &str = "first_level.txt";
+
+pub fn begin(plan: &str, words: &str) -> Dates {
+    let (flags, words): (Vec<_>, Vec<_>) =
+        words.split_whitespace().partition(|word| ["unopened", "first_level"].contains(word));
+    let terms = terms::changed(house::terms(), words.into_iter());
+    let feature_level =
+        if flags.contains(&"first_level") { FeatureLevel::FIRST } else { FeatureLevel::newest() };
+    let ledger = house::published_at(feature_level, &house::plan(plan), &terms);
+    Dates::new(if flags.contains(&"unopened") { ledger } else { house::opened(ledger) })
 }
 
 fn end(dates: Option<Dates>, title: &str) {
@@ -94,8 +103,13 @@ fn every_command_of_the_tables_gets_its_reply() {
 
     let mut wrong = Vec::new();
     for path in &files {
-        let (out, differ) =
-            run(&fs::read_to_string(path).unwrap(), &path.file_name().unwrap().to_string_lossy());
+        let text = fs::read_to_string(path).unwrap();
+        let name = path.file_name().unwrap().to_string_lossy();
+        assert!(
+            name == FIRST_LEVEL_TABLE || !text.contains("first_level"),
+            "{name}: move the cases of feature level 1 to {FIRST_LEVEL_TABLE}"
+        );
+        let (out, differ) = run(&text, &name);
         if std::env::var_os("UPDATE_CASES").is_some() {
             fs::write(path, out).unwrap();
         }

@@ -176,7 +176,8 @@ impl Plan {
         report: &mut dyn FnMut(String),
     ) -> anyhow::Result<()> {
         let founders = self.founders(state.catalog.machine.members())?;
-        let book = AddressBook { level: state.catalog.machine.level().0, ..book_of(&founders) };
+        let book =
+            AddressBook { level: state.catalog.machine.feature_level().0, ..book_of(&founders) };
         // This machine's clock may be behind.
         let restored_at = Timestamp((since_epoch().as_micros() as u64).max(self.cut_us));
         let recovery = Recovery {

@@ -6,6 +6,7 @@ pub mod calendar;
 pub mod events;
 mod order_tickets;
 pub mod payable;
+pub mod price_warnings;
 mod questions;
 pub mod records;
 pub mod sale_dates;

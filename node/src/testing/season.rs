@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use anyhow::{Context, bail};
 use boxoffice_ledger::command::{Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId,
 };
@@ -36,6 +37,7 @@ impl Season {
         let at = Timestamp(1_790_000_000_000_000);
         let random = blake3::Hasher::new().finalize_xof();
         let mut season = Self { seats: SeatLedger::default(), at, random };
+        season.apply(&SeatCommand::Raise(FeatureLevel::newest()))?;
         for chunk in chunks(PLAN, &encode_plan(&hall(seats))) {
             season.apply(&SeatCommand::PlanChunk(chunk))?;
         }

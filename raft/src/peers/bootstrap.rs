@@ -5,7 +5,8 @@
 //! operator -> any founder -> the first founder: do all founders respond, agree on the shards,
 //!                                               and belong to no cluster?
 //!                                               draws the cluster id, stores it with the ids
-//!                                               of the founders' data directories
+//!                                               of the founders' data directories and the
+//!                                               feature level that they all support
 //! each waiting founder: asks its peers until one has an id,
 //!                       and adopts it if its own directory is listed
 //! ```
@@ -34,6 +35,7 @@ use crate::disk::Disk;
 use crate::env::{Lane, Random, SystemRandom};
 use crate::proto::{self, refused::Reason, reply, request};
 use crate::storage::identity::{Founding, Identity};
+use crate::testing::founding;
 
 /// Pause between two rounds in which a waiting node asks its peers.
 const ASK_PAUSE: Duration = Duration::from_millis(100);
@@ -70,7 +72,7 @@ pub fn prepare(
     address_book::prepare(disk.as_ref(), dir, cluster, book)?;
     let identity = Identity::claim(disk, dir, cluster, node, book.shard_of(node), &SystemRandom)
         .map_err(io::Error::other)?;
-    identity.enter(Founding { cluster_id, directories: Vec::new() }).map(drop)
+    identity.enter(Founding::inherited(cluster_id)).map(drop)
 }
 
 /// Whether a data directory belongs to this node, and the node to a cluster of this name.
@@ -111,9 +113,9 @@ impl Bootstrap {
     /// Creates the cluster, or lets the first founder do so. The other founders follow by
     /// themselves.
     pub async fn run(&self) -> Result<ClusterId, BootstrapError> {
-        let directories = self.check_founders().await?;
+        let founders = self.check_founders().await?;
         let Some(&first) = self.founders.first().filter(|first| **first != self.node()) else {
-            return self.create(directories);
+            return self.create(&founders);
         };
         match self.ask(first, request::Body::Bootstrap(proto::Bootstrap {}), FORWARD_MAX).await {
             Ok(found) => ClusterId::from_wire(found.cluster_id)
@@ -142,15 +144,14 @@ impl Bootstrap {
     /// Which cluster this node belongs to, for its peers.
     pub fn describe(&self) -> proto::Discovered {
         let identity = self.peers.identity();
-        let (cluster_id, founders) = identity
-            .founding()
-            .map(|own| (own.cluster_id.to_wire(), own.directories.clone()))
-            .unwrap_or_default();
+        let founding = identity.founding();
         proto::Discovered {
             directory: identity.directory,
-            cluster_id,
-            founders,
+            cluster_id: founding.map_or(0, |own| own.cluster_id.to_wire()),
+            founders: founding.map(|own| own.directories.clone()).unwrap_or_default(),
             layout: self.layout.clone(),
+            founding_level: founding
+                .map_or(founding::limit(self.peers.builds.own), |own| own.feature_level),
         }
     }
 
@@ -195,8 +196,12 @@ impl Bootstrap {
         };
         let identity = self.peers.identity();
         if found.founders.contains(&identity.directory) {
-            if let Err(error) = identity.enter(Founding { cluster_id, directories: found.founders })
-            {
+            let founding = Founding {
+                cluster_id,
+                directories: found.founders,
+                feature_level: found.founding_level,
+            };
+            if let Err(error) = identity.enter(founding) {
                 tracing::warn!(%error, "failed to store the cluster id, retrying");
             }
             return;
@@ -209,8 +214,8 @@ impl Bootstrap {
     }
 
     /// Checks that all founders respond now, have the same layout, and that none belongs to a
-    /// cluster. Returns their data directories.
-    async fn check_founders(&self) -> Result<Vec<u64>, BootstrapError> {
+    /// cluster. Returns their responses, this node's included.
+    async fn check_founders(&self) -> Result<Vec<proto::Discovered>, BootstrapError> {
         if let Some(cluster_id) = self.peers.cluster_id() {
             return Err(exists(self.node(), cluster_id));
         }
@@ -221,7 +226,7 @@ impl Bootstrap {
             )));
         }
 
-        let mut directories = vec![self.peers.identity().directory];
+        let mut founders = vec![self.describe()];
         let mut missing = None;
         for (peer, found) in self.discover().await {
             match found {
@@ -230,12 +235,12 @@ impl Bootstrap {
                     None if found.layout != self.layout => {
                         return Err(self.disagreement(peer, &found.layout));
                     }
-                    None => directories.push(found.directory),
+                    None => founders.push(found),
                 },
                 Err(error) => missing = missing.or_else(|| Some(unavailable(peer, &error))),
             }
         }
-        missing.map_or(Ok(directories), Err)
+        missing.map_or(Ok(founders), Err)
     }
 
     fn disagreement(&self, peer: u64, theirs: &str) -> BootstrapError {
@@ -248,9 +253,14 @@ impl Bootstrap {
         ))
     }
 
-    fn create(&self, directories: Vec<u64>) -> Result<ClusterId, BootstrapError> {
+    fn create(&self, founders: &[proto::Discovered]) -> Result<ClusterId, BootstrapError> {
         let cluster_id = ClusterId::from_random(self.random.next_u64());
-        match self.peers.identity().enter(Founding { cluster_id, directories }) {
+        let founding = Founding {
+            cluster_id,
+            directories: founders.iter().map(|founder| founder.directory).collect(),
+            feature_level: founders.iter().map(|founder| founder.founding_level).min().unwrap_or(0),
+        };
+        match self.peers.identity().enter(founding) {
             Ok(true) => Ok(cluster_id),
             Ok(false) => Err(exists(self.node(), self.peers.cluster_id().unwrap_or(cluster_id))),
             Err(error) => {

@@ -55,7 +55,7 @@ pub enum CallFailure {
 pub type Messages = BoxStream<'static, Result<Bytes, CallFailure>>;
 
 /// What a replica answers.
-pub struct Answer {
+pub struct CallResponse {
     pub first: Bytes,
     pub more: Option<Messages>,
 }
@@ -67,7 +67,7 @@ pub trait CallHandler: Send + Sync + 'static {
     /// try other replicas.
     fn accepts(&self, group: GroupId, insists: bool) -> bool;
 
-    async fn answer(self: Arc<Self>, group: GroupId, request: Bytes) -> Answer;
+    async fn respond(self: Arc<Self>, group: GroupId, request: Bytes) -> CallResponse;
 }
 
 /// Both sides of this node's calls.
@@ -76,7 +76,7 @@ pub struct Calls {
     time: Arc<ClusterTime>,
     handler: OnceLock<(Weak<dyn CallHandler>, Handle)>,
     /// The rest of each answer that is being sent, and when its last piece was.
-    unfinished: Mutex<BTreeMap<u64, (Answer, Instant)>>,
+    unfinished: Mutex<BTreeMap<u64, (CallResponse, Instant)>>,
     /// A replica is silent if it takes this much longer than usual to respond to a probe.
     silence_max: Duration,
     /// The last probe of each replica. All calls that wait for it share one.
@@ -131,7 +131,7 @@ impl Calls {
         request: Bytes,
         can_repeat: bool,
         deadline: Instant,
-    ) -> Result<Answer, CallFailure> {
+    ) -> Result<CallResponse, CallFailure> {
         let own = self.peers.identity().node;
         let book = self.peers.book().current();
         let mut replicas: Vec<u64> = book
@@ -182,7 +182,7 @@ impl Calls {
             };
             match answer {
                 Ok((first, rest)) => {
-                    return Ok(Answer {
+                    return Ok(CallResponse {
                         first,
                         more: (rest != 0).then(|| self.messages(node, rest).boxed()),
                     });
@@ -309,7 +309,7 @@ impl Calls {
                 .upgrade()
                 .filter(|handler| handler.accepts(GroupId(call.group), call.insists))
                 .ok_or_else(not_ready)?;
-            (runtime.spawn(handler.answer(GroupId(call.group), call.request)).await.ok(), true)
+            (runtime.spawn(handler.respond(GroupId(call.group), call.request)).await.ok(), true)
         } else {
             let rest = self.unfinished.lock().remove(&call.continues).ok_or_else(not_ready)?.0;
             (runtime.spawn(next_message(rest)).await.ok().flatten(), false)
@@ -330,7 +330,7 @@ impl Calls {
 
     /// Takes a piece off an answer, and keeps the rest under a new number. So a repeated call for a
     /// piece fails, and skips none.
-    fn first_piece(&self, mut answer: Answer) -> proto::CallPiece {
+    fn first_piece(&self, mut answer: CallResponse) -> proto::CallPiece {
         let data = answer.first.split_to(answer.first.len().min(PIECE_BYTES_MAX));
         let ends_message = answer.first.is_empty();
         let mut rest = 0;
@@ -350,12 +350,12 @@ impl Calls {
 
 /// The rest of an answer, starting with what is left of its present message, or else the next one.
 /// `None` if that has failed.
-async fn next_message(mut rest: Answer) -> Option<Answer> {
+async fn next_message(mut rest: CallResponse) -> Option<CallResponse> {
     let Some(more) = rest.more.as_mut().filter(|_| rest.first.is_empty()) else {
         return Some(rest);
     };
     match more.next().await {
-        Some(message) => Some(Answer { first: message.ok()?, ..rest }),
-        None => Some(Answer { more: None, ..rest }),
+        Some(message) => Some(CallResponse { first: message.ok()?, ..rest }),
+        None => Some(CallResponse { more: None, ..rest }),
     }
 }

@@ -37,6 +37,16 @@ pub struct Founding {
     /// The data directories that the cluster was bootstrapped with. Empty on a node that was
     /// restored or joined later.
     pub directories: Vec<u64>,
+    /// The newest feature level that all founders supported at the bootstrap. 0 if one of them ran
+    /// 0.1.0, and on a node that was restored or joined later.
+    pub feature_level: u32,
+}
+
+impl Founding {
+    /// For a node that did not take part in the bootstrap.
+    pub fn inherited(cluster_id: ClusterId) -> Self {
+        Self { cluster_id, directories: Vec::new(), feature_level: 0 }
+    }
 }
 
 /// Whom a data directory belongs to.
@@ -114,6 +124,7 @@ impl Identity {
             Some(Founding {
                 cluster_id: ClusterId::from_wire(previous.cluster_id)?,
                 directories: previous.founders.clone(),
+                feature_level: previous.founding_level,
             })
         });
         let nonce = random.next_u64();
@@ -198,6 +209,7 @@ impl Identity {
             shard: Some(self.shard.into()),
             cluster_id: founding.map_or(0, |founding| founding.cluster_id.to_wire()),
             founders: founding.map(|founding| founding.directories.clone()).unwrap_or_default(),
+            founding_level: founding.map_or(0, |founding| founding.feature_level),
         };
         write_checked(self.disk.as_ref(), &self.dir, IDENTITY_FILE, &identity.encode_to_vec())
     }

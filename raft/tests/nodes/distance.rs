@@ -6,7 +6,7 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::env::Lane;
-use boxoffice_raft::peers::calls::{Answer, CallFailure, CallHandler};
+use boxoffice_raft::peers::calls::{CallFailure, CallHandler, CallResponse};
 use boxoffice_raft::testing::internals::proto::request::Body;
 use bytes::Bytes;
 use tokio::time::{Instant, sleep};
@@ -176,9 +176,9 @@ impl CallHandler for Replica {
         true
     }
 
-    async fn answer(self: Arc<Self>, _group: GroupId, request: Bytes) -> Answer {
+    async fn respond(self: Arc<Self>, _group: GroupId, request: Bytes) -> CallResponse {
         sleep(self.0).await;
-        Answer { first: request, more: None }
+        CallResponse { first: request, more: None }
     }
 }
 

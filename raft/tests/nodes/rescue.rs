@@ -162,10 +162,8 @@ fn directories_of_two_clusters_or_without_an_owner_are_refused() {
 
     let namesakes = [1, 2].map(|number| {
         let dir = node(number, &[(1, 1)]);
-        let founding = Founding {
-            cluster_id: boxoffice_cluster_config::ids::ClusterId::from_random(number),
-            directories: Vec::new(),
-        };
+        let founding =
+            Founding::inherited(boxoffice_cluster_config::ids::ClusterId::from_random(number));
         Identity::claim(
             &env.disk,
             dir.path(),

@@ -218,7 +218,7 @@ async fn a_guest_transfers_a_ticket_by_e_mail_and_is_erased() {
         .expect(201);
     let message = cluster().email_to(&friend).await.expect("an e-mail");
     assert!(
-        message.contains(&format!("{email} wants to transfer")) && !message.contains(ticket),
+        message.contains("Someone wants to transfer") && !message.contains(ticket),
         "{message}"
     );
     // A guest with that address cannot accept the ticket. An account can.

@@ -517,3 +517,37 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     let (text, content) = run(&[&["check", "ledger"], &files[..]].concat());
     assert!(content, "{text}");
 }
+
+#[tokio::test]
+async fn the_old_policy_and_refunds_under_scarcity_get_a_warning() {
+    let staff = coordinator();
+    let venue = shop::build_venue(&staff, 4).await;
+    let create = async |more: Value| {
+        let terms = Terms { more, ..Terms::free(4).priced(4_000) };
+        staff.post("/event", &shop::event_body(&venue, &terms)).await.expect(201)
+    };
+    let codes = |saved: &Value| {
+        let warnings = saved["warnings"].as_array().expect("warnings");
+        Value::from_iter(warnings.iter().map(|warning| warning["code"].clone()))
+    };
+    let curve = json!([{"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 0}]);
+    let demand = json!({"type": "demand", "curve": curve, "floor": 2_000, "ceiling": 8_000});
+    let scarcity = json!({"type": "scarcity", "ceiling": 8_000});
+    let by_buyer = json!({"who": "buyer"});
+    for (more, expected) in [
+        (json!({"pricing": [demand]}), json!(["deprecated_policy"])),
+        (json!({"pricing": [scarcity], "refunds": by_buyer}), json!(["refunds_under_scarcity"])),
+        (json!({"pricing": [scarcity]}), json!([])),
+        (json!({"refunds": by_buyer}), json!([])),
+    ] {
+        assert_eq!(codes(&create(more.clone()).await), expected, "{more}");
+    }
+
+    // Either half may come last, once the event is on sale.
+    let event = shop::put_on_sale(&staff, &Terms::free(4).priced(4_000)).await;
+    assert_eq!(codes(&change(&staff, &event, scarcity.clone()).await.expect(200)), json!([]));
+    let saved = shop::change(&staff, &event, &json!({"refunds": by_buyer})).await.expect(200);
+    assert_eq!(codes(&saved), json!(["refunds_under_scarcity"]));
+    let corrected = change(&staff, &event, scarcity).await.expect(200);
+    assert_eq!(codes(&corrected), json!(["refunds_under_scarcity"]));
+}

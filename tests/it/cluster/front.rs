@@ -11,7 +11,7 @@ use image::ImageFormat;
 use serde_json::json;
 
 use super::members::{is, listed};
-use super::upgrade::bootstrap_at_first_level;
+use super::upgrade::{at_first_level, bootstrap_by_route};
 use crate::media;
 
 const FRONT: [u64; 2] = [2, 3];
@@ -21,9 +21,9 @@ const FRONT: [u64; 2] = [2, 3];
 #[ignore = "long campaign"]
 async fn switching_all_front_nodes_off_costs_nothing() {
     let _permit = permit(Load::Heavy);
-    let mut cluster = Cluster::prepare(Options { nodes: 1, ..Options::default() }).expect("a node");
+    let mut cluster = Cluster::prepare(Options { nodes: 1, ..at_first_level() }).expect("a node");
     cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
-    bootstrap_at_first_level(&cluster).await;
+    bootstrap_by_route(&cluster).await;
     is(&cluster, 1, 1, "active").await;
     for node in FRONT {
         cluster.add_node_in("front").expect("it joins");

@@ -24,11 +24,32 @@ use crate::payments::exchange;
 
 const SEATS: u32 = 4_000;
 
-/// Unlike the command, the route leaves the feature level as it is.
-pub async fn bootstrap_at_first_level(cluster: &Cluster) {
+/// Options for a cluster that starts at feature level 1, as one that 0.1.0 has founded.
+pub fn at_first_level() -> Options {
+    Options { environment: vec![("FOUNDING_LEVEL", "1".into())], ..Options::default() }
+}
+
+/// Unlike the command, the route waits for nothing, and lets 0.1.0 keep its feature level.
+pub async fn bootstrap_by_route(cluster: &Cluster) {
     let admin = cluster.client(1, Role::Admin);
     shop::post_until_definite(&admin, &[cluster.url(1)], "/cluster/bootstrap", &json!({})).await;
     cluster.wait_ready().expect("the cluster is ready");
+}
+
+/// The command may be interrupted after "created", and the nodes may crash then too.
+#[tokio::test]
+async fn the_nodes_raise_the_feature_level_of_a_new_cluster() {
+    let cluster = Cluster::prepare(Options { nodes: 1, ..Options::default() }).expect("a node");
+    cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
+    let admin = cluster.client(1, Role::Admin);
+    shop::post_until_definite(&admin, &[cluster.url(1)], "/cluster/bootstrap", &json!({})).await;
+    cluster.kill(1);
+    cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("it starts again");
+    shop::eventually("the newest feature level", TIMEOUT, async || {
+        let status = admin.get("/status").await.body;
+        (status["feature_level"] == status["feature_level_supported"]).then_some(())
+    })
+    .await;
 }
 
 /// Checks that a node refuses presales, exchanges, changes of seats, prices by scarcity, named
@@ -139,7 +160,7 @@ fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn F
 fn an_earlier_binary_is_replaced_during_a_sale() {
     let _permit = permit(Load::Heavy);
     let release = std::env::var_os("UPGRADE_FROM").map(PathBuf::from);
-    let mut options = Options::default();
+    let mut options = at_first_level();
     options.raft.snapshot_entries = 10;
     options.raft.keep_entries = 2;
     let cluster = Cluster::prepare(options).expect("configurations are written");
@@ -153,7 +174,7 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
     };
     cluster.provider().spawn().expect("the provider starts");
     (1..=3).for_each(|node| start(node, false));
-    runtime.block_on(bootstrap_at_first_level(&cluster));
+    runtime.block_on(bootstrap_by_route(&cluster));
 
     let staff = cluster.client(1, Role::Coordinator);
     let buyer = cluster.client(2, Role::Customer);

@@ -1,7 +1,7 @@
 //! The scripted calls of cluster members, on a cluster with a single node that must stay.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use serde_json::{Value, json};
 
 use super::script::Script;
@@ -26,7 +26,7 @@ impl Script<'_, '_> {
             &visitor,
             "joinCluster",
             &[],
-            json!({"node": node, "token": token, "level": Level::newest().0}),
+            json!({"node": node, "token": token, "level": FeatureLevel::newest().0}),
         )
         .await;
         let number = node.to_string();

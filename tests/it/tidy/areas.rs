@@ -25,9 +25,9 @@ const AREAS: &[(&str, &[&str])] = &[
 /// Everything above these may use them.
 const BOTTOM: &[&str] = &["base", "views"];
 /// These may use everything below them.
-const TOP: &[&str] = &["cluster", "answers", "workers"];
-/// The file that dispatches queries, and the module that answers them: the only way upwards.
-const DISPATCH: (&str, &str) = ("node/src/service/base/queries.rs", "answers");
+const TOP: &[&str] = &["cluster", "responder", "workers"];
+/// The file that dispatches queries, and the module that responds to them: the only way upwards.
+const DISPATCH: (&str, &str) = ("node/src/service/base/queries.rs", "responder");
 
 /// All modules of the service, from the bottom.
 fn modules() -> impl Iterator<Item = &'static str> {

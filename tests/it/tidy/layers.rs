@@ -14,8 +14,8 @@ const API: &str = "
 ";
 
 const LEDGER: &str = "
-    codec money time states ids limits cow digest level snapshot model audit outcome command \
-        requests blobs outbox machine
+    codec money time states ids limits cow digest feature_level snapshot model audit outcome \
+        command requests blobs outbox machine
     accounts catalog seats
 ";
 

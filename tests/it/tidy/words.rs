@@ -64,7 +64,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "ledger/",
             "raft/",
             "node/src/backup",
-            "node/src/service/answers/groups.rs",
+            "node/src/service/responder/groups.rs",
             "node/src/service/backup/remote_history.rs",
             "tests/it/cluster/traces.rs",
             "tests/src/sim/network.rs",
@@ -158,6 +158,20 @@ fn libraries_stay_in_their_crates() {
             complaints.push(format!("{path}: names openraft; the log knows nothing of consensus"));
         }
     }
+    none(&complaints);
+}
+
+/// A rule that asks for the feature level itself reads as two rules.
+#[test]
+fn only_the_modules_of_old_rules_compare_feature_levels() {
+    let compares =
+        |line: &str| ["< FeatureLevel::", ">= FeatureLevel::"].iter().any(|one| line.contains(one));
+    let complaints: Vec<_> = rust_files()
+        .iter()
+        .filter(|(path, _)| path.starts_with("ledger/src") && !path.ends_with("/first_level.rs"))
+        .filter(|(_, text)| production_code(text).lines().any(compares))
+        .map(|(path, _)| format!("{path}: move the old rule to the ledger's module first_level"))
+        .collect();
     none(&complaints);
 }
 

@@ -9,7 +9,7 @@ use boxoffice_api::backend::{Caller, Freshness, Joined, WriteContext};
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::members::INVITATION_MAX;
 use boxoffice_node::testing::sim::Node;
 use boxoffice_raft::disk::Disk;
@@ -96,7 +96,7 @@ pub async fn join(world: &World, rng: &Rng, node: u64, token: &str) -> Joined {
     let joined = stage::retry_on_any(world, |backend| {
         let cx = context(rng, Freshness::Local);
         let token = token.to_owned();
-        async move { backend.join_cluster(cx, request, node, Level::newest(), &token).await }
+        async move { backend.join_cluster(cx, request, node, FeatureLevel::newest(), &token).await }
     });
     joined.await.value
 }

@@ -80,7 +80,7 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
     let stop = Arc::new(AtomicBool::new(false));
     let setting = async {
         world.bootstrap().await;
-        stage::finalize(world).await;
+        stage::wait_for_features(world).await;
         let events = stage::set(world, "stage").await;
         let past = if world.options.archive {
             Some(Arc::new(Past::open(world, history).await))

@@ -64,19 +64,16 @@ where
     }
 }
 
-/// Gives a new cluster the newest feature level, as `cluster bootstrap` does, and waits until
-/// every replica has it.
-pub async fn finalize(world: &World) {
-    let rng = Rng::new(world.options.seed, "finalize");
-    retry_on_any(world, move |backend| {
-        let cx = context(&rng, Freshness::Local);
-        async move { backend.finalize(cx, admin(), false).await }
-    })
-    .await;
+/// Waits until the nodes of a new cluster have raised every replica to the newest feature level.
+pub async fn wait_for_features(world: &World) {
     let is_behind = |live: &Node| {
-        let of = |group| live.seats(group, Machine::level).or(live.accounts(group, Machine::level));
-        let mut levels = world.groups().filter_map(of).chain([live.catalog(Machine::level)]);
-        levels.any(|level| level < boxoffice_ledger::level::Level::newest())
+        let of = |group| {
+            live.seats(group, Machine::feature_level)
+                .or(live.accounts(group, Machine::feature_level))
+        };
+        let mut levels =
+            world.groups().filter_map(of).chain([live.catalog(Machine::feature_level)]);
+        levels.any(|level| level < boxoffice_ledger::feature_level::FeatureLevel::newest())
     };
     while world.up().into_iter().any(|node| world.inspect(node, is_behind) == Some(true)) {
         sleep(Duration::from_millis(50)).await;

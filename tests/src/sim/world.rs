@@ -382,7 +382,7 @@ impl World {
             shard,
             shards: config.shards(),
             groups: config.groups.of_shard(shard).collect(),
-            level: boxoffice_ledger::level::Level::newest().0,
+            level: boxoffice_ledger::feature_level::FeatureLevel::newest().0,
             tuning: Tuning {
                 heartbeat_ms,
                 election_min_ms,

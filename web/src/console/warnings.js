@@ -1,4 +1,5 @@
-// The warnings about saved events: deadlines and presale codes that leave buyers no time.
+// The warnings about saved events: deadlines and presale codes that leave buyers no time, and price
+// policies that may cost the house money.
 
 import { startText } from "../shared/format.js";
 import { hasText, t } from "../shared/texts.js";

@@ -18,6 +18,14 @@ pub struct PricesView {
     pub levels: Vec<(String, PriceView)>,
 }
 
+/// The prices after a correction.
+#[derive(Clone, Debug)]
+pub struct ChangedPrices {
+    pub prices: PricesView,
+    /// Set if the new policy may cost the house money.
+    pub warning: Option<crate::backend::Problem>,
+}
+
 /// The start of a page of price changes: after this version of this level.
 pub type PricePosition = (LevelIndex, u32);
 
@@ -56,7 +64,7 @@ pub trait Pricing: Send + Sync + 'static {
         write: WriteContext,
         event: EventId,
         change: PolicyChange,
-    ) -> BackendResult<Written<PricesView>>;
+    ) -> BackendResult<Written<ChangedPrices>>;
 }
 
 /// A new price policy for a level.

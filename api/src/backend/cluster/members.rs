@@ -1,8 +1,8 @@
 //! The nodes of the cluster: state, membership and leadership.
 
 use boxoffice_cluster_config::groups::{GroupKind, Shard};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::Request;
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::time::Millis;
 use boxoffice_macros::async_trait;
@@ -256,7 +256,7 @@ pub trait Membership: Send + Sync + 'static {
         cx: Context,
         request: Request,
         node: u64,
-        level: Level,
+        level: FeatureLevel,
         token: &str,
     ) -> BackendResult<Written<Joined>>;
     /// Stops a node from voting and leading, or lets it take part again.

@@ -148,8 +148,10 @@ pub struct ScarcityInputsOut {
     pub sold: u32,
     /// The time for which the planned sales were calculated.
     pub clock: Rfc3339,
-    /// The opening of the sale.
-    pub opened_at: Rfc3339,
+    /// The opening of the sale, or the last change of its end. Before the opening, it is `clock`.
+    pub counted_from: Rfc3339,
+    /// The share of the sale's time that had passed at `counted_from`, in parts per million.
+    pub elapsed_ppm: u64,
     /// The end of the sale; absent while it is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ends_at: Option<Rfc3339>,
@@ -200,7 +202,8 @@ impl PriceChangeOut {
                 capacity: inputs.capacity,
                 sold: inputs.sold,
                 clock: Rfc3339(inputs.clock),
-                opened_at: Rfc3339(inputs.opened_at),
+                counted_from: Rfc3339(inputs.progress.at),
+                elapsed_ppm: inputs.progress.elapsed_ppm,
                 ends_at: inputs.ends_at.map(Rfc3339),
             }),
             tier_start: change

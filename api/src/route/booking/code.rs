@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::allocation::AllocatedAreaOut;
-use crate::auth::member::{MEMBER, Member};
+use crate::auth::member::{CodeMember, MEMBER};
 use crate::backend::{Caller, Context, Failure};
 use crate::endpoint::extract::{Path, PathParam, Query};
 use crate::endpoint::payer::Payer;
@@ -127,7 +127,7 @@ fn may_be_guess(failure: &Failure) -> bool {
 pub(super) enum MemberHeader {
     Absent,
     Damaged,
-    Valid(Member),
+    Valid(CodeMember),
 }
 
 impl MemberHeader {
@@ -148,7 +148,7 @@ impl FromRequestParts<App> for MemberHeader {
         if !parts.headers.contains_key(MEMBER) {
             return Ok(Self::Absent);
         }
-        Ok(app.members.read(&parts.headers).map_or(Self::Damaged, Self::Valid))
+        Ok(app.member_tokens.read(&parts.headers).map_or(Self::Damaged, Self::Valid))
     }
 }
 

@@ -58,7 +58,7 @@ async fn create(
         let encoded: String = form_urlencoded::byte_serialize(code.as_bytes()).collect();
         let page = format!("{}/e/{event}#code={encoded}", app.config.public_url);
         let links = members.into_iter().map(|member| {
-            let link = format!("{page}&member={}", app.members.issue(event, &code, &member));
+            let link = format!("{page}&member={}", app.member_tokens.issue(event, &code, &member));
             MemberLinkOut { member, link }
         });
         JsonResponse::new(list(links.collect::<Vec<_>>(), None))

@@ -11,7 +11,7 @@ use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::prices::PricesOut;
@@ -23,6 +23,7 @@ use crate::http::check::Check;
 use crate::http::error::Code::{FieldFrozen, InvalidSaleTransition};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AmountBody, AreaRef};
+use crate::route::catalog::venues::WarningOut;
 use crate::state::App;
 use body::{LevelTerms, PricePolicyBody};
 
@@ -48,7 +49,7 @@ async fn change(
     write: WriteContext,
     Path(event): Path<EventId>,
     Json(body): Json<PricePatchBody>,
-) -> JsonResult<PricesOut<'static>> {
+) -> JsonResult<ChangedPricesOut<'static>> {
     let prices = app
         .backend
         .prices(Context { freshness: Freshness::Linearizable, ..write.cx }, event)
@@ -74,7 +75,17 @@ async fn change(
         .backend
         .set_price_policy(write, event, PolicyChange { level, policy, price, reason })
         .await?;
-    Ok(JsonResponse::written(&done, PricesOut::new(&done.value).at(done.revision)))
+    let prices = PricesOut::new(&done.value.prices).at(done.revision);
+    let warnings = done.value.warning.iter().map(WarningOut::new).collect();
+    Ok(JsonResponse::written(&done, ChangedPricesOut { prices, warnings }))
+}
+
+/// The prices, with warnings about the new policy.
+#[derive(Serialize, JsonSchema)]
+struct ChangedPricesOut<'a> {
+    #[serde(flatten)]
+    prices: PricesOut<'a>,
+    warnings: Vec<WarningOut>,
 }
 
 /// Resolves a price level that is given by index or name.

@@ -247,8 +247,8 @@ fn saved(
     written(done, of_plan).status(if done.value.ready { status } else { StatusCode::ACCEPTED })
 }
 
-/// An event with warnings: about the plan in the request, and about deadlines and presale codes
-/// that leave buyers no time.
+/// An event with warnings: about the plan in the request, about deadlines and presale codes that
+/// leave buyers no time, and about price policies.
 #[derive(Serialize, JsonSchema)]
 struct SavedEventOut<'a> {
     #[serde(flatten)]

@@ -5,7 +5,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_cluster_config::addresses::{check_node_url, check_peer_address};
 use boxoffice_cluster_config::groups::Shard;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -244,7 +244,7 @@ async fn join(
                 write.cx,
                 write.request(&body.token),
                 body.node,
-                Level(body.level),
+                FeatureLevel(body.level),
                 &body.token,
             )
             .await?,

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use boxoffice_api::backend::*;
 use boxoffice_ledger::command::*;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::*;
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::states::SaleState;
@@ -64,8 +64,8 @@ impl Events for Fake {
         self.stub()
     }
 
-    fn feature_level(&self) -> Level {
-        Level::newest()
+    fn feature_level(&self) -> FeatureLevel {
+        FeatureLevel::newest()
     }
 
     async fn save_event(

@@ -1,7 +1,7 @@
 //! The fake's nodes: the first can be drained, the second removed.
 
 use boxoffice_api::backend::{NewLeader, TimeReset};
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::time::Millis;
@@ -58,7 +58,7 @@ impl Membership for Fake {
         _: Context,
         _: Request,
         _: u64,
-        _: Level,
+        _: FeatureLevel,
         _: &str,
     ) -> BackendResult<Written<Joined>> {
         self.stub()

@@ -1,6 +1,8 @@
 //! The fake's prices: the first level follows demand and has changed once, the second is fixed.
 
-use boxoffice_api::backend::{PolicyChange, PriceHistory, PricePosition, PricesView, Pricing};
+use boxoffice_api::backend::{
+    ChangedPrices, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing,
+};
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{
     CurvePoint, Demand, Inputs, Policy, PriceCause, PriceChange, PriceRange, Trail,
@@ -114,7 +116,7 @@ impl Pricing for Fake {
         _: WriteContext,
         event: EventId,
         change: PolicyChange,
-    ) -> BackendResult<Written<PricesView>> {
+    ) -> BackendResult<Written<ChangedPrices>> {
         self.enter(&format!("set_price_policy {change:?}"))?;
         self.known(event)?;
         let PriceRange { min: low, max: high } = change.policy.bounds(12_500);
@@ -126,6 +128,6 @@ impl Pricing for Fake {
                 self.revision(),
             ));
         }
-        self.written(self.the_prices(event, change.policy))
+        self.written(ChangedPrices { prices: self.the_prices(event, change.policy), warning: None })
     }
 }

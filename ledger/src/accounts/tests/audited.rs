@@ -13,7 +13,7 @@ use crate::command::{AccountCommand, Audited, Role};
 use crate::ids::{Request, RequestId, UserId};
 use crate::machine::Machine;
 use crate::outcome::{AccountOutcome, Rejection};
-use crate::testing::checks::{check_round_trips, restore};
+use crate::testing::checks::{apply_recorded, check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn asked(command: AccountCommand) -> AccountCommand {
@@ -59,7 +59,7 @@ fn promoted() -> AccountCommand {
 fn the_audit_trail_has_the_network_address() {
     let mut ledger = full();
     assert_eq!(
-        ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]).outcome,
+        apply_recorded(&mut ledger, Timestamp(500), &asked(promoted()), &mut vec![]).outcome,
         AccountOutcome::Done
     );
     let noted = ledger.audit().entries().into_iter().last().unwrap();
@@ -73,10 +73,10 @@ fn the_audit_trail_has_the_network_address() {
 #[test]
 fn denied_requests_do_not_displace_other_entries() {
     let mut ledger = full();
-    ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]);
+    apply_recorded(&mut ledger, Timestamp(500), &asked(promoted()), &mut vec![]);
     let before = ledger.audit().get(crate::audit::Trail::Done).range();
     for number in 0..audit::ENTRIES_MAX as u64 + 2 {
-        ledger.apply(Timestamp(501 + number), &denied(2), &mut vec![]);
+        apply_recorded(&mut ledger, Timestamp(501 + number), &denied(2), &mut vec![]);
     }
     assert_eq!(ledger.audit().get(crate::audit::Trail::Done).range(), before);
     assert_eq!(ledger.audit().get(audit::Trail::Denied).range(), 2..audit::ENTRIES_MAX as u64 + 2);
@@ -107,6 +107,8 @@ fn an_audited_command_holds_no_other() {
 fn audited_and_denied_commands_survive_encoding() {
     let mut ledger = full();
     let commands = [asked(promoted()), denied(3)];
-    commands.iter().for_each(|command| drop(ledger.apply(Timestamp(500), command, &mut vec![])));
+    commands.iter().for_each(|command| {
+        drop(apply_recorded(&mut ledger, Timestamp(500), command, &mut vec![]))
+    });
     check_round_trips("audited", &commands, &[], &ledger);
 }

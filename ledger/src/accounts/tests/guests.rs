@@ -1,10 +1,7 @@
 //! Tests of guests: a table of cases, random commands.
 
-use alloc::vec;
-
 use proptest::prelude::*;
 
-use super::super::guests::{CROWDED_GUEST_TTL, IDLE_GUESTS_MAX};
 use super::identity::{Bench, hash};
 use super::*;
 use crate::command::GuestCommand;
@@ -38,32 +35,7 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
 #[test]
 fn the_table_of_guests() {
     let table = include_str!("../../../tests/tables/guests.txt");
-    assert!(tables::run("guests.txt", table, Bench::new, |bench, line| bench.run(line)) > 60);
-}
-
-/// One machine can open thousands of guests a day, which every node has in memory.
-#[test]
-fn too_many_idle_guests_are_deleted_after_a_day() {
-    let left = |count: usize| {
-        let mut ledger = AccountLedger::default();
-        let mut open = |number: usize, at: u64| {
-            let command = GuestCommand::Open {
-                email: alloc::format!("g{number}@b"),
-                name: "Gus".into(),
-                link: hash("first"),
-                session: None,
-                language: None,
-            };
-            let command = AccountCommand::Guest { user: UserId(number as u128), command };
-            ledger.apply(Timestamp(at), &command, &mut vec![]);
-        };
-        (0..count).for_each(|number| open(number, 1));
-        (count..count + 100).for_each(|number| open(number, 1 + CROWDED_GUEST_TTL.0 * 1000));
-        ledger.check_invariants().unwrap();
-        ledger.guests.len()
-    };
-    assert_eq!(left(100), 200);
-    assert!(left(IDLE_GUESTS_MAX) <= IDLE_GUESTS_MAX + 1);
+    assert!(tables::run("guests.txt", table, Bench::new, |bench, line| bench.run(line)) > 50);
 }
 
 /// These lines cover all commands.
@@ -125,5 +97,5 @@ fn only_commands_with_a_language_need_level_2() {
         "set-language user=1 language=de",
     ];
     let commands = tables::commands(&lines, super::identity::parse);
-    assert!(commands.iter().map(|command| command.level().0).eq([1, 1, 2, 2, 2]));
+    assert!(commands.iter().map(|command| command.feature_level().0).eq([1, 1, 2, 2, 2]));
 }

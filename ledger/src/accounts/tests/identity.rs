@@ -205,7 +205,11 @@ pub(super) struct Bench {
 
 impl Bench {
     pub(super) fn new() -> Self {
-        Self { ledger: AccountLedger::default(), at: 0, step: 0 }
+        Self::with(AccountLedger::fresh())
+    }
+
+    pub(super) fn with(ledger: AccountLedger) -> Self {
+        Self { ledger, at: 0, step: 0 }
     }
 
     pub(super) fn run(&mut self, line: &Line<'_>) -> String {
@@ -389,7 +393,7 @@ fn identity_survives_encoding() {
 
 #[test]
 fn a_new_session_replaces_the_one_unused_the_longest() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     ledger.apply(Timestamp(0), &commands_of_identity()[0], &mut vec![]);
     for number in 0..SESSIONS_MAX as u64 + 3 {
         let session = SessionId(number.into());

@@ -29,7 +29,7 @@ fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, Noti
         [Mail::Transactional, Mail::Urgent, Mail::Bulk].map(|mail| waiting(ledger, mail))
     };
     let before = waiting(ledger).map(|queue| queue.len());
-    ledger.apply(Timestamp(9), &AccountCommand::Deliver { records }, &mut vec![]);
+    apply_recorded(ledger, Timestamp(9), &AccountCommand::Deliver { records }, &mut vec![]);
     let new = waiting(ledger)
         .into_iter()
         .zip(before)
@@ -39,7 +39,7 @@ fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, Noti
 
 #[test]
 fn each_change_of_orders_and_tickets_queues_one_notice() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     let id = order_id(5);
     let sale = vec![
         bought(ADA, 1, OrderState::Confirmed, 0),
@@ -98,7 +98,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
 
 #[test]
 fn the_house_is_told_of_each_incident_once() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     let incident = |number| crate::command::Incident {
         order: OrderId(7),
         kind: crate::command::IncidentKind::RefundFailed,
@@ -115,7 +115,7 @@ fn the_house_is_told_of_each_incident_once() {
 
 #[test]
 fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     let held = |hold| Delivery::SeatsHeld {
         user: UserId(ADA.into()),
         event: EventId(900),
@@ -134,10 +134,10 @@ fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
 
 #[test]
 fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     let guests = ["guest user=1 email=a@b", "guest user=2 email=b@b", "guest user=3 email=a@b"];
     for command in tables::commands(&guests, super::identity::parse) {
-        ledger.apply(Timestamp(1), &command, &mut vec![]);
+        apply_recorded(&mut ledger, Timestamp(1), &command, &mut vec![]);
     }
     deliver(&mut ledger, vec![ticket(3, 13, 1, false)]);
     deliver(
@@ -157,7 +157,7 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
         topics,
     };
     for _ in 0..2 {
-        ledger.apply(Timestamp(10), &command, &mut vec![]);
+        apply_recorded(&mut ledger, Timestamp(10), &command, &mut vec![]);
     }
 
     let news = NoticeKind::Changed { known_start, starts_at, is_waiting: false, topics };
@@ -167,7 +167,8 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
     let received = waiting(&ledger, Mail::Transactional);
     let bulk = ledger.notices().waiting(Mail::Bulk).next().unwrap().clone();
     assert_eq!(bulk.queued_at, Steady(10));
-    ledger.apply(
+    apply_recorded(
+        &mut ledger,
         Timestamp(11),
         &AccountCommand::Mailed { numbers: vec![bulk.number] },
         &mut vec![],
@@ -182,10 +183,11 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
 
 #[test]
 fn notices_are_removed_while_an_older_one_waits() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     deliver(&mut ledger, (0..4).map(|id| ticket(ADA, id, 1, false)).collect());
     for _ in 0..2 {
-        ledger.apply(
+        apply_recorded(
+            &mut ledger,
             Timestamp(11),
             &AccountCommand::Mailed { numbers: vec![1, 3, 99] },
             &mut vec![],
@@ -199,7 +201,7 @@ fn notices_are_removed_while_an_older_one_waits() {
 
 /// The recipient and the reason of each pending e-mail that is not bulk mail; without a recipient,
 /// it goes to the account's address.
-fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
+pub(super) fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
     let mut all: Vec<_> =
         ledger.notices().all().filter(|queued| queued.notice.news.mail() != Mail::Bulk).collect();
     all.sort_by_key(|queued| queued.number);
@@ -210,7 +212,7 @@ fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
 }
 
 fn registered() -> AccountLedger {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     let request = Request { id: RequestId(1), fingerprint: 0 };
     let user = UserId(ADA.into());
     let email = "ada@b".to_string();
@@ -225,9 +227,14 @@ fn registered() -> AccountLedger {
         role: Role::Customer,
         language: None,
     };
-    ledger.apply(Timestamp(1), &command, &mut vec![]);
+    apply_recorded(&mut ledger, Timestamp(1), &command, &mut vec![]);
     let command = EmailCommand::Own { email: "ada@b".to_string() };
-    ledger.apply(Timestamp(1), &AccountCommand::Email { user, command }, &mut vec![]);
+    apply_recorded(
+        &mut ledger,
+        Timestamp(1),
+        &AccountCommand::Email { user, command },
+        &mut vec![],
+    );
     ledger
 }
 
@@ -304,12 +311,12 @@ fn expired(ledger: &AccountLedger) -> Vec<String> {
 fn both_sides_are_notified_once_when_an_offer_expires() {
     let mut ledger = offering(false);
     assert_eq!(ledger.next_deadline(), Some(Steady(50)));
-    ledger.apply(Timestamp(49), &AccountCommand::Pulse, &mut vec![]);
+    apply_recorded(&mut ledger, Timestamp(49), &AccountCommand::Pulse, &mut vec![]);
     assert_eq!(expired(&ledger), Vec::<String>::new());
     let mut copy = restore(&ledger);
     for ledger in [&mut ledger, &mut copy] {
         for at in [50, 50, 51, 40, 49] {
-            ledger.apply(Timestamp(at), &AccountCommand::Pulse, &mut vec![]);
+            apply_recorded(ledger, Timestamp(at), &AccountCommand::Pulse, &mut vec![]);
         }
         // The address of the ticket's owner is read when the e-mail is written.
         assert_eq!(expired(ledger), ["", "ben@b"]);
@@ -323,7 +330,7 @@ fn offers_that_end_in_another_way_do_not_expire() {
     let after = |is_silent, records: Vec<Delivery>| {
         let mut ledger = offering(is_silent);
         deliver(&mut ledger, records);
-        ledger.apply(Timestamp(60), &AccountCommand::Pulse, &mut vec![]);
+        apply_recorded(&mut ledger, Timestamp(60), &AccountCommand::Pulse, &mut vec![]);
         ledger.check_invariants().unwrap();
         expired(&ledger)
     };
@@ -395,10 +402,10 @@ fn takeover() -> Vec<AccountCommand> {
 fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
     let mut ledger = registered();
     for command in takeover() {
-        let reply = ledger.apply(Timestamp(9), &command, &mut vec![]);
+        let reply = apply_recorded(&mut ledger, Timestamp(9), &command, &mut vec![]);
         assert!(!matches!(reply.outcome, AccountOutcome::Rejected(_)), "{reply:?}");
         // A retry queues no second notice.
-        let again = ledger.apply(Timestamp(9), &command, &mut vec![]);
+        let again = apply_recorded(&mut ledger, Timestamp(9), &command, &mut vec![]);
         assert!(
             again.replayed || !matches!(command, AccountCommand::WebhookDisabled { .. }),
             "{again:?}"
@@ -423,6 +430,7 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
     };
     let asked = NoticeKind::EmailChangeAsked { email: "eve@b".to_string() };
     let expected = [
+        NoticeKind::KeyCreated(KeyId(5)),
         asked.clone(),
         asked,
         NoticeKind::OfferMade { receiver: "eve@b".to_string() },
@@ -440,33 +448,34 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
     ledger.check_invariants().unwrap();
 }
 
+pub(super) fn new_key() -> AccountCommand {
+    takeover().into_iter().find(|one| matches!(one, AccountCommand::Key { .. })).unwrap()
+}
+
 #[test]
-fn a_new_key_is_reported_once_from_level_2_on() {
-    let create =
-        takeover().into_iter().find(|one| matches!(one, AccountCommand::Key { .. })).unwrap();
-    let notice = ("ada@b".to_string(), NoticeKind::KeyCreated(KeyId(5)));
-    for (level, expected) in [(1, vec![]), (2, vec![notice])] {
-        let mut ledger = registered();
-        for command in [&AccountCommand::Raise(crate::level::Level(level)), &create, &create] {
-            ledger.apply(Timestamp(9), command, &mut vec![]);
-        }
-        assert_eq!(emails(&ledger), expected);
+fn a_new_key_is_reported_once() {
+    let mut ledger = registered();
+    for command in [new_key(), new_key()] {
+        apply_recorded(&mut ledger, Timestamp(9), &command, &mut vec![]);
     }
+    assert_eq!(emails(&ledger), [("ada@b".to_string(), NoticeKind::KeyCreated(KeyId(5)))]);
 }
 
 #[test]
 fn notices_survive_encoding() {
     let mut ledger = registered();
-    takeover().iter().for_each(|command| drop(ledger.apply(Timestamp(9), command, &mut vec![])));
+    takeover()
+        .iter()
+        .for_each(|command| drop(apply_recorded(&mut ledger, Timestamp(9), command, &mut vec![])));
     assert_eq!(emails(&check_round_trips("notices", &takeover(), &[], &ledger)), emails(&ledger));
     let mut ledger = offering(false);
-    ledger.apply(Timestamp(60), &AccountCommand::Pulse, &mut vec![]);
+    apply_recorded(&mut ledger, Timestamp(60), &AccountCommand::Pulse, &mut vec![]);
     assert_eq!(expired(&check_round_trips("expired", &[], &[], &ledger)), expired(&ledger));
 }
 
 #[test]
 fn everyone_on_a_waiting_list_is_told_of_a_cancellation_once() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     deliver(
         &mut ledger,
         [ADA, BOB, ADA]
@@ -478,7 +487,7 @@ fn everyone_on_a_waiting_list_is_told_of_a_cancellation_once() {
 
 #[test]
 fn a_change_of_seats_queues_one_notice_at_any_epoch() {
-    let mut ledger = AccountLedger::default();
+    let mut ledger = AccountLedger::fresh();
     deliver(&mut ledger, vec![ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false)]);
     for epoch in [2, 99] {
         let Delivery::Ticket(old) = ticket(ADA, 10, epoch, false) else { unreachable!("a ticket") };

@@ -49,8 +49,7 @@ fn the_table_of_answers() {
     assert!(tables::run("answers.txt", table, Bench::new, run) > 30);
 }
 
-const ANSWERING: [&str; 14] = [
-    "upgrade",
+const ANSWERING: [&str; 13] = [
     "guest user=1",
     "answer user=1 text=Ada",
     "answer user=1 hold=2 text=Max tickets=2",
@@ -88,9 +87,8 @@ proptest! {
 #[test]
 fn a_correction_by_staff_is_audited_once_and_without_its_text() {
     let commands = commands_of_answers();
-    let correction = super::audited::wrapped(commands[4].clone(), 0);
-    let ledger: AccountLedger =
-        ledger_after(&[commands[0].clone(), correction.clone(), correction]);
+    let correction = super::audited::wrapped(commands[3].clone(), 0);
+    let ledger: AccountLedger = ledger_after(&[correction.clone(), correction]);
     let trail = format!("{:?}", ledger.audit().entries());
     assert!(trail.matches("AnswersChanged").count() == 1 && !trail.contains("Fish"), "{trail}");
 }

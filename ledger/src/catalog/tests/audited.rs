@@ -14,6 +14,7 @@ use crate::ids::UserId;
 use crate::machine::Machine;
 use crate::outcome::{CatalogOutcome, Rejection};
 use crate::testing::checks::check_round_trips;
+use crate::testing::checks::{Fresh, apply_recorded};
 use crate::testing::tables;
 use crate::time::Timestamp;
 
@@ -21,7 +22,7 @@ pub(super) fn asked(command: CatalogCommand) -> CatalogCommand {
     CatalogCommand::Audited(Audited {
         actor: UserId(9),
         address: "192.0.2.7".to_string(),
-        version: None,
+        version: Some(1),
         command: Box::new(command),
     })
 }
@@ -29,13 +30,13 @@ pub(super) fn asked(command: CatalogCommand) -> CatalogCommand {
 /// Runs all commands twice as audited ones. Returns the ledger and the number of commands that
 /// stored something.
 fn populated() -> (CatalogLedger, usize) {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     let mut stored = 0;
     for (step, command) in commands().into_iter().enumerate() {
         let command = asked(command);
-        let reply = ledger.apply(Timestamp(step as u64), &command, &mut vec![]);
+        let reply = apply_recorded(&mut ledger, Timestamp(step as u64), &command, &mut vec![]);
         stored += usize::from(matches!(reply.outcome, CatalogOutcome::Stored { .. }));
-        ledger.apply(Timestamp(step as u64), &command, &mut vec![]);
+        apply_recorded(&mut ledger, Timestamp(step as u64), &command, &mut vec![]);
     }
     (ledger, stored)
 }
@@ -79,7 +80,7 @@ fn exports_and_deletions_are_in_the_audit_trail_once() {
         ],
         super::command,
     ) {
-        ledger.apply(Timestamp(99), &asked(command), &mut vec![]);
+        apply_recorded(&mut ledger, Timestamp(99), &asked(command), &mut vec![]);
     }
 
     let noted = ledger.audit().entries();
@@ -93,7 +94,7 @@ fn exports_and_deletions_are_in_the_audit_trail_once() {
 #[test]
 fn an_audited_command_holds_no_other() {
     let nested = asked(asked(CatalogCommand::Pulse));
-    let reply = CatalogLedger::default().apply(Timestamp(5), &nested, &mut vec![]);
+    let reply = CatalogLedger::fresh().apply(Timestamp(5), &nested, &mut vec![]);
     assert!(
         matches!(reply.outcome, CatalogOutcome::Rejected(Rejection::Malformed { .. })),
         "{reply:?}"

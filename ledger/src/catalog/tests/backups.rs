@@ -11,7 +11,7 @@ use crate::machine::Machine;
 use crate::model::backup::{BackupCommand, BackupNote, Recovery, RecoveryState};
 use crate::model::members::{Founder, MemberCommand};
 use crate::outcome::CatalogOutcome;
-use crate::testing::checks::{apply_recorded, check_round_trips, restore};
+use crate::testing::checks::{Fresh, apply_recorded, check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn ask(request: u128, backup: u128) -> CatalogCommand {
@@ -68,7 +68,7 @@ fn apply(ledger: &mut CatalogLedger, command: &CatalogCommand) -> CatalogOutcome
 
 #[test]
 fn a_requested_backup_is_pending_until_it_ends() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     let stored = |id| CatalogOutcome::Stored { id, version: 1 };
     assert_eq!(apply(&mut ledger, &ask(1, 10)), stored(10));
     assert_eq!(apply(&mut ledger, &ask(2, 11)), stored(10), "one at a time");
@@ -92,7 +92,7 @@ fn a_requested_backup_is_pending_until_it_ends() {
 
 #[test]
 fn the_catalog_has_the_last_entries_of_the_newest_backup() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     let shipped =
         |ends: &[(u32, u64)]| CatalogCommand::BackupStatus(BackupCommand::Shipped(ends.to_vec()));
     assert_eq!(apply(&mut ledger, &shipped(&[(0, 7), (3, 9)])), CatalogOutcome::Done);
@@ -107,7 +107,7 @@ fn the_catalog_has_the_last_entries_of_the_newest_backup() {
 
 #[test]
 fn a_backup_request_is_in_the_audit_trail_once() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     apply(&mut ledger, &audited::asked(ask(1, 10)));
     apply(&mut ledger, &audited::asked(ask(1, 10)));
     let numbers = ledger.audit().get(crate::audit::Trail::Done).range();
@@ -120,7 +120,7 @@ fn a_backup_request_is_in_the_audit_trail_once() {
 
 #[test]
 fn owed_money_outlasts_another_restore() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     let owed_since = Some(Timestamp(6));
     let owing = BackupCommand::Reconciled { incarnation: 30, asked: 4, returned: 1, owed_since };
     apply(&mut ledger, &restored());
@@ -136,7 +136,7 @@ fn owed_money_outlasts_another_restore() {
 
 #[test]
 fn after_a_restore_nothing_is_sold_until_payments_are_settled() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     apply(&mut ledger, &ask(1, 10));
     apply(&mut ledger, &note(9, ""));
     assert!(ledger.backup_status().is_open());
@@ -169,7 +169,7 @@ fn after_a_restore_nothing_is_sold_until_payments_are_settled() {
 
 #[test]
 fn a_restore_removes_the_members_of_the_previous_incarnation() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     let founder = |node| Founder {
         node,
         peer: "box:7580".to_string(),
@@ -198,7 +198,7 @@ fn backups_survive_encoding() {
         restored(),
         reconciled(30),
     ];
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     [restored(), note(9, ""), ask(1, 10), note(8, "no room")]
         .iter()
         .for_each(|command| drop(apply(&mut ledger, command)));

@@ -1,22 +1,29 @@
 //! The doors and deadlines of an event follow its start and its duration.
 
 use super::*;
-use crate::command::{Deadline, RefundPolicy};
+use crate::command::RefundPolicy;
+use crate::feature_level::FeatureLevel;
 use crate::model::pricing::{Policy, Tier};
 use crate::model::tickets::{Doors, Reentry};
 
-fn hours(count: u64) -> Millis {
+pub(super) fn hours(count: u64) -> Millis {
     Millis::from_mins(count * 60)
 }
 
-fn hour(number: u64) -> Timestamp {
+pub(super) fn hour(number: u64) -> Timestamp {
     Timestamp(0).plus(hours(number))
 }
 
 /// A published event that starts at hour 100.
 fn published() -> Event {
+    published_at(FeatureLevel::newest())
+}
+
+pub(super) fn published_at(feature_level: FeatureLevel) -> Event {
     let event = full().event(EventId(1)).cloned().unwrap();
-    Event { starts_at: hour(100), first_start: Some(hour(100)), ..event }
+    let mut event = Event { starts_at: hour(100), first_start: Some(hour(100)), ..event };
+    event.upgrade_deadlines(feature_level);
+    event
 }
 
 #[test]
@@ -38,45 +45,9 @@ fn doors_stay_open_until_the_event_ends_unless_the_terms_close_them() {
 }
 
 #[test]
-fn at_the_first_level_a_fixed_deadline_for_refunds_only_moves_forward() {
-    let relative = RefundPolicy {
-        who: RefundWho::Buyer,
-        before_start: Some(hours(24)),
-        ..RefundPolicy::default()
-    };
-    let fixed = RefundPolicy { until: Some(hour(70)), ..relative };
-    let mut event = published();
-    for (start, deadlines) in [(100, (76, 70)), (2260, (2236, 70)), (90, (66, 60))] {
-        event.move_start(hour(start), |_| None);
-        assert_eq!(
-            (event.refunds_until(&relative), event.refunds_until(&fixed)),
-            (Some(hour(deadlines.0)), Some(hour(deadlines.1)))
-        );
-    }
-}
-
-#[test]
-fn a_deadline_that_moved_at_the_first_level_survives_a_copy_and_the_upgrade() {
-    let mut event = published();
-    event.terms.refunds.until = Some(hour(70));
-    event.upgrade_deadlines(crate::level::Level::FIRST);
-    event.move_start(hour(90), |_| None);
-    assert_eq!((event.terms.refunds.until, event.terms.moves), (Some(hour(70)), None));
-
-    let mut copy = Event { status: EventStatus::Draft, ..event.clone() };
-    copy.forget_moves();
-    event.upgrade_deadlines(crate::level::Level::SECOND);
-    for mut event in [copy, event] {
-        assert_eq!(event.deadline(Deadline::Refunds), Some(hour(60)));
-        event.move_start(hour(200), |_| None);
-        assert_eq!(event.deadline(Deadline::Refunds), Some(hour(170)));
-    }
-}
-
-#[test]
 fn the_ends_of_the_sale_and_of_transfers_move_with_the_start() {
     for (status, until, previous) in
-        [(EventStatus::Published, 70, Some(hour(100))), (EventStatus::Draft, 120, None)]
+        [(EventStatus::Published, 120, Some(hour(100))), (EventStatus::Draft, 120, None)]
     {
         let mut event = Event { status, sales_end: Some(hour(101)), ..published() };
         event.terms.entry.transfer_until = Some(hour(98));

@@ -8,9 +8,9 @@ use proptest::prelude::*;
 use super::{apply, audited};
 use crate::catalog::CatalogLedger;
 use crate::command::CatalogCommand;
+use crate::feature_level::FeatureLevel;
 use crate::ids::SecretHash;
 use crate::ids::{Request, RequestId};
-use crate::level::Level;
 use crate::machine::Machine;
 use crate::model::members::{Founder, INVITATION_MAX, INVITATION_MIN, MemberCommand, MemberState};
 use crate::testing::checks::{check_replay, check_round_trips, ledger_after};
@@ -50,7 +50,7 @@ fn join(number: u128, token: u8) -> CatalogCommand {
     CatalogCommand::Member(MemberCommand::Join {
         request: request(number),
         token: SecretHash([token; 32]),
-        level: Level::FIRST,
+        level: FeatureLevel::FIRST,
     })
 }
 
@@ -152,7 +152,8 @@ fn every_group_keeps_an_active_replica_and_only_removed_nodes_are_gone() {
     let shards = [(1, 1), (1, 2), (2, 4), (4, 4)];
     let founders =
         (1..).zip(shards).map(|(node, shard)| Founder { shard, ..founder(node) }).collect();
-    let mut ledger = ledger_after(&[CatalogCommand::Member(MemberCommand::Found(founders))]);
+    let mut ledger = CatalogLedger::default();
+    apply(&mut ledger, 1, &CatalogCommand::Member(MemberCommand::Found(founders)));
     assert_eq!(apply(&mut ledger, 10, &change(1, 0, 4)), "stored 4 v2");
     assert_eq!(
         apply(&mut ledger, 10, &change(2, 2, 1)),
@@ -184,7 +185,7 @@ fn every_group_keeps_an_active_replica_and_only_removed_nodes_are_gone() {
 #[test]
 fn the_level_rises_when_all_nodes_know_it_and_applies_to_later_nodes() {
     let mut ledger = CatalogLedger::default();
-    let next = Level(2);
+    let next = FeatureLevel(2);
     let runs = |node, level| CatalogCommand::Member(MemberCommand::Runs { node, level });
     let comes = |number, token, level| {
         CatalogCommand::Member(MemberCommand::Join {
@@ -209,14 +210,14 @@ fn the_level_rises_when_all_nodes_know_it_and_applies_to_later_nodes() {
         "node 3 does not know it"
     );
     apply(&mut ledger, 4, &runs(3, next));
-    apply(&mut ledger, 4, &comes(4, 4, Level::FIRST));
+    apply(&mut ledger, 4, &comes(4, 4, FeatureLevel::FIRST));
     assert_eq!(
         apply(&mut ledger, 5, &CatalogCommand::Raise(next)),
         "wrong state",
         "node 4 joined meanwhile"
     );
     assert_eq!(
-        apply(&mut ledger, 6, &runs(1, Level::FIRST)),
+        apply(&mut ledger, 6, &runs(1, FeatureLevel::FIRST)),
         "done",
         "until then, a node can go back"
     );
@@ -232,21 +233,21 @@ fn the_level_rises_when_all_nodes_know_it_and_applies_to_later_nodes() {
         "done",
         "who is only invited has no build"
     );
-    assert_eq!(ledger.level(), next);
+    assert_eq!(ledger.feature_level(), next);
     assert_eq!(
-        apply(&mut ledger, 11, &runs(1, Level::FIRST)),
+        apply(&mut ledger, 11, &runs(1, FeatureLevel::FIRST)),
         "wrong state",
         "from then on it cannot"
     );
-    assert_eq!(apply(&mut ledger, 12, &comes(5, 5, Level::FIRST)), "wrong state");
+    assert_eq!(apply(&mut ledger, 12, &comes(5, 5, FeatureLevel::FIRST)), "wrong state");
     assert_eq!(
         apply(&mut ledger, 13, &comes(6, 5, next)),
         "stored 5 v2",
         "the token was not used up"
     );
     assert_eq!(apply(&mut ledger, 14, &runs(6, next)), "no member", "it has not come yet");
-    assert_eq!(apply(&mut ledger, 15, &CatalogCommand::Raise(Level::FIRST)), "done");
-    assert_eq!(ledger.level(), next, "it never falls");
+    assert_eq!(apply(&mut ledger, 15, &CatalogCommand::Raise(FeatureLevel::FIRST)), "done");
+    assert_eq!(ledger.feature_level(), next, "it never falls");
 }
 
 #[test]

@@ -30,7 +30,7 @@ pub(super) fn show(ledger: &CatalogLedger) -> String {
 
 #[test]
 fn a_new_link_replaces_the_expired_ones_and_a_snapshot_keeps_the_rest() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     let gate = Gate { users: vec![UserId(1)], ..Gate::new("Away") };
     ledger.store_gates("league".into(), vec![gate]);
     for week in 10..=200_u64 {

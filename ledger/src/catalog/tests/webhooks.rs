@@ -14,7 +14,7 @@ use crate::model::webhooks::{
     GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, Webhook, WebhookCommand, WebhookDelivery,
     WebhookReport, Webhooks,
 };
-use crate::testing::checks::{check_replay, check_round_trips, ledger_after};
+use crate::testing::checks::{Fresh, check_replay, check_round_trips, ledger_after};
 use crate::time::Timestamp;
 
 fn request(number: u128) -> Request {
@@ -35,7 +35,7 @@ fn hook(id: u128, version: u64) -> Webhook {
         disabled_at: Some(Timestamp(9)),
         version,
         set_at: Timestamp(0),
-        unnotified: None,
+        unnotified: Some(Timestamp(9)),
     }
 }
 
@@ -124,7 +124,7 @@ fn cursor(hooks: &Webhooks) -> (u64, u32, u64, usize) {
 
 #[test]
 fn fields_set_by_the_ledger_cannot_be_written() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     assert_eq!(apply(&mut ledger, 10, &put(1, hook(1, 0))), "stored 1 v1");
     assert_eq!(apply(&mut ledger, 11, &put(1, hook(1, 0))), "again stored 1 v1");
     let made = ledger.webhooks().get(WebhookId(1)).unwrap();
@@ -167,7 +167,7 @@ fn fields_set_by_the_ledger_cannot_be_written() {
 
 #[test]
 fn malformed_webhooks_are_refused_and_their_number_is_limited() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     let many = |count: usize| (0..count).map(|number| number.to_string()).collect();
     for (bad, pointer) in [
         (Webhook { url: String::new(), ..hook(1, 0) }, "malformed /url"),
@@ -212,7 +212,7 @@ fn malformed_webhooks_are_refused_and_their_number_is_limited() {
 
 #[test]
 fn a_report_counts_only_at_the_position_of_the_cursor() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     apply(&mut ledger, 1, &put(1, hook(1, 0)));
     assert_eq!(cursor(ledger.webhooks()), (5, 0, 0, 0));
     assert_eq!(apply(&mut ledger, 2, &report(5, 7, false)), "done");
@@ -230,7 +230,7 @@ fn a_report_counts_only_at_the_position_of_the_cursor() {
 
 #[test]
 fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() {
-    let mut ledger = CatalogLedger::default();
+    let mut ledger = CatalogLedger::fresh();
     apply(&mut ledger, 1, &put(1, hook(1, 0)));
     apply(&mut ledger, 2, &report(5, 5, true));
     let late = Timestamp(2).plus(GIVE_UP_AFTER).0;

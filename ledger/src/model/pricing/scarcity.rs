@@ -14,6 +14,10 @@ use crate::model::invalid_field::InvalidField;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
+/// The share that a plan always has left, in parts per million. Without it, the last places of a
+/// popular event would return to the floor just before the end.
+const PLANNED_LEFT_MIN: u64 = PPM / 20;
+
 /// The terms of such a price. Amounts are in minor units.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Scarcity {
@@ -29,9 +33,36 @@ pub struct Scarcity {
     #[n(3)]
     pub unit: u64,
     /// The plan. If empty, it has sold `x²` after the share `x` of the sale's time, because most
-    /// people buy late.
+    /// people buy late. Every plan keeps 5 % left.
     #[n(4)]
     pub curve: Vec<CurvePoint>,
+}
+
+/// How much of a sale's time had passed at some moment: its opening, or the last change of its end.
+/// The rest is spread evenly up to the end, so a new end never turns the plan back.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct SaleProgress {
+    #[n(0)]
+    pub at: Timestamp,
+    /// The share of the time that had passed, in parts per million.
+    #[n(1)]
+    pub elapsed_ppm: u64,
+}
+
+impl SaleProgress {
+    /// The progress of a sale at its opening.
+    pub fn opening(at: Timestamp) -> Self {
+        Self { at, elapsed_ppm: 0 }
+    }
+
+    /// The progress at `clock`. Without an end after `self.at`, the share stays as it is.
+    pub fn advanced_to(self, clock: Timestamp, ends_at: Option<Timestamp>) -> Self {
+        let length = u128::from(ends_at.map_or(0, |end| end.since(self.at).0));
+        let passed = u128::from(clock.since(self.at).0).min(length);
+        let before = self.elapsed_ppm.min(PPM);
+        let more = (u128::from(PPM - before) * passed).checked_div(length).unwrap_or(0) as u64;
+        Self { at: clock.max(self.at), elapsed_ppm: before + more }
+    }
 }
 
 /// The state of a sale from which a price by scarcity follows.
@@ -47,8 +78,8 @@ pub struct ScarcityInputs {
     #[n(2)]
     pub clock: Timestamp,
     #[n(3)]
-    pub opened_at: Timestamp,
-    /// `None` = not known.
+    pub progress: SaleProgress,
+    /// The end of the sale; `None` = not known.
     #[n(4)]
     pub ends_at: Option<Timestamp>,
 }
@@ -63,17 +94,14 @@ pub fn default_unit(floor: u64, ceiling: u64) -> u64 {
 /// The share that a plan has sold at `at`, in parts per million. See [`Scarcity::curve`].
 pub(super) fn planned_share(
     curve: &[CurvePoint],
-    opened_at: Timestamp,
+    progress: SaleProgress,
     ends_at: Option<Timestamp>,
     at: Timestamp,
 ) -> u64 {
     if !curve.is_empty() {
         return curve::at(curve, at);
     }
-    let length = u128::from(ends_at.map_or(0, |end| end.since(opened_at).0));
-    let elapsed = u128::from(at.since(opened_at).0).min(length);
-    let share = (elapsed * u128::from(PPM)).checked_div(length).unwrap_or(0) as u64;
-    share * share / PPM
+    progress.advanced_to(at, ends_at).elapsed_ppm.pow(2) / PPM
 }
 
 impl Scarcity {
@@ -83,8 +111,9 @@ impl Scarcity {
 
     /// The price for these inputs, in minor units. With no place left, it stays at `current`.
     pub fn price(&self, current: u64, inputs: &ScarcityInputs) -> u64 {
-        let ScarcityInputs { capacity, sold, clock, opened_at, ends_at } = *inputs;
-        let planned_left = PPM - planned_share(&self.curve, opened_at, ends_at, clock);
+        let ScarcityInputs { capacity, sold, clock, progress, ends_at } = *inputs;
+        let planned = planned_share(&self.curve, progress, ends_at, clock);
+        let planned_left = (PPM - planned).max(PLANNED_LEFT_MIN);
         let left = u128::from(capacity.saturating_sub(sold)) * u128::from(PPM);
         let base = u128::from(self.base);
         let unit = u128::from(self.unit.max(1));

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::scarcity::planned_share;
-use super::{FALL_DELAY, Inputs, PPM, Policy, ScarcityInputs, TierStart};
+use super::{FALL_DELAY, Inputs, PPM, Policy, SaleProgress, ScarcityInputs, TierStart};
 use crate::time::Timestamp;
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
@@ -27,7 +27,7 @@ pub struct SimulatedSale {
 pub enum Pace {
     /// Half of what the plan expects.
     Slow,
-    /// Exactly on plan.
+    /// As the plan expects, and sold out at the end.
     Expected,
     /// Sold out after a third of the time.
     Popular,
@@ -49,7 +49,7 @@ impl Pace {
         };
         let point = |period| {
             let at = between(opens_at, ends_at, period, PERIODS);
-            let planned = planned_share(curve, opens_at, Some(ends_at), at);
+            let planned = planned_share(curve, SaleProgress::opening(opens_at), Some(ends_at), at);
             let share = match self {
                 Self::Slow => planned / 2,
                 Self::Expected => planned,
@@ -223,8 +223,9 @@ fn price_at(
     let SimulatedSale { capacity, opens_at, ends_at, .. } = *sale;
     let taken = sold.saturating_add(held);
     *tier_start = tier_start.at(policy.tiers(), taken, at);
-    let inputs = ScarcityInputs { capacity, sold, clock: at, opened_at: opens_at, ends_at };
-    policy.price_for(current, *tier_start, taken, (opens_at <= at).then_some(inputs))
+    let progress = SaleProgress::opening(opens_at);
+    let inputs = ScarcityInputs { capacity, sold, clock: at, progress, ends_at };
+    policy.price_for(current, *tier_start, taken, Some(inputs))
 }
 
 /// The time after `part` of `parts` equal periods.

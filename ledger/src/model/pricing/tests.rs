@@ -57,7 +57,7 @@ fn sold_on(day: u64, sold: u32) -> ScarcityInputs {
         capacity: 500,
         sold,
         clock: days(day),
-        opened_at: days(0),
+        progress: SaleProgress::opening(days(0)),
         ends_at: Some(days(90)),
     }
 }
@@ -286,7 +286,7 @@ fn a_price_by_scarcity_is_round_unless_it_is_the_base_or_a_bound() {
     let odd = Scarcity { base: 3990, floor: Some(1950), ceiling: 7950, ..scarcity() };
     let prices = [(0, 0), (0, 5), (0, 10), (0, 499), (45, 0), (90, 499), (999, 0)]
         .map(|(day, sold)| odd.price(3990, &sold_on(day, sold)));
-    assert_eq!(prices, [3990, 3990, 4100, 7950, 3000, 1950, 1950]);
+    assert_eq!(prices, [3990, 3990, 4100, 7950, 3000, 7950, 1950]);
 
     let bounds = [(4000, 8000), (400, 800), (4000, 4040), (20, 40)];
     assert_eq!(bounds.map(|(floor, ceiling)| default_unit(floor, ceiling)), [100, 50, 10, 1]);
@@ -322,9 +322,23 @@ fn a_preview_shows_a_slow_an_expected_and_a_popular_sale() {
     };
     assert_eq!(
         ranges(Policy::Scarcity(scarcity())),
-        [(250, 4000, 4000), (500, 4000, 4000), (500, 4000, 8000)]
+        [(250, 4000, 4000), (500, 4000, 8000), (500, 4000, 8000)]
     );
     assert_eq!(ranges(early_until(10, 5000))[0], (250, 4000, 5000));
+
+    // An expected sale keeps the base until it reaches the 5 % that the plan keeps.
+    let policy = Policy::Scarcity(scarcity());
+    let course = Pace::Expected.course(&policy, 500, days(0), days(90));
+    assert_eq!(simulate(&policy, &sale(4000, 500), &course, 3000).prices[1].sold, 476);
+}
+
+#[test]
+fn a_preview_moves_the_price_during_a_presale() {
+    let sale = SimulatedSale { opens_at: days(10), ..sale(4000, 500) };
+    let point = |day, sold| SalePoint { at: days(day), sold, held: 0 };
+    let policy = Policy::Scarcity(scarcity());
+    let run = simulate(&policy, &sale, &[point(0, 0), point(5, 100)], 3000);
+    assert_eq!(run.prices.last().unwrap().price, 5000);
 }
 
 /// A level switches to scarcity, and then to tiers whose time moves.
@@ -427,11 +441,27 @@ proptest! {
         (base, floor, ceiling, unit) in any::<(u64, Option<u64>, u64, u64)>(),
         (capacity, sold, current) in any::<(u32, u32, u64)>(),
         times in any::<[u64; 3]>(),
+        elapsed_ppm in any::<u64>(),
     ) {
-        let [clock, opened_at, end] = times.map(Timestamp);
-        let inputs = ScarcityInputs { capacity, sold, clock, opened_at, ends_at: Some(end) };
+        let [clock, at, end] = times.map(Timestamp);
+        let progress = SaleProgress { at, elapsed_ppm };
+        let inputs = ScarcityInputs { capacity, sold, clock, progress, ends_at: Some(end) };
         let scarcity = Scarcity { base, floor, ceiling, unit, curve: Vec::new() };
         prop_assert!(scarcity.price(current, &inputs) <= ceiling);
+    }
+
+    #[test]
+    fn the_share_of_time_that_has_passed_never_falls(
+        changes in prop::collection::vec((0..40_u64, prop::option::of(0..400_u64)), 1..12),
+    ) {
+        let mut progress = SaleProgress::opening(days(0));
+        let mut day = 0;
+        for (wait, end) in changes {
+            day += wait;
+            let next = progress.advanced_to(days(day), end.map(days));
+            prop_assert!((progress.elapsed_ppm..=PPM).contains(&next.elapsed_ppm));
+            progress = next;
+        }
     }
 
     #[test]

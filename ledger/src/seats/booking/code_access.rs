@@ -4,13 +4,14 @@
 use alloc::vec::Vec;
 
 use super::promo_codes::refused;
+use crate::feature_level::FeatureLevel;
 use crate::ids::UserId;
-use crate::level::Level;
 use crate::model::bundles::Places;
 use crate::model::promos::{AllocationIndex, PromoReason, PromoTerms, Proof};
 use crate::model::queue::Identity;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
+use crate::seats::first_level;
 use crate::time::Timestamp;
 
 /// Who wants to use a code.
@@ -61,7 +62,7 @@ impl EventSale {
         by: CodeUser,
         clock: Timestamp,
     ) -> Result<CodeView, Rejection> {
-        let usable = self.check_code(code, by, clock, Level::SECOND)?;
+        let usable = self.check_code(code, by, clock, FeatureLevel::SECOND)?;
         let (promo, tally) = self.promo(code).ok_or_else(|| refused(PromoReason::Unknown))?;
         let queue = self.active_queue().filter(|_| usable.needs_pass);
         Ok(CodeView {
@@ -79,7 +80,7 @@ impl EventSale {
         code: &str,
         by: CodeUser,
         clock: Timestamp,
-        level: Level,
+        feature_level: FeatureLevel,
     ) -> Result<Usable, Rejection> {
         let book = &self.promos;
         let unknown = || refused(PromoReason::Unknown);
@@ -107,9 +108,9 @@ impl EventSale {
         }
 
         let tally = book.tallies.get(number).copied().unwrap_or_default();
-        // Level 1 looks at these two only after the choice of seats.
-        let is_spent = level >= Level::SECOND
-            && (tally.tickets_left(terms) == Some(0) || tally.budget_left(terms) == Some(0));
+        let is_spent = (tally.tickets_left(terms) == Some(0)
+            || tally.budget_left(terms) == Some(0))
+            && !first_level::checks_spent_codes_late(feature_level);
         if is_spent || terms.uses_max.is_some_and(|most| tally.uses() >= most) {
             return Err(refused(PromoReason::UsedUp));
         }

@@ -9,10 +9,10 @@ use alloc::sync::Arc;
 
 use super::lifecycle::not_found;
 use crate::command::{NO_DATE, SaleTerms};
-use crate::level::Level;
 use crate::model::plan::AreaIndex;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::event::EventSale;
+use crate::seats::first_level;
 use crate::seats::hashes;
 use crate::seats::payments::pay::wrong;
 use crate::seats::transaction::Transaction;
@@ -67,7 +67,7 @@ impl Transaction<'_> {
             prices: old.prices.clone(),
             pricing: old.pricing.clone(),
             refunds_opened_at: old.refunds_opened_at,
-            opened_at: old.opened_at,
+            progress: old.progress,
             dates: old.dates.clone(),
             bundle: self.sale.corrected_bundle(new),
             ..new.clone()
@@ -82,7 +82,7 @@ impl Transaction<'_> {
         }
         let is_postponed = terms.entry.scans_from != old.entry.scans_from;
         let is_improved = !promised.refunds.is_as_good_as(&terms.refunds, start);
-        if self.level >= Level::SECOND && (is_postponed || is_improved) {
+        if (is_postponed || is_improved) && !first_level::records_no_times(self.feature_level) {
             terms.refunds_opened_at = Some(self.now.at);
         }
         // The terms that come with the new date have these deadlines again.

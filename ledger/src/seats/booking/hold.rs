@@ -73,7 +73,7 @@ impl Transaction<'_> {
 
         let by = CodeUser { user: Some(buyer.user), proof: buyer.bounds.proof, is_in_person };
         let usable = promo
-            .map(|code| self.sale.check_code(code, by, self.now.clock, self.level))
+            .map(|code| self.sale.check_code(code, by, self.now.clock, self.feature_level))
             .transpose()?;
         if usable.is_some_and(|usable| usable.needs_pass && usable.proof.is_none()) {
             return Err(refused(PromoReason::PassRequired));

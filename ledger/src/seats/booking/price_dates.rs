@@ -3,11 +3,11 @@
 use alloc::boxed::Box;
 
 use crate::command::SaleTerms;
-use crate::level::Level;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{PriceCause, SaleDates, Tier, TierStart};
+use crate::model::pricing::{PriceCause, SaleDates, SaleProgress, Tier, TierStart};
 use crate::outcome::SeatOutcome;
 use crate::seats::event::EventSale;
+use crate::seats::first_level;
 use crate::seats::transaction::Transaction;
 use crate::time::Timestamp;
 
@@ -15,6 +15,28 @@ impl EventSale {
     /// Whether a price policy depends on the event's [`SaleDates`].
     pub fn needs_dates(&self) -> bool {
         self.prices.levels.iter().any(|level| level.now.policy.needs_dates())
+    }
+
+    /// The stored progress of the sale; `None` before its opening, when no time of it has passed.
+    pub(super) fn sale_progress(&self, clock: Timestamp) -> Option<SaleProgress> {
+        self.terms.progress.filter(|_| self.has_opened(clock))
+    }
+
+    /// The end of the sale as the prices know it; `None` while the event has no date.
+    pub(super) fn sales_end(&self) -> Option<Timestamp> {
+        self.terms.dates.as_ref()?.sales_end
+    }
+
+    /// The progress to store with new dates. The time that has passed stays passed if the end
+    /// moves. Dates that no policy needed may be stale, so they are just replaced.
+    fn progress_for(&self, new: &SaleDates, clock: Timestamp) -> Option<SaleProgress> {
+        let knows_end = self.terms.dates.is_some() && self.needs_dates();
+        match self.sale_progress(clock) {
+            Some(progress) if knows_end && self.sales_end() != new.sales_end => {
+                Some(progress.advanced_to(clock, self.sales_end()))
+            }
+            _ => self.terms.progress,
+        }
     }
 
     /// Skips the tiers whose time has come. None ends while the event has no date.
@@ -42,8 +64,9 @@ impl Transaction<'_> {
         }
 
         self.advance_prices();
+        let progress = self.sale.progress_for(dates, self.now.clock);
         let dates = Some(Box::new(dates.clone()));
-        self.set_terms(SaleTerms { dates, ..SaleTerms::clone(&self.sale.terms) });
+        self.set_terms(SaleTerms { dates, progress, ..SaleTerms::clone(&self.sale.terms) });
         for level in 0..self.sale.prices.levels.len() as u16 {
             self.move_tier_ends(LevelIndex(level), moved);
         }
@@ -64,21 +87,21 @@ impl Transaction<'_> {
 
     /// Records that the sale opens now, or at `opens_at` if that is later.
     pub(crate) fn record_opening(&mut self) {
-        if self.level >= Level::SECOND {
-            self.set_opening(self.sale.terms.opens_at.max(Some(self.now.clock)));
+        if !first_level::records_no_times(self.feature_level) {
+            let clock = self.now.clock;
+            self.set_opening(self.sale.terms.opens_at.map_or(clock, |at| at.max(clock)));
         }
     }
 
-    /// Feature level 1 recorded no opening. The first order stands in for an unscheduled one.
+    /// Gives an opening to a sale that has recorded none.
     pub(super) fn estimate_opening(&mut self) {
-        if self.sale.terms.opened_at.is_none() {
-            let orders = self.sale.orders().filter(|order| !order.tickets.is_empty());
-            let first_order = orders.map(|order| order.confirmed_at).min();
-            self.set_opening(self.sale.terms.opens_at.or(first_order).or(Some(self.now.clock)));
+        if self.sale.terms.progress.is_none() {
+            self.set_opening(first_level::estimated_opening(self.sale).unwrap_or(self.now.clock));
         }
     }
 
-    fn set_opening(&mut self, opened_at: Option<Timestamp>) {
-        self.set_terms(SaleTerms { opened_at, ..SaleTerms::clone(&self.sale.terms) });
+    fn set_opening(&mut self, at: Timestamp) {
+        let progress = Some(SaleProgress::opening(at));
+        self.set_terms(SaleTerms { progress, ..SaleTerms::clone(&self.sale.terms) });
     }
 }

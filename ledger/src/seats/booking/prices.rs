@@ -11,15 +11,16 @@ use alloc::vec::Vec;
 use crate::command::SaleTerms;
 use crate::cow::{CowMap, CowQueue};
 use crate::digest::{Accumulator, RecordHasher};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, UserId};
-use crate::level::Level;
 use crate::model::orders::{Order, Tender, TicketPlace};
 use crate::model::plan::LevelIndex;
 use crate::model::pricing::{
     CHANGES_MAX, FALL_DELAY, HELD_WEIGHT, Inputs, Policy, PriceCause, PriceChange, PriceRange,
-    ScarcityInputs, Tier, TierStart, Trail, tier_of,
+    SaleProgress, ScarcityInputs, Tier, TierStart, Trail, tier_of,
 };
 use crate::seats::event::EventSale;
+use crate::seats::first_level;
 use crate::seats::records::{Counts, Hold};
 use crate::states::SaleState;
 use crate::time::Timestamp;
@@ -324,7 +325,11 @@ impl EventSale {
 
     /// The price steps that would change something at `now`, under the rules of the group's feature
     /// level. Each has the earliest time at which it is accepted.
-    pub fn due_steps(&self, now: Timestamp, rules: Level) -> impl Iterator<Item = DueStep> {
+    pub fn due_steps(
+        &self,
+        now: Timestamp,
+        feature_level: FeatureLevel,
+    ) -> impl Iterator<Item = DueStep> {
         let is_open = self.check_open(now).is_ok();
         (0_u16..).map(LevelIndex).zip(&self.prices.levels).filter_map(move |(number, level)| {
             let from = level.now.price;
@@ -332,7 +337,7 @@ impl EventSale {
                 Policy::Fixed => false,
                 Policy::Tiers(tiers) => {
                     let start = level.tier_start.unwrap_or_default();
-                    let taken = self.taken_of_tiers(number, tiers, rules);
+                    let taken = self.taken_of_tiers(number, tiers, feature_level);
                     is_open && tier_of(tiers, start, taken) < level.tier
                 }
                 Policy::Demand(_) => is_open,
@@ -357,16 +362,21 @@ impl EventSale {
     }
 
     /// The places of a level that use up its tiers, under the rules of a feature level.
-    pub(crate) fn taken_of_tiers(&self, level: LevelIndex, tiers: &[Tier], rules: Level) -> u32 {
-        let taken = self.priced_counts(level).taken();
-        if rules < Level::SECOND {
+    pub(crate) fn taken_of_tiers(
+        &self,
+        level: LevelIndex,
+        tiers: &[Tier],
+        feature_level: FeatureLevel,
+    ) -> u32 {
+        let counts = self.priced_counts(level);
+        if let Some(taken) = first_level::taken_of_tiers(feature_level, counts) {
             return taken;
         }
         let uses = self.uses(level);
         // A tier that costs nothing is used up like any other.
         let has_free_tier = tiers.iter().any(|tier| tier.price == 0);
         let sold_free = if has_free_tier { uses.complimentary } else { uses.sold_free };
-        taken.saturating_sub(uses.held_free).saturating_sub(sold_free)
+        counts.taken().saturating_sub(uses.held_free).saturating_sub(sold_free)
     }
 
     /// The counters of a level without the tickets from bundles.
@@ -386,13 +396,13 @@ impl EventSale {
         Some(scarcity.price(now.price, &self.scarcity_inputs(level, clock)?))
     }
 
-    /// `None` before the opening, and after a cancellation.
+    /// The inputs of a level's price by scarcity; `None` once the event is cancelled.
     pub(super) fn scarcity_inputs(
         &self,
         level: LevelIndex,
         clock: Timestamp,
     ) -> Option<ScarcityInputs> {
-        if !self.has_opened(clock) || self.head.state == SaleState::Cancelled {
+        if self.head.state == SaleState::Cancelled {
             return None;
         }
         let uses = self.uses(level);
@@ -405,8 +415,8 @@ impl EventSale {
             capacity: counts.available.saturating_add(counts.held).saturating_add(paid),
             sold: paid.saturating_add(held),
             clock,
-            opened_at: self.terms.opened_at.unwrap_or(clock),
-            ends_at: self.terms.dates.as_ref().and_then(|dates| dates.sales_end),
+            progress: self.sale_progress(clock).unwrap_or(SaleProgress::opening(clock)),
+            ends_at: self.sales_end(),
         })
     }
 

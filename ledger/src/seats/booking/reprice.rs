@@ -33,7 +33,8 @@ impl Transaction<'_> {
             self.advance_prices();
             return Ok(SeatOutcome::Done);
         }
-        // A price by scarcity also moves during a pause, so that the sale resumes at the right one.
+        // A price by scarcity also moves before the opening and during a pause, so that the page
+        // shows what the next buyer pays.
         let by_scarcity = self.sale.scarcity_price(level, self.now.clock);
         if by_scarcity.is_none() {
             self.check_on_sale(None)?;
@@ -119,7 +120,7 @@ impl Transaction<'_> {
         });
     }
 
-    /// Prices take no steps before the opening, so an abandoned hold would raise them until then.
+    /// Tiers take no steps before the opening, so an abandoned hold would raise them until then.
     pub(crate) fn reopen_tiers_in_presale(&mut self) {
         if self.sale.takes_presale_codes(self.now.clock) {
             for level in 0..self.sale.prices.levels.len() as u16 {
@@ -260,7 +261,7 @@ impl Transaction<'_> {
 
     /// The number of places of a level that use up these tiers.
     fn taken(&self, level: LevelIndex, tiers: &[Tier]) -> u32 {
-        self.sale.taken_of_tiers(level, tiers, self.level)
+        self.sale.taken_of_tiers(level, tiers, self.feature_level)
     }
 
     /// Changes the price record of a level. With a new price and its cause, it also stores the

@@ -4,7 +4,7 @@
 use alloc::format;
 
 use super::Check;
-use crate::level::Level;
+use crate::feature_level::FeatureLevel;
 use crate::model::plan::LevelIndex;
 use crate::model::pricing::{CHANGES_MAX, Policy, PriceRange, tier_of};
 use crate::seats::booking::prices::{LevelPrice, PriceBook};
@@ -32,7 +32,7 @@ pub(super) fn check(sale: &EventSale) -> Check {
     );
     for (number, level) in (0_u16..).zip(&book.levels) {
         let tiers = level.now.policy.tiers();
-        let taken = sale.taken_of_tiers(LevelIndex(number), tiers, Level::newest());
+        let taken = sale.taken_of_tiers(LevelIndex(number), tiers, FeatureLevel::newest());
         check_level(level, taken).map_err(|what| format!("price level {number}: {what}"))?;
         let PriceRange { min: from, max: to } = level.now.policy.bounds(level.now.price);
         let kept = level.bounds.min <= from && to <= level.bounds.max;

@@ -13,8 +13,8 @@ use alloc::vec::Vec;
 use super::pay::Decision;
 use super::refund_quote::{RefundRequest, check_refund_period, ordinals, sum_of};
 use crate::command::{Delivery, Incident, IncidentKind, PaymentCommand, RefundPolicy};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, OrderId, RefundId, Request, RequestId, TicketId, UserId};
-use crate::level::Level;
 use crate::model::orders::{
     EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, Order, RefundFees, order_of,
 };
@@ -158,7 +158,7 @@ impl EventSale {
             Some(self.terms.ticket_type(number)?.name.clone())
         };
         let RefundPolicy { keep_bps, keep_fixed, .. } = self.refund_policy(order);
-        let is_refundable = self.quote_refund(wanted, Level::SECOND, now).is_ok();
+        let is_refundable = self.quote_refund(wanted, FeatureLevel::SECOND, now).is_ok();
         Ok(Exchange {
             event: self.id,
             tickets: ordinals

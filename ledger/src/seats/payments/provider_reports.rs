@@ -12,7 +12,6 @@ use super::refund_quote::sum_of;
 use crate::command::{Delivery, Incident, IncidentKind};
 use crate::digest::RecordHasher;
 use crate::ids::{OrderId, RefundId, TicketId};
-use crate::level::Level;
 use crate::model::change::Change;
 use crate::model::orders::{
     Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact,
@@ -20,6 +19,7 @@ use crate::model::orders::{
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
+use crate::seats::first_level;
 use crate::seats::transaction::Transaction;
 use crate::states::RefundState;
 use crate::time::Timestamp;
@@ -37,12 +37,12 @@ impl Transaction<'_> {
             let owed = order.unpaid_refunds();
             merge(self.sale, &mut order, report, self.now.at, &mut void);
             let added = order.refunds.get(known);
-            // A share proves that tickets were still valid after the refunds before it.
+            // A refund of one date of a bundle proves that tickets outlived the earlier refunds.
             if added.is_some_and(|added| added.share.is_some()) {
                 may_void_all.clear();
                 continue;
             }
-            // One that only pays a debt repeats an earlier refund, which has named its tickets.
+            // A refund that only pays a debt repeats an earlier one, which has named its tickets.
             // What staff "paid in another way" does not count, because it may be this very refund.
             let takes_the_rest =
                 order.refunded_at_provider() >= order.total && report.amount > owed;
@@ -57,11 +57,12 @@ impl Transaction<'_> {
         rest.retain(|ordinal| !void.contains(ordinal));
         let is_all_back =
             order.refunded_at_provider().saturating_add(order.paid_elsewhere()) >= order.total;
+        let may_void_all = first_level::refunds_that_may_void_all(self.feature_level, &order)
+            .unwrap_or(may_void_all);
         let unasked = order.refunds.iter_mut().rfind(|refund| {
             matches!(refund.by, Actor::Provider | Actor::System)
                 && refund.is_at_provider()
-                // At the first level, any earlier one will do.
-                && (self.level < Level::SECOND || may_void_all.contains(&refund.id))
+                && may_void_all.contains(&refund.id)
         });
         if let Some(refund) = unasked.filter(|_| is_all_back) {
             refund.tickets.extend(&rest);
@@ -92,8 +93,8 @@ impl Transaction<'_> {
         self.store(order, &[])
     }
 
-    /// Records a dispute, or its new state. A lost one voids all tickets. From level 2, the house
-    /// then owes what it still has for those that were not used.
+    /// Records a dispute, or its new state. A lost one voids all tickets. The house then owes
+    /// what it still has for those that were not used.
     pub(crate) fn record_dispute(
         &mut self,
         id: OrderId,
@@ -131,7 +132,9 @@ impl Transaction<'_> {
             number: number as u32,
         });
         let void = if state == DisputeState::Lost { order.valid_ordinals() } else { Vec::new() };
-        if self.level >= Level::SECOND && order.disputed(DisputeState::Lost) != lost_before {
+        if order.disputed(DisputeState::Lost) != lost_before
+            && !first_level::debts_ignore_disputes(self.feature_level)
+        {
             self.owe_rest_of_chargeback(&mut order);
         }
         self.store(order, &void)

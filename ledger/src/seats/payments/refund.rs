@@ -11,12 +11,12 @@ use super::pay::{Decision, wrong};
 use super::refund_quote::RefundRequest;
 use crate::command::Delivery;
 use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
-use crate::level::Level;
 use crate::model::change::{Change, TicketChange};
 use crate::model::orders::{Actor, DisputeState, Move, Order, Refund, TicketPlace, push_exact};
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
+use crate::seats::first_level;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 
@@ -37,7 +37,7 @@ impl EventSale {
 impl Transaction<'_> {
     /// Opens a refund: all of it or nothing.
     pub(crate) fn refund(&mut self, wanted: &RefundRequest<'_>) -> Result<SeatOutcome, Rejection> {
-        let (ordinals, amount) = self.sale.quote_refund(wanted, self.level, self.now)?;
+        let (ordinals, amount) = self.sale.quote_refund(wanted, self.feature_level, self.now)?;
         self.open_refund(wanted, &ordinals, amount, None)
     }
 
@@ -205,7 +205,7 @@ impl Transaction<'_> {
     }
 
     /// Records that staff paid what an order owed in another way, or wrote it off. A write-off
-    /// includes the part that a lost dispute covers. From level 2, a payment leaves that part open.
+    /// includes the part that a lost dispute covers. A payment leaves that part open.
     pub(crate) fn close_debt(
         &mut self,
         id: OrderId,
@@ -225,7 +225,8 @@ impl Transaction<'_> {
 
         let covered =
             (order.unpaid_refunds() - order.owed()).min(order.disputed(DisputeState::Lost));
-        let covered = if self.level >= Level::SECOND { covered } else { 0 };
+        let covered =
+            if first_level::debts_ignore_disputes(self.feature_level) { 0 } else { covered };
         let closed = order.unpaid_refunds() - if is_paid { covered } else { 0 };
         let record = Refund {
             paid_elsewhere: if is_paid { order.owed() } else { 0 },

@@ -6,14 +6,15 @@ use alloc::vec::Vec;
 
 use super::pay::wrong;
 use crate::command::{RefundPolicy, RefundWho};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{OrderId, RefundId, TicketId, UserId};
-use crate::level::Level;
 use crate::model::orders::{Actor, ExchangeState, Order, REFUNDS_MAX, RefundFees, order_of};
 use crate::money::Money;
 use crate::outcome::{Rejection, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::booking::typed_prices::{TypedPrice, unaccompanied};
 use crate::seats::event::EventSale;
+use crate::seats::first_level;
 use crate::time::{Now, Timestamp};
 
 /// A refund to open. Its tickets belong to the order, and none is listed twice.
@@ -62,14 +63,13 @@ impl<'a> RefundRequest<'a> {
 
 impl EventSale {
     /// The ordinals of the tickets that a refund would void, and its amount in minor units.
-    /// `level` is the group's feature level.
     ///
     /// # Errors
     /// Those of the refund.
     pub fn quote_refund(
         &self,
         wanted: &RefundRequest<'_>,
-        level: Level,
+        feature_level: FeatureLevel,
         now: Now,
     ) -> Result<(Vec<u16>, u64), Rejection> {
         let order = self.order_to_refund(wanted)?;
@@ -92,7 +92,7 @@ impl EventSale {
             self.check_policy(order, wanted, now)?;
             self.check_company(order, &ordinals)?;
         }
-        let amount = self.refund_amount(order, &ordinals, wanted, level)?;
+        let amount = self.refund_amount(order, &ordinals, wanted, feature_level)?;
         if matches!(wanted.actor, Actor::User(_)) {
             check_refund_period(order, amount, now)?;
         }
@@ -247,11 +247,10 @@ impl EventSale {
         order: &Order,
         ordinals: &[u16],
         wanted: &RefundRequest<'_>,
-        level: Level,
+        feature_level: FeatureLevel,
     ) -> Result<u64, Rejection> {
         let prices: Vec<u64> = order.tickets.iter().map(|ticket| ticket.price).collect();
-        // The first level ignores earlier refunds that named no ticket.
-        let worths = if level < Level::SECOND { prices.clone() } else { order.worths() };
+        let worths = first_level::worths(feature_level, order).unwrap_or_else(|| order.worths());
         let price = sum_of(&prices, ordinals);
         let worth = sum_of(&worths, ordinals);
         let step = order.refund_step(wanted.step);

@@ -57,7 +57,7 @@ impl ArchiveCodec {
                 machine: MACHINE,
                 now: Now::default(),
                 request_limit: 0,
-                level: self.0.level,
+                level: self.0.feature_level,
             },
         );
         write_event(&kept, None, &mut writer);
@@ -80,7 +80,7 @@ impl SeatLedger {
     pub fn archive_codec(&self) -> ArchiveCodec {
         ArchiveCodec(Self {
             now: self.now,
-            level: self.level,
+            feature_level: self.feature_level,
             blobs: self.blobs.clone(),
             ..Self::default()
         })

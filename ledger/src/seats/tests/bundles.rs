@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::command::BundleAction;
-use crate::level::Level;
 use crate::model::bundles::{BundleTerms, Places};
 
 const DATES: [EventId; 2] = [EventId::new(1, SLOT, 3), EventId::new(1, SLOT, 4)];
@@ -47,7 +46,6 @@ fn bundles_survive_encoding() {
     let basic = scenario();
 
     let mut season = Season::default();
-    season.apply(SeatCommand::Raise(Level::SECOND));
     season.apply(basic[0].clone());
     for (event, bundle) in [(DATES[0], None), (DATES[1], None), (event, Some(Arc::new(bundle)))] {
         season.apply(SeatCommand::CreateEvent { event, plan: PLAN, terms: terms(bundle) });

@@ -23,7 +23,7 @@ fn standing(minutes: u64, hours: i64) -> Now {
 }
 
 fn opened(terms: SaleTerms) -> SeatLedger {
-    let mut ledger = SeatLedger::default();
+    let mut ledger = SeatLedger::fresh();
     let create = SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms };
     for command in [scenario()[0].clone(), create, scenario()[2].clone()] {
         ledger.apply(NINE, &command, &mut Vec::new());

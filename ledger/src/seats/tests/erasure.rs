@@ -30,7 +30,7 @@ fn sold() -> SeatLedger {
         plan: PLAN,
         terms: SaleTerms { refunds, ..terms() },
     };
-    let mut ledger = SeatLedger::default();
+    let mut ledger = SeatLedger::fresh();
     accept(&mut ledger, 1, 1, commands);
     ledger
 }
@@ -104,7 +104,7 @@ fn the_reasons_of_a_buyer_are_erased_and_the_amounts_stay() {
 fn an_account_is_needed_from_its_hold_to_the_delivery_and_while_it_has_an_offer() {
     let accounts = [(USER, String::new()), (UserId(2), ADDRESS.into())];
     let needed = |ledger: &SeatLedger| ledger.needed_among(&accounts, ledger.at());
-    let mut ledger = SeatLedger::default();
+    let mut ledger = SeatLedger::fresh();
     for (step, command) in (1..=7).zip(scenario()) {
         accept(&mut ledger, step, 1, [command]);
         assert_eq!(needed(&ledger) == [USER], step >= 4, "after step {step}");

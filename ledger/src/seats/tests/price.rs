@@ -94,8 +94,8 @@ fn scarcity_and_the_names_and_times_of_tiers_need_the_second_level() {
         (2, tiers(Tier { until: Some(Timestamp(9)), ..Tier::new(1, 0) })),
     ];
     for (level, policy) in policies {
-        assert_eq!(SaleTerms { pricing: vec![policy.clone()], ..terms() }.level().0, level);
-        assert_eq!(set(1, 0, policy).level().0, level);
+        assert_eq!(SaleTerms { pricing: vec![policy.clone()], ..terms() }.feature_level().0, level);
+        assert_eq!(set(1, 0, policy).feature_level().0, level);
     }
 }
 

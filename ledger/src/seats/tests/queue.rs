@@ -96,7 +96,7 @@ fn queues_survive_encoding() {
 /// 16 bytes for each person, and a few for the command.
 #[test]
 fn a_waiting_person_costs_little_log_and_no_state() {
-    let mut ledger = SeatLedger::default();
+    let mut ledger = SeatLedger::fresh();
     let mut digest = None;
     for (number, command) in
         (1_u64..).zip(scenario().into_iter().take(3).chain(queue_scenario().into_iter().take(1)))

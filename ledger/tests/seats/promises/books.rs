@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use boxoffice_ledger::command::{PaymentCommand, RefundPolicy, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{HoldId, OrderId, PersonId, TicketId};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, Movement, Order, Refund, order_of};
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
@@ -124,7 +124,7 @@ impl Books {
                     ..
                 }),
                 Some(SeatOutcome::Done),
-            ) => self.record_chargeback(step, *order, dates.ledger(step.date).level()),
+            ) => self.record_chargeback(step, *order, dates.ledger(step.date).feature_level()),
             (SeatCommand::Void { tickets, block: true, .. }, Some(SeatOutcome::Voided { .. })) => {
                 let standing =
                     tickets.iter().filter(|id| step.after.ticket(**id).unwrap().seat.is_none());
@@ -134,7 +134,7 @@ impl Books {
         }
         for (order, refund) in step.new_refunds() {
             if order.bundle.is_none() {
-                self.record_refund(step, order, refund, dates.ledger(step.date).level());
+                self.record_refund(step, order, refund, dates.ledger(step.date).feature_level());
             } else if matches!(refund.by, Actor::Staff(_)) {
                 self.taken_back
                     .extend(refund.tickets.iter().map(|at| TicketId::of_order(order.id, *at)));
@@ -154,19 +154,25 @@ impl Books {
     }
 
     /// A lost dispute forfeits the tickets that were used, and everything under the rules of 0.1.0.
-    fn record_chargeback(&mut self, step: &Step<'_>, order: OrderId, level: Level) {
+    fn record_chargeback(&mut self, step: &Step<'_>, order: OrderId, level: FeatureLevel) {
         let account = self.accounts.get_mut(&order).unwrap();
-        if level == Level::FIRST {
+        if level == FeatureLevel::FIRST {
             account.promised = 0;
         }
         let tickets = step.before.order_ref(order).unwrap().tickets();
         let forfeited =
-            tickets.filter(|(id, _)| level == Level::FIRST || step.before.entries(*id) > 0);
+            tickets.filter(|(id, _)| level == FeatureLevel::FIRST || step.before.entries(*id) > 0);
         account.fees += forfeited.map(|(_, ticket)| ticket.price).sum::<u64>();
     }
 
     /// `order` is as it was before the refund.
-    fn record_refund(&mut self, step: &Step<'_>, order: &Order, refund: &Refund, level: Level) {
+    fn record_refund(
+        &mut self,
+        step: &Step<'_>,
+        order: &Order,
+        refund: &Refund,
+        level: FeatureLevel,
+    ) {
         let kept = worth(order, &refund.tickets).saturating_sub(refund.amount);
         let fee =
             if step.has_chosen_amount() { kept } else { kept.min(self.fee(step, order, refund)) };
@@ -189,7 +195,7 @@ impl Books {
         account.handed_back += handed_back;
         account.written_off += written_off;
         account.promised += step.without_debt(order, refund);
-        account.has_old_goodwill |= level == Level::FIRST && refund.tickets.is_empty();
+        account.has_old_goodwill |= level == FeatureLevel::FIRST && refund.tickets.is_empty();
     }
 
     /// The highest fee that the buyer was told for a refund.

@@ -85,7 +85,12 @@ impl Generator {
         }
         for _ in 0..10 * ACTIONS_PER_SEED {
             if played.len() < ACTIONS_PER_SEED {
-                let next = *self.rng.choice(&moves).unwrap();
+                let is_upgraded = theatre.is_at_first_level() && self.rng.usize(..60) == 0;
+                let next = if is_upgraded {
+                    staff::finalize_upgrade
+                } else {
+                    *self.rng.choice(&moves).unwrap()
+                };
                 self.turn(next, theatre, played)?;
             }
         }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::OrderId;
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::outcome::SeatOutcome;
@@ -18,8 +18,8 @@ use super::coverage::{self, Coverage};
 use super::provider::{Incident, Provider};
 use super::workers::Luck;
 use crate::dates::{BUNDLES, DATES, Date, Dates, Entry, GROUPS, event_of, group_of};
-use crate::house::{self, START, through_snapshot};
-use crate::tables::check_snapshot;
+use crate::house::{START, through_snapshot};
+use crate::tables::{self, check_snapshot};
 
 const PLAN: &str = "S A=8 | Floor*8/1";
 
@@ -46,6 +46,8 @@ pub enum Action {
     Reprice,
     /// In seconds.
     Wait(u64),
+    /// Begins again, in a cluster that has not finalized its upgrade from 0.1.0.
+    BeginAtFirstLevel,
     Raise,
     /// The followers restart from a snapshot.
     Restart,
@@ -70,15 +72,21 @@ pub struct Theatre {
 
 impl Theatre {
     pub fn new() -> Self {
+        Self::with_terms("")
+    }
+
+    /// `terms` are those of a case in a table.
+    fn with_terms(terms: &str) -> Self {
+        let dates = tables::begin(PLAN, terms);
         Self {
-            dates: Dates::new(house::on_sale(&house::plan(PLAN), &house::terms())),
+            followers: dates.groups.each_ref().map(|group| group.ledger.clone()),
+            dates,
             provider: Provider::default(),
             books: Books::default(),
             coverage: Coverage::new(),
             messages: BTreeMap::new(),
             step_messages: Vec::new(),
-            history: Vec::new(),
-            followers: Default::default(),
+            history: (!terms.is_empty()).then(|| format!("terms: {terms}")).into_iter().collect(),
         }
     }
 
@@ -87,7 +95,7 @@ impl Theatre {
     }
 
     pub fn is_at_first_level(&self) -> bool {
-        self.dates.ledger(1).level() == Level::FIRST
+        self.dates.ledger(1).feature_level() == FeatureLevel::FIRST
     }
 
     /// The time since the test began.
@@ -140,6 +148,10 @@ impl Theatre {
             Action::Wait(seconds) => {
                 let line = format!("pulse at={}s", self.seconds() + seconds);
                 dates.into_iter().try_for_each(|date| self.run(date, &line))
+            }
+            Action::BeginAtFirstLevel => {
+                *self = Self::with_terms("first_level");
+                Ok(())
             }
             Action::Raise => GROUPS.into_iter().try_for_each(|date| self.run(date, "raise")),
             Action::Restart => {

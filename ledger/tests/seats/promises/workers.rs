@@ -79,7 +79,7 @@ impl Theatre {
 
     pub fn reprice(&mut self, date: Date) -> Checked {
         let now = self.dates.now();
-        let due = self.dates.sale(date).due_steps(now, self.dates.ledger(date).level());
+        let due = self.dates.sale(date).due_steps(now, self.dates.ledger(date).feature_level());
         let levels: Vec<_> = due.filter(|due| due.at <= now).map(|due| due.level.0).collect();
         levels.into_iter().try_for_each(|level| self.run(date, &format!("reprice {level}")))
     }

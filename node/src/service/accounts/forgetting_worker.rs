@@ -8,7 +8,7 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, REVIEWS_MAX};
 use boxoffice_ledger::command::AccountCommand;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 
 use crate::service::Service;
 use crate::service::base::context::linearizable;
@@ -23,7 +23,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads(&service, group)
-            || service.level(group) < Level::SECOND
+            || service.feature_level_of(group) < FeatureLevel::SECOND
             || service.accounts.standby.is_on()
         {
             continue;

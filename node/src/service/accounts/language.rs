@@ -3,7 +3,7 @@
 use boxoffice_api::backend::{Account, Context};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::AccountCommand;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::outcome::AccountOutcome;
 
@@ -14,7 +14,7 @@ use crate::service::base::context::with_half_the_time;
 impl Service {
     /// The client's language; `None` also while nodes may run that cannot store it.
     pub(super) fn language_to_store(&self, cx: Context) -> Option<Language> {
-        cx.language.filter(|_| self.level(CATALOG) >= Level::SECOND)
+        cx.language.filter(|_| self.feature_level_of(CATALOG) >= FeatureLevel::SECOND)
     }
 
     /// Stores the client's language if the account has another one, and returns the account. A

@@ -1,9 +1,10 @@
-//! Feature levels of the groups, as this node has applied them; see `boxoffice_ledger::level`.
+//! Feature levels of the groups, as this node has applied them.
+//! See `boxoffice_ledger::feature_level`.
 
 use boxoffice_api::backend::{BackendResult, Context, Failure};
 use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::machine::Machine;
 
 use crate::service::Service;
@@ -11,14 +12,14 @@ use crate::service::Service;
 impl Service {
     /// The feature level of a group. It is committed and never falls, so every member supports what
     /// it allows.
-    pub fn level(&self, group: GroupId) -> Level {
+    pub fn feature_level_of(&self, group: GroupId) -> FeatureLevel {
         let level = match self.counts.kind(group) {
-            Some(GroupKind::Catalog) => Some(self.replicas.catalog.read().level()),
+            Some(GroupKind::Catalog) => Some(self.replicas.catalog.read().feature_level()),
             Some(GroupKind::Events) => {
-                self.replicas.events.get(&group).map(|replica| replica.read().level())
+                self.replicas.events.get(&group).map(|replica| replica.read().feature_level())
             }
             Some(GroupKind::Users) => {
-                self.replicas.users.get(&group).map(|replica| replica.read().level())
+                self.replicas.users.get(&group).map(|replica| replica.read().feature_level())
             }
             None => None,
         };
@@ -26,12 +27,12 @@ impl Service {
     }
 
     /// Refuses what needs a level that the operator has not finalized. Nothing has been sent then.
-    pub async fn check_supported(&self, cx: Context, needed: Level) -> BackendResult<()> {
-        if needed == Level::FIRST || needed <= self.level(CATALOG) {
+    pub async fn check_supported(&self, cx: Context, needed: FeatureLevel) -> BackendResult<()> {
+        if needed == FeatureLevel::FIRST || needed <= self.feature_level_of(CATALOG) {
             return Ok(());
         }
         Box::pin(self.barrier(cx, CATALOG)).await?;
-        if needed <= self.level(CATALOG) {
+        if needed <= self.feature_level_of(CATALOG) {
             return Ok(());
         }
         Err(Failure::Upgrading(needed.version().unwrap_or_default()))

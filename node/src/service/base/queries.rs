@@ -1,5 +1,5 @@
 //! Everything that a node can ask of a group. Each line becomes a method of [`Ask`], which the
-//! method of [`Local`] with the same name answers, here or on a node of the group's shard.
+//! method of [`Local`] with the same name responds, here or on a node of the group's shard.
 
 use std::time::Duration;
 
@@ -8,11 +8,11 @@ use boxoffice_api::limits::proofs::OpenedKeys;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity};
 use boxoffice_ledger::command::Delivery;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, MediaHash, OrderId, PersonId, PlanHash, RefundId, Request,
     SessionId, TicketId, UserId,
 };
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
@@ -24,7 +24,7 @@ use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
-use boxoffice_raft::peers::calls::Answer;
+use boxoffice_raft::peers::calls::CallResponse;
 use minicbor::bytes::ByteVec;
 
 use super::ask::Ask;
@@ -41,10 +41,10 @@ use crate::changes::journal::JournalRows;
 use crate::cluster::inspect::check::{Compared, Expected};
 use crate::mail::{Refusal, RenderedEmail};
 use crate::service::Service;
-use crate::service::answers::Local;
+use crate::service::responder::Local;
 
 /// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another replica if its
-/// answer is lost, unless it is marked `once`.
+/// response is lost, unless it is marked `once`.
 macro_rules! queries {
     ($(
         $(#[$doc:meta])*
@@ -67,22 +67,22 @@ macro_rules! queries {
             }
         )*}
 
-        /// Answers the query of another node.
-        pub async fn answer(service: &Service, group: GroupId, request: &[u8]) -> Answer {
+        /// Responds to the query of another node.
+        pub async fn respond(service: &Service, group: GroupId, request: &[u8]) -> CallResponse {
             let Some(wire::Query { number, cx, arguments }) = wire::open(request) else {
                 return wire::unknown_query();
             };
             let local = Local { service, cx, group };
-            let answering: futures::future::BoxFuture<'_, Answer> = match number {
+            let responding: futures::future::BoxFuture<'_, CallResponse> = match number {
                 $($number => {
                     let Ok(($($argument,)*)) = minicbor::decode::<($($type,)*)>(arguments) else {
                         return wire::unknown_query();
                     };
-                    Box::pin(async move { wire::answer(local.$name($($argument),*).await) })
+                    Box::pin(async move { wire::respond(local.$name($($argument),*).await) })
                 })*
                 _ => return wire::unknown_query(),
             };
-            answering.await
+            responding.await
         }
     };
 }
@@ -102,7 +102,7 @@ queries! {
     ) -> WireResponse;
     /// Commits an encoded command that needs this feature level, and returns the ledger's encoded
     /// reply.
-    3 [once] fn commit(needed: Level, command: ByteVec) -> Read<ByteVec>;
+    3 [once] fn commit(needed: FeatureLevel, command: ByteVec) -> Read<ByteVec>;
     /// Only the revision.
     4 fn position() -> Read<()>;
     /// Whether the ledger has no reply to a request.

@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision};
 use boxoffice_api::bugs;
 use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_raft::peers::calls::{Answer, CallFailure, Messages};
+use boxoffice_raft::peers::calls::{CallFailure, CallResponse, Messages};
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use minicbor::{Decode, Encode};
@@ -139,7 +139,8 @@ impl From<WireFailure> for Failure {
                     .unwrap_or("object"),
             ),
             WireFailure::Upgrading(version) => {
-                let mut known = (1..=Level::newest().0).filter_map(|level| Level(level).version());
+                let mut known = (1..=FeatureLevel::newest().0)
+                    .filter_map(|level| FeatureLevel(level).version());
                 Self::Upgrading(known.find(|known| *known == version).unwrap_or_default())
             }
             WireFailure::NotReady(why) if why == INTERNAL => Self::Internal,
@@ -184,7 +185,7 @@ impl Ask<'_> {
             response = call => response,
             () = replaced => Err(CallFailure::Lost),
         };
-        let Answer { first, more } = match response {
+        let CallResponse { first, more } = match response {
             Ok(answer) => answer,
             Err(CallFailure::NoReplica) => return Err(Failure::NoQuorum(1000)),
             Err(CallFailure::Lost) => return Err(lost()),
@@ -229,17 +230,17 @@ pub fn open(request: &[u8]) -> Option<Query<'_>> {
     Some(Query { number, cx, arguments: request.get(decoder.position()..)? })
 }
 
-pub fn answer<R: Reply>(result: BackendResult<R>) -> Answer {
+pub fn respond<R: Reply>(result: BackendResult<R>) -> CallResponse {
     let (head, more) = match result.map(Reply::split) {
         Ok((head, more)) => (Ok(head), more),
         Err(failure) => (Err(WireFailure::from(failure)), None),
     };
-    Answer { first: encode(&head), more }
+    CallResponse { first: encode(&head), more }
 }
 
 /// The answer to a query that this build does not know.
-pub fn unknown_query() -> Answer {
-    answer::<Read<()>>(Err(Failure::NotReady(
+pub fn unknown_query() -> CallResponse {
+    respond::<Read<()>>(Err(Failure::NotReady(
         "A node of another shard runs a version that cannot do this.".into(),
     )))
 }

@@ -10,8 +10,8 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{HoldBounds, Role, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId, Request, UserId};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -212,7 +212,7 @@ impl Service {
         let WriteContext { caller, request, .. } = write;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
         // Below level 2, no code needs a proof.
-        let proof = input.proof.filter(|_| self.level(CATALOG) >= Level::SECOND);
+        let proof = input.proof.filter(|_| self.feature_level_of(CATALOG) >= FeatureLevel::SECOND);
         let HoldInput { choice, expect_total, promo, .. } = input;
         SeatCommand::Hold {
             request,

@@ -2,8 +2,8 @@
 //! event's group decides.
 
 use boxoffice_api::backend::{
-    BackendResult, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView,
-    Pricing, Read, WriteContext, Written,
+    BackendResult, ChangedPrices, Context, Failure, PolicyChange, PriceHistory, PricePosition,
+    PricesView, Pricing, Read, WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
@@ -18,6 +18,7 @@ use crate::service::base::context::linearizable;
 use crate::service::base::input::invalid;
 use crate::service::base::reads::some;
 use crate::service::base::writes::audited;
+use crate::service::views::price_warnings::policy_warning;
 use crate::service::views::sale_dates::set_dates;
 
 #[async_trait]
@@ -51,12 +52,12 @@ impl Pricing for Service {
         write: WriteContext,
         event: EventId,
         change: PolicyChange,
-    ) -> BackendResult<Written<PricesView>> {
+    ) -> BackendResult<Written<ChangedPrices>> {
         let WriteContext { cx, caller, request } = write;
         let listed = self.event_to_manage(linearizable(cx), caller, event).await?;
         let terms = &listed.terms;
         let PolicyChange { level, policy, price, reason } = change;
-        self.check_supported(cx, policy.level()).await?;
+        self.check_supported(cx, policy.feature_level()).await?;
         if let Some(detail) = price.and_then(|price| self.price_error(terms.currency, price)) {
             return Err(invalid("/price", "not_payable", &detail));
         }
@@ -100,6 +101,7 @@ impl Pricing for Service {
             .await?;
         }
 
+        let warning = policy_warning(&policy, &new.refunds, "/policy".into());
         let command = SeatCommand::Audited(audited(
             cx,
             caller,
@@ -108,7 +110,7 @@ impl Pricing for Service {
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         applied.check()?;
         let view = self.read_after_write(cx, event, &applied, |sale| Some(view(sale))).await?;
-        Ok(applied.written(self.with_stage(view)))
+        Ok(applied.written(ChangedPrices { prices: self.with_stage(view), warning }))
     }
 }
 

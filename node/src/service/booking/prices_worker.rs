@@ -43,7 +43,7 @@ async fn reprice(service: &Service, event: EventId) -> Result<(), Failed> {
     }
 
     let now = service.clock();
-    let rules = service.level(group);
+    let rules = service.feature_level_of(group);
     // Steps by demand would go on for ever. The others set the price at the door.
     let is_over = service.is_over(event);
     let due = |sale: &EventSale| {

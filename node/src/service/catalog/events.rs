@@ -15,8 +15,8 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
     BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand,
 };
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -128,8 +128,8 @@ impl Events for Service {
         Ok(Read { value: Page { items, next }, revision, age_ms })
     }
 
-    fn feature_level(&self) -> Level {
-        self.level(CATALOG)
+    fn feature_level(&self) -> FeatureLevel {
+        self.feature_level_of(CATALOG)
     }
 
     async fn save_event(
@@ -258,7 +258,7 @@ impl Events for Service {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(cx, caller, id).await?;
         event.announcement = reason.unwrap_or(event.announcement);
-        event.upgrade_deadlines(self.level(CATALOG));
+        event.upgrade_deadlines(self.feature_level_of(CATALOG));
         let refusal = match starts_at {
             _ if event.status != EventStatus::Published => {
                 let detail = format!(

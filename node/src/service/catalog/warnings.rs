@@ -1,10 +1,12 @@
-//! Warnings about a stored event: deadlines, tiers and presale codes that leave buyers no time.
+//! Warnings about a stored event: deadlines, tiers and presale codes that leave buyers no time,
+//! and price policies that may cost the house money.
 
 use boxoffice_api::backend::{Context, Problem};
 use boxoffice_ledger::command::{Deadline, Event, EventStatus};
 use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
+use crate::service::views::price_warnings::policy_warning;
 use crate::service::views::sale_dates::tier_ends;
 
 /// Each deadline with the code of its warning.
@@ -58,7 +60,30 @@ impl Service {
                 ),
             }));
         }
+        warnings.extend(self.policy_warnings(cx, old, new).await);
         warnings
+    }
+
+    /// The policies of a published event are in its sale. They were checked when they were set, so
+    /// they are checked again only if other people may now refund.
+    async fn policy_warnings(
+        &self,
+        cx: Context,
+        published: Option<&Event>,
+        new: &Event,
+    ) -> Vec<Problem> {
+        let policies = match published {
+            None => new.terms.pricing.clone(),
+            Some(old) if old.terms.refunds.who != new.terms.refunds.who => {
+                let sale = self.ask_event(cx, new.id).current_terms(new.id).await;
+                sale.map(|sale| sale.value.terms.pricing).unwrap_or_default()
+            }
+            Some(_) => Vec::new(),
+        };
+        let warning = |(level, policy)| {
+            policy_warning(policy, &new.terms.refunds, format!("/pricing/{level}"))
+        };
+        policies.iter().enumerate().filter_map(warning).collect()
     }
 
     /// A published event is checked only if its sale gets shorter.

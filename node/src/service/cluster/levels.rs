@@ -5,7 +5,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::members::MemberCommand;
 use boxoffice_ledger::outcome::CatalogOutcome;
@@ -17,16 +17,23 @@ use crate::service::Service;
 use crate::service::base::writes::{refused, unconfirmed};
 
 impl Service {
-    /// Asks the members what they support, and raises the catalog's level to the highest answer.
+    /// Asks the members what they support, and raises the catalog's level to `wanted`, or without
+    /// one to the highest that any of them supports.
     /// An older build halts at that command even if the catalog refuses it, so it is checked here.
-    pub(super) async fn raise_level(&self, cx: Context, dry_run: bool) -> BackendResult<Upgrade> {
+    pub(super) async fn raise_level(
+        &self,
+        cx: Context,
+        wanted: Option<FeatureLevel>,
+        dry_run: bool,
+    ) -> BackendResult<Upgrade> {
         self.barrier(cx, CATALOG).await?;
         let members = self.replicas.catalog.read().members().clone();
         let nodes: Vec<NodeId> = members.present().map(|member| NodeId(member.node)).collect();
         let known = join_all(nodes.into_iter().map(|node| self.raft.ask_level(node))).await;
-        let level = known.iter().flatten().copied().fold(Level::newest().0, u32::max);
-        let upgrade = Upgrade { previous_level: self.level(CATALOG).0, level };
-        if level == upgrade.previous_level {
+        let highest = known.iter().flatten().copied().fold(FeatureLevel::newest().0, u32::max);
+        let level = wanted.map_or(highest, |wanted| wanted.0);
+        let upgrade = Upgrade { previous_level: self.feature_level_of(CATALOG).0, level };
+        if level <= upgrade.previous_level {
             return Ok(upgrade);
         }
 
@@ -37,9 +44,9 @@ impl Service {
         let mut commands = Vec::new();
         for (member, known) in members.present().zip(known) {
             let node = member.node;
-            let runs = MemberCommand::Runs { node, level: Level(level) };
+            let runs = MemberCommand::Runs { node, level: FeatureLevel(level) };
             match known {
-                Some(known) if known == level => commands.push(CatalogCommand::Member(runs)),
+                Some(known) if known >= level => commands.push(CatalogCommand::Member(runs)),
                 Some(_) => return refuse(format!("n{node} runs an older version: upgrade it")),
                 // It is refused if it returns outdated.
                 None if member.is_front() => {}
@@ -49,7 +56,7 @@ impl Service {
         if dry_run {
             return Ok(upgrade);
         }
-        commands.push(CatalogLedger::raise(Level(level)));
+        commands.push(CatalogLedger::raise(FeatureLevel(level)));
         for command in &commands {
             let applied = self.write::<CatalogLedger>(cx, CATALOG, command).await?;
             if let CatalogOutcome::Rejected(rejection) = applied.outcome {

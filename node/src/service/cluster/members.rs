@@ -17,8 +17,8 @@ use boxoffice_cluster_config::groups::{CATALOG, Shard};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Role};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::Request;
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::{Member, MemberCommand, MemberState, Members};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -131,7 +131,7 @@ impl Membership for Service {
         cx: Context,
         request: Request,
         node: u64,
-        level: Level,
+        level: FeatureLevel,
         token: &str,
     ) -> BackendResult<Written<Joined>> {
         self.credentials.read(Kind::Join, token).ok_or(Failure::LinkExpired)?;
@@ -273,7 +273,7 @@ impl Membership for Service {
 
     async fn finalize(&self, cx: Context, caller: Caller, dry_run: bool) -> BackendResult<Upgrade> {
         check_role(caller, Role::Admin)?;
-        let upgrade = self.raise_level(cx, dry_run).await?;
+        let upgrade = self.raise_level(cx, None, dry_run).await?;
         tracing::info!(?upgrade, dry_run, user = %caller.user, "finalized the feature level");
         Ok(upgrade)
     }

@@ -4,7 +4,7 @@ use boxoffice_api::backend::{Metric, Sample, Values};
 use boxoffice_api::bugs;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::requests::{Kind, Requests};
 use boxoffice_raft::group::status::{GroupStatus, NodeStatus, Role};
 use boxoffice_raft::histogram::Durations;
@@ -181,12 +181,12 @@ impl Service {
             Metric::gauge(
                 "feature_level",
                 "Feature level of the cluster; it rises when an upgrade is finalized",
-                self.level(CATALOG).0.into(),
+                self.feature_level_of(CATALOG).0.into(),
             ),
             Metric::gauge(
                 "feature_level_supported",
                 "Newest feature level that this node supports",
-                Level::newest().0.into(),
+                FeatureLevel::newest().0.into(),
             ),
         ]
     }

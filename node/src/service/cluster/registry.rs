@@ -93,7 +93,7 @@ fn voters(active: &[NodeId], group: GroupId) -> BTreeSet<NodeId> {
 /// level, which decides which builds may take part. `None` while the registry is empty.
 pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
     let members = catalog.members();
-    let level = catalog.level().0;
+    let level = catalog.feature_level().0;
     let mut book = AddressBook {
         revision: members.revision() + u64::from(level),
         level,

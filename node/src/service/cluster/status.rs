@@ -5,7 +5,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::level::Level;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_raft::peers::fitness::Duty;
 
 use crate::cluster::inspect::check::kind_name;
@@ -57,8 +57,8 @@ impl Diagnostics for Service {
             live_sockets: 0,
             unlisted_proxies: Vec::new(),
             version: env!("CARGO_PKG_VERSION").into(),
-            feature_level: self.level(CATALOG).0,
-            feature_level_supported: Level::newest().0,
+            feature_level: self.feature_level_of(CATALOG).0,
+            feature_level_supported: FeatureLevel::newest().0,
             writable: status.writable && fitness.is_none_or(|own| own.is_writable),
             unreachable_nodes,
             reaches_provider: fitness.and_then(|own| own.reaches_provider),

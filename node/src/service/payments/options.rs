@@ -6,8 +6,8 @@ use boxoffice_api::backend::{
 };
 use boxoffice_api::wire::{Named, money};
 use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::bundles::Places;
 use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::outcome::{Rejection, StateReason};
@@ -37,8 +37,8 @@ impl Service {
         let wanted = refund_actor.map(|actor| RefundRequest { order, actor, ..own });
 
         let now = self.times(self.event_group(event));
-        let level = self.level(self.event_group(event));
-        let has_seat_changes = self.level(CATALOG) >= Level::SECOND;
+        let level = self.feature_level_of(self.event_group(event));
+        let has_seat_changes = self.feature_level_of(CATALOG) >= FeatureLevel::SECOND;
         let exchanges_until = self.exchanges_until(event);
         let changes_until = self.seat_changes_until(event);
         let actor = seat_change_actor(caller, &known);

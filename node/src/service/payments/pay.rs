@@ -13,8 +13,8 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::orders::failure;
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
@@ -83,7 +83,8 @@ impl ActivePayment {
 #[async_trait]
 impl Payments for Service {
     fn payment_methods(&self, currency: Currency) -> Vec<PaymentMethod> {
-        let has_paypal = self.payments.has_paypal && self.level(CATALOG) >= Level::SECOND;
+        let has_paypal =
+            self.payments.has_paypal && self.feature_level_of(CATALOG) >= FeatureLevel::SECOND;
         let enabled =
             [PaymentMethod::Card].into_iter().chain(has_paypal.then_some(PaymentMethod::Paypal));
         enabled.filter(|method| self.payments.provider.offers(*method, currency)).collect()

@@ -9,8 +9,8 @@ use std::time::Duration;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::queue::Brake;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Now, Timestamp};
@@ -137,7 +137,7 @@ async fn carry_out(
         Due::Step(QueueStep::Admit) => QueueCommand::Admit {
             event,
             is_slow: brake.is_some(),
-            brake: brake.filter(|_| service.level(CATALOG) >= Level::SECOND),
+            brake: brake.filter(|_| service.feature_level_of(CATALOG) >= FeatureLevel::SECOND),
         },
         Due::SalesEnd(_) => QueueCommand::SalesEnd { event, at: service.sale_end(event) },
     };

@@ -164,7 +164,6 @@ async fn bootstrap(cluster: &Cluster) -> anyhow::Result<()> {
             sleep(50 * TURN).await;
         }
     }
-    admin.post("/cluster/finalize", &json!({"dry_run": false}), "finalize").await?;
     sleep(SETTLING).await;
     Ok(())
 }

@@ -14,6 +14,7 @@ import { fieldErrors, Opens, reasonOf, Section, stateOf, Table } from "../parts.
 import { isSame, priceOf } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
 import { localOf, Parser } from "../values.js";
+import { noteWarnings } from "../warnings.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
@@ -123,7 +124,8 @@ function Correction({ event, level, close }) {
         policy,
         reason,
       };
-      await write("PATCH", `/event/${event.id}/price`, body);
+      const { warnings } = await write("PATCH", `/event/${event.id}/price`, body);
+      noteWarnings({ ...event, warnings });
     } finally {
       if (hasPaused.current) (await move("resume"), (hasPaused.current = false));
     }

@@ -299,6 +299,7 @@ c-deadline-timed = Die Frist ist ein Zeitpunkt, der sich mit dem Beginn verschie
 c-warnings = Warnungen
 c-warnings-dismiss = Ausblenden
 c-warning-no_presale = Mit einem Presale-Code kann niemand mehr vorab kaufen. Ändere ihn unter Codes, oder starte den Verkauf später zu einer festen Zeit.
+c-warning-refunds_under_scarcity = Wenn der Preis sinkt, können Käufer ihre Tickets erstatten lassen und günstiger neu kaufen. Das verhinderst du, wenn nur dein Team erstattet. Behältst du einen Teil ein, lohnt es sich seltener.
 c-warning-no_time_for_sale = Niemand kann online kaufen, weil das Verkaufsende vorbei ist.
 c-warning-no_time_for_tier = Eine Preisphase ist vorbei oder endet vor dem Verkaufsstart.
 c-warning-no_time_for_transfers = Für die Weitergabe bleibt keine Zeit. Die Frist ist vorbei oder endet vor dem Verkaufsstart.

@@ -299,6 +299,7 @@ c-deadline-timed = The deadline is a set time, which moves with the start. A num
 c-warnings = Warnings
 c-warnings-dismiss = Dismiss
 c-warning-no_presale = A presale code no longer lets anybody buy early. Change it under Codes, or open the sale at a later, set time.
+c-warning-refunds_under_scarcity = Whenever the price falls, buyers can refund their tickets and buy them again for less. To prevent that, let only staff refund. Keeping a part of each refund makes it less attractive.
 c-warning-no_time_for_sale = Nobody can buy online, because the end of the sale has passed.
 c-warning-no_time_for_tier = A price tier has ended, or ends before the sale opens. Check its time.
 c-warning-no_time_for_transfers = Buyers have no time for transfers. The deadline has passed, or passes before the sale opens.

@@ -2,6 +2,7 @@
 
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::model::plan::LevelIndex;
+use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::states::SaleState;
 
 use super::{Checked, Step, require};
@@ -31,6 +32,17 @@ fn check_level(step: &Step<'_>, level: LevelIndex) -> Checked {
         new.price,
         new.bounds,
         old.bounds
+    );
+
+    let only_time_changes =
+        matches!(step.command, SeatCommand::SetDates { .. } | SeatCommand::Pulse)
+            && (new.taken, new.free) == (old.taken, old.free);
+    require!(
+        !(only_time_changes && matches!(new.policy, Policy::Scarcity(_)) && new.price > old.price),
+        "neither time nor a new date raises a price by scarcity",
+        "{} after {}",
+        new.price,
+        old.price
     );
 
     let mut trail = new.root;

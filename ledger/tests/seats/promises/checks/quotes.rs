@@ -95,8 +95,10 @@ fn check_refund(theatre: &Theatre, step: &Step<'_>) -> Checked {
     let Some(buyer) = step.before.order_ref(order).map(|order| order.user) else { return Ok(()) };
     let wanted =
         RefundRequest { order, amount, actor, ..RefundRequest::of_buyer(buyer, tickets, until, 0) };
-    let quote =
-        step.before.quote_refund(&wanted, theatre.dates.ledger(step.date).level(), step.now).ok();
+    let quote = step
+        .before
+        .quote_refund(&wanted, theatre.dates.ledger(step.date).feature_level(), step.now)
+        .ok();
     let made = step.new_refunds().next().map(|(_, made)| (made.tickets.clone(), made.amount));
     require!(quote == made, "a refund is as quoted", "the quote was {quote:?}");
     Ok(())

@@ -26,14 +26,21 @@ const POLICIES: [&str; 4] = [
     "tiers:Early/600s=4000,Regular/2=5000,Door=5500",
 ];
 
-/// Without bundles, one season in three begins at level 1.
+/// Without bundles, one season in three begins at feature level 1. Most of those are
+/// upgraded later.
 pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
     let is_raised = !turn.one_in(3);
     open_dates(turn, is_raised)
 }
 
+pub(super) fn finalize_upgrade(turn: &mut Turn<'_>) -> Option<()> {
+    turn.actions.push(Action::Raise);
+    turn.request(format!("correct start={}s exchange=200", turn.start()));
+    Some(())
+}
+
 pub(super) fn open_dates(turn: &mut Turn<'_>, is_raised: bool) -> Option<()> {
-    turn.actions.extend(is_raised.then_some(Action::Raise));
+    turn.actions.extend((!is_raised).then_some(Action::BeginAtFirstLevel));
     for date in DATES {
         turn.date = date;
         open_sale(turn, "date", is_raised)?;
@@ -227,8 +234,14 @@ pub(super) fn change_prices(turn: &mut Turn<'_>) -> Option<()> {
         3 => turn.request(format!("policy {level} is={policy} price=4000")),
         4 => postpone_tiers(turn, turn.start())?,
         5 => {
+            // A near end lets much of the sale's time pass before the end moves again.
+            let (version, start) = (turn.number, turn.start());
+            let near = turn.theatre.seconds() + 100;
+            turn.request(format!("dates v={version} start={start}s end={near}s"));
+            turn.request("policy 0 is=scarcity:floor=2000/ceiling=4000 price=4000");
+            turn.actions.extend([Action::Wait(70), Action::Reprice]);
             let end = turn.pick(["undated", "end=1000s", ""]);
-            turn.request(format!("dates v={} start={}s {end}", turn.number, turn.start()));
+            turn.request(format!("dates v={} start={start}s {end}", version + 1));
         }
         _ => {
             let verb = turn.pick(["codeoff", "codeon", "codeset"]);
@@ -263,10 +276,7 @@ pub(super) fn interrupt(turn: &mut Turn<'_>) -> Option<()> {
     if turn.number < ACTIONS_PER_SEED / 2 {
         return None;
     }
-    if turn.theatre.is_at_first_level() && turn.one_in(2) {
-        turn.actions.push(Action::Raise);
-        turn.request(format!("correct start={}s exchange=200", turn.start()));
-    } else if turn.one_in(2) {
+    if turn.one_in(2) {
         turn.request("cancel");
         turn.request("refundnext limit=1");
     } else {

@@ -6,9 +6,9 @@
 //! - **Which commands may be proposed.** `command/levels.rs` names the level of a new command,
 //!   or of an old one with a new field set. Until the catalog has reached it, nodes refuse the
 //!   command, so that no build meets one that it cannot decode.
-//! - **Which rules apply.** A changed rule checks the level of the state and keeps the old
-//!   behaviour below it. The same holds for new replies, new records and new fields of records,
-//!   unless only a new command leads to them.
+//! - **Which rules apply.** A changed rule keeps its old behaviour below the new level, in
+//!   the ledger's module `first_level`. The same holds for new replies, new records and new fields
+//!   of records, unless only a new command leads to them.
 //!
 //! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges, changes of seats,
 //! PayPal, prices by scarcity and tiers with names and times. It corrects what refunds pay and
@@ -23,7 +23,7 @@ use minicbor::{CborLen, Decode, Encode};
 /// The feature level of a state, a command or a build. The first is 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode, CborLen)]
 #[cbor(transparent)]
-pub struct Level(#[n(0)] pub u32);
+pub struct FeatureLevel(#[n(0)] pub u32);
 
 /// The first version that supports each level, starting with level 1. Adding a line creates a new
 /// level.
@@ -32,7 +32,7 @@ pub const HISTORY: &[&str] = &["0.1.0", "0.2.0"];
 /// Digest tag, unique within each machine.
 const TAG: u32 = 14;
 
-impl Level {
+impl FeatureLevel {
     /// The level of a new group.
     pub const FIRST: Self = Self(1);
 
@@ -71,7 +71,7 @@ impl Level {
     }
 }
 
-impl Default for Level {
+impl Default for FeatureLevel {
     fn default() -> Self {
         Self::FIRST
     }

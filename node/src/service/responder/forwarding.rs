@@ -76,7 +76,7 @@ impl Local<'_> {
     ) -> BackendResult<WireResponse> {
         let (api, from) = self
             .service
-            .answers
+            .responder
             .api
             .get()
             .zip(from.parse::<IpAddr>().ok())

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec;
 
-use super::{HISTORY, Level};
+use super::{FeatureLevel, HISTORY};
 use crate::accounts::AccountLedger;
 use crate::catalog::CatalogLedger;
 use crate::codec::CodecError;
@@ -17,30 +17,30 @@ use crate::testing::checks::frames;
 use crate::time::Timestamp;
 
 /// The first level that this build does not know.
-const BEYOND: Level = Level(HISTORY.len() as u32 + 1);
+const BEYOND: FeatureLevel = FeatureLevel(HISTORY.len() as u32 + 1);
 
 /// Raises a state to a level beyond this build, as a newer build would, and checks how this build
 /// reacts.
 fn check<M: Machine>(mut ledger: M) {
-    assert_eq!(ledger.level(), Level::FIRST);
+    assert_eq!(ledger.feature_level(), FeatureLevel::FIRST);
     let before = ledger.digest();
     let mut twin = ledger.clone();
     ledger.apply(Timestamp(9), &M::raise(BEYOND), &mut vec![]);
     twin.apply(Timestamp(9), &M::pulse(), &mut vec![]);
-    assert_eq!(ledger.level(), BEYOND);
+    assert_eq!(ledger.feature_level(), BEYOND);
     assert!(
         before != ledger.digest() && twin.digest() != ledger.digest(),
         "the level is part of the state"
     );
-    ledger.apply(Timestamp(9), &M::raise(Level::FIRST), &mut vec![]);
-    assert_eq!(ledger.level(), BEYOND, "it never falls");
+    ledger.apply(Timestamp(9), &M::raise(FeatureLevel::FIRST), &mut vec![]);
+    assert_eq!(ledger.feature_level(), BEYOND, "it never falls");
     assert_eq!(ledger.check_invariants(), Ok(()));
 
     let unknown = format!(
         "this build does not support feature level {} (it supports up to level {}): install a \
          newer version",
         BEYOND.0,
-        Level::newest().0
+        FeatureLevel::newest().0
     );
     let read = M::read_snapshot(&mut frames(&ledger).into_iter()).err();
     assert!(
@@ -53,17 +53,20 @@ fn check<M: Machine>(mut ledger: M) {
             && read.map(|error| error.to_string()) == Some(unknown)
     );
 
-    let raised = M::decode_command(&M::encode_command(&M::raise(Level::newest())))
+    let raised = M::decode_command(&M::encode_command(&M::raise(FeatureLevel::newest())))
         .unwrap_or_else(|error| panic!("{error}"));
     twin.apply(Timestamp(9), &raised, &mut vec![]);
     let restored =
         M::read_snapshot(&mut frames(&twin).into_iter()).unwrap_or_else(|error| panic!("{error}"));
-    assert_eq!((restored.level(), restored.digest()), (Level::newest(), twin.digest()));
-    assert_eq!(M::needed_level(&M::pulse()), Level::FIRST);
-    assert_eq!(M::needed_level(&raised), Level::FIRST, "or nobody could ever raise it");
+    assert_eq!(
+        (restored.feature_level(), restored.digest()),
+        (FeatureLevel::newest(), twin.digest())
+    );
+    assert_eq!(M::needed_level(&M::pulse()), FeatureLevel::FIRST);
+    assert_eq!(M::needed_level(&raised), FeatureLevel::FIRST, "or nobody could ever raise it");
 }
 
-fn founded(known: Level) -> CatalogLedger {
+fn founded(known: FeatureLevel) -> CatalogLedger {
     let mut ledger = CatalogLedger::default();
     let founder = |node| Founder {
         node,
@@ -88,6 +91,6 @@ fn every_machine_keeps_its_level() {
 
 #[test]
 fn every_level_has_a_version() {
-    assert!((1..=Level::newest().0).all(|level| Level(level).version().is_some()));
-    assert_eq!((Level(0).version(), BEYOND.version()), (None, None));
+    assert!((1..=FeatureLevel::newest().0).all(|level| FeatureLevel(level).version().is_some()));
+    assert_eq!((FeatureLevel(0).version(), BEYOND.version()), (None, None));
 }

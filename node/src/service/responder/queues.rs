@@ -1,4 +1,4 @@
-//! The answers to the queries about the way into a queue.
+//! The responses to the queries about the way into a queue.
 
 use boxoffice_api::backend::{BackendResult, QueuePlace, Queues, Read};
 use boxoffice_ledger::ids::{EventId, PersonId};

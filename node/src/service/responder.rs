@@ -1,5 +1,5 @@
-//! Answers the queries of `base/queries.rs` from this node's replicas, for this node or another.
-//! An answer may use any area, so this dispatch is the only way from a lower layer to a higher one.
+//! Responds to the queries of `base/queries.rs` from this node's replicas, for any node.
+//! A response may use any area, so this is the only way from a lower layer to a higher one.
 
 mod events;
 mod forwarding;
@@ -16,25 +16,25 @@ use boxoffice_api::server::api::Api;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_macros::async_trait;
-use boxoffice_raft::peers::calls::{Answer, CallHandler};
+use boxoffice_raft::peers::calls::{CallHandler, CallResponse};
 use bytes::Bytes;
 
 use super::Service;
 use super::base::queries;
 use super::cluster::readiness::of_replica;
 
-/// A node whose replica is older lets the caller try the others first, in milliseconds.
+/// The age of a replica, in milliseconds, above which a node lets the caller try the others first.
 const READY_AGE_MS: u64 = 1_500;
-/// How long a stopping node waits for its answers, and then for the last one to be sent.
+/// How long a stopping node waits for its responses, and then for the last one to be sent.
 const DRAIN_TIME: (Duration, Duration) = (Duration::from_secs(8), Duration::from_millis(50));
 
 /// This node's part in the calls between shards.
 #[derive(Default)]
 pub struct State {
-    /// Responds to forwarded requests, once it is set.
+    /// The HTTP API, which responds to forwarded requests. It is set during the start.
     pub api: OnceLock<Api>,
-    /// Each answer that is being made has a share.
-    answering: tokio::sync::RwLock<()>,
+    /// Each query holds a read lock while it runs, so that a stopping node can wait for them all.
+    running: tokio::sync::RwLock<()>,
 }
 
 /// A query that has reached a replica of its group.
@@ -46,10 +46,10 @@ pub struct Local<'a> {
 }
 
 impl Service {
-    /// Waits for the answers to other shards. Call it once this node is stopping, and so accepts no
-    /// more calls.
-    pub async fn finish_answers(&self) {
-        let _ = tokio::time::timeout(DRAIN_TIME.0, self.answers.answering.write()).await;
+    /// Waits for the responses to other shards. Call it once this node is stopping, and so
+    /// accepts no more calls.
+    pub async fn finish_responses(&self) {
+        let _ = tokio::time::timeout(DRAIN_TIME.0, self.responder.running.write()).await;
         tokio::time::sleep(DRAIN_TIME.1).await;
     }
 }
@@ -62,20 +62,20 @@ impl CallHandler for Service {
         let Some(handle) = self.groups.get(&group).filter(|_| !self.raft.is_stopping()) else {
             return false;
         };
-        let is_member = match self.replicas.catalog.read().members().get(self.node.0) {
+        let is_in_cluster = match self.replicas.catalog.read().members().get(self.node.0) {
             Some(member) => {
                 member.state == MemberState::Active
                     || (member.state == MemberState::Draining && insists)
             }
             None => self.cluster.is_founder(),
         };
-        is_member
+        is_in_cluster
             && ((handle.age_ms() <= READY_AGE_MS && !handle.is_halted())
                 || (insists && of_replica(&handle.status()).is_ok()))
     }
 
-    async fn answer(self: Arc<Self>, group: GroupId, request: Bytes) -> Answer {
-        let _share = self.answers.answering.read().await;
-        queries::answer(&self, group, &request).await
+    async fn respond(self: Arc<Self>, group: GroupId, request: Bytes) -> CallResponse {
+        let _running = self.responder.running.read().await;
+        queries::respond(&self, group, &request).await
     }
 }

@@ -1,4 +1,4 @@
-//! The answers to the queries for event groups.
+//! The responses to the queries for event groups.
 
 use std::time::{Duration, Instant};
 
@@ -44,7 +44,7 @@ impl Local<'_> {
         self.service.read(self.cx, self.service.seat_ledger(self.group)?, select).await
     }
 
-    /// The same, but a halted group answers from its last good state.
+    /// The same, but a halted group responds from its last good state.
     async fn seats_for_backup<T>(
         self,
         select: impl FnOnce(&SeatLedger) -> T,

@@ -1,4 +1,4 @@
-//! The answers to the queries that every group takes: commands, members, the change journal, and
+//! The responses to the queries that every group takes: commands, members, the change journal, and
 //! the history for backups.
 
 use std::io;
@@ -10,8 +10,8 @@ use boxoffice_api::bugs;
 use boxoffice_api::limits::proofs::{OpenedKeys, ProofBatch};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{AttemptId, MediaHash, Request};
-use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::journal::JournalRow;
 use boxoffice_ledger::requests::{Lookup, Requests};
@@ -40,13 +40,17 @@ use crate::service::cluster::members::membership_failure;
 const JOURNAL_BYTES: usize = 256 * 1024;
 
 impl Local<'_> {
-    /// An answer that needs no particular state.
+    /// A response that needs no particular state.
     pub(super) fn done<T>(self, value: T) -> BackendResult<Read<T>> {
         let (revision, age_ms) = self.service.applied_revision(self.group);
         Ok(Read { value, revision, age_ms })
     }
 
-    pub async fn commit(self, needed: Level, command: ByteVec) -> BackendResult<Read<ByteVec>> {
+    pub async fn commit(
+        self,
+        needed: FeatureLevel,
+        command: ByteVec,
+    ) -> BackendResult<Read<ByteVec>> {
         self.service.check_supported(self.cx, needed).await?;
         let proposed = self.service.group(self.group)?.propose_for(
             self.cx.request,

@@ -1,4 +1,4 @@
-//! The answers to the queries for user groups.
+//! The responses to the queries for user groups.
 
 use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity};
