@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Instant;
 
 use boxoffice_api::live::Hub;
@@ -11,7 +12,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
 use boxoffice_ledger::model::change::Change;
-use boxoffice_ledger::states::SaleState;
+use boxoffice_ledger::states::{AttemptState, SaleState};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
@@ -32,6 +33,8 @@ pub struct Feed {
     /// Totals since the start of the process, for the metrics.
     pub counts: Counts,
     pub card_testing: Mutex<CardTesting>,
+    /// The number of payments that any node has captured since this was last taken.
+    pub new_captures: AtomicU64,
     unranked: Mutex<Unranked>,
 }
 
@@ -98,6 +101,7 @@ impl Feed {
             touched: Mutex::default(),
             counts: Counts::default(),
             card_testing: Mutex::default(),
+            new_captures: AtomicU64::new(0),
             unranked: Mutex::default(),
             unindexed: Mutex::default(),
         }
@@ -222,6 +226,9 @@ impl Feed {
                     attempts = true;
                     let origin = Origin { event: *event, order: *order, attempt: *attempt };
                     self.card_testing.lock().note(origin, *state);
+                    if *state == AttemptState::Captured {
+                        self.new_captures.fetch_add(1, Relaxed);
+                    }
                 }
                 Change::Refund { .. } => attempts = true,
                 Change::CatalogEvent { .. }

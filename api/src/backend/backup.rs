@@ -210,10 +210,12 @@ pub trait Restores: Send + Sync + 'static {
     ) -> BackendResult<Read<Page<LostPayment>>>;
     /// Ends the standby. Refused unless the cluster started with the restore of this incarnation.
     /// It is also refused if the original cluster may still run, or its backups may reach further.
+    /// With `dry_run`, it only checks.
     async fn activate(
         &self,
         write: WriteContext,
         incarnation: u64,
         waiver: Waiver,
+        dry_run: bool,
     ) -> BackendResult<Written<()>>;
 }

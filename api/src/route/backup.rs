@@ -95,6 +95,9 @@ struct ActivateBody {
     /// Skips all checks, also that the original cluster has stopped.
     #[serde(default)]
     force: bool,
+    /// Makes the same checks, but does not activate.
+    #[serde(default)]
+    dry_run: bool,
 }
 
 async fn activate(
@@ -107,7 +110,9 @@ async fn activate(
         ActivateBody { accept_lost_sales: true, .. } => Waiver::LostSales,
         _ => Waiver::None,
     };
-    Ok(NoContent::written(&app.backend.activate(write, body.incarnation, waiver).await?))
+    Ok(NoContent::written(
+        &app.backend.activate(write, body.incarnation, waiver, body.dry_run).await?,
+    ))
 }
 
 async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {

@@ -69,16 +69,21 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
 
+    let mut body = json!({"incarnation": incarnation, "force": args.force});
+    // Version 0.1.0 refuses the next two fields.
+    if args.accept_lost_sales {
+        body["accept_lost_sales"] = true.into();
+    }
+    if args.consent.is_dry_run() {
+        let mut rehearsal = body.clone();
+        rehearsal["dry_run"] = true.into();
+        client.post("/restore/activate", &rehearsal, &format!("rehearse-{incarnation}")).await?;
+    }
     if args.consent.confirm(&format!(
         "activate the cluster as of {}, and {}",
         cell(&recovery["cut_at"]),
         refunds(&lost)
     ))? {
-        let mut body = json!({"incarnation": incarnation, "force": args.force});
-        // Version 0.1.0 does not know this field.
-        if args.accept_lost_sales {
-            body["accept_lost_sales"] = true.into();
-        }
         client.post("/restore/activate", &body, &format!("activate-{incarnation}")).await?;
         eprintln!(
             "activated. The cluster will {}, and then open its sales: see `boxoffice \

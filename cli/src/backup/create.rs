@@ -305,6 +305,7 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
         secret,
         incarnation,
         counts: config.groups,
+        is_offline: true,
     };
     let reading = Reading {
         standing: Arc::new(SharedStatus::default()),

@@ -1,6 +1,6 @@
 //! `boxoffice cluster add`: invites a node, and writes its folder.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::{Context as _, anyhow, ensure};
@@ -17,6 +17,7 @@ use serde_json::json;
 use super::coverage;
 use super::node_folder::Template;
 use crate::connection::Connection;
+use crate::serve::read_config_anywhere;
 use crate::terminal::output::Output;
 use crate::terminal::write::{Attempt, definite_result};
 
@@ -129,7 +130,18 @@ fn ca_dir(args: &AddArgs) -> Option<PathBuf> {
         let config = std::path::absolute(args.connection.config_path()?).ok()?;
         Some(config.parent()?.with_file_name(super::init::CA_DIR))
     };
-    args.dir.clone().or_else(|| of_init().filter(|dir| dir.join("ca.key").exists()))
+    // With --insecure-peers, `cluster init` writes only the folders of the nodes.
+    let is_of_init = |dir: &PathBuf| {
+        dir.join("ca.key").exists()
+            || (!dir.exists()
+                && dir.with_file_name("n1").join("node.toml").exists()
+                && args.connection.config_path().is_some_and(|path| has_insecure_peers(&path)))
+    };
+    args.dir.clone().or_else(|| of_init().filter(is_of_init))
+}
+
+fn has_insecure_peers(config: &Path) -> bool {
+    read_config_anywhere(config).is_ok_and(|config| config.tls.peers.is_none())
 }
 
 /// The number that the next invited node will get.

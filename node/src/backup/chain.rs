@@ -38,6 +38,8 @@ pub struct ClusterInfo {
     /// The incarnation of the cluster.
     pub incarnation: u64,
     pub counts: GroupCounts,
+    /// Whether the backup is made from the data directories of stopped nodes.
+    pub is_offline: bool,
 }
 
 /// The state that a history starts with.
@@ -250,6 +252,7 @@ pub async fn begin(
         cluster_id: about.cluster_id.to_wire(),
         secret: about.secret.clone(),
         is_suspect: false,
+        is_offline: about.is_offline,
         join_lists: Vec::new(),
     };
     Ok(PendingBackup { chain, manifest })

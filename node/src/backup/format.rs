@@ -49,6 +49,9 @@ pub struct Manifest {
     /// The join lists that were stored before the manifest. Version 0.1.0 lists none.
     #[prost(message, repeated, tag = "14")]
     pub join_lists: Vec<ObjectNote>,
+    /// Whether it was made from the data directories of stopped nodes, which may be stale.
+    #[prost(bool, tag = "15")]
+    pub is_offline: bool,
 }
 
 #[derive(Clone, PartialEq, Message)]

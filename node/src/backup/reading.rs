@@ -124,6 +124,7 @@ impl Stored {
         let cluster = ClusterName(self.manifest.cluster.clone());
         let secret = self.manifest.secret.clone();
         ClusterInfo {
+            is_offline: self.manifest.is_offline,
             cluster,
             cluster_id: self.cluster_id,
             secret,

@@ -183,6 +183,7 @@ impl Shop {
 
 fn about() -> ClusterInfo {
     ClusterInfo {
+        is_offline: false,
         cluster: ClusterName("shop".into()),
         cluster_id: ClusterId::from_random(7),
         secret: vec![1; 32],

@@ -96,7 +96,13 @@ impl Service {
         mail.check_active()?;
         match self.stand_in_for(Duty::Mail) {
             Some(node) => self.send_through(node, mail.mailer.render(&email)?).await,
-            None => mail.mailer.send(email).await.inspect_err(|error| mail.note_error(error)),
+            None => tokio::select! {
+                sent = mail.mailer.send(email) => sent.inspect_err(|error| mail.note_error(error)),
+                // A server that never responds would hold up each waiting e-mail in turn.
+                node = self.wait_for_stand_in(Duty::Mail) => {
+                    Err(SendError::Unavailable(format!("the next try goes through {node}")))
+                }
+            },
         }
     }
 

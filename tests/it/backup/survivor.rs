@@ -15,7 +15,7 @@ async fn a_stale_survivor_is_refused_and_the_named_backup_or_a_current_survivor_
     let place = tempfile::tempdir().expect("a folder");
     let dir = place.path().join("backups");
     std::fs::create_dir(&dir).expect("a folder");
-    let backup = Backup { dir: Some(dir), ship_interval_s: 1, ..Backup::default() };
+    let backup = Backup { dir: Some(dir.clone()), ship_interval_s: 1, ..Backup::default() };
     let original = Cluster::start(Options { backup: backup.clone(), ..Options::default() })
         .expect("the cluster starts");
     let terms = Terms::free(5).priced(2_500);
@@ -49,7 +49,17 @@ async fn a_stale_survivor_is_refused_and_the_named_backup_or_a_current_survivor_
     stale.spawn(1).and_then(|()| stale.wait_ready()).expect("it starts");
     let said = assert_refused(&stale, &[], "log entries that the restored state lacks");
     println!("{said}");
+    let rehearsal = stale.command(&["backup", "activate", "--dry-run"]);
+    assert!(!rehearsal.status.success(), "{rehearsal:?}");
+
+    let unmounted = place.path().join("unmounted");
+    std::fs::rename(&dir, &unmounted).and_then(|()| std::fs::create_dir(&dir)).expect("it moves");
+    assert_refused(&stale, &[], "cannot find its backups");
+    let rehearsal = stale.command(&["backup", "activate", "--dry-run", "--accept-lost-sales"]);
+    assert!(rehearsal.status.success(), "{rehearsal:?}");
+    assert_refused(&stale, &[], "cannot find its backups");
     drop(stale);
+    std::fs::remove_dir_all(&dir).and_then(|()| std::fs::rename(&unmounted, &dir)).expect("again");
 
     let command = said.split('`').nth(1).expect("a command");
     let source = command.strip_prefix("boxoffice backup restore ").expect("a restore");

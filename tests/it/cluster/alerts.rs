@@ -99,12 +99,21 @@ async fn failing_payments_are_mailed_when_they_begin_end_and_begin_again() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "long campaign"]
-async fn refused_captures_are_mailed_until_one_succeeds() {
-    let club = Watched::start(one_node()).await;
-    club.pay(0..3, "pm_test_capture_fails").await;
-    club.await_alerts("refused to capture", 1).await;
-    club.pay(3..4, "pm_test_ok").await;
-    wait_for_problems(&club.cluster, 1, "payments_failing", false).await;
+async fn refused_captures_are_mailed_until_one_succeeds_at_any_node() {
+    let club = Watched::start(Options::default()).await;
+    let group = club.cluster.group_of_event(&club.event);
+    let leader = async || club.cluster.leader(group).await.expect("a leader");
+    club.pay(0..6, "pm_test_capture_fails").await;
+    let is_mailed = async || (club.alerts_with("refused to capture") > 0).then_some(());
+    eventually("an alert", TIMEOUT, is_mailed).await;
+
+    let first = leader().await;
+    assert!(club.cluster.command(&["cluster", "drain", &first.to_string()]).status.success());
+    eventually("another leader", TIMEOUT, async || (leader().await != first).then_some(())).await;
+    club.pay(6..7, "pm_test_ok").await;
+    for node in 1..=3 {
+        wait_for_problems(&club.cluster, node, "payments_failing", false).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -56,6 +56,8 @@ async fn tickets_links_and_alerts_arrive_although_one_node_cannot_mail() {
     }
     let server = MailServer::start(0).await.expect("a mail server");
     let blocked = format!("127.0.0.1:{}", free_ports(1).expect("a port")[0]);
+    // Like a firewall that drops packets, it lets every attempt run into its time limit.
+    let silent = std::net::TcpListener::bind(&blocked).expect("the port");
     let options = Options {
         smtp: Some(server.url()),
         clocks: vec!["+0".into(); 3],
@@ -86,6 +88,7 @@ async fn tickets_links_and_alerts_arrive_although_one_node_cannot_mail() {
 
     (1..=3).for_each(|node| cluster.set_clock(node, "+5m"));
     await_email("ops@example.net", "email_failing on n1").await;
+    drop(silent);
     let _opened = MailServer::listen(&blocked, Behaviour::default()).await.expect("the port");
     await_repair(&cluster, "can_mail").await;
 }
@@ -103,6 +106,8 @@ async fn backups_are_made_although_the_first_leader_lacks_their_disk() {
     await_move(&cluster, 0, "it cannot write backups").await;
     assert!(leads(&cluster, USERS).await);
     crate::backup::shipped(&cluster).await;
+    let schedule = cluster.client(1, Role::Operator).get("/backup").await.expect(200);
+    assert!(schedule["failure"].is_null(), "{schedule}");
     std::fs::create_dir(&missing).expect("a folder");
     await_repair(&cluster, "can_back_up").await;
 }

@@ -24,7 +24,6 @@ use tokio::time::sleep;
 use super::client::{context, fresh_request};
 use super::clock::BEGIN_US;
 use super::history::TTL_US;
-use super::members::admin;
 use super::rng::Rng;
 use super::world::World;
 

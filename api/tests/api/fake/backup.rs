@@ -89,7 +89,13 @@ impl Restores for Fake {
         self.stub()
     }
 
-    async fn activate(&self, _: WriteContext, _: u64, _: Waiver) -> BackendResult<Written<()>> {
+    async fn activate(
+        &self,
+        _: WriteContext,
+        _: u64,
+        _: Waiver,
+        _: bool,
+    ) -> BackendResult<Written<()>> {
         self.stub()
     }
 }

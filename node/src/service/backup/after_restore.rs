@@ -110,6 +110,7 @@ impl Restores for Service {
         WriteContext { cx, caller, .. }: WriteContext,
         incarnation: u64,
         waiver: Waiver,
+        dry_run: bool,
     ) -> BackendResult<Written<()>> {
         let Read { value: recovery, revision, .. } = self
             .read(linearizable(cx), &self.replicas.catalog, |catalog| {
@@ -122,6 +123,9 @@ impl Restores for Service {
             if !detail.is_empty() {
                 return refused(Rejection::WrongState { detail }, revision, false);
             }
+        }
+        if dry_run {
+            return Ok(Written { value: (), revision, replayed: false });
         }
 
         let command = CatalogCommand::Audited(audited(

@@ -18,6 +18,7 @@ use boxoffice_ledger::model::backup::BackupCommand;
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
+use boxoffice_raft::peers::fitness::Duty;
 
 use super::remote_history::RemoteHistory;
 use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
@@ -80,6 +81,8 @@ impl Backups for Service {
         let now = self.backup.status.now();
         let every_us = u64::from(config.interval_hours) * 3_600_000_000;
         let last_at = backup_status.last.as_ref().map(|last| last.started_at);
+        // Backups go on at another node. This one still lists its own fault as a problem.
+        let is_replaced = self.stand_in_for(Duty::Backups).is_some();
         let value = BackupStatus {
             enabled: config.enabled,
             target: self.backup.target(),
@@ -96,7 +99,7 @@ impl Backups for Service {
             last: backup_status.last.map(BackupView::ended),
             failed: backup_status.failed.map(BackupView::ended),
             shipped_until: now.chain.map(|_| Rfc3339(Timestamp(now.until_us))),
-            failure: now.dir_failure.or(now.failure),
+            failure: now.dir_failure.or(now.failure).filter(|_| !is_replaced),
             recovery: backup_status.recovery.map(RecoveryView::new),
         };
         Ok(Read { value, revision, age_ms })
@@ -138,6 +141,7 @@ impl Service {
         let incarnation =
             self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
         Ok(ClusterInfo {
+            is_offline: false,
             cluster: self.cluster_name.clone(),
             cluster_id,
             secret,

@@ -132,7 +132,13 @@ impl Service {
         if let Some(source) = self.source_location() {
             found.extend(self.backups_of(&restored, &source).await.unwrap_or_default());
         }
-        ensure!(!found.is_empty(), "this node cannot find its backups");
+        // The copy of a survivor says nothing about the backups on a disk that is not mounted.
+        let is_evidence =
+            |stored: &Stored| !stored.manifest.is_offline || self.own_location().is_none();
+        ensure!(
+            found.iter().any(|(stored, _)| is_evidence(stored)),
+            "this node cannot find its backups; if their disk is not mounted, mount it"
+        );
 
         // A backup also has a few entries from after its end, which no restore applies.
         found.retain(|(stored, _)| {

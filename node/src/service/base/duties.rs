@@ -110,6 +110,16 @@ impl Service {
         self.settled_replicas(CATALOG).into_iter().find(|node| can_do(node) == Some(true))
     }
 
+    /// Returns once [`Self::stand_in_for`] names a node.
+    pub async fn wait_for_stand_in(&self, duty: Duty) -> NodeId {
+        loop {
+            sleep(POLL_INTERVAL).await;
+            if let Some(node) = self.stand_in_for(duty) {
+                return node;
+            }
+        }
+    }
+
     async fn record_probe(&self, duty: Duty, probes: &mut Probes, result: Result<(), String>) {
         probes.record(result.is_ok());
         self.raft.set_can_do(duty, probes.can_do());

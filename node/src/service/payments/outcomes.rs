@@ -1,6 +1,8 @@
 //! Counts the payments that succeed at this node, and those that fail through no fault of the
 //! buyer. Also counts the declines of the whole shard.
 
+use std::sync::atomic::Ordering::Relaxed;
+
 use boxoffice_api::backend::PaymentResult;
 use boxoffice_api::outcomes::{Action, Outcome};
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
@@ -25,13 +27,17 @@ impl Service {
 
     /// `status` is that of a payment after a request to capture it. On standby, none is sent.
     pub(super) fn count_capture(&self, status: &ProviderStatus) {
-        if let Some(outcome) = of_capture(status).filter(|_| !self.replicas.standby().is_on()) {
-            self.payments.outcomes.count(CAPTURE, outcome);
+        if is_refused_capture(status) && !self.replicas.standby().is_on() {
+            self.payments.outcomes.count(CAPTURE, Outcome::Failure);
         }
     }
 
     /// Call it about every second.
     pub fn failing_payments(&self, now: Timestamp) -> Vec<Problem> {
+        // Successes come from the ledger, because a former leader captures nothing itself.
+        for _ in 0..self.feed.new_captures.swap(0, Relaxed) {
+            self.payments.outcomes.count(CAPTURE, Outcome::Success);
+        }
         let failing = self.payments.outcomes.tick(now).into_iter().map(|action| {
             Kind::PaymentsFailing.because(match action {
                 CAPTURE => "the provider has refused to capture most recent payments",
@@ -63,14 +69,13 @@ impl Service {
     }
 }
 
-fn of_capture(status: &ProviderStatus) -> Option<Outcome> {
+fn is_refused_capture(status: &ProviderStatus) -> bool {
     use ProviderStatus::{
         Authorized, Cancelled, Captured, Declined, Processing, RateLimited, RequiresAction,
     };
     match status {
-        Captured { .. } => Some(Outcome::Success),
-        Authorized { .. } | Declined { .. } | Cancelled => Some(Outcome::Failure),
-        Processing | RequiresAction { .. } | RateLimited => None,
+        Authorized { .. } | Declined { .. } | Cancelled => true,
+        Captured { .. } | Processing | RequiresAction { .. } | RateLimited => false,
     }
 }
 

@@ -21,7 +21,6 @@ use boxoffice_bench::mail_server::MailServer;
 use boxoffice_bench::setup::{self, Cluster};
 use boxoffice_ledger::command::Role;
 use boxoffice_node::process::{files, secret, stderr, telemetry};
-use serde_json::json;
 use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
