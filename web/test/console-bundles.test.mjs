@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./english.mjs";
-import { blankBundle, bundleBody } from "../src/console/bundles/form.js";
+import { blankBundle, bundleBody, offersOf } from "../src/console/bundles/form.js";
 
 const date = (id, amounts, ticket_types = []) => ({
   id,
@@ -50,4 +50,28 @@ test("the fixed amount of a ticket type is for all dates, and not for one", () =
 test("a bundle needs two dates and a place", () => {
   const { errors } = bundleBody({ ...weekend, dates: { fri: true }, areas: ["0"] }, ground);
   assert.deepEqual(Object.keys(errors), ["dates", "areas"]);
+});
+
+test("all events with one plan are offered, and a series only decides what is ticked", () => {
+  const event = (id, series, more) => ({ ...date(id, [4000]), series, layout: "hall", ...more });
+  const coming = [
+    event("hamlet1", "hamlet"),
+    event("lear", undefined),
+    event("fri", "fest", { layout: "meadow" }),
+    event("hamlet2", "hamlet"),
+    event("draft", "hamlet", { state: "draft" }),
+    event("tour", "hamlet", { layout: "barn" }),
+    event("sat", "fest", { layout: "meadow" }),
+    event("francs", undefined, { prices: [{ amount: 4000, currency: "CHF" }] }),
+  ];
+  const ids = (dates) => dates.map(({ id }) => id).join(" ");
+  const offers = (id) =>
+    offersOf(coming, id).map(({ dates, ticked, listed }) => [dates, ticked, listed].map(ids));
+  const [hall, listed] = ["hamlet1 lear hamlet2", "hamlet1 lear hamlet2 draft tour"];
+  assert.deepEqual(offers(), [
+    [hall, "", listed],
+    ["fri sat", "fri sat", "fri sat"],
+  ]);
+  assert.deepEqual(offers("hamlet2"), [[hall, "hamlet1 hamlet2", listed]]);
+  assert.deepEqual(offers("tour"), []);
 });

@@ -7,7 +7,7 @@ import { ADMIN, startDev } from "../dev.mjs";
 
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { asStaff, buy, createEvent, createPerson } = await import("../cluster.mjs");
+const { asStaff, buy, createEvent, createPerson, hall } = await import("../cluster.mjs");
 const { assertAccessible, press, scenario } = await import("../harness.mjs");
 const { becomeAdmin, fill, see, tab } = await import("./steps.mjs");
 
@@ -84,10 +84,48 @@ async function publishDraft(page, dates) {
   await see(page, "Three nights");
 }
 
+/** One evening of each of three productions, in another hall than the series. */
+async function bundleProductions(page) {
+  const hamlet = await createEvent({
+    name: "Hamlet",
+    series: "hamlet",
+    plan: hall(2, 5),
+    prices: 3000,
+  });
+  const copy = (name, day) =>
+    asStaff("POST", "/event", {
+      copy_of: hamlet.id,
+      name,
+      series: name.toLowerCase(),
+      starts_local: evening(day),
+      draft: false,
+    });
+  await copy("Hamlet", 32);
+  const evenings = [hamlet, await copy("Medea", 50), await copy("Faust", 70)];
+
+  await page.goto("/console");
+  await press(page, "Create a bundle");
+  await page.selectOption("[name=plan]", { label: "Arena North: 4 dates" });
+  await page.getByRole("checkbox", { name: "Hamlet" }).first().check();
+  for (const name of ["Medea", "Faust"]) await page.getByRole("checkbox", { name }).check();
+  await fill(page, { name: "Three plays" });
+  await page.getByRole("checkbox", { name: "Stalls" }).check();
+  await assertAccessible(page);
+  await press(page, "Publish and start selling");
+  await page.waitForURL(/overview/);
+  const made = await asStaff("GET", `/event/${/evt_\w+/.exec(page.url())}`);
+  assert.deepEqual(
+    made.bundle.dates.map(({ id }) => id),
+    evenings.map(({ id }) => id),
+  );
+  assert.equal(made.prices[0].amount, 7200);
+}
+
 scenario("an organiser makes a subscription, and sees which date lacked a seat", async (device) => {
   const page = await device();
   await becomeAdmin(page, dev);
   const dates = await createSeries();
   await createSubscription(page, dates);
   await publishDraft(page, dates);
+  await bundleProductions(page);
 });

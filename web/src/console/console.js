@@ -65,7 +65,7 @@ export default function Console({ params }) {
     if (current === "brand") return html`<${Brand} />`;
     if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
     if (!session.hasRole("coordinator")) return html`<${Events} />`;
-    if (page === "bundle" && id) return html`<${NewBundle} id=${id} />`;
+    if (page === "bundle") return html`<${NewBundle} id=${id} />`;
     return html`
       <${{ new: Editor, takings: Takings, venues: Venues, team: Team }[page] ?? Events} />
     `;

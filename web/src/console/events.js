@@ -57,6 +57,9 @@ export function Events() {
   return html`
     <${Head} title=${t(isFirst ? "c-first-event" : "c-nav-events")}>
       ${mayManage && html`<${Opens} label=${t("c-import")} draw=${() => html`<${Import} />`} />`}
+      ${mayManage && (lists.upcoming.data?.data.length ?? 0) > 1 && html`
+        <a class="button outline" href="/console/bundle">${t("c-bundle-create")}</a>
+      `}
       ${mayManage && !isFirst && html`
         <a class="button" href="/console/new">${t("c-new-event")}</a>
       `}

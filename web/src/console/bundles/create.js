@@ -1,74 +1,84 @@
-// The form that makes a bundle from the dates of a series.
+// The form that makes a bundle from coming events with the same plan.
 
 import { count, dateLabel, longDate } from "../../shared/format.js";
 import { navigate } from "../../shared/router.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
-import { html } from "../../vendor/preact.js";
-import { read, useLoad, write } from "../data.js";
+import { html, useState } from "../../vendor/preact.js";
+import { readAll, useLoad, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
 import { Picker, useStaffSale } from "../event/picker.js";
 import { fieldErrors, Head, Input, reasonOf, Section, sum } from "../parts.js";
-import { datesOf } from "../series/dates.js";
+import { byStart } from "../series/dates.js";
 import {
   blankBundle,
   bundleBody,
   bundleFieldFor,
   DISCOUNT_PERCENT,
   obstacleOf,
+  offersOf,
   pricesOf,
 } from "./form.js";
 
 /** @import { FullEvent } from "../../types.js" */
 /** @import { StaffSale } from "../event/picker.js" */
-/** @import { BundleForm, Choice } from "./form.js" */
+/** @import { BundleForm, Choice, Offer } from "./form.js" */
 /** @typedef {import("../editor/binding.js").Binding<BundleForm>} Binding */
-/**
- * @typedef {object} Series
- * @property {FullEvent[]} coming the dates that have not started
- * @property {FullEvent[]} dates those of them that the bundle can have
- */
 
-/**
- * @param {string} id of a date
- * @returns {Promise<Series>}
- */
-async function readSeries(id) {
-  const event = await read(`/event/${id}`);
-  const coming = (await datesOf(event.series)).filter(
-    (date) =>
-      date.state !== "cancelled" && (date.date_unknown || Date.parse(date.starts_at) > api.now()),
-  );
-  return { coming, dates: coming.filter((date) => !obstacleOf(date, event)) };
+/** @returns {Promise<FullEvent[]>} the events that have not started, without bundles */
+async function readComing() {
+  const events = await readAll("/user/event?when=upcoming");
+  const isComing = (/** @type {FullEvent} */ event) =>
+    event.state !== "cancelled" && (event.date_unknown || Date.parse(event.starts_at) > api.now());
+  return events.filter((event) => !event.bundle && isComing(event)).sort(byStart);
 }
 
-/** @param {{id: string}} props `id` is that of a date */
+/** @param {{id?: string}} props `id` is that of the date on whose page the organiser began */
 export function NewBundle({ id }) {
-  const { data, error, reload, isFresh } = useLoad(`bundle from ${id}`, () => readSeries(id));
-  const series = isFresh ? data : undefined;
+  const { data, error, reload, isFresh } = useLoad("dates for a bundle", readComing);
+  const [chosen, setChosen] = useState(0);
+  const offers = isFresh && data ? offersOf(data, id) : undefined;
+  const offer = offers?.[chosen];
+  const options = (offers ?? []).map(({ dates }, at) => [
+    String(at),
+    t("c-bundle-plan-option", { venue: dates[0].venue.name, count: dates.length }),
+  ]);
+  const onChange = (/** @type {Event} */ { target }) =>
+    setChosen(Number(/** @type {HTMLSelectElement} */ (target).value));
   return html`
     <${Head} title=${t("c-bundle-new")}>
-      <a class="link" href="/console/e/${id}">${t("c-bundle-back")}</a>
+      ${id && html`<a class="link" href="/console/e/${id}">${t("c-bundle-back")}</a>`}
     <//>
     <${Failure} error=${error} retry=${reload} />
-    ${series && series.dates.length < 2 && html`<p class="lead">${t("c-bundle-too-few")}</p>`}
-    ${series && series.dates.length > 1 && html`<${WithSeats} series=${series} />`}
+    ${offers?.length === 0 && html`<p class="lead">${t("c-bundle-too-few")}</p>`}
+    ${options.length > 1 && html`
+      <${Section} title=${t("c-bundle-plan")} text=${t("c-bundle-plan-text")}>
+        <${Input}
+          name="plan"
+          label=${t("c-venue")}
+          options=${options}
+          value=${String(chosen)}
+          onChange=${onChange}
+        />
+      <//>
+    `}
+    ${offer && html`<${WithSeats} key=${chosen} offer=${offer} />`}
   `;
 }
 
-/** @param {{series: Series}} props */
-function WithSeats({ series }) {
-  const { sale, error, load } = useStaffSale(series.dates[0]);
+/** @param {{offer: Offer}} props */
+function WithSeats({ offer }) {
+  const { sale, error, load } = useStaffSale(offer.ticked[0] ?? offer.dates[0]);
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
-  return html`<${Form} series=${series} sale=${sale} />`;
+  return html`<${Form} offer=${offer} sale=${sale} />`;
 }
 
-/** @param {{series: Series, sale: StaffSale}} props */
-function Form({ series: { coming, dates }, sale }) {
+/** @param {{offer: Offer, sale: StaffSale}} props */
+function Form({ offer: { listed, dates, ticked }, sale }) {
   const { model, selection } = sale;
   const free = model.areas.map((_, area) => sale.freeIn(area));
-  const binding = useBinding(() => blankBundle(dates, free, model.count > 0));
+  const binding = useBinding(() => blankBundle(ticked, free, model.count > 0));
   const { form, field, refuse } = binding;
   const choice = { dates, seats: [...selection.chosen], model };
   const { isBusy, run } = useAction();
@@ -91,7 +101,7 @@ function Form({ series: { coming, dates }, sale }) {
     const obstacle = obstacleOf(date, dates[0]);
     return field(`dates/${date.id}`, "c-date", {
       type: "checkbox",
-      label: dateLabel(date, coming),
+      label: dateLabel(date, listed),
       disabled: Boolean(obstacle),
       hint: obstacle && t(`c-bundle-other-${obstacle}`),
     });
@@ -110,7 +120,7 @@ function Form({ series: { coming, dates }, sale }) {
         })}
       <//>
       <${Section} title=${t("c-bundle-dates")} text=${t("c-bundle-dates-text")}>
-        <div class="checks">${coming.map(line)}</div>
+        <div class="checks">${listed.map(line)}</div>
         <p>
           <button type="button" class="link" onClick=${toggleAll}>
             ${t(hasAll ? "c-clear" : "c-bundle-all-dates")}

@@ -12,6 +12,13 @@ import { decimalsOf, Parser, unscaled } from "../values.js";
  * @property {{level: ArrayLike<number>, areas: {level: number}[]}} model
  */
 
+/**
+ * @typedef {object} Offer the events from which one bundle can be made, each list by start
+ * @property {FullEvent[]} dates the published ones with the same plan and currency
+ * @property {FullEvent[]} ticked those of them that are chosen at first
+ * @property {FullEvent[]} listed `dates`, and the others of their series, which have an obstacle
+ */
+
 /** The suggested price is this much below that of single tickets. */
 export const DISCOUNT_PERCENT = 20;
 /** As in ledger/src/limits.rs. */
@@ -29,8 +36,34 @@ export function obstacleOf(date, event) {
 }
 
 /**
+ * One offer for each plan and currency with at least two dates. A series only decides what is
+ * ticked at first: that of the date to begin with, or the only one that there is.
+ * @param {FullEvent[]} coming by start
+ * @param {string} [id] of the date to begin with, whose offer is then the only one
+ * @returns {Offer[]}
+ */
+export function offersOf(coming, id) {
+  const published = coming.filter(({ state }) => state !== "draft");
+  const origin = coming.find((event) => event.id === id);
+  const offerOf = (/** @type {FullEvent} */ event) => {
+    const dates = published.filter((date) => !obstacleOf(date, event));
+    const series = new Set(dates.map((date) => date.series));
+    const tickedSeries = origin || series.size === 1 ? event.series : undefined;
+    return {
+      dates,
+      ticked: dates.filter((date) => tickedSeries && date.series === tickedSeries),
+      listed: coming.filter((date) => dates.includes(date) || series.has(date.series ?? "")),
+    };
+  };
+  const isFirstOfPlan = (/** @type {FullEvent} */ event) =>
+    published.find((date) => !obstacleOf(date, event)) === event;
+  const origins = origin ? [origin] : published.filter(isFirstOfPlan);
+  return origins.map(offerOf).filter(({ dates }) => dates.length > 1);
+}
+
+/**
  * A ground without seats lends half of its places, so that both day tickets and bundles sell.
- * @param {FullEvent[]} dates
+ * @param {FullEvent[]} dates the ticked ones
  * @param {number[]} free the places of each area
  * @param {boolean} hasSeats
  */
