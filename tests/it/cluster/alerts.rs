@@ -108,7 +108,8 @@ async fn refused_captures_are_mailed_until_one_succeeds_at_any_node() {
     eventually("an alert", TIMEOUT, is_mailed).await;
 
     let first = leader().await;
-    assert!(club.cluster.command(&["cluster", "drain", &first.to_string()]).status.success());
+    let drained = club.cluster.command(&["cluster", "drain", &first.to_string(), "--yes"]);
+    assert!(drained.status.success(), "{drained:?}");
     eventually("another leader", TIMEOUT, async || (leader().await != first).then_some(())).await;
     club.pay(6..7, "pm_test_ok").await;
     for node in 1..=3 {
