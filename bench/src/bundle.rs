@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use clap::{Args, value_parser};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -46,22 +47,7 @@ async fn measure(args: &BundleArgs, config: &Path) -> anyhow::Result<Value> {
     let staff = cluster.client(Role::Coordinator)?;
     let seats = 2 * args.orders;
     let venue = setup::build_venue(&staff, seats).await?;
-    let mut dates = Vec::new();
-    for _ in 0..args.dates {
-        dates.push(setup::create_event(&staff, &venue, seats, PRICE, Value::Null).await?);
-    }
-    let body = json!({
-        "name": "Bench season",
-        "prices": [PRICE],
-        "bundle": {"dates": dates, "seats": Vec::from_iter(0..seats)},
-    });
-    let event = setup::publish(&staff, &body).await?;
-    poll("the loans of all dates", async || {
-        // On a slow machine, its sale may not exist yet.
-        let overview = staff.get(&format!("/event/{event}/bundle")).await;
-        Ok(overview.is_ok_and(|overview| overview["phase"] == "selling"))
-    })
-    .await?;
+    let (event, dates) = put_on_sale(&staff, &venue, seats, args.dates).await?;
 
     let sandbox = Sandbox::of(&cluster.config.payment)?;
     let sale = Sale { nodes: cluster.endpoints.clone(), event, sandbox };
@@ -79,4 +65,31 @@ async fn measure(args: &BundleArgs, config: &Path) -> anyhow::Result<Value> {
         "payment_ms": figures::percentiles_ms(payments),
         "all_tickets_ms": figures::percentiles_ms(tickets),
     }))
+}
+
+/// Puts new dates and a bundle of all their seats on sale. Returns the ids of both.
+pub(crate) async fn put_on_sale(
+    staff: &Client,
+    venue: &str,
+    seats: u32,
+    date_count: u32,
+) -> anyhow::Result<(String, Vec<String>)> {
+    let until = setup::in_a_year();
+    let mut dates = Vec::new();
+    for _ in 0..date_count {
+        dates.push(setup::create_event(staff, venue, seats, PRICE, Value::Null).await?);
+    }
+    let body = json!({
+        "name": "Bench season",
+        "prices": [PRICE],
+        "bundle": {"dates": dates, "seats": Vec::from_iter(0..seats), "until": until},
+    });
+    let event = setup::publish(staff, &body).await?;
+    poll("the loans of all dates", async || {
+        // On a slow machine, its sale may not exist yet.
+        let overview = staff.get(&format!("/event/{event}/bundle")).await;
+        Ok(overview.is_ok_and(|overview| overview["phase"] == "selling"))
+    })
+    .await?;
+    Ok((event, dates))
 }

@@ -27,6 +27,7 @@ pub mod provider;
 pub mod purchase;
 mod read;
 mod relay;
+mod renewals;
 pub mod rush;
 pub mod scale;
 pub mod search;
@@ -79,6 +80,10 @@ enum Benchmark {
     /// dates.
     #[command(after_help = "Example:\n  boxoffice-bench bundle --dates 17 --clients 16")]
     Bundle(bundle::BundleArgs),
+    /// Start a cluster, renew a season, and measure whether its e-mails delay the tickets of other
+    /// buyers.
+    #[command(after_help = "Example:\n  boxoffice-bench renewals --subscribers 5000")]
+    Renewals(renewals::RenewalsArgs),
     /// Sell every seat of an event, one seat for each booking.
     #[command(after_help = "Example:\n  boxoffice-bench book --config node.toml --seats 50000 \
                             --clients 64,256")]
@@ -188,6 +193,7 @@ fn run(benchmark: &Benchmark) -> anyhow::Result<ExitCode> {
     match benchmark {
         Benchmark::Purchase(args) => purchase::run(args).map(exit_code),
         Benchmark::Bundle(args) => bundle::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Renewals(args) => renewals::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Book(args) => book(args),
         Benchmark::Overload(args) => booking::overload::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Visit(args) => visit::run(args).map(|()| ExitCode::SUCCESS),

@@ -81,7 +81,7 @@ pub struct Sale {
 }
 
 impl Sale {
-    fn email(&self, buyer: u32) -> String {
+    pub(crate) fn email(&self, buyer: u32) -> String {
         format!("{buyer}.{}@example.net", self.event)
     }
 }

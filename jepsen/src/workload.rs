@@ -45,8 +45,8 @@ pub enum Workload {
     /// Exchange tickets between groups, while they are transferred and dates are cancelled. No
     /// ticket is refunded twice, or refunded and still valid.
     Exchange,
-    /// Buy and refund bundles and single seats, while loans begin and end and dates are cancelled.
-    /// No seat has two tickets, and each bundle has one for each date.
+    /// Buy, move and refund bundles and single seats, while loans shrink and dates are cancelled.
+    /// No seat has two tickets, and each bundle has one for each date that is not returned.
     Bundle,
     /// Buy, transfer and scan tickets. Each ticket has one owner and admits once, and old codes
     /// stop working.

@@ -58,7 +58,7 @@ use holdings::Holdings;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
 pub use notice_queues::{Mail, Notices, QueuedNotice};
-pub use notices::{AccessEnded, Notice, NoticeKind};
+pub use notices::{AccessEnded, Notice, NoticeKind, TransferStep};
 pub use passwords::{RESET_TTL, RESETS_MAX};
 pub use sessions::{ROTATION_REPEAT, SESSION_TTL, SESSIONS_MAX};
 pub use wrong_passwords::{FREE_GUESSES, GuessLog};

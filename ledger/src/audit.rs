@@ -132,6 +132,9 @@ pub enum AuditAction {
     /// Staff moved tickets to other seats.
     #[n(48)]
     SeatsChanged,
+    /// Staff gave a ticket a new code.
+    #[n(49)]
+    CodeReplaced,
     /// A member of the staff logged in.
     #[n(60)]
     LoggedIn,
@@ -176,6 +179,7 @@ impl AuditAction {
             Self::SoldInPerson
                 | Self::ReservationChanged
                 | Self::SeatsChanged
+                | Self::CodeReplaced
                 | Self::ScanUndone
                 | Self::DataExported
         ) {

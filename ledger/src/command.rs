@@ -24,7 +24,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 pub(crate) use events::NO_DATE;
-pub use events::{Event, EventStatus, EventViews, Organiser, Palette, SaleSummary, Topics};
+pub use events::{Event, EventStatus, EventViews, Lent, Organiser, Palette, SaleSummary, Topics};
 pub use payments::{PaymentCommand, RefundPolicy, RefundWho};
 pub use venues::{Performer, Venue};
 
@@ -96,8 +96,8 @@ pub struct HoldBounds {
     /// queue, the limits of buyers and the rules for neighbouring seats do not apply.
     #[n(7)]
     pub is_in_person: bool,
-    /// The reservation from which the box office takes the chosen seats. They return to it unless
-    /// they are sold.
+    /// The reservation that has the chosen seats. They return to it unless they are sold. A buyer
+    /// must have shown its link, and then skips the opening, the queue and the limits on seats.
     #[n(8)]
     pub reservation: Option<HoldId>,
     /// Ignored unless the code of the hold needs it.
@@ -106,6 +106,11 @@ pub struct HoldBounds {
 }
 
 impl HoldBounds {
+    /// Whether a buyer holds seats with the link of a reservation.
+    pub fn is_by_link(&self) -> bool {
+        self.reservation.is_some() && !self.is_in_person
+    }
+
     /// Rounds a discounted total down to the next amount that can be paid, which may be zero.
     pub fn rounded(&self, total: u64) -> u64 {
         let total = total - total % self.total_step.max(1);

@@ -218,12 +218,6 @@ impl RefundId {
     pub const fn of_cancellation(order: OrderId) -> Self {
         Self(order.0 | 0xffff)
     }
-
-    /// The same for a bundle's order and its date with this index, which is below 255. The provider
-    /// keeps the id, so a restored cluster recognises the refund, and does not pay it again.
-    pub const fn of_share(order: OrderId, index: usize) -> Self {
-        Self(order.0 | 0xff00 | index as u128)
-    }
 }
 
 impl TicketId {

@@ -77,7 +77,8 @@ pub const ISSUE_TICKETS_MAX: usize = 200;
 /// The most open reservations of an event under a caller's name. Renewals do not count.
 pub const RESERVATIONS_MAX: usize = 2_000;
 
-/// The most tickets of an earlier bundle that one command renews.
+/// The most tickets of an earlier bundle that one command renews, and the most reservations that
+/// one extends or expires.
 pub const RENEWALS_MAX: usize = 500;
 
 /// The most ranges of blocked seats in the copy of an event, which must fit into one command.

@@ -431,6 +431,12 @@ pub enum StateReason {
     /// A date has not issued its tickets for the order of a bundle yet.
     #[n(56)]
     TicketsPending,
+    /// A refund of a bundle finds no part to end: its dates are played, or returned already.
+    #[n(57)]
+    NothingToReturn,
+    /// The time to pay a reservation with its link is over.
+    #[n(58)]
+    ReservationExpired,
 }
 
 impl StateReason {

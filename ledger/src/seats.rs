@@ -53,7 +53,7 @@ pub use bundles::steps::BundleStep;
 pub use event::{EventSale, OrderView};
 pub use payments::exchange::OpenExchange;
 pub use payments::refund_progress::{Incidents, RefundProgress};
-pub use payments::refund_quote::RefundRequest;
+pub use payments::refund_quote::{RefundQuote, RefundRequest};
 pub use payments::report::{Report, Till};
 pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, QueueStep};

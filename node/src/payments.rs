@@ -19,6 +19,7 @@ use std::sync::Arc;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::{PaymentMethod, ProviderKind};
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
+use boxoffice_ledger::model::bundles::DateSet;
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport, Tender};
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_macros::async_trait;
@@ -104,6 +105,8 @@ pub struct NewRefund<'a> {
     pub amount: Money,
     /// Ordinals of the tickets that it pays back.
     pub tickets: &'a [u16],
+    /// If it is a return, its dates for each ticket of the order.
+    pub parts: Option<Vec<DateSet>>,
 }
 
 /// The provider's response to a new refund.

@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 
 use super::api_error::ApiError;
 
+/// Stripe's limit for each value.
+const METADATA_CHARS_MAX: usize = 500;
+
 /// The parameters of a request, in their order.
 pub struct Form(Vec<(String, String)>);
 
@@ -17,8 +20,12 @@ impl Form {
     /// Refuses names that are not listed. `metadata[..]` and `expand[..]` are always allowed.
     ///
     /// # Errors
-    /// The first unknown name.
+    /// The first unknown name, or a value of the metadata that is too long.
     pub fn check_names(&self, names: &[&str]) -> Result<(), ApiError> {
+        if self.metadata().values().any(|value| value.chars().count() > METADATA_CHARS_MAX) {
+            let message = format!("Metadata values can have up to {METADATA_CHARS_MAX} characters");
+            return Err(ApiError::invalid("parameter_invalid", &message).with_param("metadata"));
+        }
         let unknown = self.0.iter().find(|(name, _)| {
             !names.contains(&name.as_str())
                 && !name.starts_with("metadata[")
@@ -121,6 +128,13 @@ mod tests {
         assert!(form.expands("latest_charge"));
         assert!(form.check_names(&["amount"]).is_err());
         assert!(form.check_names(&["amount", "odd"]).is_ok());
+    }
+
+    #[test]
+    fn a_value_of_the_metadata_has_at_most_500_characters() {
+        let form = |chars| Form::parse(format!("metadata[parts]={}", "7".repeat(chars)).as_bytes());
+        assert!(form(500).check_names(&[]).is_ok());
+        assert!(form(501).check_names(&[]).is_err());
     }
 
     #[test]

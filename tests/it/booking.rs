@@ -8,6 +8,7 @@ mod no_double_booking;
 mod presale;
 pub mod prices;
 mod promos;
+pub mod reservation_links;
 mod sale_times;
 mod seat_map;
 mod sold_out;

@@ -3,17 +3,22 @@
 
 mod catalog;
 mod faults;
+mod loans;
 mod mail;
 mod renewals;
 mod restores;
+mod returns;
 mod steps;
+mod subscribers;
+mod terms;
 mod tickets;
 
 use boxoffice_tests::dates::dated;
-use boxoffice_tests::http::{Client, TIMEOUT, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::{Value, json};
 
+use crate::shared::cluster;
 use crate::tickets::scan::at_second;
 
 /// The seats of the venue. The bundle asks for the first four.
@@ -33,6 +38,7 @@ impl Season {
     }
 
     /// Puts a bundle of these dates on sale. `more` adds or replaces fields of its event.
+    /// By default, it sells until the first date starts.
     pub async fn of(staff: &Client, dates: Vec<String>, more: Value) -> Self {
         let mut body = json!({
             "name": "The Season",
@@ -43,6 +49,9 @@ impl Season {
         });
         for (name, value) in more.as_object().into_iter().flatten() {
             body[name] = value.clone();
+        }
+        if body["bundle"]["until"].is_null() {
+            body["bundle"]["until"] = first_start(staff, &dates).await.into();
         }
         let season = Self { staff: staff.clone(), bundle: publish(staff, &body).await, dates };
         season.settled("selling").await;
@@ -69,6 +78,20 @@ impl Season {
         futures::future::join_all(self.dates.iter().map(|date| ticket(buyer, date))).await
     }
 
+    pub async fn give_back(&self, places: Value) -> Reply {
+        self.staff.post(&format!("/event/{}/give-back", self.bundle), &places).await
+    }
+
+    /// Waits until each date lends this number of seats and places.
+    pub async fn wait_for_loans(&self, count: u32) {
+        eventually(&format!("loans of {count}"), TIMEOUT, async || {
+            let overview = self.overview().await;
+            let mut dates = overview["dates"].as_array()?.iter();
+            dates.all(|date| date["loan"]["lent"] == count).then_some(())
+        })
+        .await;
+    }
+
     /// Moves the end of the bundle's sale to this many seconds from now.
     pub async fn end_in(&self, seconds: i64) {
         eventually("the new end", TIMEOUT, async || {
@@ -90,6 +113,12 @@ pub async fn dates(staff: &Client) -> Vec<String> {
         dates.push(date(staff, &venue, json!({"starts_at": start})).await);
     }
     dates
+}
+
+/// The earliest start of these dates.
+pub async fn first_start(staff: &Client, dates: &[String]) -> String {
+    let events = futures::future::join_all(dates.iter().map(|date| read(staff, date))).await;
+    events.iter().map(|event| text(&event["starts_at"])).min().expect("a date").to_owned()
 }
 
 /// Puts a date on sale. `more` adds or replaces fields of its event.
@@ -115,4 +144,39 @@ pub async fn ticket(buyer: &Client, date: &str) -> Value {
 
 async fn publish(staff: &Client, event: &Value) -> String {
     id(&shop::post_until_done(staff, "/event", &new_key(), event).await.expect(201))
+}
+
+async fn read(staff: &Client, event: &str) -> Value {
+    staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200)
+}
+
+async fn cancel(staff: &Client, event: &str) {
+    let reason = json!({"reason": "The pitch is flooded."});
+    let _ = staff.post(&format!("/event/{event}/cancel"), &reason).await.expect(200);
+}
+
+/// Waits for an e-mail of the shared cluster.
+async fn email(address: &str, words: &str) -> String {
+    cluster().email_with(address, words).await.expect("an e-mail")
+}
+
+fn count_emails(address: &str, words: &str) -> usize {
+    cluster().emails_to(address).iter().filter(|message| message.contains(words)).count()
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_else(|| panic!("not a text: {value}"))
+}
+
+/// The `reason` of a 409.
+#[track_caller]
+fn reason(reply: Reply) -> Value {
+    reply.expect(409)["reason"].take()
+}
+
+/// One field of each item in a list.
+#[track_caller]
+fn each(list: &Value, field: &str) -> Value {
+    let items = list.as_array().unwrap_or_else(|| panic!("not a list: {list}"));
+    items.iter().map(|item| item[field].clone()).collect()
 }

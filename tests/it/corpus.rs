@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use crate::archive::{self, move_start};
 use crate::backup::{configs, json_of, reopened, shipped};
-use crate::booking::prices;
+use crate::booking::{prices, reservation_links};
 use crate::bundles::{self, Season};
 use crate::payments::{exchange, questions};
 use crate::tickets::scan::SOON;
@@ -66,8 +66,9 @@ async fn read(client: &Client, path: &str) -> Value {
     client.get(&format!("{path}?consistency=linearizable")).await.expect(200)
 }
 
-/// Sells a bundle, and tickets with an exchange, a presale, a price by scarcity and answers to
-/// questions. Returns the orders, and the paths at which staff see these sales.
+/// Sells a bundle with a return and a give-back, and tickets with an exchange, a presale, a price
+/// by scarcity and answers to questions. Leaves a reservation with an expiry open.
+/// Returns the orders, and the paths at which staff see these sales.
 async fn sell_with_every_feature(staff: &Client, buyer: &Client) -> (Vec<Value>, Vec<String>) {
     let at = |day: &str| format!("{}-{day}T19:30:00Z", year() + 70);
     let venue = shop::build_venue(staff, bundles::SEATS).await;
@@ -81,7 +82,13 @@ async fn sell_with_every_feature(staff: &Client, buyer: &Client) -> (Vec<Value>,
     let season = Season::of(staff, dates.clone(), json!({})).await;
     let pass = exchange::buy(buyer, &season.bundle, &json!({"seats": [0]})).await;
     season.tickets(buyer).await;
+    let returned = json!({"dates": [dates[1]]});
+    let _ = staff.post(&format!("/order/{}/refund", id(&pass)), &returned).await.expect(201);
+    exchange::reaches(buyer, &pass["id"], "/refunds/0/state", "done").await;
+    let _ = season.give_back(json!({"seats": [3]})).await.expect(204);
+    season.wait_for_loans(3).await;
     season.settled("selling").await;
+    reservation_links::reserve(staff, &dates[0], &[7], Some(&at("05-01"))).await;
 
     let old = exchange::buy(buyer, &dates[0], &json!({"seats": [5]})).await;
     let new = json!({"seats": [6], "replaces": old["tickets"]});
@@ -106,6 +113,7 @@ async fn sell_with_every_feature(staff: &Client, buyer: &Client) -> (Vec<Value>,
     let events = [&season.bundle, &dates[0], &dates[1], &popular];
     let mut paths = events.map(|event| paths_of(event)).concat();
     paths.push(format!("/event/{}/bundle", season.bundle));
+    paths.push(format!("/event/{}/lent", dates[0]));
     paths
         .extend(["price", "price/history", "promo"].map(|part| format!("/event/{popular}/{part}")));
     (vec![pass, old, new, early], paths)

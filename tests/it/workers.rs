@@ -29,7 +29,8 @@ fn item_of(worker: Worker) -> &'static str {
         Worker::Alerts => "this node",
         Worker::Archiving | Worker::CatalogNews | Worker::Draws | Worker::JoinLists => "evt_",
         Worker::Joins | Worker::Prices | Worker::Provisioning | Worker::QueueSteps => "evt_",
-        Worker::ProviderReports | Worker::Search | Worker::Summaries => "evt_",
+        Worker::ProviderReports | Worker::Reservations | Worker::Search => "evt_",
+        Worker::Summaries => "evt_",
         Worker::ArchiveFiles => "arc_",
         Worker::Backups => "the round",
         Worker::Bundles => "date evt_",
@@ -125,6 +126,7 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
     let more = json!({"pricing": [{"type": "tiers", "tiers": tiers}]});
     let coming = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4).priced(900) }).await;
     crate::bundles::Season::on_sale(&staff).await;
+    crate::booking::reservation_links::reserve_briefly(&staff, &coming, &[3]).await;
     let queue = Queue::with_beacon(&staff, 4, || at_second(20), Some(drand::NAME)).await;
     let fan = queue.person(cluster.client(1, Role::Customer), "fan").await;
     fan.join().await;

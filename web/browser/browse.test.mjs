@@ -194,14 +194,15 @@ scenario("the dates of a long series open at the current one, with their names",
   );
 });
 
-scenario("a sold-out date leads to its bundle, which explains a cancelled date", async (device) => {
+scenario("lent seats lead to their bundle, which explains a cancelled date", async (device) => {
   const first = await createEvent({ plan: hall(2, 4) });
   const dates = [first.id];
   for (const days of [37, 44]) {
     const starts_at = new Date(Date.now() + days * 86_400_000).toISOString();
     dates.push((await asStaff("POST", "/event", { copy_of: first.id, starts_at })).id);
   }
-  const bundle = { dates, seats: [...Array(8).keys()] };
+  const until = new Date(Date.now() + 20 * 86_400_000).toISOString();
+  const bundle = { dates, seats: [...Array(8).keys()], until };
   const { id } = await asStaff("POST", "/event", { name: "Residency", prices: 15_000, bundle });
   await eventually(
     "the loans",
@@ -210,12 +211,21 @@ scenario("a sold-out date leads to its bundle, which explains a cancelled date",
   await asStaff("POST", `/event/${dates[1]}/cancel`, {});
 
   const page = await device(PHONE);
-  await page.goto(`/e/${first.id}`);
-  await heading(page, "Sold out");
-  await page.getByText("2 dates · from €150").waitFor();
+  await page.goto(`/e/${first.id}/seats`);
+  await heading(page, "None on sale right now");
   await assertAccessible(page);
-  await page.click(".bundle-offers a");
+  await page.getByRole("button", { name: "Seat list" }).click();
+  await page.getByRole("button", { name: /Stalls.*Places kept until/ }).waitFor();
+  await assertAccessible(page);
+
+  await page.goto(`/e/${first.id}`);
+  await heading(page, "Places kept until");
+  await page.getByText("2 dates · from €150").waitFor();
+  assert.doesNotMatch(await page.innerText("main"), /sold out/i);
+  await assertAccessible(page);
+  await press(page, "Buy Residency");
   await heading(page, "Included dates");
+  assert.match(await page.innerText(".event-buy .notice"), /You pay the full price/);
   assert.match(await page.innerText(".included-dates li:nth-child(2)"), /Cancelled/);
   assert.doesNotMatch(await page.innerText(".facts"), /Doors|Starts|cannot be transferred/);
   await assertAccessible(page);

@@ -9,6 +9,7 @@
     en: {
       tickets: "Tickets",
       soldOut: "Sold out",
+      kept: "Places kept until",
       cancelled: "Cancelled",
       details: "Details",
       undated: "New date to be announced",
@@ -19,6 +20,7 @@
     de: {
       tickets: "Tickets",
       soldOut: "Ausverkauft",
+      kept: "Plätze zurückgehalten bis",
       cancelled: "Abgesagt",
       details: "Details",
       undated: "Neuer Termin folgt",
@@ -75,8 +77,20 @@
   function stateOf({ sale }) {
     if (sale?.state === "cancelled") return "cancelled";
     if (sale?.state !== "on_sale") return "details";
-    return sale.available + sale.held === 0 ? "soldOut" : "tickets";
+    if (sale.available + sale.held > 0) return "tickets";
+    return sale.lent ? "kept" : "soldOut";
   }
+
+  /**
+   * The day until which the free places are kept for a bundle.
+   * @param {Listed} event
+   */
+  const keptUntil = ({ sale, time_zone: timeZone }) =>
+    new Date(sale?.lent?.until ?? 0).toLocaleDateString(locale, {
+      timeZone,
+      day: "numeric",
+      month: "short",
+    });
 
   /** @param {Listed} event */
   function row(event) {
@@ -98,7 +112,7 @@
       "div",
       "flex:1;min-width:0;display:flex;flex-wrap:wrap;align-items:center;gap:.25em 1em",
       facts,
-      element("span", emphasis, texts[state]),
+      element("span", emphasis, texts[state], state === "kept" ? ` ${keptUntil(event)}` : ""),
     );
     const style = "display:flex;gap:1em;padding:1em 0;color:inherit;text-decoration:none";
     const item = element("li", "margin:0;padding:0;border-top:1px solid #8886");

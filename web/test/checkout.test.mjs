@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { ApiError } from "../src/shared/api.js";
 import { Checkout } from "../src/shared/sale/checkout.js";
+import { holdBodyOf, linesOf } from "../src/shop/buy/reserved.js";
 import { euros, held, problem, scripted } from "./plans.mjs";
 import "./seeded.mjs";
 
@@ -223,4 +224,50 @@ test("the user changes only after their hold is released", async () => {
   await assert.rejects(checkout.holdAs(() => Promise.reject(problem(422, "validation_failed"))));
   await checkout.holdAs(async () => {});
   assert.deepEqual([checkout.phase, calls.length, calls[2].body.seats], ["held", 3, SEATS.seats]);
+});
+
+test("a reservation is held with its link, also again, and leaves the queue alone", async () => {
+  const { checkout, calls, kept } = begin(held(), held("expired"), held(), PAID);
+  const turn = JSON.stringify({ session: { pass: "turn" } });
+  kept.set(QUEUE, turn);
+  checkout.reservation = "token";
+  await checkout.holdWith(SEATS);
+  await checkout.look();
+  await checkout.holdAgain();
+  await checkout.pay("pm_test_ok");
+  const holds = calls.filter(({ path }) => path.endsWith("/hold"));
+  assert.deepEqual(
+    holds.map(({ body, pass }) => [body.reservation_link, pass]),
+    [
+      ["token", undefined],
+      ["token", undefined],
+    ],
+  );
+  assert.deepEqual([checkout.phase, kept.get(QUEUE)], ["done", turn]);
+});
+
+const PLACES = {
+  seats: [
+    { index: 0, price: euros(3000) },
+    { index: 1, price: euros(2000) },
+  ],
+  areas: [{ index: 0, quantity: 3, price: euros(100) }],
+};
+const bodyFor = (wanted) => holdBodyOf(linesOf(PLACES, wanted));
+
+test("all places are taken unless the buyer leaves some out", () => {
+  assert.deepEqual(bodyFor(), {
+    seats: [0, 1],
+    areas: [{ area: 0, quantity: 3 }],
+    expect_total: euros(5300),
+  });
+  assert.deepEqual(bodyFor({ "seat-0": 0, "area-0": 0 }), {
+    seats: [1],
+    areas: [],
+    expect_total: euros(2000),
+  });
+});
+
+test("a choice shrinks with its reservation", () => {
+  assert.deepEqual(bodyFor({ "seat-7": 1, "area-0": 5 }), bodyFor());
 });

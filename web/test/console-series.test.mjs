@@ -53,7 +53,7 @@ test("a month deducts the tickets that were taken back, also free ones of an ear
     { payment: "cash", takings: { tickets: 6, refunded_tickets: 4 } },
     { payment: "free", takings: { tickets: 0, refunded_tickets: 1 } },
   ];
-  const counts = totalsOf(linesOf({ lines }, "")).map(({ figures }) => figures[0]);
+  const counts = totalsOf(linesOf({ lines })).map(({ figures }) => figures[0]);
   assert.deepEqual(counts, [2, -1, 1]);
 });
 
@@ -81,9 +81,8 @@ test("a month has the money that moved in it, by payment and currency", () => {
       { event: date, currency, payment: "terminal", takings: takings(0, 0) },
     ]),
   };
-  assert.deepEqual(linesOf(month, "another series"), []);
   assert.deepEqual(monthsAcross(["2031-01", "2030-11"]), ["2031-01", "2030-12", "2030-11"]);
-  const lines = linesOf(month, "");
+  const lines = linesOf(month);
   const nets = totalsOf(lines).map(({ payment, figures }) => `${payment} ${figures[4]}`);
   assert.deepEqual(nets, [
     "online -2010",

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import {
   announcement,
-  bundleRefundText,
+  cancelledDatesText,
   countdown,
   holdCountdown,
   isoDay,
@@ -157,6 +157,19 @@ test("a run is not advertised with the sale of one date", () => {
   assert.equal(note({ state: "paused" }, 11), "This date: Sales paused");
 });
 
+test("a date whose only free places are lent says until when they are kept", () => {
+  const lent = { until: "2030-03-14T19:00:00Z" };
+  const note = (sale, day) =>
+    saleNote(
+      { sale: { state: "on_sale", capacity: 200, held: 0, lent, ...sale }, time_zone: "UTC" },
+      Date.parse(`2030-03-${day}T12:00:00Z`),
+    )?.text;
+  assert.equal(note({ available: 0 }, 10), "Places kept until Thu 14 Mar, 19:00");
+  assert.equal(note({ available: 0, held: 2 }, 10), "Places kept until Thu 14 Mar, 19:00");
+  assert.equal(note({ available: 0 }, 15), "More tickets soon");
+  assert.equal(note({ available: 100 }, 10), undefined);
+});
+
 test("a festival shows its last day, and is on during each day at its venue", () => {
   const concert = { starts_at: "2021-07-03T03:00:00Z", time_zone: "America/Los_Angeles" };
   const festival = { ...concert, last_day: "2021-07-04" };
@@ -181,10 +194,10 @@ test("a bundle counts the dates that take place, and is on only on their days", 
   const date = (day, state) => ({ starts_at: `2020-03-${day}T19:00Z`, time_zone: "UTC", state });
   const dates = [date(10, "published"), date(12, "cancelled"), date(14, "published")];
   const span = { ends_at: "2020-03-14T22:00Z", last_day: "2020-03-14" };
-  const event = { ...dates[0], ...span, entry: {}, refunds: { who: "staff" }, bundle: { dates } };
+  const event = { ...dates[0], ...span, entry: {}, prices: [{ amount: 1 }], bundle: { dates } };
   const noon = (day) => Date.parse(`2020-03-${day}T12:00Z`);
   assert.match(startText(event), /^2 dates, Tue 10 Mar 2020 – Sat\s14/);
-  assert.match(bundleRefundText(event), /^1 of the 3 dates is cancelled/);
+  assert.match(cancelledDatesText(event), /^1 of the 3 dates is cancelled. You pay the full/);
   assert.equal([10, 11, 12, 14].filter((day) => isOnToday(event, noon(day))).join(), "10,14");
   assert.deepEqual([isOver(event, noon(14)), isOver(event, noon(15))], [false, true]);
   dates[0].date_unknown = true;

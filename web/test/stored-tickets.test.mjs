@@ -7,6 +7,8 @@ import { ApiError } from "../src/shared/api.js";
 import {
   awaitNewCodes,
   byEvent,
+  bySeat,
+  comingOfSeat,
   fetchTickets,
   PATIENCE,
   storedTickets,
@@ -181,4 +183,45 @@ test("the tickets of a bundle share their stored events", () => {
   storeTickets(store, "ada", family);
   assert.equal(store.getItem("boxoffice.tickets").match(/Derby/g).length, 1);
   assert.deepEqual(storedTickets(store, "ada"), family);
+});
+
+test("a cancelled bundle still opens the date that has begun, and awaits no tickets", () => {
+  const [own, first, second] = season(MAY.map((day) => eventOn(day)));
+  own.event.state = "cancelled";
+  const now = Date.parse(`${MAY[0]}T21:00:00Z`);
+  const [item] = withBundles([own, first, { ...second, state: "void" }], now);
+  assert.equal(item.next.event.id, MAY[0]);
+  assert.ok(item.dates.every(({ isPending }) => !isPending));
+});
+
+test("all dates of a seat are its own coming tickets", () => {
+  const of = (group, day, more) =>
+    ticket(group + day, eventOn(day), { bundle: { group }, ...more });
+  const all = [
+    ...MAY.map((day) => of("a", day)),
+    of("a", "2031-06-01", { state: "transferred" }),
+    of("b", MAY[2]),
+    ticket("single", eventOn(MAY[2])),
+  ];
+  const coming = (one) => ids(comingOfSeat(one, all, noonOf("2031-05-02")));
+  assert.deepEqual(coming(all[0]), [`a${MAY[1]}`, `a${MAY[2]}`]);
+  assert.deepEqual(coming(all.at(-1)), []);
+});
+
+test("the offered dates of a seat are one offer, and other tickets one each", () => {
+  const offer = (id, group, day) => ({
+    id,
+    bundle: group && { group },
+    event_summary: eventOn(day),
+  });
+  const offers = [
+    offer("late", "a", MAY[2]),
+    offer("x", undefined, MAY[0]),
+    offer("early", "a", MAY[1]),
+    offer("y", undefined, MAY[0]),
+  ];
+  assert.deepEqual(
+    bySeat(offers).map(({ tickets }) => ids(tickets)),
+    [["early", "late"], ["x"], ["y"]],
+  );
 });

@@ -105,6 +105,13 @@ const at = (position) => ({ place: { number: 5, person: "05", position } });
 const told = (own, changes = {}, more = {}) =>
   tell({ queue: { ...queue, ...changes }, terms: { ...terms, ...more }, event, own, now });
 
+test("places that are kept for a bundle are not gone", () => {
+  const lent = { ...event, sale: { lent: { until: "2026-12-20T19:00:00Z" } } };
+  const own = at("0100000000000000");
+  const { text } = tell({ queue: { ...queue, free: 0 }, terms, event: lent, own, now });
+  assert.match(text, /^The free places are kept .* until 20 Dec/);
+});
+
 test("people learn their real chances", () => {
   const far = told(at("296d6c4b671b9615"));
   assert.equal(far.title, "You are number 3,204,112");

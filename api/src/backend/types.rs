@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, Performer, Role, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, Request, UserId, VenueId};
+use boxoffice_ledger::model::bundles::BundleTerms;
 use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::orders::{Confirmation, Order};
 use boxoffice_ledger::model::tickets::{ScanReason, TicketRecord, TicketState};
@@ -423,6 +424,8 @@ pub struct OrderView {
     pub event: EventId,
     pub currency: Currency,
     pub order: Order,
+    /// Set if the event is a bundle.
+    pub bundle: Option<Arc<BundleTerms>>,
 }
 
 /// A ticket with its event.

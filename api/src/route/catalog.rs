@@ -1,6 +1,6 @@
 //! Routes of events, venues, seating plans, performers and search.
 
-mod event_body;
+pub mod event_body;
 mod event_bundles;
 pub mod event_edit;
 pub mod event_list;

@@ -1,5 +1,6 @@
 //! Routes of tickets, transfers, gates and scans.
 
+mod all_dates;
 pub mod door_list;
 pub mod gates;
 pub mod my_tickets;

@@ -170,6 +170,7 @@ fn plan() -> Plan {
 
 fn sale() -> SaleView {
     SaleView {
+        lent: None,
         seats: 20,
         index: 0,
         stage: SaleStage::OnSale,
@@ -364,6 +365,7 @@ impl Fake {
 
     fn tickets_of(&self, user: UserId) -> Vec<TicketView> {
         let record = TicketRecord {
+            all_dates: None,
             id: TicketId::of_order(self.order_id(), 0),
             epoch: 1,
             user,

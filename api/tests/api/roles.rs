@@ -158,6 +158,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/archive/repair",
         "/event/{id}/archive",
         "/event/{id}/recall",
+        "/event/{id}/reservation/lookup",
     ];
     for route in routes().all.iter().filter(|route| route.method != Verb::Get) {
         if free.contains(&route.path) && route.method == Verb::Post {

@@ -1,5 +1,5 @@
-//! Compares bundles with their dates: tickets, seats and money. Every ticket has a seat, and
-//! only whole tickets are refunded.
+//! Compares bundles with their dates: tickets, seats and money. Every ticket has a seat, no
+//! date is played, and staff never choose an amount.
 //!
 //! [`check_books`] needs only the final state, so it also works after a restore, which loses
 //! acknowledged operations.
@@ -40,6 +40,8 @@ pub struct Season {
     pub bundle: Sale,
     /// Earliest first.
     pub dates: Vec<Sale>,
+    /// The price of a single seat on each date, in cents.
+    pub weights: Vec<u64>,
     /// Whether the bundle's `until` was moved to the present, so that its loans must end.
     pub is_ended: bool,
 }
@@ -69,11 +71,12 @@ pub fn check_books(books: &Books) -> Verdict {
     let mut verdict = Verdict::default();
     for season in &books.seasons {
         for date in &season.dates {
-            check_tickets(&season.bundle, date, &mut verdict);
+            check_tickets(season, date, &mut verdict);
             if !date.is_cancelled {
                 check_seats(season, date, &mut verdict);
             }
         }
+        check_parts(season, &mut verdict);
         check_money(books, season, &mut verdict);
         count_steps(season, &mut verdict);
     }
@@ -105,14 +108,43 @@ impl Season {
         std::iter::once(&self.bundle).chain(&self.dates)
     }
 
-    /// The part of a bundle's price that pays for the dates that take place. Later dates get the
-    /// odd cents.
-    fn without_shares(&self, price: u64) -> u64 {
-        let up_to = |dates: u64| price * dates / self.dates.len() as u64;
-        let remaining = (0..).zip(&self.dates).filter(|(_, date)| !date.is_cancelled);
-        remaining.map(|(index, _)| up_to(index + 1) - up_to(index)).sum()
+    /// What the open parts of a bundle's own ticket are worth. Later dates get the odd cents.
+    fn worth(&self, own: &Value) -> u64 {
+        let weight = |dates: usize| self.weights[..dates].iter().sum::<u64>();
+        let up_to = |dates| cents(&own["price"]) * weight(dates) / weight(self.dates.len());
+        let open = self.dates.iter().enumerate().filter(|(_, date)| self.is_open(own, date));
+        open.map(|(index, _)| up_to(index + 1) - up_to(index)).sum()
     }
 
+    /// Whether a bundle's own ticket must admit on a date.
+    fn is_open(&self, own: &Value, date: &Sale) -> bool {
+        is_valid(own) && !date.is_cancelled && self.returns(own, date) == 0
+    }
+
+    /// The number of refunds that list a ticket's part for a date.
+    fn returns(&self, own: &Value, date: &Sale) -> usize {
+        let order = self.bundle.orders.iter().filter(|order| order["id"] == own["order"]);
+        let refunds = order.flat_map(|order| items(&order["refunds"]));
+        let parts = refunds.flat_map(|refund| items(&refund["parts"]));
+        let own = parts.filter(|part| part["ticket"] == own["id"]);
+        own.flat_map(|part| items(&part["dates"])).filter(|id| **id == date.event).count()
+    }
+
+    /// The bundle's own ticket for which a date has issued this one. Its seat may differ.
+    fn origin(&self, date: &Sale, ticket: &Value) -> Option<&Value> {
+        self.bundle.tickets.iter().find(|own| {
+            ticket["bundle"]["order"] == own["order"]
+                && date.ordinal(ticket) == self.bundle.ordinal(own)
+        })
+    }
+
+    /// A date's tickets for one of the bundle's own.
+    fn issued<'a>(&'a self, own: &'a Value, date: &'a Sale) -> impl Iterator<Item = &'a Value> {
+        let of_order = date.tickets.iter().filter(|one| one["bundle"]["order"] == own["order"]);
+        of_order.filter(|ticket| date.ordinal(ticket) == self.bundle.ordinal(own))
+    }
+
+    /// A seat that was given back is no longer for sale in the bundle.
     fn has_borrowed(&self, seat: usize) -> bool {
         self.bundle.seats.get(seat).is_some_and(|state| *state != NOT_FOR_SALE)
     }
@@ -127,11 +159,17 @@ impl Sale {
     fn own_tickets(&self) -> impl Iterator<Item = &Value> {
         self.tickets.iter().filter(|ticket| ticket["bundle"].is_null())
     }
+
+    /// The position of a ticket in its order.
+    fn ordinal(&self, ticket: &Value) -> usize {
+        let of_order = self.tickets.iter().filter(|other| other["order"] == ticket["order"]);
+        of_order.filter(|other| text(&other["id"]) < text(&ticket["id"])).count()
+    }
 }
 
-fn check_tickets(bundle: &Sale, date: &Sale, verdict: &mut Verdict) {
-    for own in bundle.valid_tickets().filter(|_| !date.is_cancelled) {
-        let count = date.valid_tickets().filter(|ticket| is_issued_for(ticket, own)).count();
+fn check_tickets(season: &Season, date: &Sale, verdict: &mut Verdict) {
+    for own in season.bundle.tickets.iter().filter(|own| season.is_open(own, date)) {
+        let count = season.issued(own, date).filter(|ticket| is_valid(ticket)).count();
         if count != 1 {
             let detail = format!("{} has {count} tickets for {}", own["id"], date.event);
             report(verdict, "not_one_ticket_per_date", detail);
@@ -142,7 +180,7 @@ fn check_tickets(bundle: &Sale, date: &Sale, verdict: &mut Verdict) {
         if date.is_cancelled {
             report(verdict, "ticket_for_cancelled_date", ticket.to_string());
         } else if ticket["bundle"].is_object()
-            && !bundle.valid_tickets().any(|own| is_issued_for(ticket, own))
+            && !season.origin(date, ticket).is_some_and(|own| season.is_open(own, date))
         {
             report(verdict, "ticket_without_bundle", ticket.to_string());
         }
@@ -151,10 +189,13 @@ fn check_tickets(bundle: &Sale, date: &Sale, verdict: &mut Verdict) {
 
 fn check_seats(season: &Season, date: &Sale, verdict: &mut Verdict) {
     for (index, &state) in date.seats.iter().enumerate() {
-        let tickets = date.valid_tickets().filter(|ticket| seat(ticket) == Some(index)).count();
+        let seated = || date.valid_tickets().filter(|ticket| seat(ticket) == Some(index));
+        let tickets = seated().count();
+        let is_subscribed = |ticket| season.origin(date, ticket).and_then(seat) == Some(index);
         let is_lent = !season.is_ended && season.has_borrowed(index);
         let name = match (tickets, state) {
             (2.., _) => "two_valid_tickets",
+            (1, SOLD) if is_lent && !seated().all(is_subscribed) => "lent_seat_taken",
             (1, SOLD) => continue,
             (0, FREE | HELD) if is_lent => "lent_seat_on_sale",
             (0, NOT_FOR_SALE) if !is_lent => "seat_not_returned",
@@ -166,12 +207,23 @@ fn check_seats(season: &Season, date: &Sale, verdict: &mut Verdict) {
     }
 }
 
+/// A part ends once, and the bundle's own ticket ends with its last part.
+fn check_parts(season: &Season, verdict: &mut Verdict) {
+    for own in &season.bundle.tickets {
+        if season.dates.iter().any(|date| season.returns(own, date) > 1) {
+            report(verdict, "part_returned_twice", own.to_string());
+        }
+        if is_valid(own) && season.dates.iter().all(|date| season.returns(own, date) > 0) {
+            report(verdict, "ticket_without_parts", own.to_string());
+        }
+    }
+}
+
 fn check_money(books: &Books, season: &Season, verdict: &mut Verdict) {
     for sale in season.sales() {
-        let worth = |ticket: &Value| match cents(&ticket["price"]) {
-            price if sale.event == season.bundle.event => season.without_shares(price),
-            price => price,
-        };
+        let is_bundle = sale.event == season.bundle.event;
+        let worth =
+            |ticket: &Value| if is_bundle { season.worth(ticket) } else { cents(&ticket["price"]) };
         for order in &sale.orders {
             let id = &order["id"];
             let tickets = sale.valid_tickets().filter(|ticket| ticket["order"] == *id);
@@ -196,13 +248,13 @@ fn count_steps(season: &Season, verdict: &mut Verdict) {
     let seats: BTreeSet<_> = bundle.tickets.iter().map(seat).collect();
     verdict.count("bundles resold", bundle.tickets.len() - seats.len());
     let refunds = bundle.orders.iter().flat_map(|order| items(&order["refunds"]));
-    let shares = refunds.filter(|refund| refund["cancelled_date"].is_string());
+    let shares = refunds.filter(|refund| refund["reason"] == "a date is cancelled");
     verdict.count("shares refunded", shares.count());
 
     // Before its first sale, a bundle's map may have seats that it will not get.
     for date in dates.iter().filter(|date| date.shard != bundle.shard && !seats.is_empty()) {
         for own in &bundle.tickets {
-            let issued = date.tickets.iter().find(|ticket| is_issued_for(ticket, own));
+            let issued = season.issued(own, date).next();
             let is_voided = !is_valid(own) && issued.is_some_and(|ticket| !is_valid(ticket));
             verdict.count("tickets issued on another shard", issued.is_some().into());
             verdict.count("tickets voided on another shard", is_voided.into());
@@ -213,11 +265,6 @@ fn count_steps(season: &Season, verdict: &mut Verdict) {
         let returned = singles.filter_map(seat).filter(|seat| season.has_borrowed(*seat));
         verdict.count("returned seats sold on another shard", returned.count());
     }
-}
-
-/// Whether a date's ticket belongs to a bundle's own ticket.
-fn is_issued_for(ticket: &Value, own: &Value) -> bool {
-    ticket["bundle"]["order"] == own["order"] && seat(ticket) == seat(own)
 }
 
 fn is_valid(ticket: &Value) -> bool {

@@ -1,8 +1,9 @@
 //! Bundles and single tickets for the same seats, with dates on every shard.
 //!
 //! Clients work in teams. The first of a team is its organiser, and runs one season after the
-//! other: it publishes the dates and their bundle, may cancel a date, and ends the bundle's sale.
-//! Meanwhile, the whole team buys and refunds. So loans begin and end during the whole run.
+//! other: it publishes the dates and their bundle, gives seats back, may cancel a date, and ends
+//! the bundle's sale. Meanwhile, the whole team buys, refunds, returns single dates and moves
+//! subscribers. So loans begin, shrink and end during the whole run.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering::Relaxed;
@@ -32,9 +33,11 @@ const SEATS: u64 = 16;
 /// A bundle asks for the seats below this index.
 const BUNDLE_SEATS: u64 = 12;
 const DATES_MIN: usize = 3;
-/// In cents. It is a prime, so the shares of the dates always differ.
+/// In cents. It is a prime, so its parts are always rounded.
 const BUNDLE_PRICE: u64 = 10_007;
+/// That of the first date. Each later one costs [`PRICE_STEP`] more, so the weights differ.
 const SINGLE_PRICE: u64 = 4_000;
+const PRICE_STEP: u64 = 700;
 /// The minimum, because a hold that a fault has orphaned delays the return.
 const HOLD_TTL: Duration = Duration::from_secs(120);
 const CARDS: [&str; 6] = ["ok", "ok", "ok", "ok", "processing", "capture_fails"];
@@ -130,6 +133,7 @@ impl Seasons {
                 is_ended: is_ended(&self.read(shared, &format!("/event/{bundle}")).await?.body),
                 bundle: self.sale(shared, bundle).await?,
                 dates: try_join_all(dates).await?,
+                weights: (0..season.dates.len()).map(single_price).collect(),
             });
         }
         Ok(Books { seasons, intents: Provider::of(&shared.cluster)?.ledger().await? })
@@ -207,18 +211,28 @@ impl Client {
 
         // The first date cannot lend these seats, so the others lend a surplus.
         self.buy(&season.dates[0], &[3, 7]).await;
+        let seats = Vec::from_iter(0..BUNDLE_SEATS);
         let body = json!({
             "name": "The Season",
             "prices": [BUNDLE_PRICE],
             "per_user_limit": 0,
             "abandoned_holds_max": 0,
             "hold_ttl_s": HOLD_TTL.as_secs(),
-            "bundle": {"dates": season.dates, "seats": Vec::from_iter(0..BUNDLE_SEATS)},
+            "bundle": {"dates": season.dates, "seats": seats, "until": setup::time_in(90 * DAY_S)},
         });
         let bundle = self.publish(&body).await?;
         let bundle = season.bundle.get_or_init(|| bundle);
         self.shop(STAGE_TURNS).await;
 
+        for _ in 0..2 {
+            let seats = [self.buyer.draw.below(BUNDLE_SEATS)];
+            let path = format!("/event/{bundle}/give-back");
+            let body = json!({"seats": seats});
+            post(&mut self.buyer, "give_back", &self.seasons.coordinator, path, body).await;
+            // It races with the seat on its way to the dates.
+            let date = self.buyer.draw.pick(&season.dates);
+            self.buy(date, &seats).await;
+        }
         if self.buyer.draw.chance(70) {
             let path = format!("/event/{}/cancel", self.buyer.draw.pick(&season.dates));
             post(&mut self.buyer, "cancel", &self.seasons.coordinator, path, json!({})).await;
@@ -243,7 +257,8 @@ impl Client {
         let mut shards = BTreeSet::new();
         let wanted = self.seasons.shards.min(self.buyer.shared.cluster.groups().events);
         while dates.len() < DATES_MIN || (shards.len() as u64) < wanted {
-            let mut body = setup::event_body("A Date", &self.seasons.venue, SINGLE_PRICE);
+            let price = single_price(dates.len());
+            let mut body = setup::event_body("A Date", &self.seasons.venue, price);
             body["starts_at"] = setup::time_in((100 + dates.len() as u64) * DAY_S).into();
             let date = self.publish(&body).await?;
             shards.insert(self.seasons.sale(&self.buyer.shared, &date).await?.shard);
@@ -328,6 +343,9 @@ impl Client {
     }
 
     async fn turn(&mut self, season: &Season) {
+        if self.buyer.draw.chance(50) {
+            self.change_one_date(season).await;
+        }
         let draw = &mut self.buyer.draw;
         let (mut event, mut seats) = match season.bundle.get().filter(|_| draw.chance(60)) {
             Some(bundle) => {
@@ -353,6 +371,46 @@ impl Client {
         }
     }
 
+    /// Staff return one date of the client's newest bundle, or move it to another seat there.
+    async fn change_one_date(&mut self, season: &Season) -> Option<Value> {
+        let bundle = season.bundle.get()?;
+        let (order, _) = self.orders.iter().rfind(|(order, _)| order["event"] == *bundle)?;
+        let order = order["id"].as_str()?.to_owned();
+        let date = self.buyer.draw.pick(&season.dates);
+        let (f, path, body) = if self.buyer.draw.chance(25) {
+            ("refund", format!("/order/{order}/refund"), json!({"dates": [date]}))
+        } else {
+            let ticket = self.issued(date, &order).await?;
+            let path = format!("/order/{}", ticket["order"].as_str()?);
+            let draw = &mut self.buyer.draw;
+            if draw.chance(33) {
+                ("refund", format!("{path}/refund"), json!({"tickets": [ticket["id"]]}))
+            } else {
+                // Mostly a seat that is never lent.
+                let first = if draw.chance(70) { BUNDLE_SEATS } else { 0 };
+                let seats = [first + draw.below(SEATS - first)];
+                let body = json!({"tickets": [ticket["id"]], "seats": seats});
+                ("move", format!("{path}/seats"), body)
+            }
+        };
+        post(&mut self.buyer, f, &self.seasons.coordinator, path, body).await
+    }
+
+    /// A date's ticket for an order of its bundle, if one node has it now.
+    async fn issued(&mut self, date: &str, order: &str) -> Option<Value> {
+        let node = self.buyer.node();
+        let request = Request {
+            base: &self.buyer.shared.cluster.url(node),
+            path: &format!("/event/{date}/ticket?q={order}"),
+            token: Some(&self.seasons.coordinator),
+            ..Request::default()
+        };
+        match self.buyer.shared.http.send(&request).await {
+            CallResult::Definite(reply) => reply.body["data"].get(0).cloned(),
+            _ => None,
+        }
+    }
+
     /// Returns the order, if the response has it. The client's pause is between hold and payment,
     /// so that holds live when loans begin and end.
     async fn buy(&mut self, event: &str, seats: &[u64]) -> Option<Value> {
@@ -367,6 +425,11 @@ impl Client {
         let paid = post(&mut self.buyer, "confirm", token, path, card(name)).await;
         paid.filter(|paid| paid["object"] == "order")
     }
+}
+
+/// In cents, for the date at this position of its season.
+fn single_price(position: usize) -> u64 {
+    SINGLE_PRICE + PRICE_STEP * position as u64
 }
 
 /// Whether the sale of a bundle, whose dates are months away, was made to end today.

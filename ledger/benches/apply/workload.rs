@@ -112,6 +112,7 @@ pub fn on_sale(price: u64) -> (SeatLedger, Clock) {
         request: request(u64::MAX),
         event: event(),
         action: SaleAction::Open,
+        coming_dates: None,
     });
     (ledger, clock)
 }

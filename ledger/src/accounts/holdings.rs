@@ -189,6 +189,8 @@ impl AccountLedger {
             Delivery::SeatsHeld { .. }
             | Delivery::Incident { .. }
             | Delivery::WaitlistEnded { .. }
+            | Delivery::Renewal { .. }
+            | Delivery::Shortage { .. }
             | Delivery::ExchangeRefused { .. } => {
                 self.queue_notice(record, purchase, is_reseated);
                 false
@@ -273,6 +275,8 @@ fn purchase_of(record: &Delivery) -> (UserId, Option<OrderId>) {
         Delivery::SeatsHeld { .. }
         | Delivery::Incident { .. }
         | Delivery::WaitlistEnded { .. }
+        | Delivery::Renewal { .. }
+        | Delivery::Shortage { .. }
         | Delivery::ExchangeRefused { .. } => None,
     };
     (record.user(), order)

@@ -17,7 +17,7 @@ use crate::ids::{
     EventId, HoldId, KeyId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId,
 };
 use crate::model::backup::LostOrder;
-use crate::model::tickets::{TicketRecord, TicketState};
+use crate::model::tickets::{AllDates, TicketRecord, TicketState};
 use crate::outcome::{AccountOutcome, Reply};
 use crate::states::OrderState;
 use crate::time::{Now, Steady, Timestamp};
@@ -181,6 +181,33 @@ pub enum NoticeKind {
     /// Tickets that the user has of this order have other seats and new codes.
     #[n(43)]
     SeatsChanged(#[n(0)] OrderId),
+    /// A bundle has reserved the user's seats of the last season.
+    #[n(44)]
+    Renewal(#[n(0)] HoldId),
+    /// All free places of the event are lent to this bundle. The notice belongs to no account.
+    #[n(45)]
+    Shortage(#[n(0)] EventId),
+    /// This happened to a ticket, and to its seat on the other coming dates of its bundle.
+    #[n(46)]
+    AllDates(#[n(0)] TicketId, #[n(1)] TransferStep),
+}
+
+/// What happened to a ticket, as in the [`NoticeKind`] of the same name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(index_only)]
+pub enum TransferStep {
+    #[n(0)]
+    Offered,
+    #[n(1)]
+    OfferWithdrawn,
+    #[n(2)]
+    OfferExpired,
+    #[n(3)]
+    Given,
+    #[n(4)]
+    Received,
+    #[n(5)]
+    NewCode,
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -221,10 +248,28 @@ impl NoticeKind {
             | Self::Refunded { .. }
             | Self::Lost(_)
             | Self::Incident(_)
+            | Self::Renewal(_)
             | Self::WaitlistEnded => Mail::Bulk,
-            Self::Offered(_) | Self::SeatsHeld(_) | Self::LinkAsked => Mail::Urgent,
+            Self::Offered(_)
+            | Self::AllDates(_, TransferStep::Offered)
+            | Self::SeatsHeld(_)
+            | Self::LinkAsked => Mail::Urgent,
             _ => Mail::Transactional,
         }
+    }
+
+    /// The notice that takes its place if its command has a role among those for all dates.
+    fn in_role(self, role: Option<AllDates>) -> Option<Self> {
+        Some(match (role, self) {
+            (Some(AllDates::Quiet), _) => return None,
+            (Some(_), Self::Offered(id)) => Self::AllDates(id, TransferStep::Offered),
+            (Some(_), Self::OfferWithdrawn(id)) => Self::AllDates(id, TransferStep::OfferWithdrawn),
+            (Some(_), Self::OfferExpired(id)) => Self::AllDates(id, TransferStep::OfferExpired),
+            (Some(_), Self::Given(id)) => Self::AllDates(id, TransferStep::Given),
+            (Some(_), Self::Received(id)) => Self::AllDates(id, TransferStep::Received),
+            (Some(_), Self::NewCode(id)) => Self::AllDates(id, TransferStep::NewCode),
+            (_, other) => other,
+        })
     }
 }
 
@@ -236,6 +281,19 @@ impl AccountLedger {
 
     pub(super) fn queue(&mut self, notice: Notice) {
         self.notices.push(notice, self.now.steady);
+    }
+
+    /// Queues a notice about a ticket to its user, or to another address.
+    fn queue_about(
+        &mut self,
+        ticket: &TicketRecord,
+        role: Option<AllDates>,
+        news: NoticeKind,
+        to: Option<String>,
+    ) {
+        if let Some(news) = news.in_role(role) {
+            self.queue(Notice { user: ticket.user, event: Some(ticket.event), news, to });
+        }
     }
 
     /// Queues one notice if these records of a purchase move tickets to other seats, and returns
@@ -257,39 +315,34 @@ impl AccountLedger {
     /// Queues a notice if a record changes something in this purchase, and others if the offer or
     /// code of a ticket changes. If `is_reseated`, the notice about the seats has the new codes.
     pub(super) fn queue_notice(&mut self, record: &Delivery, known: &Purchase, is_reseated: bool) {
-        let (user, event, news) = match record {
-            Delivery::Order(order) => {
-                (order.user, order.event, of_order(known.order.as_ref(), order))
+        let news = match *record {
+            Delivery::Order(ref order) => {
+                if let Some(news) = of_order(known.order.as_ref(), order) {
+                    self.queue(Notice {
+                        user: order.user,
+                        event: Some(order.event),
+                        news,
+                        to: None,
+                    });
+                }
+                return;
             }
-            Delivery::Ticket(ticket) => (
-                ticket.user,
-                ticket.event,
-                of_ticket(known.ticket(ticket.id), ticket, known.order.is_some()),
-            ),
-            Delivery::SeatsHeld { user, event, hold, is_revoked } => {
-                let news = if *is_revoked {
-                    NoticeKind::SeatsRevoked(*hold)
-                } else {
-                    NoticeKind::SeatsHeld(*hold)
-                };
-                return self.queue_once(*user, *event, news);
+            Delivery::Ticket(ref ticket) => {
+                let old = known.ticket(ticket.id);
+                if let Some(news) = of_ticket(old, ticket, known.order.is_some()) {
+                    self.queue_about(ticket, ticket.all_dates, news, None);
+                }
+                return self.queue_offer_notice(old, ticket, is_reseated);
             }
-            Delivery::Incident { event, incident } => {
-                return self.queue_once(record.user(), *event, NoticeKind::Incident(*incident));
-            }
-            Delivery::ExchangeRefused { user, event, order } => {
-                return self.queue_once(*user, *event, NoticeKind::ExchangeRefused(*order));
-            }
-            Delivery::WaitlistEnded { user, event } => {
-                return self.queue_once(*user, *event, NoticeKind::WaitlistEnded);
-            }
+            Delivery::SeatsHeld { hold, is_revoked: true, .. } => NoticeKind::SeatsRevoked(hold),
+            Delivery::SeatsHeld { hold, .. } => NoticeKind::SeatsHeld(hold),
+            Delivery::Incident { incident, .. } => NoticeKind::Incident(incident),
+            Delivery::ExchangeRefused { order, .. } => NoticeKind::ExchangeRefused(order),
+            Delivery::WaitlistEnded { .. } => NoticeKind::WaitlistEnded,
+            Delivery::Renewal { reservation, .. } => NoticeKind::Renewal(reservation),
+            Delivery::Shortage { bundle, .. } => NoticeKind::Shortage(bundle),
         };
-        if let Some(news) = news {
-            self.queue(Notice { user, event: Some(event), news, to: None });
-        }
-        if let Delivery::Ticket(ticket) = record {
-            self.queue_offer_notice(known.ticket(ticket.id), ticket, is_reseated);
-        }
+        self.queue_once(record.user(), record.event(), news);
     }
 
     pub(super) fn queue_lost_order(
@@ -339,40 +392,32 @@ impl AccountLedger {
         new: &TicketRecord,
         is_reseated: bool,
     ) {
-        if new.epoch > OFFER_EPOCH_MAX + u32::from(new.offer.is_none()) {
+        let role = new.all_dates;
+        if new.epoch > OFFER_EPOCH_MAX + u32::from(new.offer.is_none())
+            || role == Some(AllDates::Quiet)
+        {
             return;
         }
         let before = old.and_then(|old| old.offer.clone());
-        let user = new.user;
-        let event = Some(new.event);
         if old.is_some_and(|old| !old.moved && !old.void)
             && !new.moved
             && !new.void
             && new.offer.is_none()
             && !is_reseated
         {
-            self.queue(Notice { user, event, news: NoticeKind::NewCode(new.id), to: None });
+            self.queue_about(new, role, NoticeKind::NewCode(new.id), None);
         }
         match (&new.offer, before) {
             (Some(made), before) if before.as_ref() != Some(made) => {
-                self.queue_access_notice(user, NoticeKind::OfferMade { receiver: made.to.clone() });
+                let receiver = made.to.clone();
+                self.queue_access_notice(new.user, NoticeKind::OfferMade { receiver });
                 if !made.is_silent {
-                    self.queue(Notice {
-                        user,
-                        event,
-                        news: NoticeKind::Offered(new.id),
-                        to: Some(made.to.clone()),
-                    });
+                    self.queue_about(new, role, NoticeKind::Offered(new.id), Some(made.to.clone()));
                 }
             }
             // An expired offer is not withdrawn, and neither is one that was accepted.
             (None, Some(offer)) if !new.moved && offer.until > self.now.at && !offer.is_silent => {
-                self.queue(Notice {
-                    user,
-                    event,
-                    news: NoticeKind::OfferWithdrawn(new.id),
-                    to: Some(offer.to),
-                });
+                self.queue_about(new, role, NoticeKind::OfferWithdrawn(new.id), Some(offer.to));
             }
             _ => {}
         }
@@ -406,20 +451,11 @@ impl AccountLedger {
             else {
                 continue;
             };
-            let event = Some(ticket.event);
-            let receiver = ticket
-                .offer
-                .as_ref()
-                .filter(|offer| !offer.is_silent)
-                .map(|offer| offer.to.clone());
-            self.queue(Notice { user, event, news: NoticeKind::OfferExpired(id), to: None });
-            if receiver.is_some() {
-                self.queue(Notice {
-                    user,
-                    event,
-                    news: NoticeKind::OfferExpired(id),
-                    to: receiver,
-                });
+            let Some(offer) = ticket.offer.clone() else { continue };
+            self.queue_about(&ticket, offer.all_dates, NoticeKind::OfferExpired(id), None);
+            if !offer.is_silent {
+                let news = NoticeKind::OfferExpired(id);
+                self.queue_about(&ticket, offer.all_dates, news, Some(offer.to));
             }
         }
     }

@@ -304,6 +304,7 @@ impl Packed {
                 offer: ticket.offer,
                 ticket_type: ticket.ticket_type,
                 bundle: bundle.clone(),
+                all_dates: None,
             }
         });
         Purchase { order, tickets: tickets.collect() }
@@ -345,6 +346,7 @@ mod tests {
             offer: None,
             ticket_type: None,
             bundle: None,
+            all_dates: None,
         };
         let total = 12_500 * u64::from(count);
         let tickets = count.into();
@@ -420,8 +422,9 @@ mod tests {
                 let seat = seat.map(SeatIndex);
                 let area = area.map(AreaIndex);
                 let level = LevelIndex(level);
+                let until = Timestamp(price);
                 let offer =
-                    to.map(|to: String| TicketOffer { to, until: Timestamp(price), is_silent });
+                    to.map(|to: String| TicketOffer { to, until, is_silent, all_dates: None });
                 *ticket = TicketRecord {
                     epoch,
                     seat,

@@ -1,5 +1,6 @@
 //! Tests of the accounts.
 
+mod all_dates;
 mod audited;
 mod erasure;
 mod first_level;
@@ -58,6 +59,7 @@ fn ticket(user: u64, id: u64, epoch: u64, void: bool) -> Delivery {
         offer: None,
         ticket_type: None,
         bundle: None,
+        all_dates: None,
     })
 }
 

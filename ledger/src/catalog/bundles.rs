@@ -15,6 +15,7 @@ use crate::limits::DATE_BUNDLES_MAX;
 use crate::model::bundles::{BundleTerms, Places};
 use crate::model::change::{Change, EventChange};
 use crate::model::plan::{AREA_CAPACITY_MAX, PlanIndex};
+use crate::model::tickets::EntryTerms;
 use crate::outcome::Rejection;
 use crate::time::Timestamp;
 
@@ -25,7 +26,8 @@ impl Event {
     /// their venues. Cancelled and undated ones do not count; without others, these fields stay,
     /// and a published bundle waits for a new date like them.
     pub fn span_dates(&mut self, dates: &[&Event]) {
-        self.last_doors_close = dates.iter().map(|date| date.doors().close).max();
+        let remaining = dates.iter().filter(|date| date.status != EventStatus::Cancelled);
+        self.last_doors_close = remaining.map(|date| date.doors().close).max();
         self.planned_local = None;
         self.is_undated = self.status != EventStatus::Draft
             && scheduled(dates).next().is_none()
@@ -38,18 +40,14 @@ impl Event {
         }
     }
 
-    /// Moves `until` after the dates have changed, so that nobody buys a date that is over. At the
-    /// first start, it follows that start. Otherwise it only ever comes sooner.
+    /// Brings `until` forward with the dates, so that nobody buys one that is over. It never moves
+    /// later by itself, because the first date relies on getting its seats back.
     fn move_until(&mut self, old_start: Timestamp, dates: &[&Event], now: Timestamp) {
         let start = self.expected_start();
         let Some(bundle) = self.terms.bundle.as_mut().filter(|terms| terms.until > now) else {
             return;
         };
-        let wanted = match bundle.until {
-            until if until == old_start => start,
-            until if until < old_start => until.min(start),
-            until => until,
-        };
+        let wanted = if bundle.until <= old_start { bundle.until.min(start) } else { bundle.until };
         let until = wanted.min(first_doors_close(dates).unwrap_or(now));
         if until != bundle.until {
             Arc::make_mut(bundle).until = until;
@@ -69,6 +67,20 @@ impl CatalogLedger {
         date_keys(event).filter_map(|(date, _)| self.event(date)).collect()
     }
 
+    /// The dates of a bundle that are not played; `None` for another event.
+    pub fn coming_dates(&self, bundle: EventId, now: Timestamp) -> Option<Vec<EventId>> {
+        let is_played = |id: EventId| self.event(id).is_some_and(|date| date.is_played(now));
+        let dates = self.event(bundle)?.bundle()?.dates.iter().copied();
+        Some(dates.filter(|&date| !is_played(date)).collect())
+    }
+
+    /// The date of a bundle that starts last, without cancelled ones.
+    pub fn last_date(&self, bundle: EventId) -> Option<EventId> {
+        let dates = self.dates_of(self.event(bundle)?).into_iter();
+        let dates = dates.filter(|date| date.status != EventStatus::Cancelled);
+        dates.max_by_key(|date| date.expected_start()).map(|date| date.id)
+    }
+
     pub(super) fn check_bundle(&self, old: Option<&Event>, new: &Event) -> Check {
         if old.is_some_and(|old| old.bundle().is_some() != new.bundle().is_some()) {
             return Err(frozen("/bundle", "only a new event can be made a bundle"));
@@ -85,12 +97,14 @@ impl CatalogLedger {
                     return Err(malformed("/bundle/dates", "at least one must have a start"));
                 }
                 check_places(&terms.places, self.complete_plan(new.plan)?)?;
+                if terms.weights.is_empty() && new.status != EventStatus::Draft {
+                    return Err(malformed("/bundle/dates", "each date needs a weight"));
+                }
             }
         }
 
         if terms.until <= self.now.clock {
-            let detail = "must be in the future; by default, it is the start of the first date";
-            return Err(malformed("/bundle/until", detail));
+            return Err(malformed("/bundle/until", "must be in the future"));
         }
         if Some(terms.until) > first_doors_close(&self.dates_of(new)) {
             let detail = "must not be after the doors of the first date close";
@@ -117,8 +131,8 @@ impl CatalogLedger {
         Err(malformed("/bundle/dates", &format!("{id} {problem}")))
     }
 
-    /// Updates the bundles of a date that has changed. Their buyers get no notice from this,
-    /// because the date sends its own.
+    /// Updates the bundles of a date that has changed, and cancels those that have no date left.
+    /// Their buyers get no notice from this, because the date sends its own.
     pub(super) fn update_bundles_of(&mut self, date: EventId, changes: &mut Vec<Change>) {
         for old in self.bundles_of(date).cloned().collect::<Vec<_>>() {
             self.report_to_dates(old.id, changes);
@@ -127,6 +141,11 @@ impl CatalogLedger {
             new.span_dates(&dates);
             if new.status != EventStatus::Cancelled {
                 new.move_until(old.expected_start(), &dates, self.now.clock);
+            }
+            let is_over = old.status == EventStatus::Published
+                && dates.iter().all(|date| date.status == EventStatus::Cancelled);
+            if is_over {
+                new.status = EventStatus::Cancelled;
             }
             if new == old {
                 changes.push(Change::CatalogEvent { event: old.id, what: EventChange::Related });
@@ -137,7 +156,8 @@ impl CatalogLedger {
             new.version = old.version.saturating_add(1);
             new.count_correction(&old);
             self.store_event(new);
-            changes.push(Change::CatalogEvent { event: old.id, what: EventChange::Updated });
+            let what = if is_over { EventChange::Cancelled } else { EventChange::Updated };
+            changes.push(Change::CatalogEvent { event: old.id, what });
         }
     }
 
@@ -198,6 +218,9 @@ fn check_own_terms(bundle: &Event, dates: &[&Event]) -> Check {
     if bundle.terms.refunds.who == RefundWho::Buyer {
         return Err(malformed("/refunds/who", "only staff can refund a bundle"));
     }
+    if (EntryTerms { scans_from: None, ..bundle.terms.entry }) != EntryTerms::default() {
+        return Err(malformed("/entry", "the terms of each date apply: change them there"));
+    }
     if bundle.terms.exchange.is_some() {
         return Err(malformed("/exchange", "a bundle cannot be exchanged"));
     }
@@ -205,7 +228,7 @@ fn check_own_terms(bundle: &Event, dates: &[&Event]) -> Check {
 }
 
 fn check_correction(old: &BundleTerms, new: &BundleTerms, now: Timestamp) -> Check {
-    if (&old.dates, &old.places) != (&new.dates, &new.places) {
+    if *old != (BundleTerms { until: old.until, ..new.clone() }) {
         return Err(frozen("/bundle", "the bundle is published: only `until` can change"));
     }
     if old.until <= now {

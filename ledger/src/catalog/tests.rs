@@ -151,6 +151,10 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         has_dynamic_pricing: false,
         presale: None,
         from_bundles: Some(line.number("bundled", 0) as u32).filter(|count| *count > 0),
+        lent: line.text("lent").map(|_| crate::command::Lent {
+            count: line.number("lent", 0) as u32,
+            bundle: EventId(9),
+        }),
     };
     match line.verb {
         "plan" => plan_chunk(line.number("hash", 1) as u8),

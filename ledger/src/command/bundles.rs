@@ -4,8 +4,9 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use crate::ids::EventId;
+use crate::ids::{EventId, HoldId, Request};
 use crate::model::bundles::{BundleOrder, Places, Renewal};
+use crate::time::Timestamp;
 
 /// An action that names a `bundle` runs at one of its dates. All others run at the bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
@@ -27,7 +28,7 @@ pub enum BundleAction {
         #[n(1)]
         places: Places,
     },
-    /// Put the part of a loan on sale that the bundle cannot use, because another date lacks it.
+    /// Put the part of a loan on sale that the bundle does not have, or no longer.
     #[n(2)]
     Reduce {
         #[n(0)]
@@ -36,10 +37,13 @@ pub enum BundleAction {
         #[n(1)]
         to: Places,
     },
+    /// Record that a date lends at most so many seats and places.
     #[n(3)]
     Reduced {
         #[n(0)]
         date: EventId,
+        #[n(1)]
+        count: u32,
     },
     /// Create the orders that are new, and void the tickets that are void, in this sequence.
     #[n(4)]
@@ -72,7 +76,7 @@ pub enum BundleAction {
         #[n(0)]
         date: EventId,
     },
-    /// Record that a date is cancelled, so that its share of each ticket is refunded.
+    /// Record that a date is cancelled, so that its part of each ticket is returned.
     #[n(9)]
     DateCancelled {
         #[n(0)]
@@ -89,5 +93,25 @@ pub enum BundleAction {
     Renew {
         #[n(0)]
         renewals: Vec<Renewal>,
+        /// Until when buyers with an address can pay.
+        #[n(1)]
+        expires_at: Timestamp,
+        /// Earlier renewals that last until then too, if they are still open and would end sooner.
+        #[n(2)]
+        extended: Vec<HoldId>,
+    },
+    /// Give these places back to all dates for good, as far as they are free.
+    #[n(12)]
+    GiveBack {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        places: Places,
+    },
+    /// Tell staff that all free places of this date are lent, once for each loan.
+    #[n(13)]
+    ReportShortage {
+        #[n(0)]
+        bundle: EventId,
     },
 }

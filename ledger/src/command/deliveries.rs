@@ -99,6 +99,24 @@ pub enum Delivery {
         #[n(2)]
         order: OrderId,
     },
+    /// A bundle has reserved a subscriber's seats. The receiver stores only the e-mail about it.
+    #[n(6)]
+    Renewal {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        reservation: HoldId,
+    },
+    /// All free places of a date are lent. The receiver stores only the e-mail to staff.
+    #[n(7)]
+    Shortage {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        bundle: EventId,
+    },
 }
 
 /// Something that happened to the payment of an order.
@@ -136,9 +154,10 @@ impl Delivery {
             Self::Order(order) => order.user,
             Self::SeatsHeld { user, .. }
             | Self::WaitlistEnded { user, .. }
-            | Self::ExchangeRefused { user, .. } => *user,
-            // It belongs to no account.
-            Self::Incident { .. } => UserId(0),
+            | Self::ExchangeRefused { user, .. }
+            | Self::Renewal { user, .. } => *user,
+            // These belong to no account.
+            Self::Incident { .. } | Self::Shortage { .. } => UserId(0),
         }
     }
 
@@ -149,7 +168,9 @@ impl Delivery {
             Self::SeatsHeld { event, .. }
             | Self::Incident { event, .. }
             | Self::WaitlistEnded { event, .. }
-            | Self::ExchangeRefused { event, .. } => *event,
+            | Self::ExchangeRefused { event, .. }
+            | Self::Renewal { event, .. }
+            | Self::Shortage { event, .. } => *event,
         }
     }
 

@@ -137,8 +137,8 @@ pub struct Event {
     /// What the checkout asks; `None` = nothing. Answers refer to positions in this list.
     #[n(31)]
     pub questions: Option<Vec<Question>>,
-    /// For a bundle: when the doors of its last date close. That is far in the future while one
-    /// waits for a new date. Set only by the ledger.
+    /// For a bundle: when the doors close of its last date that is not cancelled. That is far in
+    /// the future while one waits for a new date. Set only by the ledger.
     #[n(32)]
     pub last_doors_close: Option<Timestamp>,
 }
@@ -292,6 +292,12 @@ impl Event {
         self.doors().close <= now && self.ends_at() <= Some(now)
     }
 
+    /// Whether its start is past, and it is neither cancelled nor waiting for a new date. All other
+    /// dates of a bundle are "coming".
+    pub fn is_played(&self, now: Timestamp) -> bool {
+        self.status != EventStatus::Cancelled && self.expected_start() <= now
+    }
+
     /// The start from which deadlines count. It is far in the future while the event waits for a
     /// new date, so that none of them passes.
     pub fn expected_start(&self) -> Timestamp {
@@ -421,6 +427,19 @@ pub struct SaleSummary {
     /// The part of `sold` that bundles have sold; `None` = nothing, or the event is archived.
     #[n(13)]
     pub from_bundles: Option<u32>,
+    /// `None` = no free place is kept for a bundle.
+    #[n(14)]
+    pub lent: Option<Lent>,
+}
+
+/// The free seats and places that a date keeps for bundles.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Lent {
+    #[n(0)]
+    pub count: u32,
+    /// The bundle that has most of them.
+    #[n(1)]
+    pub bundle: EventId,
 }
 
 /// The visitors of an event that a node has seen.

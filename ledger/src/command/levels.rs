@@ -33,12 +33,15 @@ macro_rules! levels {
 levels!(SeatCommand {
     1: PlanChunk Extend Release PayBegin PayFail PayUnknown Captured Void
        Reprice SetCapacity SetTypes OutboxAck Pulse Raise;
-    2: SetDates;
+    2: SetDates ExpireReservations;
 } else {
     Self::SetPolicy { policy, .. } => policy.feature_level(),
     Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. } => terms.feature_level(),
-    Self::Hold { replaces, bounds, .. } => second_if(replaces.is_some() || bounds.proof.is_some()),
+    Self::Hold { replaces, bounds, .. } => {
+        second_if(replaces.is_some() || bounds.proof.is_some() || bounds.is_by_link())
+    }
     Self::Confirm { tender, .. } => second_if(tender.is_some()),
+    Self::SetSale { coming_dates: Some(_), .. } => FeatureLevel::SECOND,
     Self::SetSale { action, .. } => action.feature_level(),
     Self::Payment(command) => command.feature_level(),
     Self::Block { action, .. } => action.feature_level(),
@@ -48,7 +51,11 @@ levels!(SeatCommand {
     Self::Bundle { action, .. } => action.feature_level(),
     Self::Queue(command) => command.feature_level(),
     Self::Archive(command) => command.feature_level(),
-    Self::Audited(audited) => audited.command.feature_level(),
+    Self::Audited(audited) => match &*audited.command {
+        // Level 1 has no entry in the audit trail for this.
+        Self::Ticket { action: TicketAction::Reissue { .. }, .. } => FeatureLevel::SECOND,
+        command => command.feature_level(),
+    },
 });
 levels!(AccountCommand {
     1: SetRole Pulse Raise WrongPassword EventChanged Mailed MailTickets Denied
@@ -84,17 +91,29 @@ levels!(CatalogCommand {
 });
 levels!(SaleAction { 1: Open Pause Resume Close Cancel; });
 levels!(PaymentCommand {
-    1: Note Queue Voided CaptureFailed Refund RefundsReported RefundRefused CloseDebt SellInPerson
-       RefundNext Dispute;
+    1: Note Queue Voided CaptureFailed RefundRefused CloseDebt SellInPerson RefundNext;
     2: RefundReplaced EndExchange;
+} else {
+    Self::Refund { dates, .. } | Self::Dispute { coming_dates: dates, .. } => {
+        second_if(dates.is_some())
+    }
+    Self::RefundsReported { refunds, .. } => {
+        second_if(refunds.iter().any(|report| report.parts.is_some()))
+    }
 });
 levels!(BlockAction { 1: Block Unblock Kill; });
-levels!(ReservationAction { 1: Create Release; });
+levels!(ReservationAction { 1: Release; } else {
+    Self::Create { expires_at, .. } => second_if(expires_at.is_some()),
+});
 levels!(TicketAction {
-    1: SetGate AddScanner UndoScan Offer Withdraw Claim Reissue Decline EraseReasons;
+    1: SetGate AddScanner UndoScan Decline EraseReasons;
     2: ChangeSeats SetGateSections;
 } else {
     Self::Scan(scan) => second_if(scan.series.is_some()),
+    Self::Offer { all_dates, .. }
+    | Self::Withdraw { all_dates, .. }
+    | Self::Claim { all_dates, .. }
+    | Self::Reissue { all_dates, .. } => second_if(all_dates.is_some()),
 });
 levels!(PromoAction { 1: Allocate; } else {
     Self::Create { terms, .. } => terms.feature_level(),
@@ -110,7 +129,7 @@ levels!(QueueCommand {
 });
 levels!(BundleAction {
     2: Lend Lent Reduce Reduced Issue Issued Stop EndLoan LoanEnded DateCancelled
-       CancellationReported Renew;
+       CancellationReported Renew GiveBack ReportShortage;
 });
 levels!(ArchiveCommand { 1: Archive Recall Fence; });
 levels!(SessionCommand { 1: Open Rotate End EndAll; });
@@ -132,7 +151,7 @@ levels!(WebhookCommand { 1: Put Rotate Delete Seek Report MarkNotified; });
 levels!(MemberCommand { 1: Found Invite Join Runs Activate Drain Undrain Remove Gone; });
 levels!(BackupCommand { 1: Ask Note Restored Reconciled Shipped Activate; });
 levels!(QueueAction { 1: Pause Resume Drain Bypass Change Remove; });
-levels!(Delivery { 1: SeatsHeld WaitlistEnded; 2: ExchangeRefused; } else {
+levels!(Delivery { 1: SeatsHeld WaitlistEnded; 2: ExchangeRefused Renewal Shortage; } else {
     Self::Ticket(ticket) => second_if(ticket.bundle.is_some()),
     Self::Order(order) => second_if(order.bundle.is_some()),
     Self::Incident { incident, .. } => incident.kind.feature_level(),
@@ -169,7 +188,8 @@ impl Policy {
 }
 
 fn of_summaries(summaries: &[SaleSummary]) -> FeatureLevel {
-    second_if(summaries.iter().any(|one| one.presale.is_some() || one.from_bundles.is_some()))
+    let has_bundles = |one: &SaleSummary| one.from_bundles.is_some() || one.lent.is_some();
+    second_if(summaries.iter().any(|one| one.presale.is_some() || has_bundles(one)))
 }
 
 fn second_if(has_new_field: bool) -> FeatureLevel {

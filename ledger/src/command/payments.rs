@@ -167,7 +167,7 @@ pub enum PaymentCommand {
     },
     /// Refund an order: void these tickets, or all that are left, or refund a free amount without
     /// voiding any (staff only). When staff refund all that is left, this includes what failed
-    /// refunds still owe.
+    /// refunds still owe. On a bundle, all but a free amount is a return of `dates`.
     #[n(4)]
     Refund {
         #[n(0)]
@@ -201,6 +201,9 @@ pub enum PaymentCommand {
         /// The provider refunds only multiples of this amount; 0 = any amount.
         #[n(10)]
         step: u64,
+        /// Only for a bundle: the dates whose parts end, as far as they are open.
+        #[n(11)]
+        dates: Option<Vec<EventId>>,
     },
     /// The provider reported refunds of an order's payment: ours, and those made in its dashboard.
     #[n(5)]
@@ -270,7 +273,7 @@ pub enum PaymentCommand {
         #[n(5)]
         sale: InPerson,
     },
-    /// Refund the next orders of a cancelled event, or their shares of a bundle's cancelled dates.
+    /// Refund the next orders of a cancelled event, or return their parts of a cancelled date.
     #[n(7)]
     RefundNext {
         #[n(0)]
@@ -297,6 +300,10 @@ pub enum PaymentCommand {
         /// The disputed amount, in minor units.
         #[n(4)]
         amount: u64,
+        /// Required for a bundle: its dates that are not played. Their parts are owed if the
+        /// dispute is lost.
+        #[n(5)]
+        coming_dates: Option<Vec<EventId>>,
     },
     /// Refund the tickets that an order replaces, all or none. Only that order's first refund
     /// counts: a repeat gets its reply.

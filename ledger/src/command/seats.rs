@@ -45,6 +45,9 @@ pub enum SeatCommand {
         event: EventId,
         #[n(2)]
         action: SaleAction,
+        /// Required to cancel a bundle: its dates that are not played. Their parts are returned.
+        #[n(3)]
+        coming_dates: Option<Vec<EventId>>,
     },
     /// Hold seats for a buyer.
     #[n(3)]
@@ -228,6 +231,15 @@ pub enum SeatCommand {
         #[n(3)]
         action: ReservationAction,
     },
+    /// Release the next reservations whose time is over, unless they have a live hold.
+    #[n(30)]
+    ExpireReservations {
+        #[n(0)]
+        event: EventId,
+        /// A time that has passed even if the clocks have jumped ahead.
+        #[n(1)]
+        until: Timestamp,
+    },
     /// Scan or transfer a ticket.
     #[n(14)]
     Ticket {
@@ -385,6 +397,9 @@ pub enum ReservationAction {
         /// At most 255 characters.
         #[n(2)]
         note: String,
+        /// `None` = it lasts until it is sold or released.
+        #[n(3)]
+        expires_at: Option<Timestamp>,
     },
     /// Put these of its seats and places on sale, all or none.
     #[n(1)]

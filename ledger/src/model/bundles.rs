@@ -5,11 +5,12 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::{BitAnd, BitOr, Sub};
 
 use minicbor::{CborLen, Decode, Encode};
 
 use super::invalid_field::InvalidField;
-use super::orders::{Receipt, TicketPlace};
+use super::orders::{Receipt, TicketPlace, divide, order_of, signed};
 use super::plan::{AreaIndex, SeatIndex};
 use crate::digest::RecordHasher;
 use crate::ids::{EventId, HoldId, OrderId, TicketId, UserId};
@@ -30,7 +31,7 @@ pub struct Places {
 /// What makes an event a bundle. After publishing, only `until` can change.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct BundleTerms {
-    /// Events with the bundle's plan. A date's share of the price depends on its position here.
+    /// Events with the bundle's plan.
     #[n(0)]
     pub dates: Vec<EventId>,
     /// What it asks each date to lend.
@@ -39,7 +40,18 @@ pub struct BundleTerms {
     /// When it stops selling for good, and returns its unsold seats.
     #[n(2)]
     pub until: Timestamp,
+    /// One for each date. A ticket's price is divided among the dates in this proportion, or
+    /// equally if all are zero. Only a draft can have none.
+    #[n(3)]
+    pub weights: Vec<u64>,
 }
+
+/// Some dates of a bundle, with one bit for each position in its terms.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(transparent)]
+pub struct DateSet(#[n(0)] pub u64);
+
+const _: () = assert!(*BUNDLE_DATES_RANGE.end() <= u64::BITS as usize);
 
 /// The bundle and its order, for which a date has issued tickets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -74,6 +86,7 @@ pub struct BundleOrder {
 pub struct BundleTicket {
     #[n(0)]
     pub place: TicketPlace,
+    /// Whether its part for the receiving date has ended.
     #[n(1)]
     pub void: bool,
     /// The name of its type, because each event numbers its own; `None` = the full price.
@@ -82,14 +95,37 @@ pub struct BundleTicket {
 }
 
 impl BundleTerms {
+    pub fn all_dates(&self) -> DateSet {
+        DateSet::at(0..self.dates.len())
+    }
+
+    /// Those of these events that are its dates.
+    pub fn date_set(&self, events: &[EventId]) -> DateSet {
+        DateSet::at((0..self.dates.len()).filter(|&at| events.contains(&self.dates[at])))
+    }
+
+    /// The ids of some of its dates, in the order of the terms.
+    pub fn dates_in(&self, set: DateSet) -> impl Iterator<Item = EventId> {
+        self.dates.iter().enumerate().filter(move |(at, _)| set.has(*at)).map(|(_, date)| *date)
+    }
+
+    /// The sum of a price's parts for some dates, in minor units.
+    pub fn value_of_parts(&self, price: u64, dates: DateSet) -> u64 {
+        let weights: Vec<i64> = self.weights.iter().copied().map(signed).collect();
+        let parts = divide(signed(price), &weights).into_iter().enumerate();
+        parts.filter(|(at, _)| dates.has(*at)).map(|(_, part)| part.unsigned_abs()).sum()
+    }
+
     /// The first field that is invalid whatever the dates and the plan are.
     pub(crate) fn invalid_field(&self) -> Option<InvalidField> {
-        let Self { dates, places, .. } = self;
+        let Self { dates, places, weights, .. } = self;
         let (pointer, detail) = if !BUNDLE_DATES_RANGE.contains(&dates.len()) {
             let (min, max) = BUNDLE_DATES_RANGE.into_inner();
             ("/dates", format!("choose {min} to {max} dates"))
         } else if BTreeSet::from_iter(dates).len() < dates.len() {
             ("/dates", "list each date once".into())
+        } else if !weights.is_empty() && weights.len() != dates.len() {
+            ("/dates", "give every date a weight, or none".into())
         } else if places.count() == 0 {
             ("/seats", "choose seats, or places in an area".into())
         } else if places.seats.len() > BUNDLE_SEATS_MAX {
@@ -100,6 +136,49 @@ impl BundleTerms {
             return None;
         };
         Some(InvalidField { pointer: pointer.into(), detail })
+    }
+}
+
+impl DateSet {
+    pub const NONE: Self = Self(0);
+
+    /// The dates at these positions.
+    pub fn at(positions: impl IntoIterator<Item = usize>) -> Self {
+        let bit = |at: usize| 1_u64.checked_shl(at as u32).unwrap_or(0);
+        Self(positions.into_iter().fold(0, |bits, at| bits | bit(at)))
+    }
+
+    /// Whether it has the date at this position.
+    pub fn has(self, position: usize) -> bool {
+        !(self & Self::at([position])).is_empty()
+    }
+
+    pub fn is_empty(self) -> bool {
+        self == Self::NONE
+    }
+}
+
+impl BitOr for DateSet {
+    type Output = Self;
+
+    fn bitor(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+}
+
+impl BitAnd for DateSet {
+    type Output = Self;
+
+    fn bitand(self, other: Self) -> Self {
+        Self(self.0 & other.0)
+    }
+}
+
+impl Sub for DateSet {
+    type Output = Self;
+
+    fn sub(self, other: Self) -> Self {
+        Self(self.0 & !other.0)
     }
 }
 
@@ -117,6 +196,9 @@ pub struct Subscription {
     pub label: String,
     #[n(4)]
     pub is_area: bool,
+    /// Whether its last date was returned, so that the buyer is no subscriber any more.
+    #[n(5)]
+    pub has_left: bool,
 }
 
 /// A [`Subscription`], with its place in the plan of the later bundle.
@@ -130,6 +212,17 @@ pub struct Renewal {
     pub receipt: Receipt,
     #[n(3)]
     pub place: TicketPlace,
+    /// Whether the buyer has an e-mail address. If not, they get no link, and their reservation
+    /// lasts until the bundle stops.
+    #[n(4)]
+    pub has_address: bool,
+}
+
+impl HoldId {
+    /// The id of the reservation with which a bundle renews the order of an earlier ticket.
+    pub fn of_renewal(ticket: TicketId, bundle: EventId) -> Self {
+        Self(OrderId::of_date(order_of(ticket).0, bundle).0)
+    }
 }
 
 impl OrderId {
@@ -166,6 +259,15 @@ impl Places {
             seats: self.seats.iter().copied().filter(|&seat| other.has_seat(seat)).collect(),
             areas: areas.filter(|(_, count)| *count > 0).collect(),
         }
+    }
+
+    /// Removes the seats of `other`, and as many places as it has in each area.
+    pub(crate) fn remove(&mut self, other: &Self) {
+        self.seats.retain(|&seat| !other.has_seat(seat));
+        for (area, count) in &mut self.areas {
+            *count = count.saturating_sub(other.in_area(*area));
+        }
+        self.areas.retain(|(_, count)| *count > 0);
     }
 
     /// Whether both lists ascend without duplicates, and every area has a place.

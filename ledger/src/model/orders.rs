@@ -23,7 +23,7 @@ mod exchange;
 mod movements;
 mod receipt;
 mod refund;
-mod share;
+mod returns;
 mod worth;
 
 use alloc::sync::Arc;
@@ -36,8 +36,9 @@ pub use exchange::{
 pub use movements::{Movement, Takings};
 pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
+pub(crate) use refund::round_to_step;
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
-pub use share::{Share, ShareTotals};
+pub use returns::{Parts, Return, ShareTotals};
 
 use super::bundles::BundleOrigin;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
@@ -231,7 +232,7 @@ pub struct Order {
     #[cbor(n(11), with = "crate::codec::shared")]
     pub tickets: Arc<[Ticket]>,
     /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts, plus
-    /// those made at the provider, plus one per cancelled date of a bundle.
+    /// those made at the provider, plus the returns of a bundle, each of which ends a part.
     #[cbor(n(13), decode_with = "crate::codec::exact")]
     pub refunds: Vec<Refund>,
     /// The latest disputes about the payment, oldest first; at most [`DISPUTES_MAX`].

@@ -119,6 +119,21 @@ impl Policy {
         self.price_for(price, TierStart::default(), 0, None)
     }
 
+    /// What a seat costs without an early discount or a surcharge, in minor units, for a level with
+    /// this price: the highest tier, the base of scarcity, or else that price.
+    pub fn regular_price(&self, price: u64) -> u64 {
+        self.tiers().iter().map(|tier| tier.price).max().unwrap_or(self.opening_price(price))
+    }
+
+    /// Whether a sale can change the price for the next buyer.
+    pub fn is_moved_by_sales(&self) -> bool {
+        match self {
+            Self::Fixed => false,
+            Self::Tiers(tiers) => tiers.iter().rev().skip(1).any(|tier| tier.places > 0),
+            Self::Demand(_) | Self::Scarcity(_) => true,
+        }
+    }
+
     /// The price that follows from the state of a sale, in minor units. Tiers use `start` and
     /// `taken`. Scarcity uses `inputs`, and gives its base without them.
     pub(crate) fn price_for(

@@ -236,6 +236,21 @@ pub struct SeatChange {
     /// The buyer's deadline: that of exchanges, or the end of the sale if it is earlier.
     #[n(4)]
     pub until: Timestamp,
+    /// Whether staff block the seats that the tickets leave; `None` = no.
+    #[n(5)]
+    pub block: Option<bool>,
+}
+
+/// The role of a command among those that do the same to one seat on all dates of a bundle.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(index_only)]
+pub enum AllDates {
+    /// It is the first to succeed, and its e-mails cover all dates.
+    #[n(0)]
+    First,
+    /// It causes no e-mail to anybody.
+    #[n(1)]
+    Quiet,
 }
 
 /// Commands for tickets and gates.
@@ -304,6 +319,8 @@ pub enum TicketAction {
         /// See [`TicketOffer::is_silent`].
         #[n(3)]
         is_silent: bool,
+        #[n(4)]
+        all_dates: Option<AllDates>,
     },
     /// Withdraw an offer.
     #[n(3)]
@@ -312,6 +329,8 @@ pub enum TicketAction {
         ticket: TicketId,
         #[n(1)]
         user: UserId,
+        #[n(2)]
+        all_dates: Option<AllDates>,
     },
     /// Accept an offered ticket.
     #[n(5)]
@@ -323,14 +342,19 @@ pub enum TicketAction {
         /// The account's e-mail address, as read by the node that received the request.
         #[n(2)]
         email: String,
+        #[n(3)]
+        all_dates: Option<AllDates>,
     },
     /// Give an unused ticket a new code. The old one becomes invalid at once.
     #[n(6)]
     Reissue {
         #[n(0)]
         ticket: TicketId,
+        /// Its holder, also if staff ask.
         #[n(1)]
         user: UserId,
+        #[n(2)]
+        all_dates: Option<AllDates>,
     },
     /// Move unused tickets, all or none. Each gets a new code. No money moves.
     #[n(9)]
@@ -476,6 +500,9 @@ pub struct TicketOffer {
     /// Whether its recipient gets no e-mail about it, because they already got too many.
     #[n(2)]
     pub is_silent: bool,
+    /// The role of the command that made it, which also decides the e-mails at its expiry.
+    #[n(3)]
+    pub all_dates: Option<AllDates>,
 }
 
 #[derive(
@@ -558,6 +585,9 @@ pub struct TicketRecord {
     /// Set on a date's ticket from a bundle.
     #[cbor(n(18), with = "crate::codec::shared", has_nil)]
     pub bundle: Option<Arc<BundleOrigin>>,
+    /// The role of the command that caused this record. It decides the e-mails, and is not stored.
+    #[n(19)]
+    pub all_dates: Option<AllDates>,
 }
 
 impl TicketRecord {

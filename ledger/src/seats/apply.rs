@@ -14,7 +14,7 @@ use super::transaction::Transaction;
 use super::validate::{self, malformed};
 use super::{SeatLedger, archive, hashes};
 use crate::codec::{self, CodecError};
-use crate::command::{ArchiveCommand, SaleTerms, SeatCommand};
+use crate::command::{ArchiveCommand, BundleAction, SaleTerms, SeatCommand};
 use crate::digest::Digest;
 use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, PlanHash, Slot};
@@ -170,6 +170,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Void { request, .. }
         | SeatCommand::Block { request, .. }
         | SeatCommand::Reservation { request, .. }
+        | SeatCommand::Bundle { action: BundleAction::GiveBack { request, .. }, .. }
         | SeatCommand::Ticket { request, .. }
         | SeatCommand::Promo {
             request,
@@ -191,6 +192,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Captured { .. }
         | SeatCommand::Reprice { .. }
         | SeatCommand::SetDates { .. }
+        | SeatCommand::ExpireReservations { .. }
         | SeatCommand::Bundle { .. }
         | SeatCommand::SetTerms { .. }
         | SeatCommand::OutboxAck { .. }
@@ -220,13 +222,14 @@ impl SeatLedger {
         changes: &mut Vec<Change>,
     ) -> Reply<SeatOutcome> {
         let Some(event) = validate::event_of(command) else {
-            return match validate::check(command, None) {
+            return match validate::check(command, None, self.feature_level) {
                 Ok(()) => self.run_group(command, changes),
                 Err(rejection) => refused(rejection),
             };
         };
         let mut sale = self.events.get_mut(&event);
-        if let Err(rejection) = validate::check(command, sale.as_deref().map(|sale| &**sale)) {
+        let known = sale.as_deref().map(|sale| &**sale);
+        if let Err(rejection) = validate::check(command, known, self.feature_level) {
             return refused(rejection);
         }
 
@@ -314,6 +317,7 @@ impl SeatLedger {
             | SeatCommand::Promo { .. }
             | SeatCommand::Reprice { .. }
             | SeatCommand::SetDates { .. }
+            | SeatCommand::ExpireReservations { .. }
             | SeatCommand::Bundle { .. }
             | SeatCommand::SetPolicy { .. }
             | SeatCommand::SetTerms { .. }

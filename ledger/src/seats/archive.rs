@@ -61,7 +61,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | PaymentCommand::Dispute { .. } => true,
         },
         SeatCommand::Bundle { action, .. } => match action {
-            // A date must remember both ends of a loan, and a bundle must refund the share.
+            // A date must remember both ends of a loan, and a bundle must return the parts.
             BundleAction::Lend { .. }
             | BundleAction::EndLoan { .. }
             | BundleAction::DateCancelled { .. } => true,
@@ -71,6 +71,8 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | BundleAction::Issue { .. }
             | BundleAction::Issued { .. }
             | BundleAction::Renew { .. }
+            | BundleAction::GiveBack { .. }
+            | BundleAction::ReportShortage { .. }
             | BundleAction::Stop
             | BundleAction::LoanEnded { .. }
             | BundleAction::CancellationReported { .. } => false,
@@ -120,6 +122,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::Reservation { .. }
         | SeatCommand::Reprice { .. }
         | SeatCommand::SetDates { .. }
+        | SeatCommand::ExpireReservations { .. }
         | SeatCommand::SetPolicy { .. }
         | SeatCommand::SetCapacity { .. }
         | SeatCommand::SetTypes { .. }

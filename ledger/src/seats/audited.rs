@@ -89,7 +89,11 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
             };
             (AuditAction::ReservationChanged, text(*event), format!("{id}: {verb}"))
         }
-        SeatCommand::Bundle { event, action: BundleAction::Renew { renewals } } => {
+        SeatCommand::Bundle { event, action: BundleAction::GiveBack { places, .. } } => {
+            let detail = format!("up to {} places given back to the dates", places.count());
+            (AuditAction::CapacityChanged, text(*event), detail)
+        }
+        SeatCommand::Bundle { event, action: BundleAction::Renew { renewals, .. } } => {
             (AuditAction::ReservationChanged, text(*event), format!("{} renewals", renewals.len()))
         }
         SeatCommand::Void { tickets, reason, .. } => {
@@ -131,6 +135,7 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
         | SeatCommand::Reprice { .. }
         | SeatCommand::SetTerms { .. }
         | SeatCommand::SetDates { .. }
+        | SeatCommand::ExpireReservations { .. }
         | SeatCommand::Bundle { .. }
         | SeatCommand::SetTypes { .. }
         | SeatCommand::OutboxAck { .. }
@@ -196,11 +201,13 @@ fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
             let order = order_of(*change.tickets.first()?).0;
             (AuditAction::SeatsChanged, text(order), format!("{} tickets", change.tickets.len()))
         }
+        TicketAction::Reissue { ticket, .. } => {
+            (AuditAction::CodeReplaced, text(*ticket), String::new())
+        }
         TicketAction::Scan(_)
         | TicketAction::Offer { .. }
         | TicketAction::Withdraw { .. }
         | TicketAction::Claim { .. }
-        | TicketAction::Reissue { .. }
         | TicketAction::Decline { .. }
         | TicketAction::EraseReasons { .. } => return None,
     })

@@ -5,11 +5,12 @@
 //! ```text
 //!  step                 first                     then
 //!  borrow               date:   Lend              bundle: Lent
-//!  return the surplus   date:   Reduce            bundle: Reduced
+//!  shrink the loan      date:   Reduce            bundle: Reduced
 //!  issue                date:   Issue             bundle: Issued
 //!  stop                 bundle: Stop
-//!  return               date:   EndLoan           bundle: LoanEnded
+//!  end the loan         date:   EndLoan           bundle: LoanEnded
 //!  cancelled date       bundle: DateCancelled     date:   CancellationReported
+//!  only lent is free    date:   ReportShortage
 //! ```
 //! `steps` plans them from the state alone. After a crash between two commands, the step is
 //! planned again, and its first command changes nothing.
@@ -19,10 +20,11 @@
 
 // The bundle's side.
 mod borrow;
+mod give_back;
 mod order_log;
 mod refusals;
 pub mod renewals;
-mod shares;
+mod returns;
 pub mod state;
 pub mod status;
 mod stop;
@@ -53,9 +55,13 @@ impl Transaction<'_> {
                 return self.mark_cancellation_reported(bundle);
             }
             BundleAction::Lent { date, ref places } => self.record_loan(date, places)?,
-            BundleAction::Reduced { date } => self.record_reduction(date)?,
+            BundleAction::ReportShortage { bundle } => self.report_shortage(bundle),
+            BundleAction::Reduced { date, count } => self.record_reduction(date, count)?,
+            BundleAction::GiveBack { ref places, .. } => self.give_back(places)?,
             BundleAction::Issued { date, through } => self.advance_cursor(date, through)?,
-            BundleAction::Renew { ref renewals } => self.renew(renewals)?,
+            BundleAction::Renew { ref renewals, expires_at, ref extended } => {
+                self.renew(renewals, expires_at, extended)?;
+            }
             BundleAction::Stop => self.stop_if_due(),
             BundleAction::LoanEnded { date } => self.record_return(date)?,
             BundleAction::DateCancelled { date } => self.record_cancelled_date(date)?,

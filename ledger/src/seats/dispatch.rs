@@ -13,7 +13,9 @@ use crate::time::Millis;
 /// Runs a command about one event's sale.
 pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
     match command {
-        SeatCommand::SetSale { action, .. } => new(tx.move_sale(*action)),
+        SeatCommand::SetSale { action, coming_dates, .. } => {
+            new(tx.move_sale(*action, coming_dates.as_deref().unwrap_or_default()))
+        }
         SeatCommand::Hold { hold, user, choice, expect_total, promo, bounds, replaces, .. } => {
             let buyer = Buyer {
                 hold: *hold,
@@ -47,10 +49,15 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
                 block: *block,
                 until: None,
                 step: 0,
+                dates: None,
             }))
         }
         SeatCommand::Payment(command) => run_payment(tx, command),
         SeatCommand::Reservation { id, action, .. } => new(tx.reservation_action(*id, action)),
+        SeatCommand::ExpireReservations { until, .. } => {
+            tx.expire_reservations(*until);
+            new(Ok(SeatOutcome::Done))
+        }
         SeatCommand::Block { seats, action, .. } => new(tx.block(seats, *action)),
         SeatCommand::Ticket { action, .. } => tx.ticket_action(action),
         SeatCommand::Promo { action, .. } => new(tx.promo_action(action)),
@@ -108,6 +115,7 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
             block,
             until,
             step,
+            dates,
             ..
         } => new(tx.refund(&RefundRequest {
             order: *order,
@@ -119,6 +127,7 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
             block: *block,
             until: *until,
             step: *step,
+            dates: dates.as_deref(),
         })),
         PaymentCommand::RefundsReported { order, refunds, .. } => {
             tx.record_refunds(*order, refunds)
@@ -143,8 +152,9 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
             tx.end_exchange(*order, *state, *refund)
         }
         PaymentCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
-        PaymentCommand::Dispute { order, dispute, state, amount, .. } => {
-            tx.record_dispute(*order, dispute, *state, *amount)
+        PaymentCommand::Dispute { order, dispute, state, amount, coming_dates, .. } => {
+            let coming = coming_dates.as_deref().unwrap_or_default();
+            tx.record_dispute(*order, dispute, *state, *amount, coming)
         }
     }
 }

@@ -61,7 +61,7 @@ impl Transaction<'_> {
             .filter(|holder| holder.offer.as_ref().is_some_and(|offer| offer.to == email));
         let owner = holder.ok_or_else(|| not_found("offer"))?.user;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
-            return self.move_ticket(ticket, owner, None);
+            return self.move_ticket(ticket, owner, None, None);
         }
         // The owner may have printed the ticket since the offer expired, so its code must not
         // change.

@@ -65,6 +65,8 @@ pub struct EventSale {
     pub(crate) bundle_book: Option<Box<BundleBook>>,
     // Everything below is derived from the fields above, and not part of snapshots.
     pub(crate) board: FreeSeats,
+    /// The [`Reservation::expiry`] of each reservation that has one.
+    pub(crate) expiries: CowSet<(Timestamp, HoldId)>,
     pub(crate) sections: Vec<Counts>,
     pub(crate) totals: Counts,
     /// Seats and places by price level.
@@ -137,6 +139,7 @@ impl EventSale {
             loans: Loans::default(),
             bundle_book: terms.bundle.as_deref().map(|terms| Box::new(BundleBook::new(terms))),
             board: FreeSeats::taken(&seating),
+            expiries: CowSet::new(),
             sections: Vec::new(),
             totals: Counts::default(),
             levels: Vec::new(),
@@ -259,6 +262,7 @@ impl EventSale {
             has_dynamic_pricing: self.has_dynamic_pricing(),
             presale: self.presale(),
             from_bundles: Some(self.bundle_tickets()).filter(|count| *count > 0),
+            lent: self.lent(),
         }
     }
 
@@ -426,6 +430,7 @@ impl EventSale {
             offer: holder.and_then(|holder| holder.offer.as_deref().cloned()),
             ticket_type: ticket.ticket_type,
             bundle: order.bundle.clone(),
+            all_dates: None,
         }
     }
 

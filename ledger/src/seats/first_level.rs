@@ -21,6 +21,11 @@ pub(super) fn worths(feature_level: FeatureLevel, order: &Order) -> Option<Vec<u
     applies(feature_level).then(|| order.tickets.iter().map(|ticket| ticket.price).collect())
 }
 
+/// A refund's amount for a provider with this step, in minor units: rounded down.
+pub(super) fn rounded_refund(feature_level: FeatureLevel, amount: u64, step: u64) -> Option<u64> {
+    applies(feature_level).then(|| amount - amount % step)
+}
+
 /// The refunds that can void the remaining tickets once all money is back: every one, however old.
 pub(super) fn refunds_that_may_void_all(
     feature_level: FeatureLevel,
@@ -41,6 +46,11 @@ pub(super) fn taken_of_tiers(feature_level: FeatureLevel, counts: Counts) -> Opt
 
 /// Whether a code with no tickets or budget left is refused only after the choice of seats.
 pub(super) fn checks_spent_codes_late(feature_level: FeatureLevel) -> bool {
+    applies(feature_level)
+}
+
+/// Whether only the box office can hold the seats of a reservation.
+pub(super) fn has_no_links(feature_level: FeatureLevel) -> bool {
     applies(feature_level)
 }
 

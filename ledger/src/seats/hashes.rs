@@ -226,6 +226,8 @@ pub(crate) fn delivery(record: &Delivery) -> u128 {
         Delivery::SeatsHeld { .. }
         | Delivery::Incident { .. }
         | Delivery::WaitlistEnded { .. }
+        | Delivery::Renewal { .. }
+        | Delivery::Shortage { .. }
         | Delivery::ExchangeRefused { .. } => RecordHasher::new(DELIVERY).record(record).finish(),
     }
 }
@@ -283,6 +285,7 @@ fn ticket_record(ticket: &TicketRecord) -> u128 {
         offer,
         ticket_type,
         bundle,
+        all_dates,
     } = ticket;
     let flags = u64::from(*epoch) << 32
         | u64::from(level.0) << 2
@@ -304,7 +307,8 @@ fn ticket_record(ticket: &TicketRecord) -> u128 {
         .bytes(row.as_bytes())
         .bytes(seat_name.as_bytes())
         .bytes(&currency.letters());
-    records(records(records(hasher, offer), ticket_type), bundle.as_deref()).finish()
+    let hasher = records(records(records(hasher, offer), ticket_type), bundle.as_deref());
+    records(hasher, all_dates).finish()
 }
 
 /// Adds values in their encoded form. It costs nothing if there are none.

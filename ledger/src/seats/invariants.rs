@@ -138,6 +138,10 @@ impl SeatLedger {
         must!(fresh.exchanges == schedule.exchanges, "the open exchanges do not match the orders");
         must!(fresh.watched == schedule.watched, "the watched events do not match the sales");
         must!(fresh.bundles == schedule.bundles, "the index of bundles does not match the sales");
+        must!(
+            fresh.expiring == schedule.expiring,
+            "the index of expiries does not match the sales"
+        );
         must!(fresh.offers == schedule.offers, "the index of offers does not match the tickets");
         must!(schedule.cancelled.is_empty(), "cancelled deadlines were not processed");
         let known: BTreeSet<_> = schedule.ended.iter().copied().collect();
@@ -441,6 +445,11 @@ fn check_reservations(sale: &EventSale) -> Check {
         sale.reservations().filter_map(|one| Some((one.id, one.hold?))).eq(selling),
         "the reservations do not match their holds"
     );
+    let expiries: BTreeSet<_> = sale.reservations().filter_map(|one| one.expiry()).collect();
+    must!(
+        sale.expiries.iter().eq(expiries),
+        "the index of expiries does not match the reservations"
+    );
     Ok(())
 }
 
@@ -465,10 +474,9 @@ fn check_areas(sale: &EventSale, expected: &[AreaCell]) -> Check {
     Ok(())
 }
 
-/// The counters of users match their holds and tickets, and are within the limit unless it was
-/// corrected, or the box office sold.
+/// The counters of users match their holds and tickets. They can be beyond the limit, after a
+/// correction, a sale at the box office or the payment of a reservation.
 fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Check {
-    let exempt = tickets::users_beyond_limit(sale);
     must!(
         sale.users.len() == expected.len(),
         "{} users with tickets, not {}",
@@ -486,12 +494,6 @@ fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Chec
             sale.users.get(user) == Some(count),
             "user {user} has {count:?}, not {:?}",
             sale.users.get(user)
-        );
-        let limit = sale.terms.per_user_limit;
-        let is_limited = limit > 0 && sale.terms.version == 0 && !exempt.contains(user);
-        must!(
-            !is_limited || count.total() <= limit,
-            "user {user} has {count:?} of at most {limit}"
         );
     }
     Ok(())

@@ -35,7 +35,7 @@ pub(crate) struct Schedule {
     pub(crate) owing: BTreeSet<(EventId, OrderId)>,
     /// Orders with an undecided dispute.
     pub(crate) disputed: BTreeSet<(EventId, OrderId)>,
-    /// Orders that wait for the refund of a cancelled event, or for the share of a cancelled date.
+    /// Orders that wait for the refund of a cancelled event, or for the return of a cancelled date.
     pub(crate) backlog: BTreeSet<(EventId, OrderId)>,
     /// Paid orders that must refund the tickets which they replace.
     pub(crate) exchanges: BTreeSet<(EventId, OrderId)>,
@@ -43,6 +43,8 @@ pub(crate) struct Schedule {
     pub(crate) watched: BTreeSet<EventId>,
     /// Bundles and dates that have steps to take, now or at a later time.
     pub(crate) bundles: BTreeSet<EventId>,
+    /// Events with a reservation that waits for its expiry.
+    pub(crate) expiring: BTreeSet<EventId>,
     /// Tickets by the e-mail address that they are offered to, even if the offer has expired.
     pub(crate) offers: BTreeSet<(String, EventId, TicketId)>,
 }
@@ -117,6 +119,7 @@ impl Schedule {
             sale.queue().is_some() || sale.waitlist_len() > 0 || sale.has_dynamic_pricing();
         set(&mut self.watched, sale.id, is_watched);
         set(&mut self.bundles, sale.id, sale.has_bundle_work());
+        set(&mut self.expiring, sale.id, !sale.expiries.is_empty());
     }
 
     /// Updates the entries of an attempt. The caller has removed its previous deadline.

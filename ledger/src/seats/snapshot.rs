@@ -355,8 +355,7 @@ fn read_reservation(sale: &mut EventSale, reservation: Reservation) -> Result<()
     reservation.seats().try_for_each(|seat| {
         if sale.is_reserved(seat) { Ok(()) } else { take_seat(sale, seat, Cell::RESERVED) }
     })?;
-    sale.reservations
-        .insert(reservation.id, reservation)
+    sale.insert_reservation(reservation)
         .map_or(Ok(()), |_| Err(CodecError::broken("a duplicate reservation")))
 }
 

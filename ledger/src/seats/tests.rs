@@ -123,7 +123,12 @@ fn scenario() -> Vec<SeatCommand> {
             bytes,
         }),
         SeatCommand::CreateEvent { event, plan: PLAN, terms: terms() },
-        SeatCommand::SetSale { request: request(90), event, action: SaleAction::Open },
+        SeatCommand::SetSale {
+            request: request(90),
+            event,
+            action: SaleAction::Open,
+            coming_dates: None,
+        },
         hold(1, &[0, 1], &[(0, 2)]),
         pay(1),
         SeatCommand::Confirm {
@@ -213,6 +218,7 @@ fn money() -> Vec<PaymentCommand> {
         block: false,
         until: None,
         step: 0,
+        dates: None,
     };
     let action = Some("https://pay.example/1".to_string());
     let refund = Some(RefundId::new(5, SLOT, 201));
@@ -223,6 +229,7 @@ fn money() -> Vec<PaymentCommand> {
         amount: 2000,
         state: RefundState::Done,
         code: String::new(),
+        parts: None,
     };
     vec![
         given(201, vec![TicketId::of_order(order, 0)], Some(2000), Actor::Staff(USER)),
@@ -241,6 +248,7 @@ fn money() -> Vec<PaymentCommand> {
             dispute: "dp_1".to_string(),
             state: DisputeState::Inquiry,
             amount: 2500,
+            coming_dates: None,
         },
         PaymentCommand::Note {
             event,
@@ -425,11 +433,29 @@ fn ticket_scenario() -> Vec<SeatCommand> {
     };
     let email = || "b@example.com".to_string();
     let actions = vec![
-        TicketAction::Offer { ticket: ticket(3), user: USER, to: email(), is_silent: false },
-        TicketAction::Withdraw { ticket: ticket(3), user: USER },
-        TicketAction::Offer { ticket: ticket(3), user: USER, to: email(), is_silent: false },
-        TicketAction::Claim { ticket: ticket(3), user: other, email: email() },
-        TicketAction::Offer { ticket: ticket(3), user: other, to: email(), is_silent: false },
+        TicketAction::Offer {
+            ticket: ticket(3),
+            user: USER,
+            to: email(),
+            is_silent: false,
+            all_dates: None,
+        },
+        TicketAction::Withdraw { ticket: ticket(3), user: USER, all_dates: None },
+        TicketAction::Offer {
+            ticket: ticket(3),
+            user: USER,
+            to: email(),
+            is_silent: false,
+            all_dates: None,
+        },
+        TicketAction::Claim { ticket: ticket(3), user: other, email: email(), all_dates: None },
+        TicketAction::Offer {
+            ticket: ticket(3),
+            user: other,
+            to: email(),
+            is_silent: false,
+            all_dates: None,
+        },
         scan(Direction::In, Some((ticket(0), 1)), None),
         scan(Direction::Out, Some((ticket(0), 1)), None),
         scan(Direction::In, None, Some(Timestamp(8))),

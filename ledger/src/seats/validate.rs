@@ -1,7 +1,7 @@
 //! Validation of commands: checks that do not depend on state that changes. A command that is
 //! refused here can never become valid, so the refusal is not remembered under the request's id.
 
-mod bundles;
+pub(crate) mod bundles;
 mod payments;
 mod promos;
 mod queue;
@@ -11,8 +11,10 @@ use alloc::format;
 use alloc::string::String;
 
 use super::event::EventSale;
+use super::first_level;
 use super::tickets::transfer::is_valid_email;
-use crate::command::{Choice, ReservationAction, SeatCommand};
+use crate::command::{Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, HoldId, OrderId, TicketId};
 use crate::limits::{
     BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX,
@@ -43,6 +45,7 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::Void { event, .. }
         | SeatCommand::Block { event, .. }
         | SeatCommand::Reservation { event, .. }
+        | SeatCommand::ExpireReservations { event, .. }
         | SeatCommand::Ticket { event, .. }
         | SeatCommand::Promo { event, .. }
         | SeatCommand::Reprice { event, .. }
@@ -68,7 +71,11 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
 ///
 /// # Errors
 /// Only [`Rejection::Malformed`].
-pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(), Rejection> {
+pub(crate) fn check(
+    command: &SeatCommand,
+    sale: Option<&EventSale>,
+    feature_level: FeatureLevel,
+) -> Result<(), Rejection> {
     match command {
         SeatCommand::CreateEvent { terms, .. } | SeatCommand::SetTerms { terms, .. } => {
             terms.check()
@@ -76,16 +83,8 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::SetCapacity { area, capacity, .. } => check_capacity(*area, *capacity, sale),
         SeatCommand::Hold { event, hold, choice, promo, bounds, replaces, .. } => {
             replaces.as_ref().map_or(Ok(()), |old| check_tickets(&old.tickets))?;
-            if bounds.reservation.is_some()
-                && (!bounds.is_in_person
-                    || promo.is_some()
-                    || matches!(choice, Choice::Best { .. }))
-            {
-                return Err(malformed(
-                    "/reservation",
-                    "list its seats or areas, without best and promo",
-                ));
-            }
+            let is_plain = promo.is_none() && replaces.is_none();
+            check_reserved_hold(bounds, choice, is_plain, feature_level)?;
             check_hold_slot(*event, *hold)?;
             promo.as_deref().map_or(Ok(()), |code| promos::check_code("/promo", code))?;
             check_choice(choice, sale)
@@ -107,7 +106,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)
         }
-        SeatCommand::Payment(command) => payments::check(command),
+        SeatCommand::Payment(command) => payments::check(command, sale),
         SeatCommand::Queue(command) => queue::check(command),
         SeatCommand::PayUnknown { event, order, .. }
         | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
@@ -141,8 +140,12 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             }
             Ok(())
         }
+        SeatCommand::SetSale { action: SaleAction::Cancel, coming_dates, .. } => {
+            bundles::check_coming(coming_dates.as_deref(), sale)
+        }
         SeatCommand::PlanChunk(_)
         | SeatCommand::SetSale { .. }
+        | SeatCommand::ExpireReservations { .. }
         | SeatCommand::Reprice { .. }
         | SeatCommand::SetDates { .. }
         | SeatCommand::Archive(_)
@@ -153,6 +156,23 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             Err(malformed("", "an audited command cannot contain another audited command"))
         }
     }
+}
+
+/// `is_plain` is whether the hold has neither a code nor tickets that it replaces.
+fn check_reserved_hold(
+    bounds: &HoldBounds,
+    choice: &Choice,
+    is_plain: bool,
+    feature_level: FeatureLevel,
+) -> Result<(), Rejection> {
+    let detail = if bounds.is_by_link() && first_level::has_no_links(feature_level) {
+        "only the box office can sell it until the upgrade is finalized"
+    } else if bounds.reservation.is_some() && (!is_plain || matches!(choice, Choice::Best { .. })) {
+        "list its seats or areas, without best, promo and replaces"
+    } else {
+        return Ok(());
+    };
+    Err(malformed("/reservation", detail))
 }
 
 pub(crate) fn malformed(pointer: impl Into<String>, detail: impl Into<String>) -> Rejection {

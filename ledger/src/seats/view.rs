@@ -56,6 +56,12 @@ impl SeatLedger {
         events.into_iter().filter_map(|event| self.event(event))
     }
 
+    /// The events that have a [`EventSale::next_reservation_expiry`].
+    pub fn expiring_events(&self) -> impl Iterator<Item = &EventSale> {
+        let events = self.with_schedule(|schedule| schedule.expiring.clone());
+        events.into_iter().filter_map(|event| self.event(event))
+    }
+
     /// A hold as its owner sees it. Ended holds are kept for a day.
     pub fn hold(&self, event: EventId, hold: HoldId) -> Option<HoldInfo> {
         self.event(event)?.hold(hold, self.now)

@@ -87,6 +87,7 @@ fn settle(ledger: &mut SeatLedger) {
             amount,
             state,
             code: String::new(),
+            parts: None,
         }];
         apply(
             ledger,
@@ -178,6 +179,7 @@ fn refund(actor: Actor, reason: &str) -> SeatCommand {
         block: false,
         until: None,
         step: 0,
+        dates: None,
     });
     match actor {
         Actor::Staff(actor) => SeatCommand::Audited(Audited {
@@ -238,7 +240,8 @@ fn an_event_with_anything_open_stays_in_memory() {
     }
 
     let mut ledger = after(&[]);
-    let action = TicketAction::Reissue { ticket: ticket_id("o1/0"), user: user_id(1) };
+    let action =
+        TicketAction::Reissue { ticket: ticket_id("o1/0"), user: user_id(1), all_dates: None };
     apply(
         &mut ledger,
         &SeatCommand::Ticket {

@@ -2,26 +2,33 @@
 //! invariant, or leave a state that does not load. `promises.rs` plays the planned ones.
 
 use boxoffice_ledger::command::{BundleAction, SeatCommand};
-use boxoffice_ledger::ids::{OrderId, TicketId};
+use boxoffice_ledger::ids::{OrderId, Request, RequestId, TicketId};
 use boxoffice_ledger::model::bundles::{BundleOrder, BundleTicket, Places, Renewal};
 use boxoffice_ledger::model::orders::{Receipt, TicketPlace};
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::time::Timestamp;
 use proptest::prelude::*;
 
 use crate::dates::{Dates, event_of, group_of};
 use crate::hostile::edge;
 use crate::house;
-use crate::script::{hold_id, order_id, user_id};
+use crate::script::{hold_id, moment, order_id, user_id};
 use crate::tables::check_snapshot;
 
-const LINES: [&str; 10] = [
+const LINES: [&str; 16] = [
     "work on=4",
     "work on=4",
     "buy A1 Floor*1 id=h1 on=4",
     "hold A2 Floor*1 user=2 id=h3 on=4",
     "buy A2 Floor*2 id=h2 on=3",
     "refund o1 staff=9 on=4",
-    "refund o1@3 staff=9 on=3",
+    "refund o1 dates=3 amount=0 staff=9 id=r2 on=4",
+    "captured o1 p1 on=4",
+    "reported o1 r3:1000:Done@1+3/2/1 on=4",
+    "dispute o1 d1 Lost amount=1000 on=4",
+    "reseat A4 tickets=o1@3/0 staff=9 on=3",
+    "hold Floor*1 user=2 id=h4 reservation=o1@4 on=4",
+    "expire on=4",
     "refundnext on=4",
     "capacity Floor 4 on=3",
     "block A3 on=3",
@@ -59,7 +66,7 @@ fn action() -> impl Strategy<Value = BundleAction> {
     let bundle = prop_oneof![4 => Just(4), 1 => 3_u64..6].prop_map(event_of);
     let date = (1_u64..5).prop_map(event_of);
     let numbers = prop::collection::vec(number.clone(), 0..4);
-    (0..16, bundle, date, number, numbers).prop_map(|(kind, bundle, date, number, mut numbers)| {
+    (0..19, bundle, date, number, numbers).prop_map(|(kind, bundle, date, number, mut numbers)| {
         numbers.sort();
         let places = Places {
             seats: numbers.iter().map(|seat| SeatIndex(*seat as u32)).collect(),
@@ -70,14 +77,23 @@ fn action() -> impl Strategy<Value = BundleAction> {
             0 | 1 => BundleAction::Lend { bundle, places },
             2 => BundleAction::Lent { date, places },
             3 => BundleAction::Reduce { bundle, to: places },
-            4 => BundleAction::Reduced { date },
+            4 => BundleAction::Reduced { date, count: number as u32 },
             5 => BundleAction::Issued { date, through: number },
             6 => BundleAction::Stop,
             7 => BundleAction::EndLoan { bundle },
             8 => BundleAction::LoanEnded { date },
             9 => BundleAction::DateCancelled { date },
             10 => BundleAction::CancellationReported { bundle },
-            11 => BundleAction::Renew { renewals: orders.map(|old| renewal(&old)).collect() },
+            11 | 12 => BundleAction::Renew {
+                renewals: orders.map(|old| renewal(&old)).collect(),
+                expires_at: Timestamp(moment("26s").0.wrapping_add(number)),
+                extended: vec![hold_id("o1@4"), hold_id("h3")],
+            },
+            13 => {
+                let request = Request { id: RequestId(number.into()), fingerprint: number };
+                BundleAction::GiveBack { request, places }
+            }
+            14 => BundleAction::ReportShortage { bundle },
             _ => BundleAction::Issue { bundle, orders: orders.collect() },
         }
     })
@@ -105,5 +121,6 @@ fn order(number: u64, places: &[u64], void: u64) -> BundleOrder {
 
 fn renewal(old: &BundleOrder) -> Renewal {
     let BundleOrder { id, user: buyer, receipt, .. } = *old;
-    Renewal { ticket: TicketId(id.0), buyer, receipt, place: old.tickets[0].place }
+    let has_address = receipt.serial != 2;
+    Renewal { ticket: TicketId(id.0), buyer, receipt, place: old.tickets[0].place, has_address }
 }

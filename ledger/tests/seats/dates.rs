@@ -2,8 +2,9 @@
 //! another. Bundles are `on=4`, in the group of date 3, and `on=5`, in a third one. All groups
 //! start at level 1. A line without `on` is about the case's own event.
 //!
-//! `season ...` raises all groups, and opens three dates with the words of `terms.rs`. `backup`
-//! copies all groups, and `restore` puts them back: with `on`, only that event's group.
+//! `season ...` raises all groups, and opens three dates with the words of `terms.rs`. They start
+//! at 1000s, or with `weekly` on the days 7, 14 and 21. `backup` copies all groups, and `restore`
+//! puts them back: with `on`, only that event's group.
 //!
 //! Besides those of `script.rs` and the files in `dates/`, these lines take `on`:
 //! - `date [start=9s] ...` creates the date on the case's plan, with the words of `terms.rs`.
@@ -13,7 +14,7 @@
 mod bundles;
 pub mod exchange;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
@@ -39,6 +40,8 @@ pub struct Dates {
     pub entries: Vec<Entry>,
     /// The starts, which only the catalog knows.
     starts: BTreeMap<Date, Timestamp>,
+    /// The dates that wait for a new start.
+    undated: BTreeSet<Date>,
     exchanges: exchange::Worker,
     bundles: bundles::Worker,
     /// The commands that bring back each archived event.
@@ -61,6 +64,11 @@ pub fn number_of(event: EventId) -> Date {
     (event.0 - house::event().0) as Date
 }
 
+/// The dates in `1+2`.
+pub fn numbers(text: &str) -> impl Iterator<Item = Date> {
+    text.split('+').map(|number| number.parse().unwrap())
+}
+
 pub fn group_of(date: Date) -> usize {
     date.div_ceil(2) as usize
 }
@@ -72,6 +80,7 @@ impl Dates {
             groups: [own, other.clone(), other.clone(), other].map(Script::new),
             entries: Vec::new(),
             starts: BTreeMap::new(),
+            undated: BTreeSet::new(),
             exchanges: exchange::Worker::default(),
             bundles: bundles::Worker::default(),
             recalls: BTreeMap::new(),
@@ -120,6 +129,7 @@ impl Dates {
 
     fn open_season(&mut self, terms: &str) {
         for date in DATES {
+            let terms = terms.replace("weekly", &format!("start={}d", 7 * date));
             assert_eq!(self.run(&format!("date {terms} on={date}")), "done");
             self.run(&format!("open on={date}"));
         }
@@ -140,7 +150,11 @@ impl Dates {
             return reply;
         }
 
-        self.starts.extend(words.get("start").map(|start| (date, moment(start))));
+        if let Some(start) = words.get("start") {
+            self.starts.insert(date, moment(start));
+            self.undated.remove(&date);
+        }
+        self.undated.extend(words.has("undated").then_some(date));
         match self.write(date, line, words) {
             Ok(()) => render::reply(self.groups[0].sale(), &self.entries.last().unwrap().reply),
             Err(why) => self.refusal(why),
@@ -168,7 +182,10 @@ impl Dates {
             "replaced" => vec![self.end_exchange(&words)?],
             "hold" => vec![self.hold(date, line, words)?],
             "pay" => vec![self.pay(date, line, &words)?],
-            _ => vec![self.script(date).parse(line, &words)],
+            _ => {
+                let command = self.script(date).parse(line, &words);
+                vec![self.with_coming_dates(date, command)]
+            }
         };
         for command in commands {
             if matches!(self.apply(date, line, command), SeatOutcome::Rejected(_)) {
@@ -186,7 +203,7 @@ impl Dates {
         for word in words
             .named
             .iter()
-            .filter(|(name, _)| !["on", "start", "dates", "from", "many"].contains(name))
+            .filter(|(name, _)| !["on", "start", "dates", "weights", "from", "many"].contains(name))
         {
             terms::change(&mut terms, *word);
         }

@@ -1,14 +1,16 @@
 //! Commands with extreme numbers, texts and ids.
 
 use boxoffice_ledger::command::{
-    BlobChunk, BlockAction, Choice, PaymentCommand, SaleAction, SaleTerms, SeatCommand,
+    BlobChunk, BlockAction, BundleAction, Choice, PaymentCommand, SaleAction, SaleTerms,
+    SeatCommand,
 };
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId,
 };
+use boxoffice_ledger::model::bundles::Places;
 use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
-use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
+use boxoffice_ledger::model::tickets::{AllDates, Claim, Direction, Doors, Scan, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
 
@@ -51,7 +53,7 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
     let text =
         prop_oneof![Just(String::new()), Just("\0\u{202e}\u{1F3AB}".repeat(90)), "[a-z]{0,300}"];
     (
-        0_u8..22,
+        0_u8..24,
         (id(), id(), id(), id(), id()),
         (edge(), edge(), edge()),
         numbers,
@@ -93,7 +95,12 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                             ..house::terms()
                         },
                     },
-                    2 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
+                    2 => SeatCommand::SetSale {
+                        request,
+                        event,
+                        action: SaleAction::Pause,
+                        coming_dates: flag.then(|| vec![EventId(event_id)]),
+                    },
                     3 | 4 => {
                         let areas = numbers
                             .iter()
@@ -191,6 +198,12 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                         );
                         SeatCommand::Ticket { request, event, action }
                     }
+                    21 => SeatCommand::ExpireReservations { event, until: Timestamp(a) },
+                    22 => {
+                        let places = Places { seats, areas: vec![(AreaIndex(a as u16), b as u32)] };
+                        let action = BundleAction::GiveBack { request, places };
+                        SeatCommand::Bundle { event, action }
+                    }
                     _ => SeatCommand::OutboxAck {
                         acks: numbers.iter().map(|&number| (number as u32, a)).collect(),
                     },
@@ -239,6 +252,7 @@ fn hostile_refund(
         block: flag,
         until,
         step,
+        dates: (b == 0).then(|| vec![event]),
     }
 }
 
@@ -251,9 +265,10 @@ fn hostile_action(
     text: String,
     flag: bool,
 ) -> TicketAction {
+    let all_dates = [None, Some(AllDates::First), Some(AllDates::Quiet)][(a % 3) as usize];
     match (kind, flag) {
-        (20, true) => TicketAction::Offer { ticket, user, to: text, is_silent: true },
-        (20, false) => TicketAction::Claim { ticket, user, email: text },
+        (20, true) => TicketAction::Offer { ticket, user, to: text, is_silent: true, all_dates },
+        (20, false) => TicketAction::Claim { ticket, user, email: text, all_dates },
         (_, flag) => TicketAction::Scan(Scan {
             gate: text,
             nonce: a,

@@ -164,7 +164,12 @@ pub fn on_sale(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
 /// Opens the sale of a published event.
 pub fn opened(mut ledger: SeatLedger) -> SeatLedger {
     let request = Request { id: RequestId(u128::MAX), fingerprint: 0 };
-    let open = SeatCommand::SetSale { request, event: event(), action: SaleAction::Open };
+    let open = SeatCommand::SetSale {
+        request,
+        event: event(),
+        action: SaleAction::Open,
+        coming_dates: None,
+    };
     apply_recorded(&mut ledger, START, &open, &mut Vec::new());
     ledger
 }

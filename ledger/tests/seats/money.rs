@@ -3,12 +3,18 @@
 //! `elsewhere o1 r1`, `refundnext [limit=N] [step=N]`, `dispute o1 d1 Open amount=N`, and
 //! `reported o1 r1:5000:Done ...`. Reported refunds that are named `x1`, `x2`, ... were made at the
 //! provider. A fourth part, as in `r1:5000:Done:0`, is a ticket.
+//!
+//! A refund of a bundle takes `dates=1+2`. The report `r1:5000:Done@1+2/-/2` carries a return's
+//! parts: dates 1 and 2 of the first ticket, none of the second, and date 2 of the third.
 
 use boxoffice_ledger::command::PaymentCommand;
 use boxoffice_ledger::ids::{RefundId, Request};
+use boxoffice_ledger::model::bundles::DateSet;
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::states::RefundState;
 
+use crate::dates::{event_of, numbers};
 use crate::house::SLOT;
 use crate::script::{
     Words, actor, attempt_id, moment, number, order_id, repeated, ticket_id, user_id,
@@ -18,7 +24,13 @@ pub fn refund_id(name: &str) -> RefundId {
     RefundId::new(1, SLOT, number(name))
 }
 
-pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) -> PaymentCommand {
+pub fn command(
+    sale: &EventSale,
+    kind: &str,
+    names: &[&str],
+    words: &Words<'_>,
+    request: Request,
+) -> PaymentCommand {
     let event = words.event();
     let order = || order_id(names[0]);
     let attempt = || attempt_id(names[1]);
@@ -56,13 +68,14 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
             block: words.has("block"),
             until: words.get("until").map(moment),
             step: words.get("step").map_or(0, |text| text.parse().unwrap()),
+            dates: words.get("dates").map(|text| numbers(text).map(event_of).collect()),
         },
         "reported" => {
-            let refunds = names[1..].iter().map(|text| report(names[0], text)).collect();
+            let refunds = names[1..].iter().map(|text| report(sale, names[0], text)).collect();
             PaymentCommand::RefundsReported { event, order: order(), refunds }
         }
         "norefund" => {
-            let refund = refund_of(names[0], names[1]);
+            let refund = refund_of(sale, names[0], names[1]);
             let amount = words.number("amount").unwrap_or(0);
             PaymentCommand::RefundRefused { event, order: order(), refund, amount, code: code() }
         }
@@ -90,6 +103,7 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
                 dispute: repeated(names[1]),
                 state,
                 amount,
+                coming_dates: None,
             }
         }
         other => panic!("no such command: {other}"),
@@ -100,26 +114,32 @@ fn named<T: std::fmt::Debug>(all: impl IntoIterator<Item = T>, name: &str) -> T 
     all.into_iter().find(|one| format!("{one:?}") == name).unwrap()
 }
 
-fn report(order: &str, text: &str) -> RefundReport {
+fn report(sale: &EventSale, order: &str, text: &str) -> RefundReport {
+    let (text, returned) = text.split_once('@').map_or((text, None), |(own, of)| (own, Some(of)));
+    let date_set = |text| match text {
+        "-" => DateSet::NONE,
+        _ => sale.bundle().unwrap().date_set(&Vec::from_iter(numbers(text).map(event_of))),
+    };
     let parts: Vec<&str> = text.split(':').collect();
     RefundReport {
         reference: format!("re_{}", parts[0]),
-        refund: (!parts[0].starts_with('x')).then(|| refund_of(order, parts[0])),
+        refund: (!parts[0].starts_with('x')).then(|| refund_of(sale, order, parts[0])),
         tickets: parts[3..].iter().map(|ordinal| ordinal.parse().unwrap()).collect(),
         amount: parts[1].parse().unwrap(),
         state: named([RefundState::Requested, RefundState::Done, RefundState::Failed], parts[2]),
         code: String::new(),
+        parts: returned.map(|text| text.split('/').map(date_set).collect()),
     }
 }
 
 /// `r1`, `k1` for `void key=k1`, `for2` for the exchange by `o2`, `event` for a cancellation, or
-/// `share2` for that of a bundle's second date.
-fn refund_of(order: &str, name: &str) -> RefundId {
+/// `n2` for the order's second refund.
+fn refund_of(sale: &EventSale, order: &str, name: &str) -> RefundId {
     if name.starts_with('k') {
         return RefundId(number(name));
     }
-    if name.starts_with("share") {
-        return RefundId::of_share(order_id(order), number(name) as usize - 1);
+    if name.starts_with('n') {
+        return sale.order_ref(order_id(order)).unwrap().refunds[number(name) as usize - 1].id;
     }
     if name.starts_with("for") {
         return RefundId(order_id(name).0 | 0xfffe);

@@ -129,6 +129,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     block: flag,
                     until: None,
                     step: 0,
+                    dates: None,
                 }),
                 28..=34 => {
                     SeatCommand::Reprice { event, level, version: u32::from(number == 6), from: 0 }
@@ -148,8 +149,14 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     request,
                     event,
                     action: [SaleAction::Pause, SaleAction::Resume][usize::from(flag)],
+                    coming_dates: None,
                 },
-                37 => SeatCommand::SetSale { request, event, action: SaleAction::Open },
+                37 => SeatCommand::SetSale {
+                    request,
+                    event,
+                    action: SaleAction::Open,
+                    coming_dates: None,
+                },
                 38 => SeatCommand::Pulse,
                 _ => {
                     let action = [
@@ -428,8 +435,16 @@ fn one_account_cannot_push_a_price_with_holds() {
         };
         let event = event();
         let level = LevelIndex(0);
-        run.step(&(0, SeatCommand::SetSale { request: next(), event, action: SaleAction::Open }))
-            .unwrap();
+        run.step(&(
+            0,
+            SeatCommand::SetSale {
+                request: next(),
+                event,
+                action: SaleAction::Open,
+                coming_dates: None,
+            },
+        ))
+        .unwrap();
         let mut prices = Vec::new();
         for round in 0_u32..6 {
             let hold = |request, id: u32, user, seats: &[u32]| SeatCommand::Hold {

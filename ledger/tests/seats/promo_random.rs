@@ -168,10 +168,14 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     block: places == 3,
                     until: None,
                     step: 0,
+                    dates: None,
                 }),
-                36 if number == 0 && places == 3 => {
-                    SeatCommand::SetSale { request, event, action: SaleAction::Cancel }
-                }
+                36 if number == 0 && places == 3 => SeatCommand::SetSale {
+                    request,
+                    event,
+                    action: SaleAction::Cancel,
+                    coming_dates: None,
+                },
                 36 => SeatCommand::Pulse,
                 _ => {
                     let action = [

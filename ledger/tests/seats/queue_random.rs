@@ -175,8 +175,12 @@ fn purchase(kind: u8, request: Request, number: u64, seat: u32) -> SeatCommand {
             tender: None,
         },
         32 => SeatCommand::PayFail { event, order, attempt, code: String::new() },
-        _ if seat == 0 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
-        _ if seat < 4 => SeatCommand::SetSale { request, event, action: SaleAction::Resume },
+        _ if seat == 0 => {
+            SeatCommand::SetSale { request, event, action: SaleAction::Pause, coming_dates: None }
+        }
+        _ if seat < 4 => {
+            SeatCommand::SetSale { request, event, action: SaleAction::Resume, coming_dates: None }
+        }
         _ => SeatCommand::Release { request, event, hold, actor: Actor::System },
     }
 }

@@ -119,6 +119,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     request,
                     event,
                     action: sale_action(pick, flag && seat > 70),
+                    coming_dates: None,
                 },
                 23 => SeatCommand::OutboxAck { acks: vec![(hold as u32 % 5, u64::from(seat))] },
                 24..=32 => SeatCommand::Payment(money(
@@ -215,11 +216,17 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             is_refused: false,
             series: None,
         }),
-        36 | 37 => {
-            TicketAction::Offer { ticket, user, to: format!("{}@x", seat % 3), is_silent: false }
+        36 | 37 => TicketAction::Offer {
+            ticket,
+            user,
+            to: format!("{}@x", seat % 3),
+            is_silent: false,
+            all_dates: None,
+        },
+        _ if flag => TicketAction::Withdraw { ticket, user, all_dates: None },
+        _ => {
+            TicketAction::Claim { ticket, user, email: format!("{}@x", seat % 3), all_dates: None }
         }
-        _ if flag => TicketAction::Withdraw { ticket, user },
-        _ => TicketAction::Claim { ticket, user, email: format!("{}@x", seat % 3) },
     }
 }
 
@@ -270,6 +277,7 @@ fn money(
             block: flag,
             until: None,
             step: 0,
+            dates: None,
         },
         30 => {
             let state =
@@ -283,6 +291,7 @@ fn money(
                 amount: 1000 * (small % 6),
                 state,
                 code: String::new(),
+                parts: None,
             };
             PaymentCommand::RefundsReported { event, order, refunds: vec![report] }
         }
@@ -299,6 +308,7 @@ fn money(
                 dispute: format!("d{small}"),
                 state,
                 amount: small,
+                coming_dates: None,
             }
         }
     }

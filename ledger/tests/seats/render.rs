@@ -7,7 +7,7 @@ use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::{Change, TicketChange};
 use boxoffice_ledger::model::gates::Gate;
-use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, Order, order_of};
+use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, Order, Refund, order_of};
 use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, SeatIndex};
 use boxoffice_ledger::model::queue::QueueSession;
 use boxoffice_ledger::model::tickets::TicketOutcome;
@@ -18,7 +18,7 @@ use boxoffice_ledger::seats::{
 use boxoffice_ledger::states::SeatState;
 use boxoffice_ledger::time::Timestamp;
 
-use crate::dates::DATES;
+use crate::dates::{DATES, number_of};
 use crate::house::START;
 use crate::script::order_id;
 
@@ -350,26 +350,37 @@ fn ticket_word(what: TicketChange) -> &'static str {
 }
 
 /// `r1`, or `event/o1` for the refund that an order gets when its event is cancelled, or `x` for
-/// one that was made at the provider. `share2` is the share of a bundle's second date.
+/// one that was made at the provider.
 pub fn refund_name(refund: RefundId) -> String {
     match refund.0 & 0xffff {
         0xffff => format!("event/{}", order_name(OrderId(refund.0 & !0xffff))),
         0xfffe => format!("for/{}", order_name(OrderId(refund.0 & !0xffff))),
         _ if refund.made_at_ms() > 1 => "x".into(),
-        low @ 0xff00..0xff80 => format!("share{}", low - 0xff00 + 1),
         _ => format!("r{}", refund.0 & NUMBER),
     }
 }
 
-pub fn refunds(order: &Order) -> String {
-    let refunds = order.refunds.iter().map(|refund| {
-        format!(
-            "{}={:?} {} {:?}",
-            refund_name(refund.id),
-            refund.state,
-            refund.amount,
-            refund.tickets
-        )
+/// The parts of a return as in the line `reported`; empty for another refund.
+pub fn parts(sale: &EventSale, refund: &Refund) -> String {
+    let Some((terms, returned)) = sale.bundle().zip(refund.returned.as_ref()) else {
+        return String::new();
+    };
+    let tickets = returned.tickets.iter().map(|parts| {
+        let dates = terms.dates_in(parts.dates).map(|date| number_of(date).to_string());
+        if parts.dates.is_empty() { "-".into() } else { dates.collect::<Vec<_>>().join("+") }
+    });
+    format!("@{}", tickets.collect::<Vec<_>>().join("/"))
+}
+
+/// A return that the ledger has opened by itself is `n2` if it is the order's second refund.
+pub fn refunds(sale: &EventSale, order: &Order) -> String {
+    let refunds = (1..).zip(&order.refunds).map(|(number, refund)| {
+        let name = match refund_name(refund.id) {
+            name if name == "x" && refund.returned.is_some() => format!("n{number}"),
+            name => name,
+        };
+        let Refund { state, amount, tickets, .. } = refund;
+        format!("{name}={state:?} {amount} {tickets:?}{}", parts(sale, refund))
     });
     let disputes = order
         .disputes
@@ -438,6 +449,8 @@ pub fn delivery(record: &Delivery) -> String {
             format!("tell staff: {:?} {}", incident.kind, incident.amount)
         }
         Delivery::ExchangeRefused { order, .. } => format!("tell buyer: {}", order_name(*order)),
+        Delivery::Renewal { user, .. } => format!("renewal for {}", user_name(*user)),
+        Delivery::Shortage { bundle, .. } => format!("tell staff: lent to {}", number_of(*bundle)),
         Delivery::WaitlistEnded { user, .. } => {
             format!("waiting list ended for {}", user_name(*user))
         }

@@ -203,8 +203,18 @@ impl World {
                 let hold = held[last - self.rng.u64(..held.len().min(4) as u64) as usize];
                 SeatCommand::Release { request, event, hold, actor: Actor::System }
             }
-            6 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
-            7 | 8 => SeatCommand::SetSale { request, event, action: SaleAction::Resume },
+            6 => SeatCommand::SetSale {
+                request,
+                event,
+                action: SaleAction::Pause,
+                coming_dates: None,
+            },
+            7 | 8 => SeatCommand::SetSale {
+                request,
+                event,
+                action: SaleAction::Resume,
+                coming_dates: None,
+            },
             number @ (9 | 10) => {
                 let seats = vec![SeatIndex(0)];
                 let action = if number == 9 { BlockAction::Block } else { BlockAction::Unblock };

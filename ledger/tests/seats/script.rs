@@ -8,6 +8,13 @@
 //! [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw|reissue o1/0 user=1`, `claim o1/0
 //! user=2 email=b@x`, and those of `money.rs`, `promo.rs`, `price.rs`, `queue.rs` and `staff.rs`.
 //!
+//! `offer`, `withdraw`, `claim` and `reissue` take `all=first|quiet`, their role among the commands
+//! for all dates of a bundle.
+//!
+//! `reserve h1 user=9 name=Ada [expires=9s]` makes a hold a reservation, and `unreserve h1 A1`
+//! releases seats. `hold ... reservation=h1` uses its link, unless it has `office=yes`. `expire
+//! [until=9s]` releases those whose time is over.
+//!
 //! In `scan`, `bad` instead of a ticket is an invalid code, and `elsewhere` makes it a code of
 //! another event. Without `nonce` the scan is a new one. `hand` is a scan without a code, and
 //! `day=100s` is when its day began.
@@ -24,8 +31,9 @@
 //!
 //! `hold ... replaces=o1/0+o1/1` begins an exchange, `replace o2 [doors=9s]` refunds the old
 //! tickets, and `replaced o2` records that reply. Their queries are `exchangeable replaces=o1/0
-//! user=1`, `exchanges` and `settled`. `reseat A2 Floor*1 tickets=o1/0+o1/1 user=1 [until=9s]`
-//! is a change of seats, and `places o1` shows its result. `raise` leaves the first feature level.
+//! user=1`, `exchanges` and `settled`. `reseat A2 Floor*1 tickets=o1/0+o1/1 user=1 [until=9s]
+//! [block=yes]` is a change of seats, and `places o1` shows its result. `raise` leaves the first
+//! feature level.
 //!
 //! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`,
 //! `area Floor`, `has user=1`, `see h1`, `promos`, `allocations`, `price 0`, `history 0`, `due`,
@@ -34,7 +42,7 @@
 //! `waitlist user=1`.
 
 use boxoffice_ledger::command::{
-    BlockAction, Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand,
+    BlockAction, BundleAction, Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand,
 };
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{
@@ -47,7 +55,9 @@ use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::model::origin::Origin;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::model::promos::PromoAction;
-use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, SeatChange, TicketAction};
+use boxoffice_ledger::model::tickets::{
+    AllDates, Claim, Direction, Doors, Scan, SeatChange, TicketAction,
+};
 use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, RefundRequest, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -105,6 +115,10 @@ pub fn number(name: &str) -> u128 {
 }
 
 pub fn hold_id(name: &str) -> HoldId {
+    if let Some((order, bundle)) = name.split_once('@') {
+        let bundle = crate::dates::event_of(bundle.parse().unwrap());
+        return HoldId::of_renewal(TicketId::of_order(order_id(order), 0), bundle);
+    }
     HoldId::new(1, if name.starts_with('x') { Slot::new(8) } else { SLOT }, number(name))
 }
 
@@ -337,7 +351,7 @@ impl Script {
             "from" => format!("{:?}", sale.from_price()),
             "refunds" => sale
                 .order(order_id(name))
-                .map_or_else(|| "nothing".into(), |view| render::refunds(&view.order)),
+                .map_or_else(|| "nothing".into(), |view| render::refunds(sale, &view.order)),
             "asking" => self
                 .ledger
                 .open_refunds(100)
@@ -470,16 +484,10 @@ impl Script {
             },
             "queue" => SeatCommand::Queue(queue::command(words, request)),
             "open" | "pause" | "resume" | "close" | "cancel" => {
-                SeatCommand::SetSale { request, event, action: sale_move(words.plain[0]) }
+                let action = sale_move(words.plain[0]);
+                SeatCommand::SetSale { request, event, action, coming_dates: None }
             }
-            "ack" => {
-                let acks = words.named.iter().filter(|(target, _)| target.parse::<u32>().is_ok());
-                SeatCommand::OutboxAck {
-                    acks: acks
-                        .map(|(target, upto)| (target.parse().unwrap(), upto.parse().unwrap()))
-                        .collect(),
-                }
-            }
+            "ack" => ack(words),
             "scan" => SeatCommand::Ticket {
                 request,
                 event,
@@ -495,6 +503,14 @@ impl Script {
                 id: hold_id(names[0]),
                 action: self.reservation(words),
             },
+            "expire" => SeatCommand::ExpireReservations {
+                event,
+                until: words.get("until").map_or(self.at, moment),
+            },
+            "giveback" => {
+                let places = self.places(names, words);
+                SeatCommand::Bundle { event, action: BundleAction::GiveBack { request, places } }
+            }
             "replace" | "replaced" => self.exchange_step(words),
             "reseat" => SeatCommand::Ticket { request, event, action: self.seat_change(words) },
             "raise" => SeatCommand::Raise(FeatureLevel::newest()),
@@ -531,6 +547,7 @@ impl Script {
             areas,
             actor: actor(words),
             until: moment(words.get("until").unwrap_or("1000s")),
+            block: words.get("block").map(|_| true),
         })
     }
 
@@ -549,6 +566,7 @@ impl Script {
                 seller: user_id(words.number("user").unwrap()),
                 name,
                 note: String::new(),
+                expires_at: words.get("expires").map(moment),
             };
         }
         let Places { seats, areas } = self.places(&words.plain[2..], words);
@@ -591,6 +609,12 @@ impl Script {
             seats: seats.iter().map(|name| seat(sale, name)).chain(run).collect(),
         }
     }
+}
+
+fn ack(words: &Words<'_>) -> SeatCommand {
+    let acks = words.named.iter().filter(|(target, _)| target.parse::<u32>().is_ok());
+    let acks = acks.map(|(target, upto)| (target.parse().unwrap(), upto.parse().unwrap()));
+    SeatCommand::OutboxAck { acks: acks.collect() }
 }
 
 fn block_action(word: &str) -> BlockAction {
@@ -674,11 +698,16 @@ fn give(words: &Words<'_>) -> TicketAction {
     let ticket = ticket_id(words.plain[1]);
     let user = user_id(words.number("user").unwrap());
     let email = |name| words.get(name).map_or_else(String::new, repeated);
+    let all_dates = words
+        .get("all")
+        .map(|role| if role == "first" { AllDates::First } else { AllDates::Quiet });
     match words.plain[0] {
-        "offer" => TicketAction::Offer { ticket, user, to: email("to"), is_silent: false },
-        "reissue" => TicketAction::Reissue { ticket, user },
-        "withdraw" => TicketAction::Withdraw { ticket, user },
-        _ => TicketAction::Claim { ticket, user, email: email("email") },
+        "offer" => {
+            TicketAction::Offer { ticket, user, to: email("to"), is_silent: false, all_dates }
+        }
+        "reissue" => TicketAction::Reissue { ticket, user, all_dates },
+        "withdraw" => TicketAction::Withdraw { ticket, user, all_dates },
+        _ => TicketAction::Claim { ticket, user, email: email("email"), all_dates },
     }
 }
 

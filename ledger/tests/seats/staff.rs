@@ -7,7 +7,8 @@
 //!
 //! Queries: `audit`, `revenue`, `days` (of 1,000 s), `quotes h1`, `tickets o1`, `takings o1`,
 //! `movements o1`, `lastscan o1/0`, `limits`, `reservations`, `archived` (the reservations in the
-//! event's file), `copied` (the blocked seats of a copy).
+//! event's file), `copied` (the blocked seats of a copy), `lent` (a date's free places that are
+//! kept for bundles), `shares 2` (what a bundle would return if that date were cancelled).
 
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
@@ -17,6 +18,7 @@ use boxoffice_ledger::model::ticket_types::{TYPES_MAX, TypeNumber};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 
+use crate::dates::{event_of, number_of};
 use crate::script::{
     Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id,
 };
@@ -91,7 +93,7 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
                 action: TicketAction::UndoScan { ticket, gate, by },
             }
         }
-        other => SeatCommand::Payment(money::command(other, names, words, request)),
+        other => SeatCommand::Payment(money::command(sale, other, names, words, request)),
     }
 }
 
@@ -129,16 +131,18 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
         )
     };
     let reservations = |sale: &EventSale| {
-        sale.reservations()
-            .map(|one| format!("{:?}*{}", one.name, one.places.len()))
-            .collect::<Vec<_>>()
+        let texts = sale.reservations().map(|one| {
+            let until = one.expires_at.map(|at| format!(" until {}", render::time(at)));
+            format!("{:?}*{}{}", one.name, one.places.len(), until.unwrap_or_default())
+        });
+        texts.collect::<Vec<_>>()
     };
     let parts: Vec<String> = match words.plain[0] {
         "audit" => ledger
             .audit()
             .entries()
             .iter()
-            .map(|entry| format!("{:?} {}", entry.action, entry.detail))
+            .map(|entry| format!("{:?} {}", entry.action, entry.detail).trim_end().into())
             .collect(),
         "reservations" => reservations(sale),
         "archived" => {
@@ -146,6 +150,13 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             reservations(&ledger.archive_codec().decode(&file.content, file.file_digest).unwrap())
         }
         "copied" => vec![format!("{:?}", sale.current_terms().blocked)],
+        "lent" => Vec::from_iter(
+            sale.lent().map(|lent| format!("{} for {}", lent.count, number_of(lent.bundle))),
+        ),
+        "shares" => {
+            let date = event_of(name.parse().unwrap());
+            vec![format!("{:?}", sale.quote_shares(date, 0, ledger.now().clock))]
+        }
         "revenue" => vec![sale.revenue().to_string()],
         "quotes" => {
             let quotes =

@@ -189,7 +189,7 @@ fn build(
 fn reservation(seller: UserId, seat: u64, name: String) -> ReservationAction {
     match seat % 4 {
         0 => ReservationAction::Release { seats: vec![SeatIndex(seat as u32)], areas: vec![] },
-        _ => ReservationAction::Create { seller, name, note: String::new() },
+        _ => ReservationAction::Create { seller, name, note: String::new(), expires_at: None },
     }
 }
 

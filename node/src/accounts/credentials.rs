@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use boxoffice_cluster_config::ids::ClusterId;
-use boxoffice_ledger::ids::{EventId, Request, SecretHash, UserId};
+use boxoffice_ledger::ids::{EventId, HoldId, Request, SecretHash, UserId};
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::origin::Origin;
 
@@ -55,6 +55,7 @@ pub struct Credentials {
     hash: [u8; 32],
     follow: [u8; 32],
     draw: [u8; 32],
+    reservation: [u8; 32],
     first_admin: String,
 }
 
@@ -63,11 +64,28 @@ impl Credentials {
     pub fn new(secret: &[u8; 32]) -> Self {
         Self {
             seal: blake3::derive_key("boxoffice 2026 credential seal", secret),
+            reservation: blake3::derive_key("boxoffice 2026 reservation link", secret),
             hash: blake3::derive_key("boxoffice 2026 credential hash", secret),
             follow: blake3::derive_key("boxoffice 2026 credential secret that follows", secret),
             draw: blake3::derive_key("boxoffice 2026 draw of a queue", secret),
             first_admin: first_admin_token(secret),
         }
+    }
+
+    /// The token in the link of a reservation: its id and a MAC of 16 bytes, in base64url. The MAC
+    /// also covers the event. Nothing about it is stored.
+    pub fn reservation_token(&self, event: EventId, reservation: HoldId) -> String {
+        let id = reservation.0.to_be_bytes();
+        let mac = blake3::keyed_hash(&self.reservation, &[event.0.to_be_bytes(), id].concat());
+        BASE64.encode([&id, &mac.as_bytes()[..16]].concat())
+    }
+
+    /// The reservation of a token; `None` if it was not issued for this event.
+    pub fn reservation_of(&self, event: EventId, token: &str) -> Option<HoldId> {
+        let id = HoldId(u128::from_be_bytes(*BASE64.decode(token).ok()?.first_chunk()?));
+        // Comparing `blake3::Hash` values takes constant time.
+        let expected = blake3::hash(self.reservation_token(event, id).as_bytes());
+        (blake3::hash(token.as_bytes()) == expected).then_some(id)
     }
 
     /// A new credential with a random secret.

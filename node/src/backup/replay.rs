@@ -199,7 +199,10 @@ pub fn pause_commands(seats: &SeatLedger, found: &[Violation]) -> Vec<(EventId, 
         open.map(|sale| sale.id()).filter(|event| found.iter().any(|one| one.affects(*event)));
     let pause = |event| {
         let request = new_id::request(b"pause", new_id::entropy(), &[]);
-        (event, SeatCommand::SetSale { request, event, action: SaleAction::Pause })
+        (
+            event,
+            SeatCommand::SetSale { request, event, action: SaleAction::Pause, coming_dates: None },
+        )
     };
     affected.map(pause).collect()
 }

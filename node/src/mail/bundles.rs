@@ -3,13 +3,17 @@
 
 use boxoffice_api::backend::{BundleDate, EventView};
 use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::command::{EventStatus, OrderRecord};
+use boxoffice_ledger::command::{Event, EventStatus, OrderRecord};
 use boxoffice_ledger::ids::RefundId;
-use boxoffice_ledger::model::orders::{Actor, Order};
+use boxoffice_ledger::model::orders::{Actor, Order, TicketPlace};
+use boxoffice_ledger::model::plan::PlanIndex;
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
+use boxoffice_ledger::seats::Reservation;
 use fluent_bundle::FluentArgs;
 
-use super::notices::{Content, facts, returned};
+use super::Email;
+use super::notices::{Content, about_event, facts, seat_name};
 use crate::texts::{Texts, args};
 
 /// A line for each date of a bundle.
@@ -28,51 +32,112 @@ pub(super) fn dates(texts: &Texts, bundle: &EventView) -> String {
     format!("{title}\n{}", Vec::from_iter(bundle.dates.iter().map(line)).join("\n"))
 }
 
-/// The id of the sentence about a refund that voids no ticket.
-pub(super) fn returned_none(event: &EventView) -> &'static str {
-    match event.dates.iter().filter(|date| is_cancelled(date)).count() {
-        0 => "returned-none",
-        count if count < event.dates.len() => "returned-some-dates",
-        _ => "returned-all-dates",
-    }
-}
-
-/// A paragraph with all shares that an order has got for cancelled dates; empty if there are none.
-pub(super) fn shares(texts: &Texts, bundle: &EventView, order: &Order) -> String {
-    let lines = order.refunds.iter().filter(|refund| refund.amount > 0).filter_map(|refund| {
-        let share = refund.share.as_ref()?;
-        let date = bundle.dates.iter().find(|date| date.event.id == share.date)?;
-        let amount = Money { amount: refund.amount, currency: bundle.event.terms.currency };
-        Some(format!("- {}: {}\n", name_and_start(texts, date), texts.money(amount)))
+/// A paragraph with all returns of a bundle's order; empty if it has none.
+pub(super) fn returns(texts: &Texts, bundle: &EventView, order: &Order) -> String {
+    let lines = order.refunds.iter().filter_map(|refund| {
+        let returned = refund.returned.as_deref()?;
+        let ids = Vec::from_iter(bundle.event.bundle()?.dates_in(returned.dates()));
+        let dates = bundle.dates.iter().filter(|date| ids.contains(&date.event.id));
+        let dates = Vec::from_iter(dates.map(|date| name_and_start(texts, date))).join("; ");
+        let count = returned.tickets.iter().filter(|parts| !parts.dates.is_empty()).count();
+        let amount =
+            texts.money(Money { amount: refund.amount, currency: bundle.event.terms.currency });
+        Some(format!("- {}\n", texts.format("bundle-return", &args!(dates, count, amount))))
     });
     let lines: String = lines.collect();
-    if lines.is_empty() { lines } else { format!("{}\n{lines}\n", texts.get("bundle-shares")) }
+    if lines.is_empty() { lines } else { format!("{}\n{lines}\n", texts.get("bundle-returns")) }
 }
 
-/// The e-mail to the buyer about void tickets of one date; `None` if the bundle voided them, whose
+/// Whether the order's last refund only ends free parts of a cancelled date. That date's own e-mail
+/// has all the news.
+pub(super) fn is_free_cancellation(order: &Order) -> bool {
+    let last = order.refunds.last();
+    last.is_some_and(|last| last.returned.is_some() && last.by == Actor::System && last.amount == 0)
+}
+
+/// The e-mail to the buyer about a cancelled date; `None` if the bundle voided the tickets, whose
 /// own e-mail covers all dates. `sold` is the date's order, as its group has it.
-pub(super) fn date_refunded(
+pub(super) fn date_cancelled(
     texts: &Texts,
     ledger: &AccountLedger,
     date: &EventView,
     bundle: &EventView,
     sold: &Order,
 ) -> Option<Content> {
-    let last = sold.refunds.last()?;
-    let name = args!(bundle = &bundle.event.name);
-    let (id, outcome) = if last.id == RefundId::of_cancellation(sold.id) {
-        let paid = ledger.order(sold.user, sold.bundle.as_ref()?.order);
-        let is_free = paid.is_some_and(|OrderRecord { total, .. }| total == 0);
-        let id = if is_free { "bundle-date-void" } else { "bundle-date-share" };
-        ("refunded-cancelled", texts.format(id, &name))
-    } else if matches!(last.by, Actor::Staff(_)) {
-        let back = texts.format("bundle-date-only", &name);
-        let tickets = ledger.tickets_in(sold.user, sold.id);
-        ("bundle-date-returned", returned(texts, date, &tickets, back))
-    } else {
-        return None;
+    sold.refund(RefundId::of_cancellation(sold.id))?;
+    let terms = bundle.event.bundle()?;
+    let paid = ledger.order(sold.user, sold.bundle.as_ref()?.order);
+    let part =
+        |order: OrderRecord| terms.value_of_parts(order.total, terms.date_set(&[date.event.id]));
+    let id = if paid.map(part) == Some(0) { "bundle-date-void" } else { "bundle-date-share" };
+    let outcome = texts.format(id, &args!(bundle = &bundle.event.name));
+    Some(("refunded-cancelled", args!(outcome), facts(texts, date)))
+}
+
+/// The e-mail to the house when all free places of a date are lent to this bundle.
+pub fn shortage(
+    texts: &Texts,
+    to: String,
+    date: &EventView,
+    bundle: &Event,
+    base_url: &str,
+) -> Option<Email> {
+    let until = texts.moment(bundle.bundle()?.until, &date.venue.time_zone);
+    let count = date.sale.as_ref()?.lent?.count;
+    let link = format!("{base_url}/console/e/{}", date.event.id);
+    Some(about_event(
+        texts,
+        to,
+        date,
+        "only-lent-left",
+        args!(bundle = &bundle.name, count, until, link),
+    ))
+}
+
+/// The e-mail with a subscriber's link. `plan` is the bundle's.
+pub fn renewal(
+    texts: &Texts,
+    to: String,
+    bundle: &EventView,
+    reservation: &Reservation,
+    plan: &PlanIndex,
+    link: &str,
+) -> Option<Email> {
+    let prices = &bundle.sale.as_ref()?.prices;
+    let line = |place: &TicketPlace| {
+        let (name, level) = match *place {
+            TicketPlace::Seat(seat) => {
+                let at = plan.parts(seat)?;
+                (seat_name(texts, &at.section.name, &at.row.name, &at.seat.name), at.seat.level)
+            }
+            TicketPlace::Area(area) => {
+                let area = plan.plan().areas.get(usize::from(area.0))?;
+                (seat_name(texts, &area.name, "", ""), area.level)
+            }
+        };
+        let amount = *prices.get(usize::from(level.0))?;
+        Some(format!(
+            "{name}: {}",
+            texts.money(Money { amount, currency: bundle.event.terms.currency })
+        ))
     };
-    Some((id, args!(outcome), facts(texts, date)))
+    let places = Vec::from_iter(reservation.places.iter().filter_map(line)).join("\n");
+    let until = texts.moment(reservation.expires_at?, &bundle.venue.time_zone);
+    let args = args!(places, until, link, dates = dates(texts, bundle));
+    Some(about_event(texts, to, bundle, "renewal", args))
+}
+
+/// The e-mail about one seat on all coming dates. `ticket` is one of them.
+pub fn all_dates(
+    texts: &Texts,
+    to: String,
+    bundle: &EventView,
+    ticket: &TicketRecord,
+    id: &str,
+    mut args: FluentArgs<'_>,
+) -> Email {
+    args.set("place", seat_name(texts, &ticket.section, &ticket.row, &ticket.seat_name));
+    about_event(texts, to, bundle, id, args)
 }
 
 /// The e-mail with the tickets of one date, which staff can ask for. It has no receipt.

@@ -68,7 +68,12 @@ pub fn render(
             None => with_receipt("ordered", order)?,
         },
         NoticeKind::Refunded { .. } if sold.is_some_and(|sold| sold.bundle.is_some()) => {
-            bundles::date_refunded(texts, ledger, event, other?, sold?)?
+            bundles::date_cancelled(texts, ledger, event, other?, sold?)?
+        }
+        NoticeKind::Refunded { amount: 0, .. }
+            if !is_cancelled && sold.is_some_and(bundles::is_free_cancellation) =>
+        {
+            return None;
         }
         NoticeKind::Refunded { order, amount, tax } => {
             // A payout at the box office comes after the e-mail about the cancellation.
@@ -87,8 +92,8 @@ pub fn render(
             } else {
                 let outcome = refunded(texts, event, &order, &own, amount, tax, sold);
                 let id = if is_cancelled { "refunded-cancelled" } else { "refunded" };
-                let shares = sold.map(|sold| bundles::shares(texts, event, sold));
-                let lines = shares.unwrap_or_default() + &facts(texts, event);
+                let returns = sold.map(|sold| bundles::returns(texts, event, sold));
+                let lines = returns.unwrap_or_default() + &facts(texts, event);
                 (id, args!(outcome), format!("{lines}\n{receipt}"))
             }
         }
@@ -133,7 +138,10 @@ pub fn render(
         &args!(link = tickets),
     );
     let button = Some(Button { label: texts.get("view-tickets"), url: tickets.to_owned() });
-    Some(Email { text: format!("{}{message}\n{lines}\n\n{link}\n", email.text), button, ..email })
+    // The e-mails of a bundle have no codes, and their list of dates fills a phone's screen.
+    let [first, second] =
+        if event.event.bundle().is_some() { [link, lines] } else { [lines, link] };
+    Some(Email { text: format!("{}{message}\n{first}\n\n{second}\n", email.text), button, ..email })
 }
 
 /// The paragraph with the announcement, or with the reason for a cancellation; empty if this e-mail
@@ -299,6 +307,9 @@ fn refunded(
             texts.format("back-collect", &args!(amount = money(refund.amount.max(owed))))
         }
         (0, Some(refund)) if &*refund.code == "charge_disputed" => texts.get("back-disputed"),
+        (0, Some(refund)) if &*refund.code == "payment_too_old" => {
+            texts.format("back-by-hand", &args!(amount = money(owed)))
+        }
         (0, _) => texts.get("back-nothing"),
         _ if is_in_person && owed > 0 => {
             texts.format("back-partly", &args!(amount = paid, owed = money(owed)))
@@ -308,20 +319,20 @@ fn refunded(
             &args!(amount = paid),
         ),
     };
+    if sold.is_some_and(|sold| sold.returns().next().is_some())
+        && tickets.iter().all(|one| !one.void)
+    {
+        return texts.format("returned-some-dates", &args!(back));
+    }
     returned(texts, event, tickets, back)
 }
 
 /// Which of an order's tickets are still valid. `back` is a sentence about the money.
-pub(super) fn returned(
-    texts: &Texts,
-    event: &EventView,
-    tickets: &[TicketRecord],
-    back: String,
-) -> String {
+fn returned(texts: &Texts, event: &EventView, tickets: &[TicketRecord], back: String) -> String {
     let void = tickets.iter().filter(|ticket| ticket.void).count();
     let moved = tickets.iter().any(|ticket| ticket.moved);
     match void {
-        0 if !moved => return texts.format(bundles::returned_none(event), &args!(back)),
+        0 if !moved => return texts.format("returned-none", &args!(back)),
         void if void == tickets.len() => return texts.format("returned-all", &args!(back)),
         _ => {}
     }
@@ -482,17 +493,17 @@ fn date(texts: &Texts, event: &EventView, at: Timestamp) -> String {
 
 /// Section, row and seat of a ticket, and its type.
 pub(super) fn place(texts: &Texts, event: &EventView, ticket: &TicketRecord) -> String {
-    let parts = [("place-row", &ticket.row), ("place-seat", &ticket.seat_name)]
-        .into_iter()
-        .filter(|(_, name)| !name.is_empty());
-    let parts: String = parts
-        .map(|(id, name)| format!(", {}", texts.format(id, &args!(name = name.as_str()))))
-        .collect();
-    let section = texts.section(&ticket.section);
-    format!(
-        "{section}{parts}{}",
-        type_name(ticket, &event.event).map(|name| format!(" ({name})")).unwrap_or_default()
-    )
+    let name = seat_name(texts, &ticket.section, &ticket.row, &ticket.seat_name);
+    name + &type_name(ticket, &event.event).map(|name| format!(" ({name})")).unwrap_or_default()
+}
+
+/// Row and seat are empty for a place in an area.
+pub(super) fn seat_name(texts: &Texts, section: &str, row: &str, seat: &str) -> String {
+    let parts = [("place-row", row), ("place-seat", seat)].into_iter();
+    let parts = parts.filter(|(_, name)| !name.is_empty());
+    let parts: String =
+        parts.map(|(id, name)| format!(", {}", texts.format(id, &args!(name)))).collect();
+    format!("{}{parts}", texts.section(section))
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! The others quote nothing that a buyer typed.
 
 use boxoffice_api::backend::unproved_session;
-use boxoffice_ledger::accounts::{Account, AccountLedger, NoticeKind};
+use boxoffice_ledger::accounts::{Account, AccountLedger, NoticeKind, TransferStep};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::model::orders::{Actor, Order};
 use boxoffice_ledger::states::OrderState;
@@ -23,6 +23,7 @@ pub fn has_paid(ledger: &AccountLedger, account: &Account) -> bool {
 /// Whether a stranger can cause this e-mail with a request that is not charged for it. `sold` is
 /// the order of a refund.
 pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool {
+    use TransferStep::{Given, NewCode, OfferExpired, OfferWithdrawn, Offered, Received};
     match news {
         NoticeKind::Refunded { .. } => sold
             .and_then(|sold| sold.refunds.last())
@@ -32,6 +33,7 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         NoticeKind::OfferWithdrawn(_)
         | NoticeKind::OfferExpired(_)
         | NoticeKind::OfferDeclined(_)
+        | NoticeKind::AllDates(_, OfferWithdrawn | OfferExpired | NewCode)
         | NoticeKind::NewCode(_) => role != Role::Guest,
         // A guest gets a second session only with their link.
         NoticeKind::AccessEnded(ended) => role == Role::Guest && ended.sessions <= 1,
@@ -39,6 +41,7 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         NoticeKind::Ordered(_)
         | NoticeKind::SeatsChanged(_)
         | NoticeKind::Offered(_)
+        | NoticeKind::AllDates(_, Offered)
         | NoticeKind::LinkAsked
         // These need a payment.
         | NoticeKind::RefundFailed { .. }
@@ -49,6 +52,7 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         // These need a confirmed address.
         | NoticeKind::Received(_)
         | NoticeKind::Given(_)
+        | NoticeKind::AllDates(_, Received | Given)
         | NoticeKind::Lost(_)
         | NoticeKind::OfferMade { .. }
         | NoticeKind::EmailChangeAsked { .. }
@@ -61,6 +65,8 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         | NoticeKind::WaitlistEnded
         // These need staff.
         | NoticeKind::Changed { .. }
+        | NoticeKind::Renewal(_)
+        | NoticeKind::Shortage(_)
         | NoticeKind::WebhookDisabled(_) => false,
     }
 }

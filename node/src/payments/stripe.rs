@@ -9,6 +9,7 @@ pub mod amounts;
 pub mod checklist;
 mod descriptions;
 mod events;
+mod parts;
 mod reading;
 mod wire;
 
@@ -357,6 +358,7 @@ impl PaymentProvider for StripeProvider {
         let id = refund.id.to_string();
         let amount = amounts::write(refund.amount);
         let tickets = refund.tickets.iter().map(u16::to_string).collect::<Vec<_>>().join(",");
+        let parts = refund.parts.as_deref().map(parts::write);
         let metadata = self.metadata(refund.origin);
         let mut form = vec![
             ("payment_intent", refund.reference),
@@ -368,6 +370,7 @@ impl PaymentProvider for StripeProvider {
                 .contains(&tickets.len())
                 .then_some(("metadata[tickets]", tickets.as_str())),
         );
+        form.extend(parts.as_deref().map(|parts| ("metadata[parts]", parts)));
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         match self.wire.post(REFUNDS, Some(&format!("{id}-{amount}")), &form).await? {
             ApiResponse::Object { object, .. } => reading::refund(&object).map(Refunding::Created),

@@ -6,6 +6,7 @@ mod prices;
 pub mod prices_worker;
 mod promos;
 mod renewals;
+pub mod reservations_worker;
 mod seat_map_history;
 mod waitlist;
 

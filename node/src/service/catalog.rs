@@ -12,6 +12,7 @@ pub mod summaries_worker;
 pub mod venues;
 pub mod views_worker;
 mod warnings;
+mod weights;
 
 use parking_lot::Mutex;
 

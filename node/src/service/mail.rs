@@ -1,5 +1,6 @@
 //! Who gets which e-mail, and when. The texts are in [`crate::texts`].
 
+mod bundles;
 pub mod catalog_news_worker;
 pub mod mailboxes_worker;
 mod metrics;

@@ -17,6 +17,7 @@ pub mod reconcile;
 pub mod reconcile_worker;
 pub mod records;
 mod refund;
+mod refund_target;
 mod seat_change;
 
 use std::collections::BTreeSet;

@@ -1,5 +1,6 @@
 //! Tickets, their delivery to accounts, transfers and scans.
 
+mod all_dates;
 mod gates;
 pub mod my_tickets;
 pub mod outbox_worker;

@@ -2,6 +2,7 @@
 //! command, and uses only `base`.
 
 mod brand;
+mod bundles;
 pub mod calendar;
 pub mod events;
 mod order_tickets;
@@ -9,6 +10,7 @@ pub mod payable;
 pub mod price_warnings;
 mod questions;
 pub mod records;
+mod reservation_links;
 pub mod sale_dates;
 pub mod sales;
 pub mod tickets;

@@ -67,6 +67,7 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
         all.start_in(group, Worker::Bundles, bundles::steps_worker::run);
         all.start_in(group, Worker::Summaries, catalog::summaries_worker::run);
         all.start_in(group, Worker::Prices, booking::prices_worker::run);
+        all.start_in(group, Worker::Reservations, booking::reservations_worker::run);
         all.start_in(group, Worker::QueueSteps, queue::steps_worker::run);
         all.start_in(group, Worker::Archiving, archive::archiving_worker::run);
     }

@@ -62,7 +62,12 @@ impl Season {
         };
         self.apply(&SeatCommand::CreateEvent { event, plan: PLAN, terms })?;
         let request = self.request();
-        self.apply(&SeatCommand::SetSale { request, event, action: SaleAction::Open })?;
+        self.apply(&SeatCommand::SetSale {
+            request,
+            event,
+            action: SaleAction::Open,
+            coming_dates: None,
+        })?;
         let mut sold = 0;
         for size in sizes.cycle().take(orders as usize) {
             let buyer = self.draw() % u128::from(buyers);

@@ -44,6 +44,7 @@ fn ticket() -> TicketRecord {
         offer: None,
         ticket_type: None,
         bundle: None,
+        all_dates: None,
     }
 }
 

@@ -5,16 +5,12 @@ use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::shop::{self, eventually, id};
 use serde_json::{Value, json};
 
-use super::{Season, date, dates};
+use super::{Season, date, dates, read};
 use crate::shared::coordinator;
-
-async fn read(staff: &Client, event: &str) -> Value {
-    staff.get(&format!("/event/{event}")).await.expect(200)
-}
 
 async fn is_listed(staff: &Client, path: &str, event: &str) -> bool {
     let page = staff.get(&format!("{path}&consistency=linearizable")).await.expect(200);
-    page["data"].to_string().contains(event)
+    page["data"].as_array().expect("a list").iter().any(|item| item["id"] == event)
 }
 
 #[tokio::test]
@@ -55,14 +51,17 @@ async fn dates_offer_a_bundle_and_lists_have_it_until_it_stops() {
 async fn a_bundle_shows_its_dates_as_they_are_now() {
     let staff = coordinator();
     let Season { bundle, dates, .. } = Season::on_sale(&staff).await;
-    assert_eq!(read(&staff, &bundle).await["bundle"]["dates"][0]["id"], dates[0]);
+    let before = read(&staff, &bundle).await["bundle"].take();
+    assert_eq!(before["dates"][0]["id"], dates[0]);
     let later = json!({"starts_at": dated("YYYY-06-01T19:00:00Z")});
     let _ =
         staff.post(&format!("/event/{bundle}/postpone"), &later).await.problem(409, "wrong_state");
-    let _ = staff.post(&format!("/event/{}/postpone", dates[0]), &later).await.expect(200);
+    let moved = staff.post(&format!("/event/{}/postpone", dates[0]), &later).await.expect(200);
+    assert_eq!(moved["warnings"][0]["code"], "bundle_ends_early", "{moved}");
 
-    let shown = read(&staff, &format!("{bundle}?consistency=linearizable")).await;
-    assert_eq!([&shown["starts_at"], &shown["sales_end_at"]], [dated("YYYY-05-02T19:30:00Z"); 2]);
+    let shown = read(&staff, &bundle).await;
+    assert_eq!(shown["starts_at"], dated("YYYY-05-02T19:30:00Z"));
+    assert_eq!([&shown["bundle"]["until"], &shown["sales_end_at"]], [&before["until"]; 2]);
     assert_eq!(
         [&shown["state"], &shown["bundle"]["dates"][2]["state"]],
         ["published", "postponed"]
@@ -74,7 +73,7 @@ async fn a_bundle_shows_its_dates_as_they_are_now() {
         shown["bundle"]
     );
 
-    let linked = read(&staff, &format!("{bundle}.jsonld")).await;
+    let linked = staff.get(&format!("/event/{bundle}.jsonld")).await.expect(200);
     assert_eq!(linked["subEvent"].as_array().map(Vec::len), Some(3));
     let calendar = staff.get(&format!("/event/{bundle}.ics")).await.text;
     assert!(dates.iter().all(|date| calendar.contains(date)), "{calendar}");
@@ -85,10 +84,18 @@ async fn a_bundle_shows_its_dates_as_they_are_now() {
 async fn a_draft_takes_only_what_a_bundle_can_have_from_its_dates() {
     let staff = coordinator();
     let venue = shop::build_venue(&staff, super::SEATS).await;
-    let terms = json!({"tax_ppm": 70_000, "refunds": {"who": "buyer"}, "exchange": {}});
-    let first = date(&staff, &venue, terms).await;
-    let second = date(&staff, &venue, json!({"starts_at": dated("YYYY-09-01T19:00:00Z")})).await;
-    let bundle = json!({"dates": [second, first], "seats": [3, 1]});
+    let mut terms = json!({"tax_ppm": 70_000, "refunds": {"who": "buyer"}, "exchange": {}});
+    let first = date(&staff, &venue, terms.clone()).await;
+    terms["starts_at"] = dated("YYYY-09-01T19:00:00Z").into();
+    let second = date(&staff, &venue, terms).await;
+    let until = dated("YYYY-04-24T19:30:00Z");
+    let bundle = json!({"dates": [second, first], "seats": [3, 1], "until": until});
+    let with = |field: &str, value: Value| {
+        let mut changed = bundle.clone();
+        changed[field] = value;
+        changed
+    };
+    let some_weights = json!([{"id": first, "weight": 1}, {"id": second}]);
     let create = async |field: &str, value: Value| {
         let mut body = json!({"name": "Both", "prices": 5_000, "draft": true, "bundle": bundle});
         body[field] = value;
@@ -96,11 +103,14 @@ async fn a_draft_takes_only_what_a_bundle_can_have_from_its_dates() {
     };
     for (field, value, pointer) in [
         ("bundle", json!({"seats": [1]}), "/bundle/dates"),
-        ("bundle", json!({"dates": [first, second]}), "/bundle/seats"),
-        ("bundle", json!({"dates": [first, second], "seats": [99]}), "/bundle/seats/0"),
+        ("bundle", json!({"dates": [first, second], "until": until}), "/bundle/seats"),
+        ("bundle", json!({"dates": [first, second], "seats": [1]}), "/bundle/until"),
+        ("bundle", with("seats", json!([99])), "/bundle/seats/0"),
+        ("bundle", with("dates", some_weights), "/bundle/dates"),
         ("starts_at", json!(dated("YYYY-08-01T19:00:00Z")), "/starts_at"),
         ("sales_end_at", json!(dated("YYYY-08-01T19:00:00Z")), "/sales_end_at"),
-        ("entry", json!({"transfer": true}), "/entry"),
+        ("entry", json!({"transfer": false}), "/entry"),
+        ("refunds", json!({"who": "buyer"}), "/refunds/who"),
         ("exchange", json!({}), "/exchange"),
     ] {
         let refused = create(field, value).await.problem(422, "validation_failed");
@@ -111,8 +121,11 @@ async fn a_draft_takes_only_what_a_bundle_can_have_from_its_dates() {
         assert_eq!(draft["bundle"]["seats"], json!([1, 3]));
         assert_eq!(draft["tax_ppm"], 70_000);
         assert!(draft["refunds"]["who"] != "buyer" && draft["exchange"].is_null(), "{draft}");
+        assert!(draft["bundle"]["dates"][0]["weight"].is_null(), "{draft}");
         assert_eq!(draft["warnings"], json!([]));
     }
+    let late = create("bundle", with("until", dated("YYYY-05-01T09:00:00Z").into())).await;
+    assert_eq!(late.expect(201)["warnings"][0]["code"], "no_time_for_single_tickets");
     assert!(read(&staff, &first).await["bundles"].is_null(), "drafts are not offered");
 }
 

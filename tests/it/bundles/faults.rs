@@ -4,13 +4,19 @@ use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options, skip};
 use boxoffice_tests::faketime;
-use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::http::{TIMEOUT, new_key};
+use boxoffice_tests::people;
 use boxoffice_tests::shop::{self, eventually, id};
 use serde_json::json;
 
-use super::{SEATS, Season, date, short_date, ticket};
+use super::{SEATS, Season, date, each, short_date, ticket};
 use crate::archive::{archive, move_start};
 use crate::payments::exchange::{buy, refunded};
+
+/// Each shard has one node. The first two have an event group, and the third has the accounts.
+fn three_shards() -> Options {
+    Options { groups: GroupCounts { events: 2, users: 1 }, shards: 3, ..Options::default() }
+}
 
 /// A bundle in group 2, with a date in group 1 and a later one in group 2.
 async fn across_groups(cluster: &Cluster) -> Season {
@@ -37,13 +43,8 @@ async fn a_date_whose_shard_is_down_delays_no_other_is_reported_and_catches_up()
     if faketime::library().is_none() {
         return skip("faketime", "install faketime");
     }
-    let cluster = Cluster::start(Options {
-        groups: GroupCounts { events: 2, users: 1 },
-        shards: 3,
-        clocks: vec!["+0".into(); 3],
-        ..Options::default()
-    })
-    .expect("the cluster starts");
+    let cluster = Cluster::start(Options { clocks: vec!["+0".into(); 3], ..three_shards() })
+        .expect("the cluster starts");
     let season = across_groups(&cluster).await;
     let Season { staff, dates, bundle } = &season;
     let [first, second] = [(); 2].map(|()| cluster.client(2, Role::Customer));
@@ -72,6 +73,34 @@ async fn a_date_whose_shard_is_down_delays_no_other_is_reported_and_catches_up()
     assert_eq!(ticket(&second, &dates[0]).await["state"], "issued");
     assert_eq!(season.settled("selling").await["dates"][0]["loan"]["issued"], 1);
     eventually("no problem", TIMEOUT, async || (!is_reported().await).then_some(())).await;
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn an_offer_for_all_dates_stops_at_a_shard_that_is_down_and_a_retry_continues() {
+    let cluster = Cluster::start(three_shards()).expect("the cluster starts");
+    let season = across_groups(&cluster).await;
+    let visitor = cluster.anonymous_client(2);
+    let (ada, _) = people::confirmed(&cluster, &visitor, "ada").await;
+    shop::buy(&ada, &season.bundle, 0).await;
+    let tickets = season.tickets(&ada).await;
+
+    cluster.kill(1);
+    let friend = people::new_email("bob");
+    let path = format!("/user/ticket/{}/transfer?all_dates=true", id(&tickets[1]));
+    let (key, to) = (new_key(), json!({"to": friend}));
+    assert_eq!(ada.try_post(&path, &key, &to).await.expect("a response").status, 503);
+    let last = ada.get(&format!("/user/ticket/{}", id(&tickets[1]))).await.expect(200);
+    assert_eq!(last["state"], "offered");
+
+    cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("it starts again");
+    let done = eventually("the rest", TIMEOUT, async || {
+        Some(ada.try_post(&path, &key, &to).await.ok()?).filter(|reply| !reply.is_retryable())
+    });
+    let all = done.await.expect(201)["all_dates"].take();
+    assert_eq!(each(&all["changed"], "ticket"), json!([tickets[1]["id"], tickets[0]["id"]]));
+    cluster.email_to(&friend).await.expect("the offer");
+    assert_eq!(cluster.emails_to(&friend).len(), 1);
 }
 
 #[tokio::test]
@@ -142,7 +171,8 @@ async fn the_archive_waits_for_loans_and_a_cancelled_date_recalls_its_bundle() {
 
     let _ = admin.post(&format!("/event/{}/cancel", dates[0]), &json!({})).await.expect(200);
     assert_eq!(refunded(&buyer, &order["id"]).await, 5_000);
-    let refund = admin.post(&format!("/order/{}/refund", id(&order)), &json!({})).await;
+    let played = json!({"dates": [dates[1]]});
+    let refund = admin.post(&format!("/order/{}/refund", id(&order)), &played).await;
     assert_eq!(refund.expect(201)["amount"]["amount"], 5_000);
     // The bundle settles without its archived date.
     archive(&cluster, bundle).await;

@@ -6,24 +6,11 @@ use boxoffice_tests::people::{self, new_email};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::json;
 
-use super::{Season, dates};
+use super::{Season, cancel, count_emails, dates, email};
 use crate::archive::lose_dispute;
 use crate::mail::says;
 use crate::payments::questions::hold;
 use crate::shared::{cluster, coordinator};
-
-async fn email(address: &str, words: &str) -> String {
-    cluster().email_with(address, words).await.expect("an e-mail")
-}
-
-fn count(address: &str, words: &str) -> usize {
-    cluster().emails_to(address).iter().filter(|message| message.contains(words)).count()
-}
-
-async fn cancel(staff: &Client, event: &str) {
-    let reason = json!({"reason": "The pitch is flooded."});
-    let _ = staff.post(&format!("/event/{event}/cancel"), &reason).await.expect(200);
-}
 
 /// Waits until the buyer has no valid ticket, and has every e-mail about that. For this, it sells
 /// and cancels another event, whose two e-mails are queued after those of the dates.
@@ -87,14 +74,17 @@ async fn a_cancelled_date_refunds_the_share_that_staff_were_shown() {
     assert!(!cancelled.contains("0.00") && !cancelled.contains(" free"), "{cancelled}");
     says(
         &email(&online, "Your refund for The Season").await,
-        &["refunding 33.33 EUR (including 2.18", dated("2 May YYYY, 21:30: 33.33 EUR")],
+        &[
+            "refunding 33.33 EUR (including 2.18",
+            dated("2 May YYYY, 21:30 (one ticket): 33.33 EUR"),
+        ],
     );
     says(&email(&in_cash, "Your refund for The Season").await, &["hands 33.33 EUR back"]);
     let refund = eventually("the refund at the provider", TIMEOUT, async || {
         let refund = ada.get(&format!("/order/{order}")).await.body["refunds"][0].clone();
         (refund["state"] == "done").then_some(refund)
     });
-    assert_eq!(refund.await["cancelled_date"], **date);
+    assert_eq!(refund.await["parts"][0]["dates"], json!([date]));
 
     let new_start = json!({"starts_at": dated("YYYY-06-08T17:00:00Z")});
     let _ = staff.post(&format!("/event/{}/postpone", dates[2]), &new_start).await.expect(200);
@@ -102,7 +92,7 @@ async fn a_cancelled_date_refunds_the_share_that_staff_were_shown() {
     cancel(&staff, bundle).await;
     says(&email(&online, "Cancelled: The Season").await, &["refunding 66.67 EUR"]);
     says(&email(&in_cash, "Cancelled: The Season").await, &["hands 100.00 EUR back"]);
-    assert_eq!(count(&online, ""), 5, "receipt, date, share, new date, bundle");
+    assert_eq!(count_emails(&online, ""), 5, "receipt, date, share, new date, bundle");
 }
 
 #[tokio::test]
@@ -125,14 +115,19 @@ async fn a_refund_is_mailed_once_to_the_buyer_and_to_a_friend_with_a_ticket() {
     let resent = email(&buyer, "your tickets for this date").await;
     assert!(resent.contains("ticket-1.pdf") && !resent.contains("Receipt number"), "{resent}");
     let _ = staff.post(&format!("/order/{of_date}/refund"), &json!({})).await.expect(201);
-    says(&email(&buyer, "Tickets returned: ").await, &["only this date of The Season"]);
+    says(&email(&buyer, "Your refund for The Season").await, &["refunding 33.34 EUR"]);
 
     let _ = staff.post(&format!("/order/{order}/refund"), &json!({})).await.expect(201);
-    says(&email(&buyer, "Your refund for The Season").await, &["refunding 100.00 EUR"]);
+    email(&buyer, "refunding 66.66 EUR").await;
     email(&friend, "was refunded or reversed").await;
     wait_for_emails_about_voids(&season, &ada, &buyer).await;
-    assert_eq!(count(&buyer, "Subject: Your tickets for"), 3, "bundle, resent date, other event");
-    assert_eq!(count(&buyer, "no longer valid. "), 3, "one date, bundle, other event");
+    assert_eq!(
+        count_emails(&buyer, "Subject: Your tickets for"),
+        3,
+        "bundle, resent date, other event"
+    );
+    assert_eq!(count_emails(&buyer, "Subject: Your refund for"), 2, "one date, the others");
+    assert_eq!(count_emails(&buyer, "Subject: Tickets returned"), 0, "the dates are quiet");
 }
 
 #[tokio::test]
@@ -156,6 +151,6 @@ async fn a_lost_dispute_and_a_failed_capture_are_each_mailed_once() {
 
     season.settled("selling").await;
     wait_for_emails_about_voids(&season, &ada, &buyer).await;
-    assert_eq!(count(&buyer, "no longer valid."), 2, "dispute, other event");
-    assert_eq!(count(&buyer, "Your payment failed"), 1);
+    assert_eq!(count_emails(&buyer, "no longer valid."), 2, "dispute, other event");
+    assert_eq!(count_emails(&buyer, "Your payment failed"), 1);
 }

@@ -1,4 +1,4 @@
-//! Renewals: last season's seats are reserved for their buyers, and sold at the counter.
+//! Renewals: last season's seats are reserved for their buyers, who pay online or at the counter.
 
 use boxoffice_bench::seating_plan;
 use boxoffice_cluster_config::groups::GroupCounts;
@@ -10,13 +10,26 @@ use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, id};
 use serde_json::{Value, json};
 
-use super::{Season, dates, short_date};
+use super::{Season, count_emails, dates, each, email, short_date, text};
 use crate::archive::{archive, move_start};
+use crate::booking::reservation_links::{hold, look_up};
+use crate::mail::says;
+use crate::payments::exchange::buy;
 use crate::shared::{cluster, coordinator};
+use crate::tickets::scan::at_second;
 
 impl Season {
+    /// The subscribers get half an hour.
     async fn renew(&self, from: &str) -> Reply {
-        self.staff.post(&format!("/event/{}/renewals", self.bundle), &json!({"from": from})).await
+        self.renew_with(&json!({"from": from, "expires_at": at_second(1_800)})).await
+    }
+
+    async fn renew_with(&self, body: &Value) -> Reply {
+        self.staff.post(&format!("/event/{}/renewals", self.bundle), body).await
+    }
+
+    async fn preview(&self, from: &str) -> Reply {
+        self.staff.get(&format!("/event/{}/renewals?from={from}", self.bundle)).await
     }
 
     async fn reservations(&self, query: &str) -> Value {
@@ -24,7 +37,7 @@ impl Season {
     }
 
     /// Sells at the counter, for cash. Returns the order.
-    async fn sell_for_cash(&self, mut choice: Value, mut buyer: Value) -> Value {
+    pub(super) async fn sell_for_cash(&self, mut choice: Value, mut buyer: Value) -> Value {
         choice["in_person"] = true.into();
         buyer["in_person"] = "cash".into();
         let path = format!("/event/{}/hold", self.bundle);
@@ -77,8 +90,68 @@ async fn a_subscriber_is_found_by_name_and_gets_the_new_season_in_their_account(
     let release = format!("/event/{}/reservation/{other}/release", new.bundle);
     let _ = staff.post(&release, &json!({"seats": [2]})).await.expect(204);
 
-    assert_eq!(new.renew(&old.bundle).await.expect(200), report);
+    let repeat = new.renew(&old.bundle).await.expect(200);
+    assert_eq!([&repeat["reserved"], &repeat["skipped"]], [&json!(0), &report["skipped"]]);
     assert_eq!(new.reservations("").await["data"], json!([]));
+}
+
+#[tokio::test]
+async fn subscribers_get_one_link_each_and_renew_online_before_the_opening() {
+    let staff = coordinator();
+    let old = Season::on_sale(&staff).await;
+    let (ada, address) = people::confirmed(cluster(), &cluster().anonymous_client(2), "ada").await;
+    buy(&ada, &old.bundle, &json!({"seats": [0, 1]})).await;
+    let hopper = old.sell_for_cash(json!({"seats": [2]}), json!({"name": "Hopper"})).await;
+    let left = old.sell_for_cash(json!({"seats": [3]}), json!({"name": "Leaver"})).await;
+    let last = json!({"dates": [old.dates[2]]});
+    let _ = staff.post(&format!("/order/{}/refund", id(&left)), &last).await.expect(201);
+
+    let more = json!({"name": "Next Season", "prices": [12_000], "open_sale": false});
+    let new = Season::of(&staff, dates(&staff).await, more).await;
+    let preview = new.preview(&old.bundle).await.expect(200);
+    let figures =
+        [&preview["reserved"], &preview["recipients"], &preview["lowest_price"]["amount"]];
+    assert_eq!(figures, [3, 1, 12_000]);
+    assert_eq!(each(&preview["skipped"], "reason"), json!(["returned"]));
+    assert_eq!(each(&preview["without_address"], "receipt"), json!([hopper["receipt"]]));
+    assert_eq!(new.reservations("").await["data"], json!([]));
+
+    let until = |seconds| json!({"from": old.bundle, "expires_at": at_second(seconds)});
+    for wrong in [json!({"from": old.bundle}), until(-60), until(7_200)] {
+        assert_eq!(new.renew_with(&wrong).await.expect(422)["errors"][0]["pointer"], "/expires_at");
+    }
+    assert_eq!(new.renew_with(&until(600)).await.expect(200), preview);
+    let expiries = async || each(&new.reservations("").await["data"], "expires_at");
+    let first = expiries().await;
+    let message = email(&address, "#reservation=").await;
+    says(&message, &["Next Season", &format!("/e/{}#reservation=", new.bundle)]);
+
+    assert_eq!(new.renew_with(&until(1_200)).await.expect(200)["recipients"], 0);
+    let later = expiries().await;
+    assert!(text(&later[0]) > text(&first[0]) && later[1] == first[1], "{first} {later}");
+    let scarcity = json!({"type": "scarcity", "ceiling": 20_000});
+    let change = json!({"level": 0, "policy": scarcity, "reason": "It sells well."});
+    let changed = staff.patch(&format!("/event/{}/price", new.bundle), &change).await.expect(200);
+    assert_eq!(each(&changed["warnings"], "code"), json!(["renewals_open"]));
+    for refused in [new.preview(&old.bundle).await, new.renew(&old.bundle).await] {
+        assert_eq!(refused.expect(422)["errors"][0]["pointer"], "/pricing");
+    }
+
+    let (_, rest) = message.split_once("#reservation=").expect("a link");
+    let token = rest.split_whitespace().next().expect("a token");
+    let sooner = json!({"bundle": {"until": at_second(900)}});
+    let moved = shop::change(&staff, &new.bundle, &sooner).await.expect(200);
+    assert!(each(&moved["warnings"], "code").to_string().contains("renewals_cut_short"));
+    let shown = look_up(&ada, &new.bundle, token).await.expect(200);
+    assert_eq!(
+        [&shown["is_renewal"], &shown["expires_at"]],
+        [&json!(true), &moved["bundle"]["until"]]
+    );
+    let held = hold(&ada, &new.bundle, token, &[0, 1]).await.expect(201);
+    let _ = shop::pay(&ada, &new.bundle, &id(&held)).await.expect(200);
+    new.tickets(&ada).await;
+    email(&address, "Your tickets for Next Season").await;
+    assert_eq!(count_emails(&address, "#reservation="), 1);
 }
 
 /// A bundle in this group, with the first seats of two new dates.

@@ -41,6 +41,13 @@ struct Cut {
     sold: &'static [u32],
 }
 
+/// The cut that loses the return of a date, which the provider has paid.
+const LOST_RETURN: &str = "lost return";
+/// Staff give this seat of the bundle back.
+const GIVEN_BACK: u32 = 2;
+/// Staff move the first subscriber to this seat on one date.
+const MOVED_TO: u32 = 6;
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "long campaign"]
 async fn no_seat_has_two_tickets_after_a_restore_in_the_middle_of_each_step() {
@@ -64,7 +71,14 @@ async fn no_seat_has_two_tickets_after_a_restore_in_the_middle_of_each_step() {
         sold.sort_unstable();
         assert_eq!(json!(sold), json!(cut.sold));
 
-        restored.sell_again(&season, cut.sold).await;
+        if cut.name == "move" {
+            let tickets = season.dates.iter().flat_map(Sale::valid_tickets);
+            assert_eq!(tickets.filter(|one| one["seat"]["index"] == MOVED_TO).count(), 1);
+        }
+        if cut.name == LOST_RETURN {
+            restored.cancel_returned_date(&season).await;
+        }
+        restored.sell_again(&restored.settled().await).await;
         if !season.is_ended {
             // An open sale would stop late, by the time since the cut.
             let close = format!("/event/{}/close", season.bundle.event);
@@ -79,7 +93,8 @@ async fn no_seat_has_two_tickets_after_a_restore_in_the_middle_of_each_step() {
     }
 }
 
-/// Sells two bundles, refunds one, cancels a date and returns the seats.
+/// Sells two bundles and refunds one. Moves the other on one date and returns that date, gives a
+/// seat back, cancels another date, and ends the loans.
 async fn run_season(house: &House) -> Vec<Cut> {
     let House { cluster, season } = house;
     let Season { staff, dates, bundle } = season;
@@ -113,6 +128,24 @@ async fn run_season(house: &House) -> Vec<Cut> {
     house.settled().await;
     cut("refund", at_bundle("refund").await, at_date("issue").await, &[0]);
     cut("void", at_date("issue").await, of_date("issued").await, &[0]);
+
+    let found = staff.get(&format!("/event/{date}/ticket?q={first}")).await.expect(200);
+    let of_first = format!("/order/{}", text(&found["data"][0]["order"]));
+    let moved = json!({"tickets": [found["data"][0]["id"]], "seats": [MOVED_TO]});
+    let _ = staff.post(&format!("{of_first}/seats"), &moved).await.expect(200);
+    let give_back = format!("/event/{bundle}/give-back");
+    let _ = staff.post(&give_back, &json!({"seats": [GIVEN_BACK]})).await.expect(204);
+    house.settled().await;
+    house.wait_for_acknowledgement(date).await;
+    let moved = house.entry("ticket_change_seats", &[date]).await;
+    cut("move", moved, at_bundle("give_back").await, &[0]);
+    cut("give-back", at_bundle("give_back").await, at_date("reduce").await, &[0]);
+    cut("smaller loan", at_date("reduce").await, of_date("reduced").await, &[0]);
+
+    let _ = staff.post(&format!("{of_first}/refund"), &json!({})).await.expect(201);
+    house.settled().await;
+    cut(LOST_RETURN, of_date("reduced").await, at_bundle("refund").await, &[0]);
+    cut("returned date", at_bundle("refund").await, at_date("issue").await, &[0]);
 
     let _ = staff.post(&format!("/event/{cancelled}/cancel"), &json!({})).await.expect(200);
     let reported = house.entry("cancellation_reported", &[cancelled]).await;
@@ -169,6 +202,30 @@ impl House {
         .await
     }
 
+    /// Waits until the bundle has recorded the newest `reduce` of a date.
+    async fn wait_for_acknowledgement(&self, date: &str) {
+        let bundle = self.season.bundle.as_str();
+        let sent = self.entry("reduce", &[date, bundle]).await;
+        let is_recorded = async || self.entry("reduced", &[bundle, date]).await.at > sent.at;
+        eventually("its record", TIMEOUT, async || is_recorded().await.then_some(())).await;
+    }
+
+    /// Cancels the date whose return the restore has lost. Its part must not be paid again.
+    async fn cancel_returned_date(&self, season: &bundles::Season) {
+        let valid = season.bundle.valid_tickets().next().expect("a subscriber");
+        let path = format!("/order/{}?consistency=linearizable", text(&valid["order"]));
+        let refunds = async || self.season.staff.get(&path).await.expect(200)["refunds"].take();
+        let found = refunds().await;
+        assert_eq!(found[0]["amount"]["amount"], 2_000, "{found}");
+        let date = text(&found[0]["parts"][0]["dates"][0]);
+
+        let cancel = format!("/event/{date}/cancel");
+        let _ = self.season.staff.post(&cancel, &json!({})).await.expect(200);
+        self.entry("cancellation_reported", &[date]).await;
+        self.settled().await;
+        assert_eq!(refunds().await, found);
+    }
+
     /// Restores the backup into a new cluster, and activates that.
     async fn restore(&self, from: &str, Cut { kept, lost, journal, .. }: &Cut) -> Self {
         let secret = Some(config_of(&self.cluster, 1).secret_file);
@@ -190,12 +247,14 @@ impl House {
     }
 
     /// Tries to buy seats 0 and 1, first on each date and then as bundles. Seat 2 stays unsold.
-    async fn sell_again(&self, season: &bundles::Season, sold: &[u32]) {
+    /// After the loan, a date sells the seat of a subscriber who has left it.
+    async fn sell_again(&self, season: &bundles::Season) {
         let buyer = self.cluster.client(2, Role::Customer);
         for seat in [0, 1] {
             for sale in season.dates.iter().chain([&season.bundle]) {
                 let is_date = sale.event != season.bundle.event;
-                if is_date == season.is_ended && !sale.is_cancelled && !sold.contains(&seat) {
+                let is_taken = sale.valid_tickets().any(|one| one["seat"]["index"] == seat);
+                if is_date == season.is_ended && !sale.is_cancelled && !is_taken {
                     shop::buy(&buyer, &sale.event, seat).await;
                 } else {
                     let refused = shop::hold(&buyer, &sale.event, &[seat]).await;
@@ -215,7 +274,9 @@ impl House {
         let since = Instant::now();
         eventually("correct books", TIMEOUT * 2, async || {
             let dates = futures::future::join_all(dates.iter().map(|date| self.sale(date))).await;
-            let season = bundles::Season { bundle: self.sale(bundle).await, dates, is_ended };
+            let weights = vec![4_000; dates.len()];
+            let bundle = self.sale(bundle).await;
+            let season = bundles::Season { bundle, dates, weights, is_ended };
             let intents = serde_json::from_value(self.cluster.provider().ledger().await.into());
             let mut books = Books { seasons: vec![season], intents: intents.expect("payments") };
             let verdict = check_books(&books);

@@ -9,7 +9,7 @@ use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, CARD_THAT_PAYS, eventually, id};
 use serde_json::{Value, json};
 
-use super::{SEATS, Season, date};
+use super::{SEATS, Season, date, reason, text};
 use crate::payments::questions::{csv, hold};
 use crate::shared::{buyer, cluster, coordinator};
 use crate::tickets::scan::{SOON, at_second};
@@ -25,14 +25,6 @@ async fn days(staff: &Client, count: i64, first_s: i64, mut more: Value) -> Vec<
         dates.push(date(staff, &venue, more.clone()).await);
     }
     dates
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_else(|| panic!("not a text: {value}"))
-}
-
-fn reason(reply: Reply) -> Value {
-    reply.expect(409)["reason"].take()
 }
 
 /// The tickets that the counter prints for an order.
@@ -69,6 +61,7 @@ async fn a_buyer_has_one_order_and_gives_one_date_to_a_friend() {
     let order = shop::buy(&ada, &season.bundle, 0).await;
     let tickets = season.tickets(&ada).await;
     let mut bundle = json!({"event": season.bundle, "name": "The Season", "order": order["id"]});
+    bundle["group"] = text(&tickets[0]["bundle"]["group"]).into();
     assert!(tickets.iter().all(|one| one["bundle"] == bundle && one["code"].is_string()));
 
     let path = format!("/user/ticket/{}", text(&order["tickets"][0]));
@@ -223,7 +216,8 @@ async fn a_guest_and_their_answers_outlast_the_first_date_and_go_after_a_refund(
     assert!(erase(&gus).await.expect(409).to_string().contains("tickets"));
 
     let refund = format!("/order/{}/refund", id(&order));
-    let _ = staff.post(&refund, &json!({"reason": "Moved away."})).await.expect(201);
+    let all = json!({"dates": season.dates, "reason": "Moved away."});
+    let _ = staff.post(&refund, &all).await.expect(201);
     eventually("the erasure", TIMEOUT, async || (erase(&gus).await.status == 204).then_some(()))
         .await;
     let rows = csv(&staff, &season.dates[1], "ticket").await;

@@ -97,6 +97,15 @@ fn buyers_of_a_bundle_get_the_tickets_of_17_dates() {
     assert!(run["all_tickets_ms"]["p50"].as_u64() > run["payment_ms"]["p50"].as_u64(), "{run}");
 }
 
+#[test]
+#[ignore = "long campaign"]
+fn subscribers_get_their_links_while_others_buy() {
+    // The command fails if a reservation or an e-mail is missing.
+    let text = run_with_own_cluster(&["renewals", "--subscribers", "5", "--output", "json"]);
+    let run: Value = serde_json::from_str(&text).expect("one JSON object");
+    assert!(run["subscribers"] == 5 && run["tickets_meanwhile_ms"]["p50"].is_u64(), "{run}");
+}
+
 /// The lines of the report of `visit` or `read`.
 fn run_on_demo(args: &[&str]) -> Vec<Value> {
     let text = run_with_own_cluster(&[args, &["--clients", "2", "--output", "json"]].concat());

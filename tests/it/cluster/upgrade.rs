@@ -59,7 +59,9 @@ async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
     let start = dated("YYYY-12-01T00:00:00Z");
     let copy = |key: &str, value: Value| json!({"copy_of": event, "starts_at": start, key: value});
     let tiers = json!([{"name": "Early bird", "places": 5, "price": 4_000}, {"price": 5_000}]);
-    let bundle = json!({"dates": crate::bundles::dates(staff).await, "seats": [0]});
+    let dates = crate::bundles::dates(staff).await;
+    let until = crate::bundles::first_start(staff, &dates).await;
+    let bundle = json!({"dates": dates, "seats": [0], "until": until});
     let hold = format!("/event/{event}/hold");
     for (path, body) in [
         (format!("/event/{event}/promo"), presale),

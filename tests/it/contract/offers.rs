@@ -10,20 +10,47 @@ use serde_json::{Value, json};
 
 use super::ask::Ask;
 use super::script::Script;
+use crate::booking::reservation_links::token_of;
 use crate::bundles::Season;
+use crate::tickets::scan::at_second;
 
 const SEATS: u32 = 40;
 
 impl Script<'_, '_> {
-    /// A bundle, and the loan of one of its dates.
+    /// A bundle with the loan of a date, a subscriber's tickets, and their renewal.
     pub async fn bundles(&mut self) {
-        let Season { staff, dates, bundle } = Season::on_sale(&self.coordinator).await;
-        for (operation, event) in [("getBundle", &bundle), ("listLoans", &dates[0])] {
-            self.call(&staff, operation, &[("id", event)], Value::Null).await;
-            self.call(&staff, "getEvent", &[("id", event)], Value::Null).await;
+        let season = Season::on_sale(&self.coordinator).await;
+        let Season { staff, dates, bundle } = &season;
+        let visitor = self.visitor.clone();
+        let (ada, _) = people::confirmed(self.cluster, &visitor, "ada").await;
+        let order = id(&shop::buy(&ada, bundle, 0).await);
+        let ticket = id(&season.tickets(&ada).await[1]);
+        self.call(staff, "giveBack", &[("id", bundle)], json!({"seats": [3]})).await;
+        for (operation, event) in [("getBundle", bundle), ("listLoans", &dates[0])] {
+            self.call(staff, operation, &[("id", event)], Value::Null).await;
+            self.call(staff, "getEvent", &[("id", event)], Value::Null).await;
         }
-        let next = Season::on_sale(&staff).await.bundle;
-        self.call(&staff, "renewBundle", &[("id", &next)], json!({"from": bundle})).await;
+        self.call(&visitor, "listLentPlaces", &[("id", &dates[0])], Value::Null).await;
+        let _ = shop::change(staff, &dates[2], &json!({"min_age": 18})).await.expect(200);
+        self.call(staff, "listDifferences", &[("id", bundle)], Value::Null).await;
+
+        let all_dates = [("id", ticket.as_str()), ("all_dates", "true")];
+        self.call(staff, "replaceCode", &all_dates[..1], Value::Null).await;
+        self.call(staff, "replaceCode", &all_dates, Value::Null).await;
+        self.call(&ada, "offerTicket", &all_dates, json!({"to": new_email("bob")})).await;
+        self.call(&ada, "withdrawOffer", &all_dates, Value::Null).await;
+        self.call(staff, "refundOrder", &[("id", &order)], json!({"dates": [dates[1]]})).await;
+
+        let next = Season::on_sale(staff).await.bundle;
+        let path = [("id", next.as_str())];
+        self.call(staff, "previewRenewals", &[path[0], ("from", bundle)], Value::Null).await;
+        let renewals = json!({"from": bundle, "expires_at": at_second(1_800)});
+        self.call(staff, "renewBundle", &path, renewals).await;
+        let list = self.call(staff, "listReservations", &path, Value::Null).await;
+        let token = token_of(&list["data"][0]);
+        self.call(&visitor, "lookUpReservation", &path, json!({"token": token})).await;
+        self.call(&ada, "createHold", &path, json!({"reservation_link": token, "seats": [0]}))
+            .await;
     }
 
     /// Promo codes and allocations of an event, and holds with a code.

@@ -131,6 +131,7 @@ impl Bench {
             reference: &reference,
             amount,
             tickets: &[],
+            parts: None,
         };
         match self.stripe.refund(&refund).await.expect("a response") {
             Refunding::Created(report) => Ok(report.state),

@@ -159,6 +159,7 @@ fn hold_of(seats: Range<u32>) -> HoldInput {
         has_entered: true,
         is_in_person: false,
         reservation: None,
+        reservation_link: None,
         replaces: Vec::new(),
     }
 }

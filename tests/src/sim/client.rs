@@ -421,6 +421,7 @@ pub fn hold_input(seats: Vec<SeatIndex>, sale_round: Option<SaleRound>) -> HoldI
         has_entered: true,
         is_in_person: false,
         reservation: None,
+        reservation_link: None,
         replaces: Vec::new(),
     }
 }

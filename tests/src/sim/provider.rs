@@ -253,6 +253,7 @@ impl PaymentProvider for Provider {
                 reference: format!("{}-{}", new.reference, payment.refunds.len()),
                 refund: Some(new.id),
                 tickets: new.tickets.to_vec(),
+                parts: new.parts.clone(),
                 amount: new.amount.amount,
                 state: RefundState::Done,
                 code: String::new(),

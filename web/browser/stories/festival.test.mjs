@@ -1,5 +1,5 @@
 // A festival with day tickets and weekend passes, from an empty cluster with default settings to
-// the gate. People use only the pages and their e-mails.
+// the gate and the takings. People use only the pages and their e-mails.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -10,24 +10,41 @@ import { startDev } from "../dev.mjs";
 const dev = await startDev();
 after(dev.stop);
 const { CONTINUE, useStripe } = await import("../buying.mjs");
-const { mailed, mailedLink, mailsTo, PASSWORD } = await import("../cluster.mjs");
+const { eventually, mailed, mailedLink, mailsTo } = await import("../cluster.mjs");
 const { present, setOffline } = await import("../gates.mjs");
 const { assertAccessible, heading, PHONE, press, scan, scenario } = await import("../harness.mjs");
-const { becomeAdmin, closed, fill, inMinutes, newEvent, payByCard, see, startSelling, tab } =
-  await import("./steps.mjs");
+const {
+  becomeAdmin,
+  cancelEvent,
+  closed,
+  fill,
+  inMinutes,
+  netTakings,
+  newEvent,
+  openOffer,
+  payByCard,
+  see,
+  startSelling,
+  tab,
+} = await import("./steps.mjs");
 
 const FRIDAY = "Meadow Friday";
 const SATURDAY = "Meadow Saturday";
 const SUNDAY = "Meadow Sunday";
 const WEEKEND = "Meadow weekend pass";
 const DAY_MINUTES = 24 * 60;
+/** The contact address of `dev`. */
+const HOUSE = "help@example.net";
 const ADA = "ada@example.com";
 const BEN = "ben@example.com";
 
-/** Three days for €40 each, or €100 together. Friday's doors are open. Returns Friday's id. */
+/**
+ * Three days with ten places for €40 each, or the proposed €96 together. Friday's doors are open.
+ * Returns Friday's id.
+ */
 async function announceFestival(page) {
   await newEvent(page, { name: FRIDAY, start: inMinutes(50), venue: "The Meadow" });
-  await fill(page, { "plan/capacity": "200", "prices/0": "40" });
+  await fill(page, { "plan/capacity": "10", "prices/0": "40" });
   const friday = await startSelling(page);
 
   await press(page, "Add dates");
@@ -41,8 +58,10 @@ async function announceFestival(page) {
 
   await page.goto(`/console/e/${friday}`);
   await press(page, "Create a bundle");
-  await fill(page, { name: WEEKEND, "prices/0": "100" });
+  await fill(page, { name: WEEKEND, "areas/0": "8" });
+  await see(page, "As single tickets");
   await startSelling(page);
+  await see(page, "Unsold seats return to the dates");
   return friday;
 }
 
@@ -51,8 +70,8 @@ async function openDay(page, day) {
   await page.goto(`/e/${day}`);
 }
 
-async function buyOne(page, email, name) {
-  await page.locator(".areas .stepper button").last().click();
+async function buyPlaces(page, email, name, count = 1) {
+  for (let at = 0; at < count; at++) await page.locator(".areas .stepper button").last().click();
   await page.click(CONTINUE);
   await fill(page.locator("dialog"), { email, name });
   await page.click("dialog .button");
@@ -63,7 +82,7 @@ async function buyWeekend(page, day, email, name) {
   await openDay(page, day);
   await page.locator(".bundle-offers a", { hasText: WEEKEND }).click();
   await heading(page, WEEKEND);
-  await buyOne(page, email, name);
+  await buyPlaces(page, email, name);
 }
 
 /** The dates are usually quicker than the page, so this hides their tickets at first. */
@@ -91,17 +110,13 @@ async function giveSaturday(ada, ben) {
   await press(ada, "Show my tickets");
   await dateLine(ada, SATURDAY).tap();
   await press(ada, "Transfer");
-  await see(ada, "You keep your other dates.");
+  assert.ok(await ada.getByLabel(/^Only /).isChecked());
   await fill(ada, { to: BEN });
   await assertAccessible(ada);
   assert.equal((await mailsTo(ADA)).length, 1, "one purchase, one e-mail");
   await press(ada, "Send ticket");
 
-  await ben.goto(await mailedLink(BEN, "tickets"));
-  await press(ben, "Log in");
-  await press(ben, "Create an account");
-  await fill(ben, { name: "Ben", email: BEN, password: PASSWORD });
-  await press(ben, "Create an account");
+  await openOffer(ben, "Ben", BEN);
   await press(ben, "Accept ticket");
   await see(ben, `Part of ${WEEKEND}`);
   assert.doesNotMatch(await ben.locator(".stub").innerText(), /€|free|Meadow Sunday/i);
@@ -124,11 +139,31 @@ async function cancelSunday(page) {
   await press(page, "All dates");
   const link = page.locator("dialog").getByRole("link", { name: SUNDAY });
   await page.goto(await link.getAttribute("href"));
-  await tab(page, "Settings");
-  await press(page, "Cancel the event");
-  await page.fill("dialog input", SUNDAY);
-  await press(page, "Cancel the event");
-  await page.locator(".state.is-cancelled").waitFor();
+  await cancelEvent(page, SUNDAY);
+}
+
+/** Friday's day tickets are gone, and six passes are unsold. */
+async function sellLastPlaces(owner, fan, friday) {
+  await fan.goto("/search?q=friday");
+  await see(fan.locator(".card", { hasText: FRIDAY }), "Places kept until");
+  await assertAccessible(fan);
+  await openDay(fan, friday);
+  await heading(fan, "Places kept until");
+  await see(fan, `Buy ${WEEKEND}`);
+  assert.doesNotMatch(await fan.innerText("main"), /sold out/i);
+  await assertAccessible(fan);
+
+  await owner.goto((await mailed(HOUSE, new RegExp(`/console/e/${friday}`)))[0]);
+  await press(owner, "Give places back");
+  await press(owner, "Select all free places");
+  await assertAccessible(owner);
+  await press(owner, "Give 6 places back");
+  await closed(owner);
+
+  await see(fan, "6 left");
+  await buyPlaces(fan, "lise@example.com", "Lise Meitner", 6);
+  await fan.goto(`/e/${friday}`);
+  await heading(fan, "Sold out");
 }
 
 scenario("a festival sells day tickets and weekend passes for one ground", async (device) => {
@@ -138,18 +173,19 @@ scenario("a festival sells day tickets and weekend passes for one ground", async
 
   const dan = await device(PHONE);
   await openDay(dan, friday);
-  await buyOne(dan, "dan@example.com", "Dan Day");
-  await press(dan, "Show ticket");
+  await buyPlaces(dan, "dan@example.com", "Dan Day", 2);
+  await press(dan, "Show 2 tickets");
 
   const ada = await device({ ...PHONE, serviceWorkers: "allow" });
   await buyWeekend(ada, friday, ADA, "Ada Lovelace");
-  await see(ada, "Paid €100.00");
+  await see(ada, "Paid €96.00");
   await see(ada, "Show the next date");
   await assertAccessible(ada);
   const emmy = await device();
   await buyWhileDatesAreSlow(emmy, friday);
   await giveSaturday(ada, await device(PHONE));
   assert.deepEqual(await printedDays(ada), [FRIDAY, SUNDAY]);
+  await sellLastPlaces(owner, await device(PHONE), friday);
 
   await owner.goto(`/console/e/${friday}`);
   await tab(owner, "Door");
@@ -179,8 +215,12 @@ scenario("a festival sells day tickets and weekend passes for one ground", async
   await assertAccessible(owner);
 
   await cancelSunday(owner);
-  await mailed("emmy@example.com", /33\.34/);
+  await mailed("emmy@example.com", /32\.00/);
   await emmy.goto("/tickets");
-  await see(dateLine(emmy, SUNDAY), "Your refund for this date: €33.34.");
+  await see(emmy.locator(".my-returns li", { hasText: SUNDAY }), "Your refund: €32.00.");
   await assertAccessible(emmy);
+
+  await eventually("both refunds", async () => (await netTakings(owner, WEEKEND)) === 128);
+  assert.equal(await netTakings(owner, FRIDAY), 320);
+  await assertAccessible(owner);
 });

@@ -12,7 +12,7 @@ const { asStaff, buy, call, createEvent, createPerson, eventually, hall } =
   await import("../cluster.mjs");
 const { assertAccessible, heading, PHONE, press, scenario } = await import("../harness.mjs");
 const { logIn } = await import("../devices.mjs");
-const { becomeAdmin, fill, see } = await import("./steps.mjs");
+const { becomeAdmin, fill, inMinutes, see } = await import("./steps.mjs");
 
 /** The length of a page of reservations. */
 const PAGE = 100;
@@ -22,7 +22,8 @@ async function createSeason(name, count, more = {}) {
   const first = await createEvent({ plan: hall(10, 12), name: "Hamlet" });
   const starts_at = new Date(Date.parse(first.starts_at) + 7 * 86_400_000).toISOString();
   const second = await asStaff("POST", "/event", { copy_of: first.id, name: "Faust", starts_at });
-  const bundle = { dates: [first.id, second.id], seats: [...Array(count).keys()] };
+  const until = new Date(Date.now() + 20 * 86_400_000).toISOString();
+  const bundle = { dates: [first.id, second.id], seats: [...Array(count).keys()], until };
   const event = await asStaff("POST", "/event", { name, prices: 10_000, bundle, ...more });
   const phase = async () => (await asStaff("GET", `/event/${event.id}/bundle`)).phase;
   await eventually("the loans", async () => (await phase()) === "selling");
@@ -58,8 +59,9 @@ scenario(
       await page.click(".reservations summary");
       await press(page, "Reserve last season’s seats");
       await fill(page, { from: old.id });
-      await page.getByRole("button", { name: "Reserve", exact: true }).click();
-      await see(page, "102 places reserved");
+      await fill(page, { expires_at: inMinutes(24 * 60) });
+      await page.locator("dialog form .button").click();
+      await see(page.locator("dialog .notice.good"), "102 places");
       await see(page, "Emmy Noether");
       await assertAccessible(page);
       await page.keyboard.press("Escape");
@@ -95,11 +97,11 @@ scenario(
       await assertAccessible(page);
     }
     await office.getByRole("button", { name: "Faust" }).click();
-    await press(office, "Take back 2 tickets");
+    await press(office, "Refund this date");
     assert.equal(await office.getByText(/^Exchange$/).count(), 0);
     assert.equal(await office.locator("[name=block]").count(), 0);
     await assertAccessible(office);
-    await office.locator("dialog").getByRole("button", { name: "Take back" }).click();
+    await press(office, "Refund €100.00");
     const faust = `/event/${next.bundle.dates[1].id}/loan`;
     await eventually("no ticket", async () => (await asStaff("GET", faust)).data[0].issued === 0);
   },

@@ -2,6 +2,7 @@
 // `startDev`, which sets the node's address.
 
 import { CARDS, PAY, typeCard } from "../buying.mjs";
+import { mailedLink, PASSWORD } from "../cluster.mjs";
 import { ADMIN } from "../dev.mjs";
 import { heading, press } from "../devices.mjs";
 
@@ -65,4 +66,41 @@ export async function payByCard(page) {
   await typeCard(page, CARDS.pays);
   await page.click(PAY);
   await page.waitForURL(/\/tickets\?order=/);
+}
+
+/** Cancels the event whose page of the console is open. */
+export async function cancelEvent(page, name) {
+  await tab(page, "Settings");
+  await press(page, "Cancel the event");
+  await page.fill("dialog input", name);
+  await press(page, "Cancel the event");
+  await page.locator(".state.is-cancelled").waitFor();
+}
+
+/** Opens a mailed offer of tickets, and creates the account that can accept it. */
+export async function openOffer(page, name, email) {
+  await page.goto(await mailedLink(email, "tickets"));
+  await press(page, "Log in");
+  await press(page, "Create an account");
+  await fill(page, { name, email, password: PASSWORD });
+  await press(page, "Create an account");
+}
+
+/**
+ * The net takings of the events whose names match, in euros, as the console shows them. There are
+ * two months only if one has ended during the test.
+ */
+export async function netTakings(page, name) {
+  await page.goto("/console/takings");
+  const loaded = () => page.locator("tbody").or(page.getByText("Nothing was sold")).waitFor();
+  await loaded();
+  let net = 0;
+  for (let index = 0; index < (await page.locator("[name=month] option").count()); index++) {
+    await page.selectOption("[name=month]", { index });
+    await loaded();
+    const rows = page.locator("tbody tr", { hasText: name });
+    for (const text of await rows.locator("> :nth-last-child(2)").allTextContents())
+      net += Number(text.replace(/[€,]/g, ""));
+  }
+  return net;
 }

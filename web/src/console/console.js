@@ -19,7 +19,7 @@ import { ProblemsBanner } from "./problems.js";
 import { Takings } from "./takings.js";
 import { Team } from "./team.js";
 import { Venues } from "./venues.js";
-import { WarningsBanner } from "./warnings.js";
+import { WarningsBanner } from "./warnings-banner.js";
 
 export const assets = [
   ...QUESTION_ASSETS,

@@ -7,6 +7,7 @@ import { session, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure } from "../shared/ui.js";
 import { html, useLayoutEffect, useRef } from "../vendor/preact.js";
+import { Differences } from "./bundles/differences.js";
 import { useRead } from "./data.js";
 import { Duplicate } from "./duplicate.js";
 import { Editor } from "./editor.js";
@@ -91,6 +92,7 @@ export function OneEvent({ id, tab = "", item }) {
       <${SaleDemandWarning} event=${event} />
       <${TimeQuestions} event=${event} />
     `}
+    ${current === "queue" && html`<${Differences} event=${event} field="queue" />`}
     <${LaterDates} event=${event} />
     <${tabs[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />
   `;

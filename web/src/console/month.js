@@ -34,9 +34,8 @@ const added = (lines) =>
 /**
  * One line for each event, kind of payment and tax rate that moved.
  * @param {Schema<"MonthTakings">} takings
- * @param {string} series empty for all events
  */
-export const linesOf = ({ lines }, series) =>
+export const linesOf = ({ lines }) =>
   lines
     .map(({ event: date, currency, payment, tax_ppm: rate, takings }) => ({
       date,
@@ -45,7 +44,7 @@ export const linesOf = ({ lines }, series) =>
       rate,
       figures: FIGURES.map((name) => (name === "tickets" ? netTickets(takings) : takings[name])),
     }))
-    .filter(({ date, figures }) => (!series || date.series === series) && figures.some(Boolean));
+    .filter(({ figures }) => figures.some(Boolean));
 
 /**
  * The months from the earliest to the latest of these, newest first.

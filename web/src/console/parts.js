@@ -121,9 +121,8 @@ export function stateOf(event) {
   if (event.state === "draft" || event.state === "cancelled") return event.state;
   if (isOver(event, api.now())) return "over";
   const state = saleState(event, api.now()) ?? "published";
-  return state === "on_sale" && event.sale?.available === 0 && event.sale.held === 0
-    ? "sold_out"
-    : state;
+  if (state !== "on_sale" || event.sale?.available !== 0 || event.sale.held > 0) return state;
+  return event.sale.lent ? "lent" : "sold_out";
 }
 
 /** @param {{event: Schema<"Event">}} props */
@@ -376,9 +375,9 @@ export const ownZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /**
  * A read-only field with a button that copies it.
- * @param {{field: object, value: string, submit: string, done: string}} props
+ * @param {{field: object, value: string, submit: string, done: string, look?: string}} props
  */
-export function Copy({ field, value, submit, done }) {
+export function Copy({ field, value, submit, done, look = "button" }) {
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(value);
@@ -390,5 +389,5 @@ export function Copy({ field, value, submit, done }) {
   const onFocus = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget }) =>
     currentTarget.select();
   const fields = [{ ...field, value, onFocus, readonly: true, wide: true }];
-  return html`<${Fields} look="button" submit=${submit} fields=${fields} send=${copy} />`;
+  return html`<${Fields} look=${look} submit=${submit} fields=${fields} send=${copy} />`;
 }

@@ -6,7 +6,7 @@ import { api } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
-import { useRead } from "./data.js";
+import { useList, useRead } from "./data.js";
 import { saveCsv } from "./export.js";
 import { FIGURES, linesOf, monthsAcross, totalsOf } from "./month.js";
 import { Action, Head, Input, sum, Table } from "./parts.js";
@@ -17,10 +17,16 @@ export function Takings() {
   const thisMonth = isoDay(api.now()).slice(0, 7);
   const [month, setMonth] = useState(thisMonth);
   const [series, setSeries] = useState("");
+  const query = { month, ...(series && { series }) };
   /** @type {import("./data.js").Read<Schema<"MonthTakings">>} */
-  const { data, error, isFresh, reload } = useRead(`/takings?month=${month}`);
+  const { data, error, isFresh, reload } = useRead(`/takings?${new URLSearchParams(query)}`);
+  /**
+   * A series that has sold only through bundles has no line of its own.
+   * @type {ReturnType<typeof useList<Schema<"MonthEvent">>>}
+   */
+  const upcoming = useList("/user/event?when=upcoming", { pages: 10 });
   const takings = isFresh && !error ? data : undefined;
-  const lines = takings ? linesOf(takings, series) : [];
+  const lines = takings ? linesOf(takings) : [];
   // The choices of earlier responses stay, so that the menus do not change while a month loads.
   const [known] = useState(() => ({
     months: new Set([thisMonth]),
@@ -28,7 +34,8 @@ export function Takings() {
     series: new Map(),
   }));
   if (data?.first_month) known.months.add(data.first_month);
-  for (const { event } of data?.lines ?? []) {
+  const published = (upcoming.data?.data ?? []).filter(({ state }) => state !== "draft");
+  for (const event of [...(data?.lines ?? []).map((line) => line.event), ...published]) {
     const first = known.series.get(event.series ?? "");
     if (event.series && (!first || event.starts_at < first.starts_at))
       known.series.set(event.series, event);
@@ -38,8 +45,7 @@ export function Takings() {
     key,
     t("c-series-from", { name: first.name, date: startText(first) }),
   ]);
-  const save = () =>
-    saveCsv(`${t("c-nav-takings")} ${month}`, "/takings", { month, ...(series && { series }) });
+  const save = () => saveCsv(`${t("c-nav-takings")} ${month}`, "/takings", query);
   const head = [
     t("c-event"),
     t("c-performance"),
@@ -71,6 +77,9 @@ export function Takings() {
         ${lines.length > 0 && html`<${Action} run=${save}>${t("c-export-month")}<//>`}
       </div>
       <p class="soft">${t("c-takings-text")}</p>
+      ${series && lines.some(({ date }) => date?.is_bundle) && html`
+        <p class="notice">${t("c-takings-bundles")}</p>
+      `}
       <${Failure} error=${error} retry=${reload} />
       <p role="status">
         ${isFresh ? takings && lines.length === 0 && t("c-no-takings") : t("c-takings-loading")}
@@ -102,7 +111,7 @@ function cellsOf({ date, currency, payment, rate, figures: [tickets, ...amounts]
     );
   const cancelled = html`<span class="state is-cancelled">${t("c-state-cancelled")}</span>`;
   const start = html`
-    ${startText(date)} ${date.state === "cancelled" && cancelled}
+    ${date.is_bundle ? t("c-bundle") : startText(date)} ${date.state === "cancelled" && cancelled}
   `;
   return [html`<a class="row-link" href="/console/e/${date.id}">${date.name}</a>`, start, ...cells];
 }

@@ -114,7 +114,7 @@ export function newKey() {
 /** The reads that are the same for all customers. With a token, they would bypass caches. */
 const PUBLIC_READS = [
   /^\/event(\/[^/]+|\/search\/[^/]+)?$/,
-  /^\/event\/[^/]+\/(seat|price|price\/history|queue|queue\/draw)$/,
+  /^\/event\/[^/]+\/(seat|lent|price|price\/history|queue|queue\/draw)$/,
   /^\/(layout|venue|performer|payment\/provider|\.well-known)(\/|$)/,
 ];
 

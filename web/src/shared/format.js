@@ -267,6 +267,17 @@ export const isOver = (event, now) =>
     : Date.parse(event.entry.doors_close_at ?? "") < now);
 
 /**
+ * Says until when a date's free places are kept for a bundle. They return a moment after that.
+ * @param {string} until
+ * @param {string} zone
+ * @param {number} now milliseconds since the epoch, by the server's clock
+ */
+export const keptText = (until, zone, now) =>
+  Date.parse(until) > now
+    ? t("sale-kept", { date: shortDate(until, zone, now) })
+    : t("sale-kept-over");
+
+/**
  * What a fan should know about a sale, in a few words; null if there are simply tickets.
  * @param {Pick<
  *   Schema<"Event">,
@@ -286,6 +297,8 @@ export function saleNote(event, now) {
   if (state === "cancelled" || state === "paused" || state === "closed")
     return { text: t(`sale-${state}`) };
   if (state !== "on_sale" || !sale) return { text: t("sale-later") };
+  if (sale.available === 0 && sale.lent)
+    return { text: keptText(sale.lent.until, event.time_zone, now) };
   // Held tickets are free again if nobody pays for them.
   if (sale.available === 0)
     return sale.held > 0 ? { text: t("sale-held"), isUrgent: true } : { text: t("sale-sold-out") };
@@ -342,15 +355,24 @@ export const bundleText = ({ bundle, sale }) =>
   bundle ? t(sale?.seats === 0 ? "bundle-same-area" : "bundle-same-seat") : "";
 
 /**
+ * Warns the buyer of a bundle that its price includes cancelled dates; empty if it has none.
+ * @param {Pick<Schema<"Event">, "bundle" | "prices">} event
+ */
+export function cancelledDatesText({ bundle, prices }) {
+  const all = bundle?.dates ?? [];
+  const count = all.filter(({ state }) => state === "cancelled").length;
+  const isPaid = prices.some(({ amount }) => amount > 0);
+  return count > 0 && isPaid ? t("bundle-share-due", { count, all: all.length }) : "";
+}
+
+/**
  * The refund terms of a bundle; empty for other events.
  * @param {Pick<Schema<"Event">, "bundle" | "refunds">} event
  */
 export function bundleRefundText({ bundle, refunds }) {
   if (!bundle) return "";
-  const count = bundle.dates.filter(({ state }) => state === "cancelled").length;
-  const due = count > 0 ? t("bundle-share-due", { count, all: bundle.dates.length }) : "";
   const other = t(refunds.who === "staff" ? "bundle-refunds-staff" : "bundle-refunds-nobody");
-  return `${due} ${t("bundle-share")} ${other}`.trim();
+  return `${t("bundle-share")} ${other}`;
 }
 
 /**

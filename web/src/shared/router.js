@@ -1,6 +1,6 @@
 // Navigation without page loads, and the loading of a view with its styles and texts.
 
-import { tabStore } from "./storage.js";
+import { reservationPlace, stored, tabStore } from "./storage.js";
 import { loadTexts } from "./texts.js";
 
 /**
@@ -60,6 +60,30 @@ export function mailedToken(kind) {
     history.replaceState(history.state, "", `#${kind}`);
   }
   return tabStore.getItem(`boxoffice.link.${kind}`) ?? "";
+}
+
+/**
+ * @typedef {object} ReservationLink
+ * @property {string} [token]
+ * @property {string} [hold] the last one that this tab made with it
+ * @property {Record<string, number>} [wanted] how many to buy of each line; all by default
+ */
+
+/**
+ * What this tab knows of the link of a reservation, `/e/{event}#reservation={token}`. The token
+ * moves like that of a mailed link.
+ * @param {string} event
+ * @param {ReservationLink} [change] is stored
+ * @returns {ReservationLink}
+ */
+export function reservationLink(event, change) {
+  const token = /^#reservation=([\w.~-]*)/.exec(location.hash)?.[1];
+  if (token !== undefined) history.replaceState(history.state, "", "#reservation");
+  const known = stored(tabStore, reservationPlace(event));
+  const isNew = token !== undefined && token !== known.token;
+  const link = { ...(isNew ? { token } : known), ...change };
+  if (isNew || change) tabStore.setItem(reservationPlace(event), JSON.stringify(link));
+  return link;
 }
 
 /**

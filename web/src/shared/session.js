@@ -12,7 +12,7 @@ import { t } from "./texts.js";
  */
 const PERSONAL = /^boxoffice\.(user$|tickets$|transfer$|hold\.)/;
 
-/** The transfer that a guest continues after opening their mailed link, as `{ticket, to}`. */
+/** The transfer that a guest continues from their mailed link, as `{ticket, to, dates}`. */
 export const TRANSFER = "boxoffice.transfer";
 
 /** Each role has the rights of those before it. */

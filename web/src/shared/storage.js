@@ -10,6 +10,10 @@ export const MEMBER = "boxoffice.member";
 /** The place in a store of an event's hold, as `{hold, intent, name, answers}`. */
 export const holdPlace = (/** @type {string} */ event) => `boxoffice.hold.${event}`;
 
+/** The place in `tabStore` of the link of a reservation. A log-out deletes it. */
+export const reservationPlace = (/** @type {string} */ event) =>
+  `boxoffice.link.reservation.${event}`;
+
 /** Where the waiting page keeps a person's `pass`, `place` and `session`. */
 export const queuePlace = (/** @type {string} */ event) => `boxoffice.queue.${event}`;
 

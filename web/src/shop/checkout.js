@@ -9,6 +9,7 @@ import {
   announcement,
   bundleRefundText,
   bundleText,
+  cancelledDatesText,
   exchangeText,
   holdCountdown,
   money,
@@ -19,7 +20,7 @@ import {
 } from "../shared/format.js";
 import { decodeStates, FREE } from "../shared/map/state.js";
 import { colorsOf, Poster } from "../shared/poster.js";
-import { loginUrl, navigate } from "../shared/router.js";
+import { loginUrl, navigate, reservationLink } from "../shared/router.js";
 import {
   api,
   sellerText,
@@ -74,6 +75,19 @@ const linkFor = (path, hold) =>
   hold ? withExchange(path, hold.replaces?.tickets ?? []) : withExchange(path);
 
 /**
+ * The page from which the buyer came.
+ * @param {Checkout} checkout
+ * @param {Hold | null} hold
+ */
+const eventUrl = ({ event, reservation }, hold) =>
+  reservation ? `/e/${event.id}#reservation` : linkFor(`/e/${event.id}`, hold);
+
+/** @param {{checkout: Checkout}} props */
+const ToReservation = ({ checkout }) => html`
+  <a class="button" href=${eventUrl(checkout, null)}>${t("reserved-back")}</a>
+`;
+
+/**
  * The checkout of a hold, and the error while its state is not known.
  * @param {string} event
  * @param {string} id
@@ -86,7 +100,11 @@ function useCheckout(event, id) {
   );
   const [error, setError] = useState(/** @type {unknown} */ (null));
   const look = (hold = checkout.hold?.id ?? id) => checkout.look(hold).then(setError);
-  useMemo(() => checkout.expect(id), []);
+  useMemo(() => {
+    checkout.expect(id);
+    const { token = "", hold } = reservationLink(event);
+    if (hold === id) checkout.reservation = token;
+  }, []);
   useLayoutEffect(() => {
     session.ready.then(() => look(id));
     // Another tab may have paid or released the hold.
@@ -96,6 +114,7 @@ function useCheckout(event, id) {
   }, []);
   const { phase, hold, order } = checkout;
   useLayoutEffect(() => {
+    if (hold && checkout.reservation) reservationLink(event, { hold: hold.id });
     if (phase === "done")
       navigate(order ? `/tickets?order=${order}&event=${event}` : "/tickets", { replace: true });
     else if (hold)
@@ -132,6 +151,8 @@ export default function Pay({ params }) {
       <${Summary} event=${event} hold=${hold} />
       <${Payment} event=${event} hold=${hold} checkout=${checkout} provider=${provider} />
     `;
+  } else if (!hold && checkout.notice && checkout.reservation) {
+    content = html`<p role="alert">${t("hold-ended")}</p><${ToReservation} checkout=${checkout} />`;
   } else if (!hold && checkout.notice) {
     content = html`
       <p role="alert">${t("hold-unknown")}</p>
@@ -143,7 +164,7 @@ export default function Pay({ params }) {
       <header class="buy-top">
         <h1>${t("pay-title")}</h1>
         <${Clock} checkout=${checkout} />
-        <a class="plain" href=${linkFor(`/e/${params.event}`, hold)}>${t("close")}</a>
+        <a class="plain" href=${eventUrl(checkout, hold)}>${t("close")}</a>
       </header>
       <main id="main" tabindex="-1" class=${event && hold && user ? "" : "is-empty"}>
         ${content}
@@ -280,7 +301,7 @@ function Payment({ event, hold, checkout, provider }) {
   const onSubmit = (/** @type {Event} */ submit) => (submit.preventDefault(), isOff || run(pay));
   const release = async () => {
     await checkout.release();
-    if (checkout.phase === "choosing") navigate(linkFor(`/e/${event.id}`, hold), { replace: true });
+    if (checkout.phase === "choosing") navigate(eventUrl(checkout, hold), { replace: true });
   };
   const { name, publishable_key: key } = provider.data ?? {};
   // A node of 0.1.0 lists none.
@@ -288,6 +309,7 @@ function Payment({ event, hold, checkout, provider }) {
   const offer = isFree
     ? t("pay-free")
     : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
+  const releaseText = hold.seats.length > 0 ? "release" : "release-tickets";
   const pending = checkout.isQueued() ? "pay-queued" : "pay-waiting";
   const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : pending }[
     String(checkout.phase)
@@ -359,7 +381,7 @@ function Payment({ event, hold, checkout, provider }) {
       <${Terms} event=${event} hold=${hold} />
       ${(checkout.mayAct() || checkout.isQueued()) && html`
         <button type="button" class="link release" onClick=${() => run(release)}>
-          ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
+          ${t(checkout.reservation ? "reserved-back" : releaseText)}
         </button>
       `}
     </form>
@@ -456,7 +478,7 @@ function Terms({ event, hold }) {
     href && html` <a class="link" href=${href} target="_blank" rel="noopener">${text}</a>`;
   return html`
     <p class="hint terms">
-      ${bundleText(event)}${" "}
+      ${bundleText(event)} ${cancelledDatesText(event)}${" "}
       ${hold.total.amount > 0 &&
         (bundleRefundText(event) || refundText(refunds, time_zone, api.now()))}${" "}
       ${hold.replaces && refunds.who === "buyer" && t("exchange-no-better")}${" "}
@@ -495,6 +517,11 @@ function Ended({ event, checkout, hold }) {
   const free = areFree
     ? t("still-free", { places: placesText(placesOf(hold)), count: hold.seats.length })
     : t("maybe-free");
+  if (checkout.reservation && ["not_found", "wrong_state", "sale_not_open"].includes(code))
+    return html`
+      <p class="notice error" role="alert">${t("reserved-not-held")}</p>
+      <${ToReservation} checkout=${checkout} />
+    `;
   if (isLost) {
     // The seat page keeps what is still free, and offers other seats for the rest.
     const seats = hold.seats.map(({ index }) => index);

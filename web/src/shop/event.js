@@ -5,6 +5,7 @@ import { exchangedTickets } from "../shared/exchange.js";
 import {
   bundleRefundText,
   bundleText,
+  cancelledDatesText,
   exchangeText,
   isOver,
   isUndated,
@@ -20,8 +21,10 @@ import {
 } from "../shared/format.js";
 import { Band } from "../shared/poster.js";
 import { Announcement, Paragraphs } from "../shared/prose.js";
+import { reservationLink } from "../shared/router.js";
 import { discounted } from "../shared/sale/code.js";
 import { useCode } from "../shared/sale/code-entry.js";
+import { Kept } from "../shared/sale/parts.js";
 import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
@@ -42,7 +45,8 @@ const REFRESH = 5000;
 const loadBundles = () => import("./event/bundles.js");
 
 /** @param {ViewProps} props */
-export default function Event({ params }) {
+export default function Event({ params, fragment }) {
+  const link = /^reservation(=|$)/.test(fragment) && reservationLink(params.id);
   const { data: event, error, reload } = useEvent(params.id);
   const code = useCode(params.id);
   // An ended sale shows no prices, and an archived event has none.
@@ -72,13 +76,15 @@ export default function Event({ params }) {
   const levels = used.length > 0 && !code.opens?.allocation ? used : listed;
   const moving = levels.filter(isMoving);
   const corrected = levels.filter((level) => !isMoving(level) && level.version > 0);
+  const offersBundles =
+    event.bundles && event.state !== "cancelled" && !link && exchangedTickets().length === 0;
   return html`
-    <article class="event">
+    <article class=${link ? "event is-reserved" : "event"}>
       <${Band} event=${event}>
         <p class="band-facts"><b>${startText(event, longDate)}</b> ${venueText(event.venue)}</p>
       <//>
       <div class="page event-body">
-        ${event.series && html`<${Dates} key=${event.series} event=${event} />`}
+        ${event.series && !link && html`<${Dates} key=${event.series} event=${event} />`}
         <section class="event-buy" aria-label=${t("nav-tickets")}>
           ${isUndated(event) && html`
             <p class="notice">
@@ -94,10 +100,22 @@ export default function Event({ params }) {
               </p>
             `}
           <${Announcement} text=${event.announcement} />
-          <${Step} event=${event} code=${code} levels=${levels} onPrices=${setLive} />
+          ${hasPrices && cancelledDatesText(event) && html`
+            <p class="notice">${cancelledDatesText(event)}</p>
+          `}
+          ${link
+            ? html`
+                <${Lazy}
+                  key="reservation ${link.token}"
+                  load=${() => import("./buy/reservation.js")}
+                  name="Reservation"
+                  event=${event}
+                />
+              `
+            : html`<${Step} event=${event} code=${code} levels=${levels} onPrices=${setLive} />`}
           ${hasPrices && event.bundle && html`<p>${bundleText(event)}</p>`}
           ${hasPrices && html`<${Types} event=${event} />`}
-          ${event.bundles && event.state !== "cancelled" && exchangedTickets().length === 0 && html`
+          ${offersBundles && html`
             <${Lazy} key="offers" load=${loadBundles} name="BundleOffers" event=${event} />
           `}
           ${corrected.length > 0 && html`
@@ -158,7 +176,7 @@ function Step({ event, code, levels, onPrices }) {
       </p>
     `}
     <${NextStep} event=${event} code=${code} old=${old} onPrices=${onPrices}>
-      <${Levels} levels=${levels} code=${code} />
+      <${Levels} event=${event} levels=${levels} code=${code} />
     <//>
   `;
   if (exchangedTickets().length === 0) return draw(undefined);
@@ -182,18 +200,22 @@ function Missing({ error, retry }) {
   `;
 }
 
-/** @param {{levels: Schema<"LevelPrice">[], code: Code}} props */
-function Levels({ code: { opens }, levels }) {
+/** @param {{event: FullEvent, levels: Schema<"LevelPrice">[], code: Code}} props */
+function Levels({ event, code: { opens }, levels }) {
+  const isGone = (/** @type {Schema<"LevelPrice">} */ { free, taken }) =>
+    free === 0 && taken > 0 && !opens?.allocation;
+  // This page does not know in which levels the places of a bundle are.
+  const gone = t(event.sale?.lent ? "sale-none-now" : "sale-sold-out");
   const lines = [...levels]
     .sort((a, b) => b.price.amount - a.price.amount)
     .map((one) => {
-      const { level, name, free, taken } = one;
+      const { level, name } = one;
       const [price, floor, ceiling] = [one.price, one.floor, one.ceiling].map((full) =>
         discounted(full, opens),
       );
       const text = one.policy.type === "tiers" ? "price-range-tiers" : "price-range";
       const range = isMoving(one) && t(text, { floor: money(floor), ceiling: money(ceiling) });
-      const note = free === 0 && taken > 0 && !opens?.allocation ? t("sale-sold-out") : range;
+      const note = isGone(one) ? gone : range;
       return html`
         <li key=${level}>
           <span>${name}${note && html`<small class="soft">${note}</small>`}</span>${" "}
@@ -201,7 +223,10 @@ function Levels({ code: { opens }, levels }) {
         </li>
       `;
     });
-  return html`<ul class="levels">${lines}</ul>`;
+  return html`
+    <ul class="levels">${lines}</ul>
+    ${Boolean(event.sale?.available) && html`<${Kept} event=${event} />`}
+  `;
 }
 
 /**

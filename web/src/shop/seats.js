@@ -12,7 +12,7 @@ import { Bar, loadExchange, useSale } from "./buy/bar.js";
 import { CodeEntry, useCode } from "../shared/sale/code-entry.js";
 import { MapCanvas, MapFoot } from "../shared/sale/map.js";
 import { Advice, adviceOf, areasFor, Filters, Offers, Picked, useOffers } from "./buy/panel.js";
-import { useRedraw } from "../shared/sale/parts.js";
+import { Kept, useRedraw } from "../shared/sale/parts.js";
 
 /** @import { OldTickets } from "../shared/sale/exchange.js" */
 /** @import { Sale } from "../shared/sale/sale.js" */
@@ -137,6 +137,8 @@ function Picker({ sale, isList }) {
   const advice = adviceOf(sale, take);
   const isSoldOut = sale.isSoldOut() && !wish.accessible && !sale.checkout.hold && !sale.allocated;
   const { quantity, accessible, maxPrice } = wish;
+  const isKept = Boolean(sale.keptUntil());
+  const none = t(isKept ? "sale-none-now" : "sale-sold-out");
   const split =
     !isSoldOut && !accessible && quantity > 1 && offers.length + areasFor(sale, wish).length === 0;
   // The server compares full prices.
@@ -163,7 +165,7 @@ function Picker({ sale, isList }) {
     <div class="side">
       <section class=${isOpen ? "panel is-open" : "panel"} onKeyDown=${onKeyDown}>
         <div class="panel-head">
-          <h2>${isSoldOut ? t("sale-sold-out") : t("together", { count: quantity })}</h2>
+          <h2>${isSoldOut ? none : t("together", { count: quantity })}</h2>
           <button
             type="button"
             class="link"
@@ -173,6 +175,7 @@ function Picker({ sale, isList }) {
             ${t(isOpen ? "done" : isSoldOut ? "wait-title" : "change")}
           </button>
         </div>
+        ${isSoldOut && isKept && html`<${Kept} event=${event} />`}
         ${isSoldOut && html`
           <${Lazy} load=${() => import("./buy/waitlist.js")} name="Waitlist" event=${event} />
         `}

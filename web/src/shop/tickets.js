@@ -73,7 +73,11 @@ export const StubHead = ({ event, venue }) => html`
     <h2><a href="/e/${event.id}">${event.name}</a></h2>
     <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
     ${venue && html`<p class="soft">${venueText(venue)}</p>`}
-    ${event.state === "cancelled" && html`<p class="signal">${t("event-cancelled")}</p>`}
+    ${event.state === "cancelled" && html`
+      <p class="signal">
+        ${event.bundle ? `${t("sale-cancelled")}. ${t("bundle-cancelled")}` : t("event-cancelled")}
+      </p>
+    `}
     <${Announcement} text=${event.announcement} />
   </div>
 `;

@@ -131,8 +131,11 @@ export function tell({ queue, terms, event, own, now }) {
   // Usually, three seats are enough for two people whose turn comes: many buy two, and
   // some leave without any.
   const last = about(below + free / Math.min(1.5, event.per_user_limit || 2));
+  const noneFree = event.sale?.lent
+    ? t("wait-kept", { time: time(event.sale.lent.until) })
+    : t("wait-none-free");
   const chances = (/** @type {number} */ number) => {
-    if (!free) return t("wait-none-free");
+    if (!free) return noneFree;
     const chance = t(number > last ? "wait-unlikely" : "wait-likely", { last });
     return `${t("wait-seats", { free })} ${chance}`;
   };
@@ -155,7 +158,7 @@ export function tell({ queue, terms, event, own, now }) {
     (queue.threshold === "ffffffffffffffff" || (position && position < queue.threshold))
   ) {
     // `free` counts only ordinary seats.
-    const warning = free ? "" : `${t("wait-none-free")} `;
+    const warning = free ? "" : `${noneFree} `;
     // A pause does not stop people who have already entered. Only the nodes know who has.
     if (state === "paused")
       return {

@@ -7,8 +7,10 @@ use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
 use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::model::promos::Proof;
+use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::{RenewalObstacle, Reservation};
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
 use crate::backend::{
@@ -35,6 +37,8 @@ pub struct HoldInput {
     pub is_in_person: bool,
     /// With `is_in_person`: the reservation that has the chosen seats.
     pub reservation: Option<HoldId>,
+    /// Without `is_in_person`: the token in the link of that reservation, as the buyer sent it.
+    pub reservation_link: Option<String>,
     /// The tickets of one order that its purchase refunds.
     pub replaces: Vec<TicketId>,
 }
@@ -57,14 +61,24 @@ pub struct ReservationView {
     pub reservation: Reservation,
     /// The subscriber of a renewal, or else the caller, who has no address.
     pub person: Person,
+    /// `None` below feature level 2.
+    pub link: Option<String>,
+    /// Whether its hold is that of the link, and not of a seller.
+    pub is_held_online: bool,
 }
 
-/// What became of the valid tickets of an earlier bundle.
+/// What becomes of the valid tickets of an earlier bundle.
 #[derive(Clone, Debug)]
 pub struct Renewals {
-    /// Seats and places, including those that earlier requests reserved.
+    /// The seats and places that are reserved afterwards, also by earlier requests.
     pub reserved: usize,
+    /// The number of new reservations whose link is mailed.
+    pub recipients: usize,
+    /// The lowest and the highest price of a newly reserved place; `None` if there is none.
+    pub prices: Option<(Money, Money)>,
     pub skipped: Vec<SkippedRenewal>,
+    /// One ticket of each order that is reserved for a buyer without an address.
+    pub without_address: Vec<Subscription>,
     /// The buyers of the earlier bundle.
     pub people: People,
 }
@@ -136,12 +150,29 @@ pub trait BoxOffice: Send + Sync + 'static {
         event: EventId,
         filter: ReservationFilter,
     ) -> BackendResult<Read<Page<ReservationView>>>;
-    /// Reserves the seats of the bundle `from` for its buyers. It may fail after some of them.
+    /// The reservation that a link names, if the link can hold it now.
+    async fn linked_reservation(
+        &self,
+        cx: Context,
+        event: EventId,
+        token: &str,
+    ) -> BackendResult<Read<Reservation>>;
+    /// What [`BoxOffice::renew`] would do now.
+    async fn preview_renewals(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        from: EventId,
+    ) -> BackendResult<Read<Renewals>>;
+    /// Reserves the seats of the bundle `from` for its buyers, and mails them the links. It may
+    /// fail after some of them.
     async fn renew(
         &self,
         write: WriteContext,
         event: EventId,
         from: EventId,
+        expires_at: Timestamp,
     ) -> BackendResult<Written<Renewals>>;
     /// Creates a reservation from the hold with this id, or releases some of it.
     async fn change_reservation(

@@ -23,7 +23,7 @@ pub struct PricesView {
 pub struct ChangedPrices {
     pub prices: PricesView,
     /// Set if the new policy may cost the house money.
-    pub warning: Option<crate::backend::Problem>,
+    pub warnings: Vec<crate::backend::Problem>,
 }
 
 /// The start of a page of price changes: after this version of this level.

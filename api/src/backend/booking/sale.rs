@@ -3,12 +3,15 @@
 
 use std::fmt;
 
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::promos::Presale;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::Serialize;
 use strum::{IntoStaticStr, VariantNames};
 
-use crate::wire::{TextForm, parse_digits};
+use crate::wire::{Rfc3339, Text, TextForm, parse_digits};
 
 /// The stage of a sale, as buyers see it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
@@ -109,6 +112,7 @@ pub struct SaleView {
     pub presale: Option<Presale>,
     /// Free seats and places.
     pub available: u32,
+    pub lent: Option<LentView>,
     /// Seats and places in holds (pinned ones included).
     pub held: u32,
     /// Sold seats and places.
@@ -123,4 +127,15 @@ pub struct SaleView {
     pub prices: Vec<u64>,
     /// Whether a price can change by itself.
     pub has_dynamic_pricing: bool,
+}
+
+/// Free seats and places that a date keeps for bundles. They are not `available`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Lent")]
+pub struct LentView {
+    pub count: u32,
+    /// The bundle that has most of them.
+    pub bundle: Text<EventId>,
+    /// When those that it has not sold go on sale.
+    pub until: Rfc3339,
 }

@@ -23,6 +23,8 @@ pub struct EventAvailability {
     pub stage: SaleStage,
     /// Number of free seats and places.
     pub available: u32,
+    /// Whether free places are kept for a bundle.
+    pub has_lent: bool,
     /// Number of all seats and places.
     pub capacity: u32,
     /// The lowest price of a free seat or place.

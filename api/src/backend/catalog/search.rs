@@ -40,6 +40,8 @@ pub enum Availability {
     Few,
     /// Nothing, or the event is not on sale.
     SoldOut,
+    /// Nothing but places that are kept for a bundle.
+    Lent,
 }
 
 /// A search hit.

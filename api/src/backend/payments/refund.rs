@@ -1,6 +1,6 @@
 //! Refunds.
 
-use boxoffice_ledger::ids::{OrderId, TicketId};
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::outcome::StateReason;
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::backend::{
     BackendResult, Caller, Context, Read, RefundInput, RefundView, WriteContext, Written,
 };
-use crate::wire::{MoneyOut, Named, object};
+use crate::wire::{MoneyOut, Named, Text, object};
 
 /// What the caller can do with tickets of an order now.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -19,6 +19,9 @@ pub struct OrderOptions {
     /// What a refund would pay. Absent if it would be refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refund: Option<MoneyOut>,
+    /// For a bundle, or a date's order from one: the dates that the refund would return.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub returned_dates: Option<Vec<Text<EventId>>>,
     /// Why a refund would be refused.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refund_refusal: Option<Named<StateReason>>,
@@ -82,6 +85,7 @@ pub trait Refunds: Send + Sync + 'static {
         caller: Caller,
         order: OrderId,
         tickets: Vec<TicketId>,
+        dates: Option<Vec<EventId>>,
     ) -> BackendResult<Read<OrderOptions>>;
     /// Refunds an order or some of its tickets. The event's refund policy applies to the buyer, but
     /// not to staff of the event.

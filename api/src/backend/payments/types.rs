@@ -1,6 +1,7 @@
 //! Payments, refunds and disputes, as values for the [`Backend`](crate::backend::Backend) trait.
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, TicketId};
+use boxoffice_ledger::model::bundles::BundleTerms;
 use boxoffice_ledger::model::orders::{
     Attempt, Dispute, DisputeState, Exchange, ExchangeState, Order, Refund, Takings,
 };
@@ -119,6 +120,8 @@ pub struct RefundInput {
     /// The tickets to refund. Without tickets and amount, all remaining tickets of the order are
     /// refunded.
     pub tickets: Vec<TicketId>,
+    /// The dates of a bundle to return; `None` = the coming ones.
+    pub dates: Option<Vec<EventId>>,
     /// The amount to refund, in minor units. For staff only.
     pub amount: Option<u64>,
     /// The currency of `amount`, if the caller named it.
@@ -153,9 +156,9 @@ pub struct RefundView {
     /// The order for which the tickets were exchanged.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replaced_by: Option<Text<OrderId>>,
-    /// The cancelled date of a bundle whose share of the price this is.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub cancelled_date: Option<Text<EventId>>,
+    /// For a return in the order of a bundle: what it has ended.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub parts: Vec<PartsView>,
     pub requested_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_code: Option<String>,
@@ -165,8 +168,28 @@ pub struct RefundView {
     pub provider_id: Option<String>,
 }
 
+/// A ticket of a bundle, with the dates for which it is no longer valid.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "ReturnedParts")]
+pub struct PartsView {
+    pub ticket: Text<TicketId>,
+    pub dates: Vec<Text<EventId>>,
+}
+
 impl RefundView {
-    pub fn new(order: OrderId, refund: &Refund, currency: Currency) -> Self {
+    /// `bundle` has the terms of the order's event, if that is a bundle.
+    pub fn new(
+        order: OrderId,
+        refund: &Refund,
+        currency: Currency,
+        bundle: Option<&BundleTerms>,
+    ) -> Self {
+        let tickets = (0..).zip(refund.returned.iter().flat_map(|returned| &returned.tickets));
+        let parts =
+            tickets.filter(|(_, parts)| !parts.dates.is_empty()).filter_map(|(at, parts)| {
+                let dates = bundle?.dates_in(parts.dates).map(Text).collect();
+                Some(PartsView { ticket: Text(TicketId::of_order(order, at)), dates })
+            });
         Self {
             id: Text(refund.id),
             order: Text(order),
@@ -181,7 +204,7 @@ impl RefundView {
                 .collect(),
             reason: refund.reason.to_string(),
             replaced_by: refund.replaced_by.map(Text),
-            cancelled_date: refund.share.as_ref().map(|share| Text(share.date)),
+            parts: parts.collect(),
             state: Named(refund.state),
             requested_at: Rfc3339(refund.requested_at),
             failure_code: non_empty(&refund.code),

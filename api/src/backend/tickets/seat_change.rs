@@ -13,6 +13,8 @@ pub struct SeatChangeInput {
     pub seats: Vec<SeatIndex>,
     /// The number of places in each area.
     pub areas: Vec<(AreaIndex, u32)>,
+    /// Whether staff block the seats that the tickets leave.
+    pub block: bool,
 }
 
 #[async_trait]

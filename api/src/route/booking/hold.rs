@@ -142,9 +142,19 @@ async fn create(
     let reservation =
         body.reservation.as_deref().map(str::parse::<HoldId>).transpose().map_err(invalid)?;
     let is_in_person = body.in_person || reservation.is_some();
+    let is_by_link = body.reservation_link.is_some();
+    let has_more = body.promo.is_some() || body.best.is_some() || body.replaces.is_some();
+    if is_by_link && (is_in_person || has_more) {
+        let detail = "can only be combined with seats, areas and expect_total";
+        return Err(HttpProblem::field("/reservation_link", "conflict", detail));
+    }
     let shape = shape(
         &body,
-        if is_in_person { HOLD_ITEMS_MAX as usize } else { app.config.seats_per_hold_max },
+        if is_in_person || is_by_link {
+            HOLD_ITEMS_MAX as usize
+        } else {
+            app.config.seats_per_hold_max
+        },
     )?;
     let replaces = replaces(body.replaces.as_deref().unwrap_or_default(), is_in_person)?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
@@ -173,6 +183,7 @@ async fn create(
         has_entered: shown == Some(Pass::Session(write.caller.user)),
         is_in_person,
         reservation,
+        reservation_link: body.reservation_link,
         replaces,
     };
     let result = app
@@ -317,7 +328,7 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
 }
 
 /// Checks that a choice has at most `most` seats and places, and no area without a place.
-pub(super) fn check_quantities(check: &mut Check, seats: u64, areas: &[PlacesBody], most: u64) {
+pub fn check_quantities(check: &mut Check, seats: u64, areas: &[PlacesBody], most: u64) {
     let places: u64 = areas.iter().map(|area| u64::from(area.quantity)).sum();
     if seats > most {
         check.add_problem("/seats", "too_many", format!("choose at most {most} seats"));
@@ -388,6 +399,10 @@ struct HoldBody {
     /// Implies `in_person`.
     #[schemars(with = "Option<Text<HoldId>>")]
     reservation: Option<String>,
+    /// The token from the link of a reservation: take `seats` and `areas` from it, to pay online.
+    /// The opening of the sale, the queue and the limits on seats do not apply. It ends the link's
+    /// earlier hold, unless that is being paid.
+    reservation_link: Option<String>,
     /// For an exchange: as many tickets as the hold has, from one order of the caller in this event
     /// or its series. The total is at least their worth. They are refunded once the hold is paid.
     #[schemars(with = "Option<Vec<Text<TicketId>>>", length(min = 1, max = REFUND_TICKETS_MAX))]

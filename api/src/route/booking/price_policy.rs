@@ -76,7 +76,7 @@ async fn change(
         .set_price_policy(write, event, PolicyChange { level, policy, price, reason })
         .await?;
     let prices = PricesOut::new(&done.value.prices).at(done.revision);
-    let warnings = done.value.warning.iter().map(WarningOut::new).collect();
+    let warnings = done.value.warnings.iter().map(WarningOut::new).collect();
     Ok(JsonResponse::written(&done, ChangedPricesOut { prices, warnings }))
 }
 

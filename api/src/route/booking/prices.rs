@@ -18,8 +18,7 @@ use crate::http::json::{
 use crate::pages::page_cache::Key;
 use crate::pages::page_response::{PageReader, Source};
 use crate::state::App;
-use crate::wire::CurrencyCode;
-use crate::wire::decimals;
+use crate::wire::{CurrencyCode, decimals};
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -121,6 +120,8 @@ struct LevelPriceOut<'a> {
     /// What staff last set, before any policy moved it. It is the base of a `scarcity` policy.
     /// With `tiers`, it is the price of the current tier, which only a new `policy` changes.
     entered_price: MoneyOut,
+    /// `entered_price`, or with `tiers` the highest. A bundle's default weights use it.
+    regular_price: MoneyOut,
     /// Increases with each change, from 0.
     version: u32,
     /// Lowest price that the policy allows.
@@ -162,6 +163,7 @@ impl<'a> PricesOut<'a> {
             name,
             price: amount(level.price),
             entered_price: amount(level.entered_price),
+            regular_price: amount(level.policy.regular_price(level.entered_price)),
             version: level.version,
             floor: amount(level.bounds.min),
             ceiling: amount(level.bounds.max),

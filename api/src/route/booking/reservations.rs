@@ -1,11 +1,11 @@
 //! Reservations: seats that sellers keep under a caller's name. `hold.rs` takes them to the
-//! counter.
+//! counter, or with their link to the checkout.
 
 use axum::extract::State;
 use boxoffice_ledger::command::ReservationAction;
 use boxoffice_ledger::ids::{EventId, HoldId, UserId};
 use boxoffice_ledger::limits::{PERSON_NAME_CHARS_MAX, REASON_CHARS_MAX};
-use boxoffice_ledger::model::plan::SeatIndex;
+use boxoffice_ledger::model::plan::{LevelIndex, SeatIndex};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -15,13 +15,13 @@ use super::seat_map::{AreaOut, SeatOut};
 use crate::backend::{ReservationFilter, ReservationView, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{EVENTS, Routes, SELLER};
+use crate::endpoint::{EVENTS, NO_SCOPE, PUBLIC, Routes, SELLER};
 use crate::http::check::Check;
 use crate::http::error::Code::{
-    HoldEnded, HoldExpired, PaymentInProgress, SeatUnavailable, WrongState,
+    HoldEnded, HoldExpired, PaymentInProgress, SaleNotOpen, SeatUnavailable, WrongState,
 };
 use crate::http::error::HttpProblem;
-use crate::http::json::{LINE, ListOut, PlacesBody, SeatRef, Text};
+use crate::http::json::{LINE, ListOut, MoneyOut, PlacesBody, Rfc3339, SeatRef, Text, money};
 use crate::http::refusal::from_failure;
 use crate::route::payments::records::search_text;
 use crate::state::App;
@@ -36,7 +36,7 @@ pub fn routes(routes: &mut Routes) {
              is sold. Blocked seats are blocked again when they are released.",
         )
         .request(json!({"name": "Ada Lovelace", "note": "020 7946 0123"}))
-        .response(204, "The hold has ended. The reservation has its id, and does not expire.")
+        .response(204, "The hold has ended. The reservation has its id.")
         .header("Boxoffice-Revision", true)
         .problems(&[HoldExpired, HoldEnded, PaymentInProgress, SeatUnavailable, WrongState]);
     routes
@@ -56,6 +56,19 @@ pub fn routes(routes: &mut Routes) {
         )
         .header("Boxoffice-Revision", true)
         .problems(&[WrongState]);
+    routes
+        .post("/event/{id}/reservation/lookup", PUBLIC, NO_SCOPE, look_up)
+        .no_idempotency_key()
+        .charges(&[])
+        .summary("lookUpReservation", "Show what the link of a reservation can buy")
+        .description(
+            "Responds with 404 if the token is wrong, or the reservation is sold or released. To \
+             buy, send the token as `reservation_link` to POST /event/{id}/hold.",
+        )
+        .request(json!({"token": "AAAA"}))
+        .response(200, "The places and their prices. It names no person.")
+        .read()
+        .problems(&[SaleNotOpen, WrongState]);
 }
 
 async fn create(
@@ -68,6 +81,7 @@ async fn create(
     let name = check.line("/name", &body.name, PERSON_NAME_CHARS_MAX);
     let note =
         check.optional_line("/note", body.note.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+    let expires_at = body.expires_at.as_ref().map(|text| check.timestamp("/expires_at", text));
     check.done()?;
     let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let done = app
@@ -76,7 +90,7 @@ async fn create(
             write,
             event,
             id,
-            ReservationAction::Create { seller: write.caller.user, name, note },
+            ReservationAction::Create { seller: write.caller.user, name, note, expires_at },
         )
         .await;
     Ok(NoContent::written(&done.map_err(|failure| from_failure(failure, Some(&price_list)))?))
@@ -92,7 +106,8 @@ async fn list(
     let found = app.backend.reservations(cx, event, query.filter(&paging)?).await?;
     let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
     let layout = &*price_list.layout;
-    Ok(JsonResponse::page(&found, &paging, |ReservationView { reservation: one, person }| {
+    Ok(JsonResponse::page(&found, &paging, |view| {
+        let ReservationView { reservation: one, person, link, is_held_online } = view;
         ReservationOut {
             object: "reservation",
             id: Text(one.id),
@@ -106,8 +121,42 @@ async fn list(
                 .map(|(area, quantity)| AreaOut::named(area, quantity, Some(layout)))
                 .collect(),
             hold: one.hold.map(Text),
+            is_held_online: *is_held_online,
+            link: link.as_deref(),
+            expires_at: one.expires_at.map(Rfc3339),
         }
     }))
+}
+
+async fn look_up(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    Path(event): Path<EventId>,
+    Json(body): Json<LookUpBody>,
+) -> JsonResult<ReservedPlacesOut<'static>> {
+    let found = app.backend.linked_reservation(cx, event, &body.token).await?;
+    let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
+    let layout = &*price_list.layout;
+    let prices = app.backend.current_prices(event);
+    let price = |level: LevelIndex| {
+        prices.get(usize::from(level.0)).map(|&amount| money(amount, price_list.currency))
+    };
+    let seats = found.value.seats().filter_map(|seat| {
+        let place = layout.place(seat)?;
+        Some(SeatOut::priced(seat, place, price(place.seat.level)))
+    });
+    let areas = found.value.areas().filter_map(|(area, quantity)| {
+        let price = price(layout.plan().areas.get(usize::from(area.0))?.level)?;
+        Some(ReservedAreaOut { area: AreaOut::named(area, quantity, Some(layout)), price })
+    });
+    let out = ReservedPlacesOut {
+        object: "reserved_places",
+        seats: seats.collect(),
+        areas: areas.collect(),
+        expires_at: found.value.expires_at.map(Rfc3339),
+        is_renewal: found.value.buyer.is_some(),
+    };
+    Ok(JsonResponse::read(&found, out))
 }
 
 async fn release(
@@ -169,6 +218,37 @@ struct ReserveBody {
     /// For staff, such as a telephone number.
     #[schemars(length(max = REASON_CHARS_MAX))]
     note: Option<String>,
+    /// When its link stops working, and its seats go on sale. By default, it does not expire.
+    #[schemars(extend("format" = "date-time"))]
+    expires_at: Option<String>,
+}
+
+/// Body of `POST /event/{id}/reservation/lookup`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct LookUpBody {
+    /// What follows `#reservation=` in the link.
+    token: String,
+}
+
+/// What the link of a reservation can buy, at the prices of this moment.
+#[derive(Serialize, JsonSchema)]
+struct ReservedPlacesOut<'a> {
+    #[schemars(extend("const" = "reserved_places"))]
+    object: &'static str,
+    seats: Vec<SeatOut<'a>>,
+    areas: Vec<ReservedAreaOut<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_at: Option<Rfc3339>,
+    is_renewal: bool,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct ReservedAreaOut<'a> {
+    #[serde(flatten)]
+    area: AreaOut<'a>,
+    /// Of one place.
+    price: MoneyOut,
 }
 
 /// Body of `POST /event/{id}/reservation/{hold}/release`. It lists at least one seat or place.
@@ -198,8 +278,17 @@ struct ReservationOut<'a> {
     note: &'a str,
     seats: Vec<SeatOut<'a>>,
     areas: Vec<AreaOut<'a>>,
-    /// The hold with which a seller is selling it. Until that ends, nobody can hold or release its
-    /// seats.
+    /// The hold with which it is being sold. While a seller has it, nobody else can hold or release
+    /// its seats.
     #[serde(skip_serializing_if = "Option::is_none")]
     hold: Option<Text<HoldId>>,
+    /// Whether that hold was made with the link. A seller's hold or release ends it, unless it is
+    /// being paid.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_held_online: bool,
+    /// Whoever has it can buy the seats online. Absent until an upgrade from 0.1.0 is finalized.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    link: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_at: Option<Rfc3339>,
 }

@@ -30,7 +30,8 @@ pub fn routes(routes: &mut Routes) {
         .description(
             "Moves all tickets or none. Each keeps its id, price and type, and gets a new code. \
              No money moves. The buyer needs the event's terms of exchange, and can do this five \
-             times for an order. Staff can move any valid, unused ticket that is not offered.",
+             times for an order. Staff can move any valid, unused ticket that is not offered, \
+             also one from a bundle, but never to a lent seat.",
         )
         .request(json!({"tickets": [TicketId(0).to_string()], "seats": ["Stalls-A-2"]}))
         .response(200, "The order.")
@@ -65,7 +66,7 @@ async fn change_seats(
 
     let done = app
         .backend
-        .change_seats(write, order, SeatChangeInput { tickets, seats, areas })
+        .change_seats(write, order, SeatChangeInput { tickets, seats, areas, block: body.block })
         .await
         .map_err(|failure| seats_refused(&app, event, &price_list, failure))?;
     // The seats have changed, so no error may look like a refusal.
@@ -102,4 +103,7 @@ struct SeatChangeBody {
     seats: Option<Vec<SeatRef>>,
     /// Places in areas.
     areas: Option<Vec<PlacesBody>>,
+    /// For staff: block the seats that the tickets leave, before anybody can buy them.
+    #[serde(default)]
+    block: bool,
 }

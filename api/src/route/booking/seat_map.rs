@@ -321,10 +321,14 @@ impl<'a> SeatOut<'a> {
         state: PublicSeatState,
         price: Option<MoneyOut>,
     ) -> Self {
+        Self { state: Some(Named(state)), ..Self::priced(index, place, price) }
+    }
+
+    /// A seat with its level, kind and price.
+    pub fn priced(index: SeatIndex, place: LocatedSeat<'a>, price: Option<MoneyOut>) -> Self {
         let mut seat = Self::named(index, Some(place));
         seat.level = Some(place.seat.level.0);
         seat.kind = (place.seat.kind != SeatKind::Standard).then_some(Named(place.seat.kind));
-        seat.state = Some(Named(state));
         seat.price = price;
         seat
     }

@@ -565,7 +565,7 @@ fn performer(check: &mut Check, pointer: &str, text: &str) -> Option<PerformerRe
 }
 
 /// Parses a list. A duplicate is an error.
-fn distinct<T: PartialEq>(
+pub fn distinct<T: PartialEq>(
     check: &mut Check,
     pointer: &str,
     texts: &[String],

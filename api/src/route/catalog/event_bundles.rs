@@ -2,6 +2,7 @@
 
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::{EventId, VenueId};
+use boxoffice_ledger::model::bundles::BundleTerms;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -12,9 +13,8 @@ use crate::http::json::{MoneyOut, Named, Rfc3339, Text, money};
 /// What a bundle sells: the same seat on each of its dates.
 #[derive(Serialize, JsonSchema)]
 pub struct BundleTermsOut<'a> {
-    /// When it stops selling for good, also at the box office. Absent while that waits for a date.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    until: Option<Rfc3339>,
+    /// When it stops selling for good, also at the box office.
+    until: Rfc3339,
     /// Ascending by start. Those that wait for a new date come last.
     dates: Vec<IncludedDateOut<'a>>,
     /// Only for a draft: the indexes of the seats that it will borrow.
@@ -38,6 +38,9 @@ struct IncludedDateOut<'a> {
     date_unknown: bool,
     venue: Text<VenueId>,
     venue_name: &'a str,
+    /// Its part of a ticket's price is in this proportion. Absent in a draft with default weights.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    weight: Option<u64>,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -67,8 +70,8 @@ impl<'a> BundleTermsOut<'a> {
         let terms = view.event.bundle()?;
         let places = (view.event.status == EventStatus::Draft).then_some(&terms.places);
         Some(Self {
-            until: view.event.known_time(terms.until).map(Rfc3339),
-            dates: view.dates.iter().map(IncludedDateOut::new).collect(),
+            until: Rfc3339(terms.until),
+            dates: view.dates.iter().map(|date| IncludedDateOut::new(date, terms)).collect(),
             seats: places.map(|places| places.seats.iter().map(|seat| seat.0).collect()),
             areas: places.map(|places| {
                 let areas = places.areas.iter();
@@ -81,7 +84,8 @@ impl<'a> BundleTermsOut<'a> {
 }
 
 impl<'a> IncludedDateOut<'a> {
-    fn new(BundleDate { event, venue }: &'a BundleDate) -> Self {
+    fn new(BundleDate { event, venue }: &'a BundleDate, terms: &BundleTerms) -> Self {
+        let position = terms.dates.iter().position(|date| *date == event.id);
         Self {
             id: Text(event.id),
             name: &event.name,
@@ -91,6 +95,7 @@ impl<'a> IncludedDateOut<'a> {
             date_unknown: event.is_undated,
             venue: Text(venue.id),
             venue_name: &venue.name,
+            weight: position.and_then(|at| terms.weights.get(at).copied()),
         }
     }
 }

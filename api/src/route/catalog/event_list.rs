@@ -262,7 +262,8 @@ struct AvailabilityOut {
     object: &'static str,
     event: Text<EventId>,
     sale: Named<SaleStage>,
-    /// `few`: less than a tenth is free. `sold_out`: nothing is free.
+    /// `few`: less than a tenth is free. `lent`: all that is free is kept for a bundle.
+    /// `sold_out`: nothing is free.
     availability: Named<Availability>,
     #[serde(skip_serializing_if = "Option::is_none")]
     from_price: Option<MoneyOut>,
@@ -274,7 +275,10 @@ impl AvailabilityOut {
             object: "availability",
             event: Text(found.event),
             sale: Named(found.stage),
-            availability: Named(class(found.available, found.capacity)),
+            availability: Named(match class(found.available, found.capacity) {
+                Availability::SoldOut if found.has_lent => Availability::Lent,
+                other => other,
+            }),
             from_price: found.from_price.map(|price| money(price.amount, price.currency)),
         }
     }

@@ -22,7 +22,9 @@ use super::event_terms::{
 use super::linked_data;
 use super::performers::PerformerOut;
 use super::venues::VenueOut;
-use crate::backend::{Caller, Context, EventView, Read, Revision, SaleRound, SaleStage, SaleView};
+use crate::backend::{
+    Caller, Context, EventView, LentView, Read, Revision, SaleRound, SaleStage, SaleView,
+};
 use crate::endpoint::extract::{Path, PathParam};
 use crate::endpoint::response::HttpResult;
 use crate::endpoint::schemas::SchemaOf;
@@ -301,6 +303,9 @@ struct SaleOut {
     #[serde(skip_serializing_if = "Option::is_none")]
     presale: Option<PresaleOut>,
     available: u32,
+    /// While there are any, the event is not sold out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lent: Option<LentView>,
     held: u32,
     sold: u32,
     capacity: u32,
@@ -327,6 +332,7 @@ impl SaleOut {
                 .filter(|_| sale.stage == SaleStage::Scheduled)
                 .map(|time| PresaleOut { from: Rfc3339(time.from), until: Rfc3339(time.until) }),
             available: sale.available,
+            lent: sale.lent,
             held: sale.held,
             sold: sale.sold,
             capacity: sale.capacity,

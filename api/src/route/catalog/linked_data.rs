@@ -138,6 +138,7 @@ fn offers(view: &EventView, path: &str) -> Value {
     }
     if let Some(sale) = &view.sale {
         offers["availability"] = match sale.stage {
+            _ if sale.available == 0 && sale.lent.is_some() => "https://schema.org/OutOfStock",
             _ if sale.available == 0 => "https://schema.org/SoldOut",
             SaleStage::OnSale => "https://schema.org/InStock",
             SaleStage::Published | SaleStage::Scheduled => "https://schema.org/PreOrder",

@@ -4,6 +4,7 @@ use axum::extract::State;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::{OrderRecord, Role};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId};
+use boxoffice_ledger::model::bundles::BundleTerms;
 use boxoffice_ledger::model::orders::{Confirmation, DisputeState, Order, Receipt, Tender};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::OrderState;
@@ -191,17 +192,24 @@ impl OrderOut {
         caller: Caller,
         view: &OrderView,
     ) -> BackendResult<Self> {
-        let OrderView { event, currency, order } = view;
+        let OrderView { event, currency, order, bundle } = view;
+        let bundle = bundle.as_deref();
         if caller.role < Role::Seller {
-            return Ok(Self::for_buyer(*event, *currency, order));
+            return Ok(Self::for_buyer(*event, *currency, bundle, order));
         }
         let people = app.backend.people(cx, vec![order.user]).await?;
-        Ok(Self::for_staff(*event, *currency, order, &people))
+        Ok(Self::for_staff(*event, *currency, bundle, order, &people))
     }
 
-    fn for_buyer(event: EventId, currency: Currency, order: &Order) -> Self {
+    fn for_buyer(
+        event: EventId,
+        currency: Currency,
+        bundle: Option<&BundleTerms>,
+        order: &Order,
+    ) -> Self {
         let unless_zero = |amount: u64| (amount > 0).then(|| money(amount, currency));
-        let refunds = order.refunds.iter().map(|one| RefundView::new(order.id, one, currency));
+        let refunds =
+            order.refunds.iter().map(|one| RefundView::new(order.id, one, currency, bundle));
         Self {
             state: Named(order.state),
             confirmed_at: order.was_confirmed().then_some(Rfc3339(order.confirmed_at)),
@@ -220,12 +228,18 @@ impl OrderOut {
         }
     }
 
-    pub fn for_staff(event: EventId, currency: Currency, order: &Order, people: &People) -> Self {
+    pub fn for_staff(
+        event: EventId,
+        currency: Currency,
+        bundle: Option<&BundleTerms>,
+        order: &Order,
+        people: &People,
+    ) -> Self {
         Self {
             buyer: PersonOut::new(order.user, people),
             disputes: order.disputes.iter().map(|one| DisputeView::new(one, currency)).collect(),
             attempts: order.attempts.iter().map(AttemptView::new).collect(),
-            ..Self::for_buyer(event, currency, order)
+            ..Self::for_buyer(event, currency, bundle, order)
         }
     }
 

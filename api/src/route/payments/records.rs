@@ -122,8 +122,11 @@ async fn list(
         read.value.ids.iter().filter_map(|&id| read.value.sale.order_ref(id)).collect();
     let people = app.backend.people(cx, orders.iter().map(|order| order.user).collect()).await?;
     let currency = read.value.sale.terms().currency;
-    let data =
-        orders.iter().map(|order| OrderOut::for_staff(event, currency, order, &people)).collect();
+    let bundle = read.value.sale.bundle();
+    let data = orders
+        .iter()
+        .map(|order| OrderOut::for_staff(event, currency, bundle, order, &people))
+        .collect();
     let next = read.value.next_cursor();
     Ok(JsonResponse::read(&read, json::list(data, next.clone()))
         .next_page(&paging, next.as_deref())

@@ -3,8 +3,8 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{OrderId, TicketId};
-use boxoffice_ledger::limits::REASON_CHARS_MAX;
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
+use boxoffice_ledger::limits::{BUNDLE_DATES_RANGE, REASON_CHARS_MAX};
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
@@ -23,10 +23,13 @@ use crate::http::error::Code::{PaymentInProgress, PaymentsUnavailable, WrongStat
 use crate::http::error::HttpProblem;
 use crate::http::json::{AmountBody, Text};
 use crate::limits::allowances::{Charged, Verdict};
+use crate::route::catalog::event_body::distinct;
 use crate::state::{App, AppState};
 
 /// Most tickets in one refund.
 pub const REFUND_TICKETS_MAX: usize = 50;
+
+const DATES_MAX: usize = *BUNDLE_DATES_RANGE.end();
 
 /// About as many tickets as take the bytes of a guest.
 const TICKETS_PER_RECORD: usize = 5;
@@ -46,7 +49,9 @@ pub fn routes(routes: &mut Routes) {
             "The event's refund policy applies to buyers, but not to its staff. Only staff can set \
              `amount` and `block`. Without `tickets` and `amount`, the whole order is refunded. To \
              repeat a failed refund, staff send the amount that the order has as `owed`. While the \
-             payment is disputed, refunds are refused.",
+             payment is disputed, refunds are refused. On a bundle, a refund returns `dates`, \
+             unless it has only an `amount`. A date's order from a bundle passes the refund on to \
+             the order of the bundle, as the return of that date.",
         )
         .request(json!({"reason": "We are ill."}))
         .response(201, "The refund.")
@@ -66,6 +71,8 @@ pub fn routes(routes: &mut Routes) {
 struct OptionsQuery {
     /// Ids of tickets, separated by commas. By default, the refund is that of the whole order.
     tickets: Option<String>,
+    /// For a bundle: ids of its dates, separated by commas. By default, the coming ones.
+    dates: Option<String>,
 }
 
 async fn options(
@@ -79,8 +86,10 @@ async fn options(
     let named: Vec<String> =
         query.tickets.unwrap_or_default().split_terminator(',').map(str::to_owned).collect();
     let tickets = tickets_of(order, &mut check, "?tickets", &named);
+    let dates = query.dates.map(|list| Vec::from_iter(list.split(',').map(str::to_owned)));
+    let dates = dates.map(|named| distinct(&mut check, "?dates", &named, DATES_MAX, Check::id));
     check.done()?;
-    let read = app.backend.order_options(cx, caller, order, tickets).await?;
+    let read = app.backend.order_options(cx, caller, order, tickets, dates).await?;
     Ok(JsonResponse::read(&read, read.value.clone()))
 }
 
@@ -129,7 +138,9 @@ async fn refund_order(
     let tickets = tickets_of(order, &mut check, "/tickets", &named);
     let amount = body.amount.map(|given| given.checked(&mut check, "/amount", Currency::NONE));
     let currency = body.amount.and_then(|given| given.currency);
-    if amount == Some(0) {
+    let dates =
+        body.dates.map(|named| distinct(&mut check, "/dates", &named, DATES_MAX, Check::id));
+    if amount == Some(0) && named.is_empty() && dates.is_none() {
         check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
     }
 
@@ -149,7 +160,7 @@ async fn refund_order(
     }
     let paid_elsewhere = body.paid_elsewhere.unwrap_or_default();
     let write_off = body.write_off.unwrap_or_default();
-    let is_refund = block || body.amount.is_some() || !named.is_empty();
+    let is_refund = block || body.amount.is_some() || !named.is_empty() || dates.is_some();
     if (paid_elsewhere && write_off) || (is_refund && (paid_elsewhere || write_off)) {
         let pointer = if write_off { "/write_off" } else { "/paid_elsewhere" };
         check.add_problem(pointer, "conflict", "can only be combined with reason");
@@ -160,7 +171,7 @@ async fn refund_order(
         write,
         payer,
         order,
-        RefundInput { tickets, amount, currency, reason, block, paid_elsewhere, write_off },
+        RefundInput { tickets, dates, amount, currency, reason, block, paid_elsewhere, write_off },
     )
     .await
 }
@@ -232,6 +243,11 @@ async fn charge_if_free(
 struct RefundBody {
     #[schemars(with = "Option<Vec<Text<TicketId>>>", length(min = 1, max = REFUND_TICKETS_MAX))]
     tickets: Option<Vec<String>>,
+    /// For a bundle: the dates to return. By default, those that are not played.
+    #[schemars(with = "Option<Vec<Text<EventId>>>", length(min = 1, max = DATES_MAX))]
+    dates: Option<Vec<String>>,
+    /// Alone, it is goodwill. With `tickets` or `dates`, it replaces what they are worth. Only a
+    /// return of a bundle can have 0.
     amount: Option<AmountBody>,
     #[schemars(length(max = REASON_CHARS_MAX))]
     reason: Option<String>,

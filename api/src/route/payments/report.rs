@@ -1,6 +1,7 @@
 //! The takings of an event or of a month, and what bundles would refund for a cancelled date.
 
 use std::collections::BTreeMap;
+use std::iter::once;
 use std::time::{Duration, Instant};
 
 use axum::extract::State;
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::orders::InPersonTenders;
 use super::records::payment_name;
-use crate::backend::{Caller, Context, MonthLine, PersonOut, ShareQuote, TakingsOut};
+use crate::backend::{Caller, Context, EventView, MonthLine, PersonOut, ShareQuote, TakingsOut};
 use crate::endpoint::export::{self, Cells, Dialect, Export, Row};
 use crate::endpoint::extract::{Linearizable, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
@@ -67,7 +68,7 @@ struct MonthQuery {
     /// The month, such as `2031-05`. Default: the current one, in UTC.
     #[schemars(pattern("^[0-9]{4}-(0[1-9]|1[0-2])$"))]
     month: Option<String>,
-    /// Only return the lines of events with this `series`.
+    /// Only return the lines of events with this `series`, and of bundles that have one of them.
     series: Option<String>,
 }
 
@@ -95,10 +96,11 @@ async fn of_month(
     })?;
     let cx = Context { deadline: Instant::now() + MONTH_TIME, ..cx };
     let read = app.backend.takings(cx, month).await?;
-    let lines =
-        read.value.lines.iter().filter(|line| {
-            series.is_none() || line.event.event.series.as_deref() == series.as_deref()
-        });
+    let is_wanted = |view: &EventView| {
+        let mut events = once(&view.event).chain(view.dates.iter().map(|date| &date.event));
+        series.is_none() || events.any(|event| event.series.as_deref() == series.as_deref())
+    };
+    let lines = read.value.lines.iter().filter(|line| is_wanted(&line.event));
     if let Some(dialect) = csv {
         let rows = lines.map(|line| month_row(&text, line, dialect));
         return Ok(export::whole(&format!("takings-{text}"), dialect, MONTH_HEADER, rows));
@@ -115,6 +117,7 @@ async fn of_month(
                 starts_at: Rfc3339(event.starts_at),
                 last_day: last_day(&line.event),
                 date_unknown: event.is_undated,
+                is_bundle: event.bundle().is_some(),
                 time_zone: &line.event.venue.time_zone,
             },
             payment: payment_name(line.tender),
@@ -230,6 +233,7 @@ async fn shares(
         name: bundle.event.name.clone(),
         online: money(totals.online, bundle.event.terms.currency),
         in_person: money(totals.in_person, bundle.event.terms.currency),
+        by_hand: money(totals.by_hand, bundle.event.terms.currency),
     });
     Ok(JsonResponse::read(&read, SharesOut { object: "shares", bundles: bundles.collect() }))
 }
@@ -291,7 +295,7 @@ struct SellerLine {
 struct SharesOut {
     #[schemars(extend("const" = "shares"))]
     object: &'static str,
-    /// One for each published bundle with this date.
+    /// One for each bundle with this date, unless it is a draft.
     bundles: Vec<ShareLine>,
 }
 
@@ -303,6 +307,8 @@ struct ShareLine {
     online: MoneyOut,
     /// What the box office would owe.
     in_person: MoneyOut,
+    /// What staff would owe, because the online payment is too old for a refund, or disputed.
+    by_hand: MoneyOut,
 }
 
 /// The takings of a month.
@@ -343,5 +349,7 @@ struct MonthEventOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     last_day: Option<String>,
     date_unknown: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_bundle: bool,
     time_zone: &'a str,
 }

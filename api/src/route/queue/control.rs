@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::draw::QueueDrawOut;
 use crate::auth::pass::Subject;
-use crate::backend::{Caller, Context, QueueStatus, WriteContext};
+use crate::backend::{Caller, Context, Freshness, QueueStatus, Term, WriteContext};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
@@ -24,6 +24,7 @@ use crate::http::error::Code::{SaleNotOpen, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json::{LINE, Rfc3339, Text};
 use crate::route::accounts::users::email_field;
+use crate::route::catalog::venues::WarningOut;
 use crate::state::App;
 use crate::wire::Named;
 
@@ -211,10 +212,26 @@ async fn create(
     write: WriteContext,
     Path(event): Path<EventId>,
     Json(body): Json<QueueBody>,
-) -> JsonResult<QueueDrawOut<'static>> {
+) -> JsonResult<CreatedQueueOut<'static>> {
     let done = app.backend.create_queue(write, event, terms(&body, app.now())?).await?;
     let terms = QueueDrawOut::new(event, &done.value, done.revision.incarnation).signed(&app)?;
-    Ok(JsonResponse::written(&done, terms).created(format_args!("/event/{event}/queue")))
+    // The queue exists, so a failed read costs only the warnings.
+    let cx = Context { freshness: Freshness::AtLeast(done.revision), ..write.cx };
+    let found = app.backend.differences(cx, write.caller, event).await;
+    let of_queue =
+        found.iter().flat_map(|read| &read.value).filter(|one| one.field.0 == Term::Queue);
+    let warnings = of_queue.map(|one| WarningOut::new(&one.warning())).collect();
+    Ok(JsonResponse::written(&done, CreatedQueueOut { terms, warnings })
+        .created(format_args!("/event/{event}/queue")))
+}
+
+/// The terms of a new queue, with warnings about bundles whose buyers skip it.
+#[derive(Serialize, JsonSchema)]
+struct CreatedQueueOut<'a> {
+    #[serde(flatten)]
+    terms: QueueDrawOut<'a>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<WarningOut>,
 }
 
 fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {

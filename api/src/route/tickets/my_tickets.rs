@@ -7,17 +7,19 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
+use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::tickets::{LastScan, TicketOffer, TicketRecord, TicketState};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::all_dates::{self, AllDatesOut, AllDatesQuery, no_content_or_dates};
 use crate::backend::{
     Caller, EventView, Found, People, PersonOut, TicketFilter, TicketFormat, TicketKey, TicketView,
     When, WriteContext,
 };
 use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
-use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{Charge, GUEST, NO_SCOPE, PUBLIC, Routes, TICKETS};
 use crate::http::check::{Check, Variant};
@@ -83,6 +85,9 @@ pub fn routes(routes: &mut Routes) {
              old code no longer admit.",
         )
         .response(204, "The ticket has a new code.")
+        .written()
+        .response(200, all_dates::RESULT)
+        .json::<AllDatesOut>()
         .written()
         .problems(&[WrongState]);
     routes
@@ -204,10 +209,12 @@ async fn reissue(
     State(app): State<App>,
     write: WriteContext,
     Path(ticket): Path<TicketId>,
-) -> HttpResult<NoContent> {
+    Query(query): Query<AllDatesQuery>,
+) -> HttpResult {
     // As few as e-mails: concurrent requests must not get far beyond the limit on codes per ticket.
     let counted = app.limits.mail(&format!("reissue {ticket} {}", write.caller.user))?;
-    Ok(NoContent::written(&counted.settle_write(app.backend.reissue_ticket(write, ticket).await)?))
+    let done = app.backend.reissue_ticket(write, query.target(ticket)).await;
+    Ok(no_content_or_dates(&counted.settle_write(done)?))
 }
 
 async fn keys(State(app): State<App>, pages: PageReader) -> JsonResult<TicketKeysOut> {
@@ -289,6 +296,8 @@ struct TicketBundleOut<'a> {
     /// Only for its buyer, and for staff.
     #[serde(skip_serializing_if = "Option::is_none")]
     order: Option<Text<OrderId>>,
+    /// The tickets of one seat have the same on all dates.
+    group: String,
 }
 
 impl<'a> TicketBundleOut<'a> {
@@ -297,8 +306,14 @@ impl<'a> TicketBundleOut<'a> {
             event: Text(origin.event),
             name: bundle.map_or("", |bundle| &bundle.name),
             order: shows_order.then_some(Text(origin.order)),
+            group: group_of(TicketId::of_order(origin.order, order_of(ticket.id).1)),
         })
     }
+}
+
+/// A hash, because a friend of the buyer must not learn the id of the bundle's ticket.
+fn group_of(ticket: TicketId) -> String {
+    blake3::hash(&ticket.0.to_be_bytes()).to_hex()[..16].into()
 }
 
 /// The offer of a ticket to another user.

@@ -12,15 +12,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use super::all_dates::{self, AllDatesOut, AllDatesQuery, no_content_or_dates};
 use super::my_tickets::TicketOut;
 use crate::backend::{
-    BackendResult, Caller, Context, Failure, Found, People, PersonOut, RecordQuery,
+    BackendResult, Caller, Context, Failure, Found, People, PersonOut, RecordQuery, WriteContext,
 };
 use crate::endpoint::export::{self, Cells, Export, Row, Table};
 use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes, SELLER};
 use crate::http::check::Variant;
+use crate::http::error::Code::WrongState;
 use crate::http::json::{self, ListOut, Rfc3339};
 use crate::route::catalog::event_terms::type_name;
 use crate::route::payments::records::search_text;
@@ -45,6 +47,19 @@ pub fn routes(routes: &mut Routes) {
         .description("For staff, such as after a webhook. Holders use GET /user/ticket/{id}.")
         .response(200, "The ticket with its holder and its last scan, but without its code.")
         .read();
+    routes
+        .post("/ticket/{id}/reissue", SELLER, EVENTS, replace_code)
+        .summary("replaceCode", "Replace the code of a ticket of any holder")
+        .description(
+            "For a lost ticket that is unused and not offered. Its holder gets an e-mail, and the \
+             audit trail records it. Print the order again afterwards.",
+        )
+        .response(204, "The ticket has a new code.")
+        .written()
+        .response(200, all_dates::RESULT)
+        .json::<AllDatesOut>()
+        .written()
+        .problems(&[WrongState]);
     routes
         .get("/event/{id}/waitlist/entry", COORDINATOR, EVENTS, waiting)
         .summary("listWaitingBuyers", "List the waiting list of an event")
@@ -119,6 +134,15 @@ async fn list(
     Ok(JsonResponse::read(&read, json::list(data, next.clone()))
         .next_page(&paging, next.as_deref())
         .into_response())
+}
+
+async fn replace_code(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(ticket): Path<TicketId>,
+    Query(query): Query<AllDatesQuery>,
+) -> HttpResult {
+    Ok(no_content_or_dates(&app.backend.replace_code(write, query.target(ticket)).await?))
 }
 
 async fn show(

@@ -7,10 +7,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::all_dates::{self, AllDatesOut, AllDatesQuery, WithDates, no_content_or_dates};
 use super::my_tickets::TicketOut;
-use crate::backend::{Caller, Failure, Revision, Transfer, WriteContext, unproved_session};
-use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, PathParam};
-use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::backend::{
+    Caller, Changed, Failure, Revision, Transfer, WriteContext, unproved_session,
+};
+use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, PathParam, Query};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{Charge, GUEST, NO_SCOPE, Routes, TICKETS, USER};
 use crate::http::check::email;
 use crate::http::error::Code::{EmailUnconfirmed, NotFound, QuotaExceeded, TooSoon, WrongState};
@@ -39,6 +42,9 @@ pub fn routes(routes: &mut Routes) {
         .summary("withdrawOffer", "Withdraw the offer of a ticket")
         .response(204, "The ticket admits again.")
         .header("Boxoffice-Revision", true)
+        .response(200, all_dates::RESULT)
+        .json::<AllDatesOut>()
+        .written()
         .problems(&[WrongState]);
     routes
         .get("/user/transfer", USER, TICKETS, list)
@@ -60,8 +66,9 @@ async fn offer(
     write: WriteContext,
     ClientAddress(from): ClientAddress,
     Path(ticket): Path<TicketId>,
+    Query(query): Query<AllDatesQuery>,
     Json(body): Json<TransferBody>,
-) -> JsonResult<TransferOut<'static>> {
+) -> JsonResult<WithDates<TransferOut<'static>>> {
     let to = email(&body.to).ok_or_else(|| {
         HttpProblem::field("/to", "invalid", "must be an e-mail address of at most 254 bytes")
     })?;
@@ -75,25 +82,29 @@ async fn offer(
 
     // One e-mail leads to all offers for its recipient. Above the limit, the offer is made without
     // another e-mail.
+    let target = query.target(ticket);
     let done = match app.limits.mail_for("offer", &to, from) {
         Ok(counted) => {
-            counted.settle_write(app.backend.offer_ticket(write, ticket, to, true).await)?
+            counted.settle_write(app.backend.offer_ticket(write, target, to, true).await)?
         }
-        Err(_) => app.backend.offer_ticket(write, ticket, to, false).await?,
+        Err(_) => app.backend.offer_ticket(write, target, to, false).await?,
     };
+    let Changed { first, all_dates } = &done.value;
     if !done.replayed {
-        app.limits.proofs.mailed(&done.value.to, from);
+        app.limits.proofs.mailed(&first.to, from);
     }
-    Ok(JsonResponse::written(&done, TransferOut::new(&done.value, done.revision))
-        .created(format_args!("/user/ticket/{ticket}")))
+    let out =
+        WithDates { first: TransferOut::new(first, done.revision), all_dates: all_dates.clone() };
+    Ok(JsonResponse::written(&done, out).created(format_args!("/user/ticket/{}", first.ticket)))
 }
 
 async fn withdraw(
     State(app): State<App>,
     write: WriteContext,
     Path(ticket): Path<TicketId>,
-) -> HttpResult<NoContent> {
-    Ok(NoContent::written(&app.backend.withdraw_offer(write, ticket).await?))
+    Query(query): Query<AllDatesQuery>,
+) -> HttpResult {
+    Ok(no_content_or_dates(&app.backend.withdraw_offer(write, query.target(ticket)).await?))
 }
 
 async fn list(
@@ -125,9 +136,12 @@ async fn accept(
     State(app): State<App>,
     write: WriteContext,
     Path(TransferId(ticket)): Path<TransferId>,
-) -> JsonResult<TicketOut<'static>> {
-    let done = app.backend.accept_offer(write, ticket).await?;
-    Ok(JsonResponse::written(&done, TicketOut::new(&done.value, false)))
+    Query(query): Query<AllDatesQuery>,
+) -> JsonResult<WithDates<TicketOut<'static>>> {
+    let done = app.backend.accept_offer(write, query.target(ticket)).await?;
+    let Changed { first, all_dates } = &done.value;
+    let out = WithDates { first: TicketOut::new(first, false), all_dates: all_dates.clone() };
+    Ok(JsonResponse::written(&done, out))
 }
 
 /// Body of `POST /user/ticket/{id}/transfer`.

@@ -292,6 +292,7 @@ impl Refunds for Fake {
         _: Caller,
         _: OrderId,
         _: Vec<TicketId>,
+        _: Option<Vec<EventId>>,
     ) -> BackendResult<Read<OrderOptions>> {
         self.stub()
     }
@@ -320,7 +321,7 @@ impl Refunds for Fake {
             failure_code: None,
             provider_id: None,
             replaced_by: None,
-            cancelled_date: None,
+            parts: Vec::new(),
         })
     }
 }
@@ -366,7 +367,7 @@ impl Orders for Fake {
             return Err(Failure::NotFound("order"));
         }
         let order = paid_order(order, caller.user);
-        self.read(cx, OrderView { event: event_id(), currency: euro(), order })
+        self.read(cx, OrderView { event: event_id(), currency: euro(), order, bundle: None })
     }
 }
 
@@ -508,22 +509,38 @@ impl Transfers for Fake {
     async fn offer_ticket(
         &self,
         write: WriteContext,
-        ticket: TicketId,
+        TicketTarget { ticket, .. }: TicketTarget,
         to: String,
         notify: bool,
-    ) -> BackendResult<Written<Transfer>> {
+    ) -> BackendResult<Written<Changed<Transfer>>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("offer_ticket {to} {notify}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;
-        self.written(Transfer { ticket, to, until: EXPIRES })
+        self.written(Changed { first: Transfer { ticket, to, until: EXPIRES }, all_dates: None })
     }
 
-    async fn reissue_ticket(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<()>> {
+    async fn replace_code(
+        &self,
+        _: WriteContext,
+        _: TicketTarget,
+    ) -> BackendResult<Written<Changed<()>>> {
         self.stub()
     }
 
-    async fn withdraw_offer(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<()>> {
+    async fn reissue_ticket(
+        &self,
+        _: WriteContext,
+        _: TicketTarget,
+    ) -> BackendResult<Written<Changed<()>>> {
+        self.stub()
+    }
+
+    async fn withdraw_offer(
+        &self,
+        _: WriteContext,
+        _: TicketTarget,
+    ) -> BackendResult<Written<Changed<()>>> {
         self.stub()
     }
 
@@ -534,8 +551,8 @@ impl Transfers for Fake {
     async fn accept_offer(
         &self,
         _: WriteContext,
-        _: TicketId,
-    ) -> BackendResult<Written<TicketView>> {
+        _: TicketTarget,
+    ) -> BackendResult<Written<Changed<TicketView>>> {
         self.stub()
     }
 }

@@ -128,6 +128,9 @@ impl Pricing for Fake {
                 self.revision(),
             ));
         }
-        self.written(ChangedPrices { prices: self.the_prices(event, change.policy), warning: None })
+        self.written(ChangedPrices {
+            prices: self.the_prices(event, change.policy),
+            warnings: Vec::new(),
+        })
     }
 }

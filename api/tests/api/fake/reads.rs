@@ -72,6 +72,7 @@ impl Reads for Fake {
             event,
             stage: SaleStage::OnSale,
             available: 5,
+            has_lent: false,
             capacity: 120,
             from_price,
         };

@@ -7,8 +7,9 @@ use boxoffice_ledger::command::{Event, ReservationAction};
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::questions::Submission;
 use boxoffice_ledger::model::tickets::TicketState;
-use boxoffice_ledger::seats::{EventSale, WaitlistView};
+use boxoffice_ledger::seats::{EventSale, Reservation, WaitlistView};
 use boxoffice_ledger::states::OrderState;
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
 use super::Fake;
@@ -126,7 +127,27 @@ impl BoxOffice for Fake {
         _: WriteContext,
         _: EventId,
         _: EventId,
+        _: Timestamp,
     ) -> BackendResult<Written<Renewals>> {
+        self.stub()
+    }
+
+    async fn preview_renewals(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+        _: EventId,
+    ) -> BackendResult<Read<Renewals>> {
+        self.stub()
+    }
+
+    async fn linked_reservation(
+        &self,
+        _: Context,
+        _: EventId,
+        _: &str,
+    ) -> BackendResult<Read<Reservation>> {
         self.stub()
     }
 

@@ -25,14 +25,16 @@ pub async fn create(
     let seat_count = states.first().context("its venue has no shows")?.len();
     let is_free = |seat: &usize| states.iter().all(|date| date.get(*seat) == Some(&0));
     let seats: Vec<usize> = (0..seat_count).filter(is_free).take(bundle.seats).collect();
-    let first = client.get(&format!("/event/{}", dates[0])).await?;
-    let levels = first["prices"].as_array().context("its first date has no prices")?.len();
+    let paths: Vec<String> = dates.iter().map(|date| format!("/event/{date}")).collect();
+    let published = try_join_all(paths.iter().map(|path| client.get(path))).await?;
+    let levels = published[0]["prices"].as_array().context("its first date has no prices")?.len();
+    let until = published.iter().filter_map(|date| date["starts_at"].as_str()).min();
     let body = json!({
         "name": bundle.name,
         "description": bundle.description,
         "palette": bundle.palette,
         "prices": level_prices(bundle.price, levels),
-        "bundle": {"dates": dates, "seats": seats},
+        "bundle": {"dates": dates, "seats": seats, "until": until},
     });
     client.post("/event", &body, &key("bundle", &body.to_string())).await?;
     Ok(())

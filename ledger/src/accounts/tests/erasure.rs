@@ -44,7 +44,7 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
                 unreachable!("a ticket")
             };
             let until = Timestamp(line.number("day", 0) * 86_400_000_000).plus(OFFER_TTL);
-            let offer = Some(TicketOffer { to: email, until, is_silent: false });
+            let offer = Some(TicketOffer { to: email, until, is_silent: false, all_dates: None });
             return Some(AccountCommand::Deliver {
                 records: vec![Delivery::Ticket(TicketRecord { offer, ..record })],
             });

@@ -211,7 +211,7 @@ pub(super) fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
         .collect()
 }
 
-fn registered() -> AccountLedger {
+pub(super) fn registered() -> AccountLedger {
     let mut ledger = AccountLedger::fresh();
     let request = Request { id: RequestId(1), fingerprint: 0 };
     let user = UserId(ADA.into());
@@ -241,7 +241,12 @@ fn registered() -> AccountLedger {
 fn offered(epoch: u64, to: &str, is_silent: bool) -> Delivery {
     let Delivery::Ticket(record) = ticket(ADA, 10, epoch, false) else { unreachable!("a ticket") };
     Delivery::Ticket(TicketRecord {
-        offer: Some(TicketOffer { to: to.into(), until: Timestamp(50), is_silent }),
+        offer: Some(TicketOffer {
+            to: to.into(),
+            until: Timestamp(50),
+            is_silent,
+            all_dates: None,
+        }),
         ..record
     })
 }
@@ -483,6 +488,23 @@ fn everyone_on_a_waiting_list_is_told_of_a_cancellation_once() {
             .into(),
     );
     assert_eq!(waiting(&ledger, Mail::Bulk).len(), 2);
+}
+
+#[test]
+fn a_renewal_is_bulk_mail_and_a_shortage_goes_to_staff_and_both_are_queued_once() {
+    let mut ledger = AccountLedger::fresh();
+    let event = EventId(900);
+    let records = vec![
+        Delivery::Shortage { event, bundle: EventId(9) },
+        Delivery::Renewal { user: UserId(ADA.into()), event, reservation: HoldId(7) },
+    ];
+    assert_eq!(
+        deliver(&mut ledger, records.clone()),
+        [(0, NoticeKind::Shortage(EventId(9))), (ADA, NoticeKind::Renewal(HoldId(7)))]
+    );
+    assert_eq!(deliver(&mut ledger, records.clone()), []);
+    assert_eq!(waiting(&ledger, Mail::Bulk).len(), 1);
+    check_round_trips("bundles", &[AccountCommand::Deliver { records }], &[], &ledger);
 }
 
 #[test]

@@ -20,6 +20,11 @@ fn sold(bundle: &mut Event) -> &mut BundleTerms {
     Arc::make_mut(bundle.terms.bundle.as_mut().unwrap())
 }
 
+fn set_dates(bundle: &mut Event, dates: &[u128]) {
+    sold(bundle).dates = dates.iter().copied().map(EventId).collect();
+    sold(bundle).weights = vec![1; dates.len()];
+}
+
 fn cancel(event: &mut Event) {
     event.status = EventStatus::Cancelled;
 }
@@ -81,7 +86,12 @@ impl House {
         self.change(2, |event| {
             let places = Places { seats: vec![SeatIndex(6)], areas: vec![(AreaIndex(0), 500)] };
             let dates = [1, 2, 3].map(EventId).to_vec();
-            event.terms.bundle = Some(Arc::new(BundleTerms { dates, places, until: hour(100) }));
+            event.terms.bundle = Some(Arc::new(BundleTerms {
+                dates,
+                places,
+                until: hour(100),
+                weights: vec![1; 3],
+            }));
             event.id = EventId(9);
             event.version = 0;
             edit(event);
@@ -101,10 +111,12 @@ impl House {
 
 #[test]
 fn an_invalid_bundle_is_refused() {
-    let cases: [(Edit, &str); 14] = [
-        (|new| sold(new).dates.truncate(1), "/bundle/dates"),
-        (|new| sold(new).dates.push(EventId(1)), "/bundle/dates"),
-        (|new| sold(new).dates.push(EventId(9)), "/bundle/dates"),
+    let cases: [(Edit, &str); 17] = [
+        (|new| set_dates(new, &[1]), "/bundle/dates"),
+        (|new| set_dates(new, &[1, 2, 1]), "/bundle/dates"),
+        (|new| set_dates(new, &[1, 2, 9]), "/bundle/dates"),
+        (|new| sold(new).weights.clear(), "/bundle/dates"),
+        (|new| sold(new).weights.truncate(2), "/bundle/dates"),
         (|new| new.plan = PlanHash([2; 32]), "/bundle/dates"),
         (|new| new.terms.currency = Currency::parse("USD").unwrap(), "/bundle/dates"),
         (|new| sold(new).places = Places::default(), "/bundle/seats"),
@@ -116,6 +128,7 @@ fn an_invalid_bundle_is_refused() {
         (|new| new.series = Some("league".into()), "/series"),
         (|new| new.terms.refunds.who = RefundWho::Buyer, "/refunds/who"),
         (|new| new.terms.exchange = Some(ExchangeTerms::default()), "/exchange"),
+        (|new| new.terms.entry.transfer = false, "/entry"),
     ];
     let mut house = House::new();
     for (at, (edit, pointer)) in cases.into_iter().enumerate() {
@@ -133,14 +146,14 @@ fn a_date_is_published_and_to_come_and_no_bundle() {
     house.now = hour(13);
     for id in [4, 5, 6].map(EventId) {
         assert!(house.ledger.event(id).is_some());
-        assert_eq!(house.create(|new| sold(new).dates.push(id)), "malformed /bundle/dates");
+        assert_eq!(house.create(|new| set_dates(new, &[1, id.0])), "malformed /bundle/dates");
     }
 
     assert_eq!(house.create(|new| new.status = EventStatus::Draft), "stored 9 v1");
     house.change(2, cancel);
     let publish: Edit = |draft| draft.status = EventStatus::Published;
     assert_eq!(house.change(9, publish), "malformed /bundle/dates");
-    house.change(9, |draft| sold(draft).dates.retain(|date| date.0 != 2));
+    house.change(9, |draft| set_dates(draft, &[1, 3]));
     assert_eq!(house.change(9, publish), "stored 9 v3");
 }
 
@@ -160,8 +173,9 @@ fn a_date_has_a_bounded_number_of_bundles() {
 #[test]
 fn after_publishing_only_until_changes_and_not_once_it_has_passed() {
     let mut house = House::with_bundle(100);
-    let cases: [(Edit, &str); 7] = [
+    let cases: [(Edit, &str); 8] = [
         (|new| sold(new).dates.reverse(), "frozen /bundle"),
+        (|new| sold(new).weights[0] = 2, "frozen /bundle"),
         (|new| sold(new).places.seats.clear(), "frozen /bundle"),
         (|new| new.terms.bundle = None, "frozen /bundle"),
         (|new| new.is_undated = true, "wrong state"),
@@ -178,17 +192,17 @@ fn after_publishing_only_until_changes_and_not_once_it_has_passed() {
 }
 
 #[test]
-fn a_bundle_follows_its_dates_without_a_notice() {
+fn a_bundle_follows_its_dates_without_a_notice_but_until_never_moves_later() {
     // `until`, the date and its change, and then the bundle's hours.
     let cases: [(u64, u128, Edit, [u64; 3]); 9] = [
-        (100, 1, |date| date.starts_at = hour(150), [150, 7_403, 150]),
+        (100, 1, |date| date.starts_at = hour(150), [150, 7_403, 100]),
         (90, 1, |date| date.starts_at = hour(150), [150, 7_403, 90]),
         (90, 2, |date| date.starts_at = hour(50), [50, 7_403, 50]),
         (110, 2, |date| date.starts_at = hour(50), [50, 7_403, 62]),
         (110, 1, |date| date.duration = Some(Millis::from_mins(120)), [100, 7_403, 102]),
-        (100, 1, |date| date.starts_at = hour(20_000), [200, 20_003, 200]),
-        (100, 1, |date| date.is_undated = true, [200, 7_403, 200]),
-        (100, 1, cancel, [200, 7_403, 200]),
+        (100, 1, |date| date.starts_at = hour(20_000), [200, 20_003, 100]),
+        (100, 1, |date| date.is_undated = true, [200, 7_403, 100]),
+        (100, 1, cancel, [200, 7_403, 100]),
         (100, 3, cancel, [100, 203, 100]),
     ];
     for (until, date, edit, hours) in cases {
@@ -216,30 +230,51 @@ fn a_stopped_bundle_stays_stopped_and_lasts_while_a_date_is_unknown() {
 }
 
 #[test]
-fn the_sale_goes_on_while_all_dates_wait_for_a_new_start() {
+fn a_bundle_waits_with_its_dates_for_a_new_start_and_keeps_until() {
     let mut house = House::with_bundle(100);
     for date in 1..=3 {
         house.change(date, |date| date.is_undated = true);
     }
     house.now = hour(8_000);
-    assert_eq!(house.bundle().known_time(house.bundle().sales_end()), None);
+    assert!(house.bundle().is_undated);
     assert_eq!(house.change(9, |new| new.name = "Season".into()), "stored 9 v5");
     assert_eq!(house.change(9, |new| new.move_start(hour(9_000), |_| None)), "wrong state");
 
     house.change(2, |date| date.move_start(hour(9_100), |_| None));
     house.change(1, |date| date.move_start(hour(9_000), |_| None));
-    assert_eq!(house.hours(), [9_000, 9_103, 9_000]);
+    assert_eq!(house.hours(), [9_000, 9_103, 100]);
     assert!(!house.bundle().is_undated);
 }
 
 #[test]
-fn the_sale_ends_when_all_dates_are_cancelled() {
+fn cancelling_all_dates_cancels_the_bundle() {
     let mut house = House::with_bundle(100);
     house.now = hour(7);
     for date in 1..=3 {
+        assert_eq!(house.bundle().status, EventStatus::Published);
         house.change(date, cancel);
     }
+    assert_eq!(house.bundle().status, EventStatus::Cancelled);
     assert_eq!(house.bundle().sales_end(), hour(7));
+}
+
+#[test]
+fn a_date_is_played_once_it_has_started_unless_it_is_cancelled_or_undated() {
+    let mut house = House::with_bundle(100);
+    let coming = |house: &House, at| {
+        let dates = house.ledger.coming_dates(EventId(9), hour(at)).unwrap();
+        dates.into_iter().map(|date| date.0).collect::<Vec<_>>()
+    };
+    assert_eq!(coming(&house, 99), [1, 2, 3]);
+    assert_eq!(coming(&house, 200), [3]);
+    house.change(1, cancel);
+    house.change(2, |date| date.is_undated = true);
+    assert_eq!(coming(&house, 8_000), [1, 2]);
+    assert_eq!(house.ledger.coming_dates(EventId(1), hour(0)), None);
+
+    assert_eq!(house.ledger.last_date(EventId(9)), Some(EventId(2)));
+    house.change(2, cancel);
+    assert_eq!(house.ledger.last_date(EventId(9)), Some(EventId(3)));
 }
 
 #[test]

@@ -183,7 +183,7 @@ impl Order {
                     lacking[ordinal] += more.max(0);
                     continue;
                 }
-                // A refund for the ticket itself leaves its failed shares open.
+                // A refund for the ticket itself leaves its failed returns open.
                 let rest = if named[ordinal] > 0 { left[ordinal] } else { lacking[ordinal] };
                 lacking[ordinal] = lacking[ordinal].min(rest - part).max(0);
                 balances[ordinal].refunded += part;

@@ -5,8 +5,10 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{DisputeState, Order, Share, signed};
+use super::{DisputeState, Order, Return, signed};
+use crate::digest::RecordHasher;
 use crate::ids::{AttemptId, EventId, OrderId, RefundId, UserId};
+use crate::model::bundles::DateSet;
 use crate::money::Currency;
 use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
@@ -31,7 +33,7 @@ pub enum Actor {
 }
 
 /// The most partial refunds without tickets per order. After that, only the full remaining amount
-/// can be refunded. Shares of cancelled dates do not count.
+/// can be refunded. Returns do not count.
 pub const REFUNDS_MAX: usize = 100;
 
 /// A refund.
@@ -54,8 +56,8 @@ pub struct Refund {
     pub requested_at: Timestamp,
     #[n(6)]
     pub by: Actor,
-    /// If the refund failed, the provider's code, or `in_person` if only staff can pay it; else
-    /// empty.
+    /// If the refund failed, the provider's code, or `in_person` or `payment_too_old` if only staff
+    /// can pay it; else empty.
     #[cbor(n(7), with = "crate::codec::shared")]
     pub code: Arc<str>,
     /// The provider's own id of the refund; empty until the provider reports it.
@@ -75,9 +77,9 @@ pub struct Refund {
     /// The order for which its tickets were exchanged.
     #[n(12)]
     pub replaced_by: Option<OrderId>,
-    /// Set if it is for a cancelled date of a bundle. Such a refund voids no ticket.
+    /// Set if it ends parts of a bundle's tickets. It then voids those that have no part left.
     #[n(13)]
-    pub share: Option<Box<Share>>,
+    pub returned: Option<Box<Return>>,
 }
 
 /// A refund as the provider reports it.
@@ -102,6 +104,9 @@ pub struct RefundReport {
     /// The provider's code if it failed, at most 64 bytes; else empty.
     #[n(5)]
     pub code: String,
+    /// If it is a return, its dates for each ticket of the order. They matter after a restore too.
+    #[n(6)]
+    pub parts: Option<Vec<DateSet>>,
 }
 
 impl Refund {
@@ -126,14 +131,14 @@ impl Refund {
             paid_elsewhere: 0,
             written_off: 0,
             replaced_by: None,
-            share: None,
+            returned: None,
         }
     }
 
-    /// Whether it is neither for tickets nor for a date. Its amount pays earlier debts first, and
+    /// Whether it is neither for tickets nor for parts. Its amount pays earlier debts first, and
     /// the rest is goodwill.
     pub(crate) fn is_free_amount(&self) -> bool {
-        self.tickets.is_empty() && self.share.is_none()
+        self.tickets.is_empty() && self.returned.is_none()
     }
 
     /// Whether the provider must still be asked for it.
@@ -157,9 +162,10 @@ impl Refund {
 
     /// Takes an amount for each ticket of the order, and limits it to what this refund is for.
     pub(super) fn of_own_tickets(&self, amounts: &[i64]) -> Vec<i64> {
-        let own = |(ordinal, amount): (u16, &i64)| match &self.share {
-            Some(share) => {
-                share.parts.get(usize::from(ordinal)).map_or(0, |part| signed(*part).min(*amount))
+        let own = |(ordinal, amount): (u16, &i64)| match &self.returned {
+            Some(returned) => {
+                let parts = returned.tickets.get(usize::from(ordinal));
+                parts.map_or(0, |parts| signed(parts.value).min(*amount))
             }
             None if self.tickets.contains(&ordinal) => *amount,
             None => 0,
@@ -177,6 +183,12 @@ impl Refund {
 impl Order {
     pub fn refund(&self, id: RefundId) -> Option<&Refund> {
         self.refunds.iter().find(|refund| refund.id == id)
+    }
+
+    /// An id for a refund that the ledger opens by itself at this time.
+    pub(crate) fn next_refund_id(&self, at: Timestamp) -> RefundId {
+        let hash = RecordHasher::new(0).u128(self.id.0).u64(self.refunds.len() as u64);
+        RefundId::new(at.as_millis(), self.id.slot(), hash.finish())
     }
 
     /// The amount that can still be refunded, in minor units.
@@ -249,8 +261,12 @@ impl Order {
                 refund.state = RefundState::Done;
             }
         }
-        self.refunded =
-            total(self.refunds.iter().filter(|refund| refund.state != RefundState::Failed));
+        self.refunded = self.sum_of_refunds();
+    }
+
+    /// What `refunded` must be.
+    pub(super) fn sum_of_refunds(&self) -> u64 {
+        total(self.refunds.iter().filter(|refund| refund.state != RefundState::Failed))
     }
 
     /// The discount of the promo code, in minor units.
@@ -281,12 +297,22 @@ impl Order {
             OrderState::RefundWrittenOff
         } else if !self.has_valid_ticket() {
             OrderState::Refunded
-        } else if self.refundable() < self.total || self.tickets.iter().any(|ticket| ticket.void) {
+        } else if self.refundable() < self.total
+            || self.tickets.iter().any(|ticket| ticket.void)
+            || self.returns().next().is_some()
+        {
             OrderState::PartiallyRefunded
         } else {
             OrderState::Confirmed
         }
     }
+}
+
+/// Rounds an amount up to a multiple of the provider's step, so that a buyer loses nothing. The
+/// result is at most `left`, so the last refund of an order makes up for the earlier ones.
+pub(crate) fn round_to_step(amount: u64, step: u64, left: u64) -> u64 {
+    let step = step.max(1);
+    amount.checked_next_multiple_of(step).unwrap_or(u64::MAX).min(left - left % step)
 }
 
 fn total<'a>(refunds: impl Iterator<Item = &'a Refund>) -> u64 {

@@ -1,5 +1,5 @@
 //! A ticket's worth: its price, less its part of earlier refunds that named no ticket, such as
-//! goodwill or the share of a cancelled date. Refunds and exchanges start from it, so that no money
+//! goodwill or the return of one date. Refunds and exchanges start from it, so that no money
 //! goes back twice.
 //!
 //! Refunds are divided as in the reports. But the reports follow the money, and the worth follows

@@ -97,6 +97,7 @@ impl Stub {
             has_dynamic_pricing: false,
             presale: None,
             from_bundles: None,
+            lent: None,
         }
     }
 

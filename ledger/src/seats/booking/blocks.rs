@@ -72,6 +72,11 @@ impl Transaction<'_> {
             if let Some(loan) = self.sale.loans.of_seat(seat) {
                 return Err(loan.refusal());
             }
+            if action == BlockAction::Kill && !self.sale.is_outside_bundle(seat) {
+                self.sale.check_not_bundle(
+                    "a bundle cannot remove a seat from its dates: block it, or give it back",
+                )?;
+            }
             match (action, self.sale.seat_state(seat).unwrap_or(Killed)) {
                 (BlockAction::Unblock, _) if self.sale.blocked.contains(seat) => {}
                 _ if self.sale.is_reserved(seat) => {

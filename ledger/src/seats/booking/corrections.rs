@@ -127,7 +127,7 @@ impl Transaction<'_> {
         self.digest.add(self.sale.head_hash());
     }
 
-    /// Adds places to an area, or removes free ones.
+    /// Adds places to an area, or removes free ones. Those of a bundle go back to its dates.
     pub(crate) fn set_capacity(
         &mut self,
         area: AreaIndex,
@@ -162,6 +162,7 @@ impl Transaction<'_> {
             let removed = cell.capacity - capacity;
             self.move_places(area, SeatState::Available, SeatState::Blocked, removed);
             self.resize_area(area, capacity, |blocked| blocked.saturating_sub(removed));
+            self.shrink_bundle_to(area, capacity);
         }
         Ok(SeatOutcome::Done)
     }

@@ -61,7 +61,10 @@ impl Transaction<'_> {
         let is_in_person = buyer.bounds.is_in_person;
         let is_early =
             !is_in_person && promo.is_some() && self.sale.takes_presale_codes(self.now.clock);
-        if is_in_person || is_early {
+        let link = buyer.bounds.reservation.filter(|_| !is_in_person);
+        if let Some(reservation) = link {
+            self.sale.check_link(reservation, buyer.bounds.sales_end, self.now.clock)?;
+        } else if is_in_person || is_early {
             self.check_not_over(buyer.bounds.sales_end)?;
         } else {
             self.check_on_sale(buyer.bounds.sales_end)?;
@@ -83,7 +86,11 @@ impl Transaction<'_> {
             if !usable.is_some_and(|usable| usable.is_presale) {
                 self.sale.check_open(self.now.clock)?;
             }
-        } else if allocation.is_none() && !is_in_person && self.sale.has_ordinary(choice) {
+        } else if allocation.is_none()
+            && !is_in_person
+            && link.is_none()
+            && self.sale.has_ordinary(choice)
+        {
             self.check_sale_round(buyer.bounds.sale_round)?;
         }
 
@@ -114,12 +121,13 @@ impl Transaction<'_> {
         let items = self.quote(&seats, &areas);
         let has = self.sale.user_count(user);
         let count = items.count();
-        let origin = self.sale.origin_of(user, &bounds, is_offer);
+        let is_by_link = bounds.is_by_link();
+        let origin = self.sale.origin_of(user, &bounds, is_offer).filter(|_| !is_by_link);
         if replaces.as_ref().is_some_and(|old| old.tickets.len() != count as usize) {
             return Err(StateReason::ExchangeCount
                 .refusal("hold as many seats and places as the tickets that they replace"));
         }
-        if !bounds.is_in_person {
+        if !bounds.is_in_person && !is_by_link {
             self.check_room(self.sale.counted_seats(user, bounds.proof).count, count)?;
             self.check_unpaid_limit(&bounds, has, count)?;
             if let Some(full) = origin.and_then(|origin| self.sale.full_origin(origin, count)) {
@@ -130,7 +138,7 @@ impl Transaction<'_> {
         let worth = replaces.as_ref().map_or(0, |old| old.worth);
         let promo =
             usable.map(|usable| self.promo_effect(usable, &items, worth, &bounds)).transpose()?;
-        let extras = (bounds.is_in_person || replaces.is_some()).then(|| {
+        let extras = (bounds.is_in_person || is_by_link || replaces.is_some()).then(|| {
             Arc::new(Extras {
                 is_in_person: bounds.is_in_person,
                 replaces: replaces.clone(),
@@ -172,6 +180,10 @@ impl Transaction<'_> {
         let info = hold.info(&self.sale.terms, self.now);
         if !self.add_hold(hold) {
             return Err(Rejection::WrongState { detail: "a hold with this id exists".into() });
+        }
+        if let Some(reservation) = bounds.reservation {
+            let state = if is_by_link { HoldState::Released } else { HoldState::Revoked };
+            self.end_hold_of_link(reservation, state);
         }
         self.set_seats(seats, Cell::new(SeatState::Held, id.0));
         if let Some(reservation) = bounds.reservation {

@@ -1,8 +1,8 @@
 //! Reservations: seats and places that the box office blocks under a caller's name. They have no
-//! price and no deadline.
+//! price. A seller sells them, or a buyer pays them online with the reservation's link.
 //!
 //! ```text
-//!  a hold of the box office -- Create --> reserved -- Release --> on sale, or blocked as before
+//!  a hold of the box office -- Create --> reserved -- Release, expiry --> on sale, or blocked
 //!  reserved <--> a hold with `HoldBounds::reservation` --> sold
 //! ```
 
@@ -18,7 +18,7 @@ use super::hold::ascending;
 use super::lifecycle::not_found;
 use crate::command::ReservationAction;
 use crate::ids::{HoldId, UserId};
-use crate::limits::RESERVATIONS_MAX;
+use crate::limits::{RENEWALS_MAX, RESERVATIONS_MAX};
 use crate::model::orders::{Actor, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
@@ -26,7 +26,9 @@ use crate::seats::event::EventSale;
 use crate::seats::hashes;
 use crate::seats::records::{Cell, Extras, Hold};
 use crate::seats::transaction::Transaction;
-use crate::states::{HoldState, SeatState};
+use crate::seats::validate::malformed;
+use crate::states::{HoldState, SaleState, SeatState};
+use crate::time::Timestamp;
 
 /// What is kept for one caller. It is removed, with the name, when its last place is sold or
 /// released.
@@ -43,13 +45,17 @@ pub struct Reservation {
     /// One for each ticket, ascending. Includes those of `hold`.
     #[n(3)]
     pub places: Vec<TicketPlace>,
-    /// The live hold with which a seller is selling some of them.
+    /// The live hold with which a seller or the holder of the link is buying some of them.
     #[n(4)]
     pub hold: Option<HoldId>,
     /// For a renewal, the account that bought the earlier bundle. The name is then empty, and the
     /// note is the number of that receipt.
     #[n(5)]
     pub buyer: Option<UserId>,
+    /// From then on, its link holds nothing, and it is released as soon as it has no hold; `None` =
+    /// never.
+    #[n(6)]
+    pub expires_at: Option<Timestamp>,
 }
 
 impl Reservation {
@@ -72,6 +78,11 @@ impl Reservation {
         })
     }
 
+    /// Its entry in the index of reservations that wait for their expiry.
+    pub(crate) fn expiry(&self) -> Option<(Timestamp, HoldId)> {
+        self.expires_at.filter(|_| self.hold.is_none()).map(|at| (at, self.id))
+    }
+
     /// Removes one place. Returns whether it had it.
     fn take(&mut self, place: TicketPlace) -> bool {
         self.places.iter().position(|own| *own == place).map(|at| self.places.remove(at)).is_some()
@@ -88,15 +99,71 @@ impl EventSale {
         self.reservations.sorted().into_iter().map(|(_, reservation)| reservation)
     }
 
+    pub fn reservation(&self, id: HoldId) -> Option<&Reservation> {
+        self.reservations.get(&id)
+    }
+
+    /// A reservation as people see it: it expires no later than its bundle stops.
+    pub fn with_true_expiry(&self, reservation: &Reservation) -> Reservation {
+        let until = self.bundle().map_or(Timestamp(u64::MAX), |terms| terms.until);
+        let expires_at = reservation.expires_at.map(|at| at.min(until));
+        Reservation { expires_at, ..reservation.clone() }
+    }
+
+    /// The earliest expiry of a reservation without a live hold.
+    pub fn next_reservation_expiry(&self) -> Option<Timestamp> {
+        self.expiries.first().map(|(at, _)| at)
+    }
+
+    /// Checks that the link of a reservation can hold seats at `clock`, in a sale that ends at
+    /// `sales_end`. The sale need not have opened.
+    ///
+    /// # Errors
+    /// If the reservation is gone or has expired, or the sale is paused or over.
+    pub fn check_link(
+        &self,
+        id: HoldId,
+        sales_end: Option<Timestamp>,
+        clock: Timestamp,
+    ) -> Result<&Reservation, Rejection> {
+        let reservation = self.reservation(id).ok_or_else(|| not_found("reservation"))?;
+        if reservation.expires_at.is_some_and(|at| at <= clock) {
+            return Err(StateReason::ReservationExpired
+                .refusal("the time to pay the reservation is over: ask the box office"));
+        }
+        self.check_bundle_sells(clock)?;
+        let state = match self.head.state {
+            SaleState::Published | SaleState::OnSale if sales_end.is_none_or(|end| clock < end) => {
+                return Ok(reservation);
+            }
+            SaleState::Published | SaleState::OnSale => SaleState::Closed,
+            state => state,
+        };
+        Err(Rejection::SaleNotOpen { state, opens_at: None })
+    }
+
+    /// Whether a reservation's hold was made with its link, and not by a seller.
+    pub fn is_held_by_link(&self, reservation: &Reservation) -> bool {
+        reservation.hold.and_then(|id| self.holds.get(&id)).is_some_and(|hold| !hold.is_in_person())
+    }
+
     /// The account whose renewal a hold is selling.
     pub fn subscriber_of(&self, hold: HoldId) -> Option<UserId> {
         self.reservations.get(&self.holds.get(&hold)?.reservation()?)?.buyer
     }
 
-    /// Whether a seat belongs to a reservation, also while a seller holds it.
+    /// Returns the reservation that it replaces.
+    pub(crate) fn insert_reservation(&mut self, reservation: Reservation) -> Option<Reservation> {
+        if let Some(key) = reservation.expiry() {
+            self.expiries.insert(key);
+        }
+        self.reservations.insert(reservation.id, reservation)
+    }
+
+    /// Whether a seat belongs to a reservation, also while it is held or being paid.
     pub(crate) fn is_reserved(&self, seat: SeatIndex) -> bool {
         match self.cells.get(seat.0 as usize) {
-            Some(cell) if cell.state == SeatState::Held => {
+            Some(cell) if matches!(cell.state, SeatState::Held | SeatState::Pinned) => {
                 self.holds.get(&HoldId(cell.owner())).and_then(Hold::reservation).is_some()
             }
             cell => cell == Some(Cell::RESERVED),
@@ -111,19 +178,61 @@ impl Transaction<'_> {
         action: &ReservationAction,
     ) -> Result<SeatOutcome, Rejection> {
         match action {
-            ReservationAction::Create { seller, name, note } => {
-                self.create_reservation(id, *seller, name, note)?
+            ReservationAction::Create { seller, name, note, expires_at } => {
+                expires_at.map_or(Ok(()), |at| self.check_expiry(at))?;
+                self.create_reservation(id, *seller, name, note)?;
+                self.change_reservation(id, |reservation| reservation.expires_at = *expires_at);
             }
             ReservationAction::Release { seats, areas } => {
-                let rest = self.check_reserved(id, seats, areas)?;
-                self.change_reservation(id, |reservation| *reservation = rest);
-                self.free_seats(ascending(seats));
-                areas.iter().for_each(|&(area, count)| {
-                    self.free_places(area, SeatState::Blocked, count, None)
-                });
+                let rest = self.check_reserved(id, seats, areas)?.places;
+                self.end_hold_of_link(id, HoldState::Revoked);
+                self.change_reservation(id, |reservation| reservation.places = rest);
+                self.free_reserved(ascending(seats), areas.iter().copied());
             }
         }
         Ok(SeatOutcome::Done)
+    }
+
+    /// Releases the next reservations that have expired by `until` and by the entry's clock.
+    pub(crate) fn expire_reservations(&mut self, until: Timestamp) {
+        let until = until.min(self.now.clock);
+        let due = self.sale.expiries.iter().take_while(|(at, _)| *at <= until).take(RENEWALS_MAX);
+        let due: Vec<HoldId> = due.map(|(_, id)| id).collect();
+        self.release_wave(|tx| due.into_iter().for_each(|id| tx.release_reservation(id)));
+    }
+
+    /// Puts all of a reservation on sale. It must have no hold.
+    pub(crate) fn release_reservation(&mut self, id: HoldId) {
+        let Some(reservation) = self.sale.reservation(id).cloned() else { return };
+        self.change_reservation(id, |reservation| reservation.places.clear());
+        self.free_reserved(reservation.seats().collect(), reservation.areas());
+    }
+
+    fn free_reserved(
+        &mut self,
+        seats: Vec<SeatIndex>,
+        areas: impl Iterator<Item = (AreaIndex, u32)>,
+    ) {
+        self.free_seats(seats);
+        areas.for_each(|(area, count)| self.free_places(area, SeatState::Blocked, count, None));
+    }
+
+    /// Refuses an expiry that has passed, or that a bundle would not live to see.
+    pub(crate) fn check_expiry(&self, at: Timestamp) -> Result<(), Rejection> {
+        if at <= self.now.clock {
+            return Err(malformed("/expires_at", "must be in the future"));
+        }
+        if self.sale.bundle().is_some_and(|terms| at > terms.until) {
+            return Err(malformed("/expires_at", "must not be after the bundle's `until`"));
+        }
+        Ok(())
+    }
+
+    /// Ends the hold that [`Transaction::check_reserved`] has accepted, if there is one.
+    pub(crate) fn end_hold_of_link(&mut self, reservation: HoldId, state: HoldState) {
+        if let Some(hold) = self.sale.reservation(reservation).and_then(|known| known.hold) {
+            self.end_hold(hold, state);
+        }
     }
 
     fn create_reservation(
@@ -160,6 +269,7 @@ impl Transaction<'_> {
             places: places_of(hold).collect(),
             hold: Some(id),
             buyer: None,
+            expires_at: None,
         };
         self.add_reservation(reservation);
         self.change_hold(id, |hold| hold.extras = Some(Arc::new(extras)));
@@ -167,8 +277,8 @@ impl Transaction<'_> {
         Ok(())
     }
 
-    /// Checks that a reservation has these seats and places, and that nobody is selling it. Returns
-    /// it without them.
+    /// Checks that a reservation has these seats and places, and that its hold, if it has one, is
+    /// one of its link and not being paid. Returns it without them.
     pub(crate) fn check_reserved(
         &self,
         id: HoldId,
@@ -177,9 +287,17 @@ impl Transaction<'_> {
     ) -> Result<Reservation, Rejection> {
         let mut rest =
             self.sale.reservations.get(&id).ok_or_else(|| not_found("reservation"))?.clone();
-        if rest.hold.is_some() {
-            return Err(StateReason::ReservationChanged
-                .refusal("a seller is selling the reservation: wait until their hold has ended"));
+        match rest.hold.and_then(|hold| self.sale.holds.get(&hold)) {
+            Some(hold) if hold.is_in_person() => {
+                return Err(StateReason::ReservationChanged.refusal(
+                    "a seller is selling the reservation: wait until their hold has ended",
+                ));
+            }
+            Some(hold) if hold.state == HoldState::Paying => {
+                return Err(StateReason::PaymentStarted
+                    .refusal("the reservation is being paid with its link: wait for the result"));
+            }
+            _ => (),
         }
 
         let standing = areas
@@ -212,6 +330,9 @@ impl Transaction<'_> {
     pub(crate) fn change_reservation(&mut self, id: HoldId, change: impl FnOnce(&mut Reservation)) {
         let Some(mut reservation) = self.sale.reservations.remove(&id) else { return };
         self.digest.remove(hashes::reservation(self.sale.id, &reservation));
+        if let Some(key) = reservation.expiry() {
+            self.sale.expiries.remove(key);
+        }
         change(&mut reservation);
         if !reservation.places.is_empty() {
             self.add_reservation(reservation);
@@ -220,6 +341,6 @@ impl Transaction<'_> {
 
     pub(crate) fn add_reservation(&mut self, reservation: Reservation) {
         self.digest.add(hashes::reservation(self.sale.id, &reservation));
-        self.sale.reservations.insert(reservation.id, reservation);
+        self.sale.insert_reservation(reservation);
     }
 }

@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use crate::command::{SaleAction, SaleTerms};
+use crate::ids::EventId;
 use crate::model::orders::failure;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::transaction::Transaction;
@@ -10,8 +11,12 @@ use crate::states::{HoldState, SaleState};
 
 impl Transaction<'_> {
     /// Changes the sale's state. Cancelling revokes every hold, fails the payments in progress, and
-    /// leaves a backlog of orders to refund.
-    pub(crate) fn move_sale(&mut self, action: SaleAction) -> Result<SeatOutcome, Rejection> {
+    /// leaves a backlog of orders to refund. A bundle then returns its `coming` dates.
+    pub(crate) fn move_sale(
+        &mut self,
+        action: SaleAction,
+        coming: &[EventId],
+    ) -> Result<SeatOutcome, Rejection> {
         use SaleState::{Cancelled, Closed, OnSale, Paused, Published};
         let state = self.sale.head.state;
         let had_opened = self.sale.has_opened(self.now.clock);
@@ -54,6 +59,7 @@ impl Transaction<'_> {
                     None => self.end_hold(hold, HoldState::Revoked),
                 }
             }
+            self.call_off(coming);
             self.fill_backlog();
         }
         Ok(SeatOutcome::Sale(next))

@@ -40,19 +40,21 @@ impl Transaction<'_> {
             self.change_bundle_head(|head| head.places = Arc::new(common));
             self.remove_places_outside_bundle()?;
         }
-        self.set_progress(DateProgress { lent: Some(lent.count()), ..known });
+        self.set_progress(DateProgress {
+            offered: Some(lent.count()),
+            lent: lent.count(),
+            ..known
+        });
         Ok(())
     }
 
-    pub(super) fn record_reduction(&mut self, date: EventId) -> Result<(), Rejection> {
-        let (book, known) = self.sale.progress(date)?;
-        if book.has_borrowed() {
-            self.set_progress(DateProgress { is_reduced: true, ..known });
-        }
+    pub(super) fn record_reduction(&mut self, date: EventId, count: u32) -> Result<(), Rejection> {
+        let (_, known) = self.sale.progress(date)?;
+        self.set_progress(DateProgress { lent: known.lent.min(count), ..known });
         Ok(())
     }
 
-    /// The bundle goes on with its other dates, and owes each buyer this date's share.
+    /// The bundle goes on with its other dates, and returns each ticket's part of this one.
     pub(super) fn record_cancelled_date(&mut self, date: EventId) -> Result<(), Rejection> {
         let (_, known) = self.sale.progress(date)?;
         if !known.is_cancelled {

@@ -20,7 +20,7 @@ use crate::seats::transaction::Transaction;
 use crate::states::{SaleState, SeatState};
 use crate::time::Timestamp;
 
-const VOID_AT_BUNDLE: &str = "the bundle's ticket is void";
+const VOID_AT_BUNDLE: &str = "returned in the order of the bundle";
 
 /// What a batch changes at a date.
 #[derive(Default)]
@@ -33,12 +33,11 @@ struct Merge {
 }
 
 impl Order {
-    /// Refuses what would separate a date's tickets from their bundle's price or seats.
+    /// Refuses a date's tickets from a bundle, whose order has their money.
     pub(crate) fn check_not_from_bundle(&self) -> Result<(), Rejection> {
         if self.bundle.is_some() {
             return Err(StateReason::FromBundle.refusal(
-                "the tickets are part of a bundle: they keep their seats, and only staff can \
-                 refund them",
+                "the tickets are part of a bundle: ask the box office to move or return them",
             ));
         }
         Ok(())

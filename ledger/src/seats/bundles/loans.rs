@@ -5,6 +5,7 @@
 //!  on sale -- Lend --> lent -- Reduce, EndLoan --> on sale
 //!  lent -- Issue --> sold -- void --> lent, or on sale once the loan has ended
 //! ```
+//! Staff can move a ticket to a seat that is not lent. Its old seat is then lent without a ticket.
 //! A date never forgets a loan, so a late `Lend` takes nothing.
 
 use alloc::collections::BTreeMap;
@@ -13,6 +14,7 @@ use alloc::sync::Arc;
 
 use minicbor::{CborLen, Decode, Encode};
 
+use crate::command::{Delivery, Lent};
 use crate::digest::RecordHasher;
 use crate::ids::EventId;
 use crate::model::bundles::Places;
@@ -23,6 +25,7 @@ use crate::seats::event::EventSale;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::states::{SaleState, SeatState};
+use crate::time::Timestamp;
 
 const LOAN: u32 = 191;
 
@@ -39,6 +42,9 @@ pub struct Loan {
     /// Whether the bundle knows that this date is cancelled.
     #[n(3)]
     is_cancellation_reported: bool,
+    /// Whether staff were told that only lent places are free.
+    #[n(4)]
+    is_shortage_reported: bool,
     #[cbor(skip)]
     issued: Issued,
 }
@@ -70,6 +76,10 @@ impl Loan {
         self.places.in_area(area).saturating_sub(issued)
     }
 
+    pub(crate) fn covers_places_in_areas(&self) -> bool {
+        self.issued.areas.iter().all(|(&area, &count)| count <= self.places.in_area(area))
+    }
+
     pub(crate) fn hash(&self, date: EventId) -> u128 {
         RecordHasher::new(LOAN).u128(date.0).record(self).finish()
     }
@@ -77,7 +87,7 @@ impl Loan {
     /// Why staff cannot block or kill what belongs to this loan.
     pub(crate) fn refusal(&self) -> Rejection {
         StateReason::SeatsLent.refusal(&format!(
-            "a seat or place is lent to the bundle {}: block it there, or end that sale first",
+            "a seat or place is lent to the bundle {}: give it back first, or block it there",
             self.bundle
         ))
     }
@@ -145,8 +155,34 @@ impl EventSale {
         loans.map(|loan| loan.bundle)
     }
 
+    /// The free seats and places that are kept for bundles; `None` if there are none.
+    pub fn lent(&self) -> Option<Lent> {
+        let largest =
+            self.loans().filter(|loan| loan.unsold() > 0).max_by_key(|one| one.unsold())?;
+        let count = self.loans().fold(0_u32, |sum, loan| sum.saturating_add(loan.unsold()));
+        Some(Lent { count, bundle: largest.bundle })
+    }
+
+    /// What a loan would put on sale if it ended now. Reads all of its seats.
+    pub fn unsold_places(&self, loan: &Loan) -> Places {
+        if loan.is_ended { Places::default() } else { self.surplus(loan, &Places::default()) }
+    }
+
+    /// The bundles that keep the only free places of this date while it is on sale, and about which
+    /// staff were not told yet.
+    pub(crate) fn unreported_shortages(&self, clock: Timestamp) -> impl Iterator<Item = EventId> {
+        let is_short = self.totals.available == 0 && self.check_open(clock).is_ok();
+        let loans = self.loans().filter(|loan| loan.unsold() > 0 && !loan.is_shortage_reported);
+        loans.filter(move |_| is_short).map(|loan| loan.bundle)
+    }
+
+    /// Whether there is such a bundle now, or once the sale opens.
+    pub(crate) fn may_report_shortage(&self) -> bool {
+        self.unreported_shortages(Timestamp(u64::MAX)).next().is_some()
+    }
+
     /// The part of these places that is on sale.
-    fn free_among(&self, wanted: &Places) -> Places {
+    pub(super) fn free_among(&self, wanted: &Places) -> Places {
         let is_free = |seat: &SeatIndex| self.cells.get(seat.0 as usize) == Some(Cell::FREE);
         let areas = wanted.areas.iter().filter_map(|&(area, count)| {
             Some((area, count.min(self.areas.get(usize::from(area.0))?.available)))
@@ -205,20 +241,14 @@ impl Transaction<'_> {
             return Ok(SeatOutcome::Done);
         };
         let surplus = self.sale.surplus(loan, to);
-        self.change_loan(bundle, |loan| {
-            let Places { seats, areas } = Arc::make_mut(&mut loan.places);
-            seats.retain(|&seat| !surplus.has_seat(seat));
-            areas.iter_mut().for_each(|(area, count)| *count -= surplus.in_area(*area));
-            areas.retain(|(_, count)| *count > 0);
-        });
+        self.change_loan(bundle, |loan| Arc::make_mut(&mut loan.places).remove(&surplus));
         self.return_to_sale(surplus);
         Ok(SeatOutcome::Done)
     }
 
     /// Also records the end of a loan that never began.
     pub(crate) fn end_loan(&mut self, bundle: EventId) -> Result<SeatOutcome, Rejection> {
-        let open = self.sale.loan(bundle).filter(|loan| !loan.is_ended);
-        let unsold = open.map(|loan| self.sale.surplus(loan, &Places::default()));
+        let unsold = self.sale.loan(bundle).map(|loan| self.sale.unsold_places(loan));
         self.change_loan(bundle, |loan| loan.is_ended = true);
         self.return_to_sale(unsold.unwrap_or_default());
         Ok(SeatOutcome::Done)
@@ -232,6 +262,14 @@ impl Transaction<'_> {
             self.change_loan(bundle, |loan| loan.is_cancellation_reported = true);
         }
         Ok(SeatOutcome::Done)
+    }
+
+    pub(super) fn report_shortage(&mut self, bundle: EventId) {
+        if self.sale.unreported_shortages(self.now.clock).any(|short| short == bundle) {
+            self.change_loan(bundle, |loan| loan.is_shortage_reported = true);
+            let record = Delivery::Shortage { event: self.sale.id, bundle };
+            self.deliver(record.user(), [record]);
+        }
     }
 
     fn return_to_sale(&mut self, Places { seats, areas }: Places) {
@@ -254,6 +292,7 @@ impl Transaction<'_> {
             places: Arc::default(),
             is_ended: false,
             is_cancellation_reported: false,
+            is_shortage_reported: false,
             issued: Issued::default(),
         });
         change(loan);

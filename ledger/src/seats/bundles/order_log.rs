@@ -1,5 +1,5 @@
-//! The log from which dates learn of a bundle's orders. An order is appended whenever its tickets
-//! are issued or voided. Each date has its own cursor, so one that is down delays no other.
+//! The log from which dates learn of a bundle's orders. An order is appended whenever its parts
+//! are issued or end. Each date has its own cursor, so one that is down delays no other.
 //!
 //! A batch has the current state of the next orders in the log. A seat's void is logged before its
 //! next sale, so a date never gets a ticket for a seat that still has its former one.
@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::state::{BundleBook, DateProgress, hash_log_entry, lowest_cursor};
 use crate::ids::{EventId, OrderId};
 use crate::limits::ISSUE_TICKETS_MAX;
-use crate::model::bundles::{BundleOrder, BundleTicket};
+use crate::model::bundles::{BundleOrder, BundleTerms, BundleTicket};
 use crate::model::orders::Order;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
@@ -17,23 +17,25 @@ use crate::seats::payments::pay::wrong;
 use crate::seats::transaction::Transaction;
 
 impl EventSale {
-    /// One order for each entry after a cursor, as many as fit into a command.
-    pub(super) fn next_batch(&self, book: &BundleBook, cursor: u64) -> Vec<BundleOrder> {
-        let numbers = cursor.saturating_add(1)..book.log.next_number();
+    /// One order for each entry after a date's cursor, as many as fit into a command.
+    pub(super) fn next_batch(&self, book: &BundleBook, date: &DateProgress) -> Vec<BundleOrder> {
+        let Some(terms) = self.bundle() else { return Vec::new() };
+        let numbers = date.cursor.saturating_add(1)..book.log.next_number();
         let orders = numbers.map_while(|number| self.orders.get(book.log.get(number)?));
         let mut tickets = 0;
         let batch = orders.take_while(|order| {
             tickets += order.tickets.len();
             tickets <= ISSUE_TICKETS_MAX
         });
-        batch.map(|order| self.bundle_order(order)).collect()
+        batch.map(|order| self.bundle_order(terms, order, date.date)).collect()
     }
 
-    fn bundle_order(&self, order: &Order) -> BundleOrder {
+    fn bundle_order(&self, terms: &BundleTerms, order: &Order, date: EventId) -> BundleOrder {
+        let date = terms.date_set(&[date]);
         let name = |number| Some(self.terms.ticket_type(number)?.name.clone());
-        let tickets = order.tickets.iter().map(|ticket| BundleTicket {
+        let tickets = order.tickets.iter().enumerate().map(|(ordinal, ticket)| BundleTicket {
             place: ticket.place,
-            void: ticket.void,
+            void: (order.open_parts(terms, ordinal) & date).is_empty(),
             ticket_type: ticket.ticket_type.and_then(name),
         });
         BundleOrder {
@@ -45,16 +47,17 @@ impl EventSale {
         }
     }
 
-    /// The number of valid tickets in an order of a bundle; 0 for any other event.
-    pub(crate) fn tickets_for_dates(&self, order: OrderId) -> usize {
-        let order = self.bundle_book.as_ref().and_then(|_| self.orders.get(&order));
-        order.map_or(0, |order| order.tickets.iter().filter(|ticket| !ticket.void).count())
+    /// The number of open parts in an order of a bundle; 0 for any other event.
+    pub(crate) fn tickets_for_dates(&self, order: OrderId) -> u32 {
+        let Some(terms) = self.bundle() else { return 0 };
+        let Some(order) = self.orders.get(&order) else { return 0 };
+        (0..order.tickets.len()).map(|at| order.open_parts(terms, at).0.count_ones()).sum()
     }
 }
 
 impl Transaction<'_> {
     /// Appends an order if its [`EventSale::tickets_for_dates`] differ from those `before`.
-    pub(crate) fn log_for_dates(&mut self, order: OrderId, before: usize) {
+    pub(crate) fn log_for_dates(&mut self, order: OrderId, before: u32) {
         if self.sale.tickets_for_dates(order) != before
             && let Some(book) = &mut self.sale.bundle_book
         {

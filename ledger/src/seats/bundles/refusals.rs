@@ -42,7 +42,7 @@ impl EventSale {
     pub(crate) fn check_within_loans(&self, area: AreaIndex, count: u32) -> Result<(), Rejection> {
         match self.bundle_book.as_ref().map(|book| book.head.places.in_area(area)) {
             Some(lent) if count > lent => Err(wrong(&format!(
-                "the dates have lent {lent} places of the area: to sell more, create another bundle"
+                "the bundle's capacity in the area is {lent}: to sell more, create another bundle"
             ))),
             _ => Ok(()),
         }

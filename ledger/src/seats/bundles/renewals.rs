@@ -1,5 +1,6 @@
 //! Renewals: a bundle reserves the seats of an earlier one for those who bought them. Each earlier
-//! order becomes an ordinary reservation, with its buyer's account in place of a name.
+//! order becomes an ordinary reservation, with its buyer's account in place of a name. The buyer
+//! is mailed its link.
 //!
 //! The bundle remembers the earlier tickets, so none is reserved twice, even after its reservation
 //! was sold or released.
@@ -10,9 +11,10 @@ use alloc::vec::Vec;
 
 use strum::{IntoStaticStr, VariantNames};
 
-use crate::ids::{HoldId, OrderId, TicketId};
+use crate::command::Delivery;
+use crate::ids::{EventId, HoldId, TicketId};
 use crate::model::bundles::{Renewal, Subscription};
-use crate::model::orders::{TicketPlace, order_of};
+use crate::model::orders::TicketPlace;
 use crate::model::plan::AreaIndex;
 use crate::outcome::Rejection;
 use crate::seats::booking::reservations::Reservation;
@@ -21,7 +23,9 @@ use crate::seats::hashes;
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
+use crate::seats::validate::malformed;
 use crate::states::SeatState;
+use crate::time::Timestamp;
 
 /// Why a subscriber's seat or place is not reserved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
@@ -34,20 +38,27 @@ pub enum RenewalObstacle {
     /// It is held, sold, reserved, blocked or set aside.
     Taken,
     BuyerErased,
+    /// The last date of the earlier ticket was returned.
+    Returned,
 }
 
 impl EventSale {
-    /// One for each valid ticket, oldest first. Reads all orders.
-    pub fn subscriptions(&self) -> Vec<Subscription> {
+    /// One for each valid ticket, oldest first. `last_date` is the bundle's last that is not
+    /// cancelled. Reads all orders.
+    pub fn subscriptions(&self, last_date: Option<EventId>) -> Vec<Subscription> {
         let mut all = Vec::new();
+        let Some(terms) = self.bundle() else { return all };
+        let last_date = terms.date_set(last_date.as_slice());
         for order in self.orders() {
-            for (id, ticket) in order.tickets().filter(|(_, ticket)| !ticket.void) {
+            let valid = order.tickets().enumerate().filter(|(_, (_, ticket))| !ticket.void);
+            for (ordinal, (id, ticket)) in valid {
                 let seat = ticket.place.seat().and_then(|seat| self.plan.label(seat));
                 all.push(Subscription {
                     ticket: id,
                     buyer: order.user,
                     receipt: order.receipt,
                     is_area: seat.is_none(),
+                    has_left: (order.open_parts(terms, ordinal) & last_date).is_empty(),
                     label: seat.unwrap_or_else(|| self.labels(ticket.place).0),
                 });
             }
@@ -63,8 +74,11 @@ impl EventSale {
     /// Finds a subscriber's place in this bundle, whose plan may number it differently.
     ///
     /// # Errors
-    /// Unless the place is free.
-    pub fn renewal_of(&self, old: &Subscription) -> Result<Renewal, RenewalObstacle> {
+    /// Unless the place is free, and the subscriber has stayed to the end.
+    pub fn place_of(&self, old: &Subscription) -> Result<TicketPlace, RenewalObstacle> {
+        if old.has_left {
+            return Err(RenewalObstacle::Returned);
+        }
         let place = if old.is_area {
             let area = self.plan().areas.iter().position(|area| area.name == old.label);
             area.map(|area| TicketPlace::Area(AreaIndex(area as u16)))
@@ -72,8 +86,30 @@ impl EventSale {
             self.plan.find(&old.label).map(TicketPlace::Seat)
         };
         let place = place.ok_or(RenewalObstacle::NotInPlan)?;
-        self.check_free(place)?;
-        Ok(Renewal { ticket: old.ticket, buyer: old.buyer, receipt: old.receipt, place })
+        self.check_free(place).map(|()| place)
+    }
+
+    /// What a seat or place costs now, in minor units.
+    pub fn price_of(&self, place: TicketPlace) -> u64 {
+        self.price(self.level_of(place))
+    }
+
+    /// Whether a subscriber can still pay a renewal.
+    pub fn has_open_renewals(&self) -> bool {
+        !self.renewed.is_empty() && self.reservations().any(|one| one.buyer.is_some())
+    }
+
+    /// # Errors
+    /// Unless the event is a bundle that sells at `clock`, at prices that its sales do not move.
+    pub fn check_renewable(&self, clock: Timestamp) -> Result<(), Rejection> {
+        self.bundle().ok_or_else(|| wrong("the event is not a bundle"))?;
+        self.check_bundle_sells(clock)?;
+        if self.prices.levels.iter().any(|level| level.now.policy.is_moved_by_sales()) {
+            let detail = "renewals would raise their own price: use a fixed price, or tiers that \
+                          end by time";
+            return Err(malformed("/pricing", detail));
+        }
+        Ok(())
     }
 
     fn check_free(&self, place: TicketPlace) -> Result<(), RenewalObstacle> {
@@ -97,30 +133,40 @@ impl EventSale {
 
 impl Transaction<'_> {
     /// Reserves the places that are free, and skips the others. The sale need not be open.
-    pub(crate) fn renew(&mut self, renewals: &[Renewal]) -> Result<(), Rejection> {
-        if self.sale.bundle().is_none() {
-            return Err(wrong("the event is not a bundle"));
-        }
-        self.sale.check_bundle_sells(self.now.clock)?;
+    pub(crate) fn renew(
+        &mut self,
+        renewals: &[Renewal],
+        expires_at: Timestamp,
+        extended: &[HoldId],
+    ) -> Result<(), Rejection> {
+        self.sale.check_renewable(self.now.clock)?;
+        self.check_expiry(expires_at)?;
 
         for renewal in renewals {
             if self.sale.check_free(renewal.place).is_ok()
                 && self.sale.renewed.insert(renewal.ticket)
             {
                 self.digest.add(hashes::renewed(self.sale.id, renewal.ticket));
-                self.reserve_renewed(renewal);
+                self.reserve_renewed(renewal, expires_at);
             }
+        }
+        for &id in extended {
+            self.change_reservation(id, |reservation| {
+                reservation.expires_at = reservation.expires_at.map(|old| old.max(expires_at));
+            });
         }
         Ok(())
     }
 
-    fn reserve_renewed(&mut self, &Renewal { ticket, buyer, receipt, place }: &Renewal) {
+    fn reserve_renewed(&mut self, renewal: &Renewal, expires_at: Timestamp) {
+        let &Renewal { ticket, buyer, receipt, place, has_address } = renewal;
         match place {
             TicketPlace::Seat(seat) => self.set_seats(vec![seat], Cell::RESERVED),
             TicketPlace::Area(area) => self.take_places(area, SeatState::Blocked, 1, None),
         }
 
-        let id = HoldId(OrderId::of_date(order_of(ticket).0, self.sale.id).0);
+        let event = self.sale.id;
+        let id = HoldId::of_renewal(ticket, event);
         if !self.sale.reservations.contains(&id) {
             self.add_reservation(Reservation {
                 id,
@@ -129,7 +175,11 @@ impl Transaction<'_> {
                 places: Vec::new(),
                 hold: None,
                 buyer: Some(buyer),
+                expires_at: has_address.then_some(expires_at),
             });
+            if has_address {
+                self.deliver(buyer, [Delivery::Renewal { user: buyer, event, reservation: id }]);
+            }
         }
         self.change_reservation(id, |reservation| {
             reservation.places.push(place);

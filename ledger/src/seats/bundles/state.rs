@@ -8,7 +8,7 @@ use minicbor::{CborLen, Decode, Encode};
 use crate::cow::CowQueue;
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, OrderId};
-use crate::model::bundles::{BundleTerms, Places};
+use crate::model::bundles::{BundleTerms, DateSet, Places};
 use crate::outcome::Rejection;
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
@@ -23,18 +23,22 @@ pub(crate) struct BundleBook {
     pub(crate) head: BundleHead,
     /// In the order of the terms.
     pub(crate) dates: Vec<DateProgress>,
-    /// The orders whose tickets were issued or voided, from the first entry that a date lacks.
+    /// The orders whose parts were issued or ended, from the first entry that a date lacks.
     pub(crate) log: CowQueue<OrderId>,
 }
 
 #[derive(Clone, Debug, Encode, Decode, CborLen)]
 pub(crate) struct BundleHead {
-    /// What it asked for, and every date has lent so far. All other seats are killed.
+    /// What it asked for and every date has lent so far, less what staff gave back. All other seats
+    /// are killed.
     #[cbor(n(0), with = "crate::codec::shared")]
     pub(crate) places: Arc<Places>,
     /// Final.
     #[n(1)]
     pub(crate) is_stopped: bool,
+    /// The dates that were not played when the bundle was cancelled.
+    #[n(2)]
+    pub(crate) called_off: DateSet,
 }
 
 /// What a bundle knows about one of its dates.
@@ -44,10 +48,10 @@ pub(crate) struct DateProgress {
     pub(crate) date: EventId,
     /// The number of seats and places that it lent at first; `None` = it has not lent.
     #[n(1)]
-    pub(crate) lent: Option<u32>,
-    /// Whether it has taken back what another date lacked.
+    pub(crate) offered: Option<u32>,
+    /// The number that it still lends, as far as it has confirmed that.
     #[n(2)]
-    pub(crate) is_reduced: bool,
+    pub(crate) lent: u32,
     /// The number of the last log entry that it has acknowledged.
     #[n(3)]
     pub(crate) cursor: u64,
@@ -62,13 +66,17 @@ impl BundleBook {
     pub(crate) fn new(terms: &BundleTerms) -> Self {
         let dates = terms.dates.iter().map(|&date| DateProgress {
             date,
-            lent: None,
-            is_reduced: false,
+            offered: None,
+            lent: 0,
             cursor: 0,
             is_cancelled: false,
             is_returned: false,
         });
-        let head = BundleHead { places: Arc::new(terms.places.clone()), is_stopped: false };
+        let head = BundleHead {
+            places: Arc::new(terms.places.clone()),
+            is_stopped: false,
+            called_off: DateSet::NONE,
+        };
         Self::with_empty_log(head, dates.collect())
     }
 
@@ -79,6 +87,10 @@ impl BundleBook {
 
     pub(crate) fn has_borrowed(&self) -> bool {
         self.dates.iter().all(DateProgress::has_answered)
+    }
+
+    pub(crate) fn cancelled_dates(&self) -> DateSet {
+        DateSet::at((0..self.dates.len()).filter(|&at| self.dates[at].is_cancelled))
     }
 
     /// The number of log entries that a date has not acknowledged.
@@ -104,7 +116,7 @@ impl BundleBook {
 impl DateProgress {
     /// A cancelled date lends nothing, and the bundle does not wait for it.
     pub(crate) fn has_answered(&self) -> bool {
-        self.lent.is_some() || self.is_cancelled
+        self.offered.is_some() || self.is_cancelled
     }
 }
 
@@ -112,12 +124,6 @@ impl EventSale {
     /// `None` unless the event is a bundle.
     pub fn bundle(&self) -> Option<&BundleTerms> {
         self.terms.bundle.as_deref()
-    }
-
-    /// The dates that a bundle knows to be cancelled, with their positions in its terms.
-    pub fn cancelled_dates(&self) -> impl Iterator<Item = (usize, EventId)> {
-        let dates = self.bundle_book.iter().flat_map(|book| &book.dates).enumerate();
-        dates.filter(|(_, known)| known.is_cancelled).map(|(index, known)| (index, known.date))
     }
 
     /// Fails unless the event is a bundle with this date.

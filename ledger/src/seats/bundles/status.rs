@@ -12,7 +12,7 @@ pub struct BundleStatus {
     pub phase: BundlePhase,
     /// The number of seats and places in its terms.
     pub asked: u32,
-    /// How many of them every date has lent. It can fall while the bundle borrows.
+    /// How many of them every date has lent, less what staff gave back. It never rises.
     pub capacity: u32,
     /// In the order of the terms.
     pub dates: Vec<DateStatus>,
@@ -37,7 +37,7 @@ pub enum BundlePhase {
 pub struct DateStatus {
     pub date: EventId,
     /// The number of seats and places that it lent at first; `None` = it has not lent.
-    pub lent: Option<u32>,
+    pub offered: Option<u32>,
     pub is_cancelled: bool,
     /// Whether its loan has ended.
     pub is_returned: bool,
@@ -58,7 +58,7 @@ impl EventSale {
         };
         let dates = book.dates.iter().map(|known| DateStatus {
             date: known.date,
-            lent: known.lent,
+            offered: known.offered,
             is_cancelled: known.is_cancelled,
             is_returned: known.is_returned,
             pending: book.pending(known),

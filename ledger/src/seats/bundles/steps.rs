@@ -42,12 +42,14 @@ impl BundleStep {
                 BundleAction::Lent { date, places: places.clone() }
             }
             (BundleAction::Lend { .. }, Lent(None)) => BundleAction::DateCancelled { date },
-            (BundleAction::Reduce { .. }, Done) => BundleAction::Reduced { date },
+            (BundleAction::Reduce { to, .. }, Done) => {
+                BundleAction::Reduced { date, count: to.count() }
+            }
             // An archived date is over, so its tickets admit nobody.
             (BundleAction::Issue { orders, .. }, Done | Rejected(Rejection::Archived)) => {
                 BundleAction::Issued { date, through: self.cursor + orders.len() as u64 }
             }
-            (BundleAction::Stop, Done) => return Ok(None),
+            (BundleAction::Stop | BundleAction::ReportShortage { .. }, Done) => return Ok(None),
             (BundleAction::EndLoan { .. }, Done) => BundleAction::LoanEnded { date },
             (BundleAction::DateCancelled { .. }, Done) => {
                 BundleAction::CancellationReported { bundle: self.target }
@@ -65,7 +67,10 @@ impl EventSale {
         let step = |target, action, cursor| BundleStep { source: self.id, target, action, cursor };
         let Some(book) = self.bundle_book.as_deref() else {
             let report = |bundle| step(bundle, BundleAction::DateCancelled { date: self.id }, 0);
-            return self.unreported_bundles().map(report).collect();
+            let shortage = self.unreported_shortages(clock).next();
+            let shortage =
+                shortage.map(|bundle| step(self.id, BundleAction::ReportShortage { bundle }, 0));
+            return self.unreported_bundles().map(report).chain(shortage).collect();
         };
 
         let stop = self.is_stop_due(clock).then(|| step(self.id, BundleAction::Stop, 0));
@@ -79,7 +84,7 @@ impl EventSale {
     pub(crate) fn has_bundle_work(&self) -> bool {
         match &self.bundle_book {
             Some(book) => book.unsettled_date().is_some(),
-            None => self.unreported_bundles().next().is_some(),
+            None => self.unreported_bundles().next().is_some() || self.may_report_shortage(),
         }
     }
 
@@ -107,14 +112,15 @@ impl EventSale {
             return Some(BundleAction::Lend { bundle, places: terms.places.clone() });
         }
 
-        let has_surplus = !date.is_reduced && date.lent > Some(book.head.places.count());
-        if has_surplus && !date.is_cancelled && !book.head.is_stopped {
-            return Some(BundleAction::Reduce { bundle, to: Places::clone(&book.head.places) });
-        }
         if book.pending(date) > 0 {
-            let orders = self.next_batch(book, date.cursor);
+            let orders = self.next_batch(book, date);
             return Some(BundleAction::Issue { bundle, orders });
         }
-        (!date.is_returned && self.has_made_last_sale()).then_some(BundleAction::EndLoan { bundle })
+        if self.has_made_last_sale() {
+            return (!date.is_returned).then_some(BundleAction::EndLoan { bundle });
+        }
+        // Only now has the date voided every ticket that could be in the way.
+        (date.lent > book.head.places.count() && !date.is_cancelled)
+            .then(|| BundleAction::Reduce { bundle, to: Places::clone(&book.head.places) })
     }
 }

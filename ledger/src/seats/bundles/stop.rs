@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::state::DateProgress;
-use crate::command::{ReservationAction, SaleTerms};
+use crate::command::{SaleAction, SaleTerms};
 use crate::ids::EventId;
 use crate::model::bundles::BundleTerms;
 use crate::outcome::Rejection;
@@ -45,25 +45,24 @@ impl Transaction<'_> {
         }
     }
 
-    /// Runs at the end of every transaction. Stops a bundle that is cancelled or has no date left,
-    /// and releases the reservations of a stopped one as soon as no seller holds them.
+    /// Runs at the end of every transaction. Cancels a bundle that has no date left, stops a
+    /// cancelled one, and releases the reservations of a stopped one as soon as nobody holds them.
     pub(crate) fn wind_down_bundle(&mut self) {
         let Some(book) = &self.sale.bundle_book else { return };
-        if !book.head.is_stopped {
-            let has_date = book.dates.iter().any(|date| !date.is_cancelled);
-            if has_date && self.sale.head.state != SaleState::Cancelled {
+        if book.dates.iter().all(|date| date.is_cancelled) {
+            // It is refused only if the bundle is cancelled already.
+            _ = self.move_sale(SaleAction::Cancel, &[]);
+        }
+        if !self.sale.is_bundle_stopped() {
+            if self.sale.head.state != SaleState::Cancelled {
                 return;
             }
             self.stop_bundle();
         }
 
         let idle = self.sale.reservations().filter(|reservation| reservation.hold.is_none());
-        for reservation in idle.cloned().collect::<Vec<_>>() {
-            let seats = reservation.seats().collect();
-            let areas = reservation.areas().collect();
-            // It has all of these and no hold, so this cannot be refused.
-            _ = self
-                .reservation_action(reservation.id, &ReservationAction::Release { seats, areas });
+        for reservation in idle.map(|reservation| reservation.id).collect::<Vec<_>>() {
+            self.release_reservation(reservation);
         }
     }
 

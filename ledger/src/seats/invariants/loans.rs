@@ -16,7 +16,6 @@ pub(super) fn check(sale: &EventSale) -> Check {
     for loan in sale.loans.open() {
         let bundle = loan.bundle;
         must!(loan.places.is_normalised(), "the places lent to {bundle} are out of order");
-        let mut unsold: u32 = loan.places.areas.iter().map(|(area, _)| loan.unsold_in(*area)).sum();
         for &seat in &loan.places.seats {
             must!(lent.insert(seat), "seat {} is lent twice", seat.0);
             let cell = sale.cells.get(seat.0 as usize);
@@ -29,11 +28,10 @@ pub(super) fn check(sale: &EventSale) -> Check {
                 "seat {} is lent to {bundle}, but has another use",
                 seat.0
             );
-            unsold += u32::from(sold.is_none());
         }
         must!(
-            unsold + loan.tickets() == loan.places.count(),
-            "a ticket from {bundle} has a place that is not lent to it"
+            loan.covers_places_in_areas(),
+            "a ticket from {bundle} has a place in an area that is not lent to it"
         );
     }
     Ok(())

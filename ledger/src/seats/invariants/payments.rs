@@ -4,14 +4,14 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 
 use super::Check;
-use crate::model::orders::{ATTEMPTS_MAX, Actor, Attempt, DISPUTES_MAX, Order, Refund};
+use crate::model::orders::{ATTEMPTS_MAX, Attempt, DISPUTES_MAX, Order, Refund};
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 use crate::states::{AttemptState, OrderState, RefundState};
 
 pub(super) fn check(sale: &EventSale, order: &Order) -> Check {
     check_attempts(order)?;
-    check_shares(sale, order)?;
+    check_parts(sale, order)?;
     must!(
         order.disputes.len() <= DISPUTES_MAX,
         "{} disputes, more than the limit",
@@ -58,21 +58,19 @@ fn check_attempts(order: &Order) -> Check {
     Ok(())
 }
 
-/// An order has at most one share for each date. Shares void nothing, and stay within the prices.
-fn check_shares(sale: &EventSale, order: &Order) -> Check {
-    let mut dates = BTreeSet::new();
-    for refund in &order.refunds {
-        let date = refund.share.as_ref().map(|share| share.date);
-        must!(date == sale.date_of_share(order.id, refund.id), "{} has the wrong date", refund.id);
-        let Some(date) = date else { continue };
-        must!(dates.insert(date), "the share of {date} was refunded twice");
-        must!(refund.tickets.is_empty(), "the share of {date} voided tickets");
-    }
-
+/// A part ends once, and a valid ticket has one that is open. Only a bundle has parts.
+fn check_parts(sale: &EventSale, order: &Order) -> Check {
+    let Some(terms) = sale.bundle() else {
+        must!(order.returns().next().is_none(), "it has a return, but is no bundle's");
+        return Ok(());
+    };
     for (ordinal, ticket) in order.tickets.iter().enumerate() {
-        let parts = order.refunds.iter().filter_map(|one| one.share.as_ref()?.parts.get(ordinal));
-        let sum = parts.copied().fold(0, u64::saturating_add);
-        must!(sum <= ticket.price, "the shares of ticket {ordinal} are more than its price");
+        let mut open = terms.all_dates();
+        for dates in order.returns().map(|one| one.dates_of(ordinal)) {
+            must!((dates - open).is_empty(), "a part of ticket {ordinal} has ended twice");
+            open = open - dates;
+        }
+        must!(ticket.void || !open.is_empty(), "ticket {ordinal} is valid for no date");
     }
     Ok(())
 }
@@ -225,11 +223,6 @@ fn check_refund(
         cost += i128::from(ticket.price);
     }
 
-    let is_unsent_by_buyer = matches!(refund.by, Actor::User(_)) && refund.reference.is_empty();
-    must!(
-        !is_unsent_by_buyer || i128::from(refund.amount) <= cost,
-        "it is more than the price of its tickets"
-    );
     must!(
         refund.owed <= if refund.state == RefundState::Failed { refund.amount } else { 0 },
         "{} of it is owed",

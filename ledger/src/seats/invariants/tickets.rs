@@ -1,11 +1,9 @@
 //! A buyer pays the price that their hold promised, for the types that they chose. Only the box
 //! office sells to another account.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 
 use super::Check;
-use crate::ids::UserId;
 use crate::model::orders::{EXCHANGES_MAX, Order, SEAT_CHANGES_MAX, Tender};
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
@@ -71,21 +69,4 @@ pub(super) fn check_order(order: &Order) -> Check {
     must!(order.total >= old.worth, "it costs less than the {} that it carries", old.worth);
     must!(old.earlier_exchanges < EXCHANGES_MAX, "its tickets were exchanged too often");
     Ok(())
-}
-
-/// Sellers with holds of the box office, and its buyers.
-pub(super) fn users_beyond_limit(sale: &EventSale) -> BTreeSet<UserId> {
-    let sellers = sale
-        .holds
-        .sorted_where(|hold| hold.is_live() && hold.is_in_person())
-        .into_iter()
-        .map(|(_, hold)| hold.user);
-    sellers
-        .chain(
-            sale.orders
-                .sorted_where(|order| order.in_person.is_some())
-                .into_iter()
-                .map(|(_, order)| order.user),
-        )
-        .collect()
 }

@@ -11,7 +11,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::pay::Decision;
-use super::refund_quote::{RefundRequest, check_refund_period, ordinals, sum_of};
+use super::refund_quote::{RefundQuote, RefundRequest, check_refund_period, ordinals, sum_of};
 use crate::command::{Delivery, Incident, IncidentKind, PaymentCommand, RefundPolicy};
 use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, OrderId, RefundId, Request, RequestId, TicketId, UserId};
@@ -215,8 +215,9 @@ impl Transaction<'_> {
         if !has_new_tickets {
             return Err(StateReason::Void.refusal("a new ticket is void"));
         }
-        let ordinals: Vec<u16> = quote.tickets.iter().map(|ticket| order_of(*ticket).1).collect();
-        Ok(Reply::first(self.open_refund(&wanted, &ordinals, quote.quoted_refund(), Some(by))?))
+        let tickets = quote.tickets.iter().map(|ticket| order_of(*ticket).1).collect();
+        let quote = RefundQuote { tickets, amount: quote.quoted_refund(), returned: None };
+        Ok(Reply::first(self.open_refund(&wanted, quote, Some(by))?))
     }
 
     /// Runs [`PaymentCommand::EndExchange`]. A refusal is mailed to the buyer and to staff.

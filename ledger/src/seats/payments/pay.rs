@@ -116,7 +116,6 @@ impl Transaction<'_> {
         }
         self.check_code_for(&hold, buyer)?;
         self.sell(&hold, order, Payment::InPerson(buyer, sale))
-            .inspect(|_| self.mark_collected(&hold))
     }
 
     /// Sells what an authorized attempt pays for. Fails the attempt instead if its card is beyond
@@ -156,7 +155,8 @@ impl Transaction<'_> {
                     .cloned();
                 let hold = hold.ok_or_else(|| wrong("the order's hold is not being paid"))?;
                 let count = hold.items.count();
-                if card.is_some_and(|card| self.sale.exceeds_card_limit(card, count)) {
+                let limited = card.filter(|_| hold.reservation().is_none());
+                if limited.is_some_and(|card| self.sale.exceeds_card_limit(card, count)) {
                     self.record_reference(order, attempt, reference, None)?;
                     return self.pay_fail(order, attempt, failure::CARD_LIMIT);
                 }
@@ -362,6 +362,7 @@ impl Transaction<'_> {
         let total = if is_given_away { 0 } else { hold.total() };
         let tickets = self.issue(hold, id, total);
         self.count_tickets(hold, buyer);
+        self.mark_collected(hold);
         let Now { at, steady, .. } = self.now;
         self.change_hold(hold.id, |hold| {
             hold.state = HoldState::Converted;

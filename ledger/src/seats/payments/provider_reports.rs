@@ -11,7 +11,7 @@ use super::refund::CHARGE_DISPUTED;
 use super::refund_quote::sum_of;
 use crate::command::{Delivery, Incident, IncidentKind};
 use crate::digest::RecordHasher;
-use crate::ids::{OrderId, RefundId, TicketId};
+use crate::ids::{EventId, OrderId, RefundId, TicketId};
 use crate::model::change::Change;
 use crate::model::orders::{
     Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact,
@@ -37,8 +37,8 @@ impl Transaction<'_> {
             let owed = order.unpaid_refunds();
             merge(self.sale, &mut order, report, self.now.at, &mut void);
             let added = order.refunds.get(known);
-            // A refund of one date of a bundle proves that tickets outlived the earlier refunds.
-            if added.is_some_and(|added| added.share.is_some()) {
+            // A return proves that parts of a bundle outlived the earlier refunds.
+            if added.is_some_and(|added| added.returned.is_some()) {
                 may_void_all.clear();
                 continue;
             }
@@ -94,13 +94,14 @@ impl Transaction<'_> {
     }
 
     /// Records a dispute, or its new state. A lost one voids all tickets. The house then owes
-    /// what it still has for those that were not used.
+    /// what it still has for those that were not used, or for the `coming` dates of a bundle.
     pub(crate) fn record_dispute(
         &mut self,
         id: OrderId,
         dispute: &str,
         state: DisputeState,
         amount: u64,
+        coming: &[EventId],
     ) -> Decision {
         let mut order = self.captured_order(id)?;
         let lost_before = order.disputed(DisputeState::Lost);
@@ -132,6 +133,9 @@ impl Transaction<'_> {
             number: number as u32,
         });
         let void = if state == DisputeState::Lost { order.valid_ordinals() } else { Vec::new() };
+        if let Some(terms) = self.sale.bundle().filter(|_| state == DisputeState::Lost) {
+            order.return_to_bank(terms, coming, self.now.at);
+        }
         if order.disputed(DisputeState::Lost) != lost_before
             && !first_level::debts_ignore_disputes(self.feature_level)
         {
@@ -153,12 +157,12 @@ impl Transaction<'_> {
                 && order.refunds.iter().all(|refund| !refund.tickets.contains(ordinal))
         };
         let lost: Vec<u16> = (0..order.tickets.len() as u16).filter(is_lost).collect();
-        let rest =
-            sum_of(&order.worths(), &lost).saturating_sub(order.disputed(DisputeState::Lost));
+        let worth = sum_of(&order.worths(), &lost);
+        let worth = self.sale.bundle().map_or(worth, |_| worth.min(order.returned_to_bank()));
+        let rest = worth.saturating_sub(order.disputed(DisputeState::Lost));
         if rest > 0 {
             let at = self.now.at;
-            let hash = RecordHasher::new(0).u128(order.id.0).u64(order.refunds.len() as u64);
-            let id = RefundId::new(at.as_millis(), order.id.slot(), hash.finish());
+            let id = order.next_refund_id(at);
             let reason = "a dispute voided the tickets, but did not return this amount";
             let mut debt = Refund::new(id, rest, Actor::Provider, reason, at);
             debt.fail(CHARGE_DISPUTED);
@@ -286,9 +290,16 @@ fn add(
     };
     refund.reference = report.reference.as_str().into();
     refund.state = report.state;
-    refund.share = sale.lost_share(order, &refund);
-    refund.tickets = if refund.share.is_some() { Vec::new() } else { order.valid_ordinals() };
-    refund.tickets.retain(|ordinal| report.tickets.contains(ordinal) && !void.contains(ordinal));
+    let mut ended = report.tickets.clone();
+    let mut shrunk = Vec::new();
+    if let Some((terms, parts)) = sale.bundle().zip(report.parts.as_deref()) {
+        let returned;
+        (returned, shrunk) = order.take_over_parts(terms, parts);
+        ended.extend(order.tickets_ended_by(terms, &returned));
+        refund.returned = Some(returned.into());
+    }
+    refund.tickets = order.valid_ordinals();
+    refund.tickets.retain(|ordinal| ended.contains(ordinal) && !void.contains(ordinal));
     void.extend(&refund.tickets);
     match report.state {
         RefundState::Failed if refund.is_free_amount() => refund.code = report.code.as_str().into(),
@@ -297,4 +308,7 @@ fn add(
         _ => (),
     }
     push_exact(&mut order.refunds, refund);
+    if let Some(terms) = sale.bundle() {
+        order.requote_returns(terms, &shrunk);
+    }
 }

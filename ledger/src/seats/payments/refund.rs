@@ -8,8 +8,8 @@
 use alloc::vec::Vec;
 
 use super::pay::{Decision, wrong};
-use super::refund_quote::RefundRequest;
-use crate::command::Delivery;
+use super::refund_quote::{RefundQuote, RefundRequest};
+use crate::command::{Delivery, Incident, IncidentKind};
 use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
 use crate::model::change::{Change, TicketChange};
 use crate::model::orders::{Actor, DisputeState, Move, Order, Refund, TicketPlace, push_exact};
@@ -19,17 +19,27 @@ use crate::seats::event::EventSale;
 use crate::seats::first_level;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
+use crate::time::Timestamp;
 
 /// The provider's code for a refund of a disputed payment.
 pub(super) const CHARGE_DISPUTED: &str = "charge_disputed";
+/// Our code for a refund that the provider is not asked for, because it would refuse it.
+const PAYMENT_TOO_OLD: &str = "payment_too_old";
+
+impl Order {
+    /// The code with which a refund through the provider would fail at `clock`.
+    pub(crate) fn obstacle_to_refund(&self, clock: Timestamp) -> Option<&'static str> {
+        let is_too_old = self.is_past_refund_period(clock);
+        self.is_disputed().then_some(CHARGE_DISPUTED).or(is_too_old.then_some(PAYMENT_TOO_OLD))
+    }
+}
 
 impl EventSale {
     /// Whether the order waits for a refund, because the event or one of its dates is cancelled.
     pub(crate) fn is_refund_due(&self, order: &Order) -> bool {
-        if self.head.state == SaleState::Cancelled {
-            order.has_valid_ticket()
-        } else {
-            self.next_share(order).is_some()
+        match self.bundle() {
+            Some(_) => self.next_return(order).is_some(),
+            None => self.head.state == SaleState::Cancelled && order.has_valid_ticket(),
         }
     }
 }
@@ -37,23 +47,27 @@ impl EventSale {
 impl Transaction<'_> {
     /// Opens a refund: all of it or nothing.
     pub(crate) fn refund(&mut self, wanted: &RefundRequest<'_>) -> Result<SeatOutcome, Rejection> {
-        let (ordinals, amount) = self.sale.quote_refund(wanted, self.feature_level, self.now)?;
-        self.open_refund(wanted, &ordinals, amount, None)
+        let quote = self.sale.quote_refund(wanted, self.feature_level, self.now)?;
+        self.open_refund(wanted, quote, None)
     }
 
     /// Opens a refund that is checked already.
     pub(super) fn open_refund(
         &mut self,
         wanted: &RefundRequest<'_>,
-        ordinals: &[u16],
-        amount: u64,
+        RefundQuote { tickets, amount, returned }: RefundQuote,
         replaced_by: Option<OrderId>,
     ) -> Result<SeatOutcome, Rejection> {
         let order = self.sale.orders.get(&wanted.order).ok_or_else(|| not_found("order"))?;
-        let made_up = if ordinals.is_empty() { amount } else { wanted.owed(order) };
+        let made_up = match returned {
+            Some(_) => 0,
+            None if tickets.is_empty() => amount,
+            None => wanted.owed(order),
+        };
         let refund = Refund {
-            tickets: ordinals.to_vec(),
+            tickets,
             replaced_by,
+            returned,
             ..Refund::new(wanted.refund, amount, wanted.actor, wanted.reason, self.now.at)
         };
         self.add_refund(wanted.order, refund, made_up, wanted.block)
@@ -77,8 +91,15 @@ impl Transaction<'_> {
             // The event is cancelled. The money is owed until the buyer comes for it, or until
             // their bank decides.
             (true, _) => refund.fail("in_person"),
-            (false, _) if order.is_disputed() => refund.fail(CHARGE_DISPUTED),
+            (false, Actor::System) => order
+                .obstacle_to_refund(self.now.clock)
+                .into_iter()
+                .for_each(|code| refund.fail(code)),
             (false, _) => (),
+        }
+        if *refund.code == *PAYMENT_TOO_OLD {
+            let number = order.refunds.len() as u32;
+            self.notify(Incident { order: id, kind: IncidentKind::RefundFailed, amount, number });
         }
 
         let Refund { id: refund_id, state, .. } = refund;
@@ -171,11 +192,11 @@ impl Transaction<'_> {
         self.sale.orders().for_each(|order| self.schedule.note_backlog(self.sale, order));
     }
 
-    /// Refunds the next orders of a cancelled event in full. Those of a bundle that goes on get one
-    /// share each.
+    /// Refunds the next orders of a cancelled event in full. Those of a bundle get one return
+    /// each.
     pub(crate) fn refund_next(&mut self, limit: u32, step: u64) -> Result<SeatOutcome, Rejection> {
-        let is_cancelled = self.sale.head.state == SaleState::Cancelled;
-        if !is_cancelled && self.sale.terms.bundle.is_none() {
+        let is_bundle = self.sale.bundle().is_some();
+        if !is_bundle && self.sale.head.state != SaleState::Cancelled {
             return Err(wrong("the event is not cancelled"));
         }
         let event = self.sale.id;
@@ -183,8 +204,8 @@ impl Transaction<'_> {
         let backlog = self.schedule.backlog.range(from..).take_while(|next| next.0 == event);
         let next: Vec<OrderId> = backlog.take(limit as usize).map(|next| next.1).collect();
         for order in next {
-            if !is_cancelled {
-                self.refund_share(order, step)?;
+            if is_bundle {
+                self.return_cancelled(order, step)?;
                 continue;
             }
             let refund = RefundId::of_cancellation(order);
@@ -199,6 +220,7 @@ impl Transaction<'_> {
                 block: false,
                 until: None,
                 step,
+                dates: None,
             })?;
         }
         Ok(SeatOutcome::Done)
@@ -347,6 +369,8 @@ impl Transaction<'_> {
             | Delivery::SeatsHeld { .. }
             | Delivery::Incident { .. }
             | Delivery::WaitlistEnded { .. }
+            | Delivery::Renewal { .. }
+            | Delivery::Shortage { .. }
             | Delivery::ExchangeRefused { .. } => None,
         }));
     }

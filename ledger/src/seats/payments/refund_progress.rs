@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use crate::ids::OrderId;
 use crate::model::orders::{ExchangeState, Order};
 use crate::seats::event::EventSale;
-use crate::states::{OrderState, RefundState};
+use crate::states::{OrderState, RefundState, SaleState};
 
 /// Numbers of orders by the state of their refunds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -55,9 +55,13 @@ impl EventSale {
         let mut progress = RefundProgress::default();
         for order in self.orders().filter(|order| order.is_confirmed()) {
             progress.orders += 1;
-            if order.has_valid_ticket()
-                || order.refunds.iter().any(|refund| refund.state == RefundState::Requested)
-            {
+            // A cancelled bundle keeps its tickets for played dates.
+            let is_due = if self.bundle().is_some() && self.state() == SaleState::Cancelled {
+                self.is_refund_due(order)
+            } else {
+                order.has_valid_ticket()
+            };
+            if is_due || order.refunds.iter().any(|refund| refund.state == RefundState::Requested) {
                 progress.pending += 1;
             } else if order.owed() > 0 {
                 progress.failed += 1;

@@ -1,20 +1,24 @@
 //! Who may refund what, and for how much. It changes nothing, so that pages can ask for the result
 //! before the user decides.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::vec::Vec;
 
 use super::pay::wrong;
 use crate::command::{RefundPolicy, RefundWho};
 use crate::feature_level::FeatureLevel;
-use crate::ids::{OrderId, RefundId, TicketId, UserId};
-use crate::model::orders::{Actor, ExchangeState, Order, REFUNDS_MAX, RefundFees, order_of};
-use crate::money::Money;
+use crate::ids::{EventId, OrderId, RefundId, TicketId, UserId};
+use crate::model::orders::{
+    Actor, ExchangeState, Order, REFUNDS_MAX, RefundFees, Return, order_of, round_to_step,
+};
+use crate::money::{Currency, Money};
 use crate::outcome::{Rejection, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::booking::typed_prices::{TypedPrice, unaccompanied};
 use crate::seats::event::EventSale;
 use crate::seats::first_level;
+use crate::seats::validate::bundles::check_dates;
 use crate::time::{Now, Timestamp};
 
 /// A refund to open. Its tickets belong to the order, and none is listed twice.
@@ -31,6 +35,18 @@ pub struct RefundRequest<'a> {
     pub until: Option<Timestamp>,
     /// The provider refunds multiples of this amount, in minor units; 0 = any amount.
     pub step: u64,
+    /// The dates that a refund of a bundle returns; `None` with only an amount = goodwill.
+    pub dates: Option<&'a [EventId]>,
+}
+
+/// What a refund would do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RefundQuote {
+    /// The ordinals of the tickets that it voids, ascending.
+    pub tickets: Vec<u16>,
+    /// In minor units.
+    pub amount: u64,
+    pub returned: Option<Box<Return>>,
 }
 
 impl<'a> RefundRequest<'a> {
@@ -51,7 +67,23 @@ impl<'a> RefundRequest<'a> {
             block: false,
             until,
             step,
+            dates: None,
         }
+    }
+
+    /// Refuses to send money that the buyer's bank has withdrawn. The ledger's own refunds are owed
+    /// instead.
+    pub(crate) fn check_undisputed(&self, order: &Order, amount: u64) -> Result<(), Rejection> {
+        if amount > 0 && order.is_disputed() && self.actor != Actor::System {
+            let detail = "the payment is disputed, and the buyer's bank has withdrawn the money: \
+                          refund it only if the dispute is won";
+            return Err(StateReason::Disputed.refusal(detail));
+        }
+        Ok(())
+    }
+
+    fn is_goodwill(&self) -> bool {
+        self.amount.is_some() && self.tickets.is_empty() && self.dates.is_none()
     }
 
     /// The amount of failed refunds that this request repeats, in minor units.
@@ -62,8 +94,6 @@ impl<'a> RefundRequest<'a> {
 }
 
 impl EventSale {
-    /// The ordinals of the tickets that a refund would void, and its amount in minor units.
-    ///
     /// # Errors
     /// Those of the refund.
     pub fn quote_refund(
@@ -71,15 +101,16 @@ impl EventSale {
         wanted: &RefundRequest<'_>,
         feature_level: FeatureLevel,
         now: Now,
-    ) -> Result<(Vec<u16>, u64), Rejection> {
+    ) -> Result<RefundQuote, Rejection> {
+        wanted.dates.map_or(Ok(()), |dates| check_dates(dates, Some(self)))?;
         let order = self.order_to_refund(wanted)?;
         if order.refund(wanted.refund).is_some() {
             return Err(wrong("a refund with this id exists"));
         }
 
         let ordinals = ordinals(order, wanted)?;
-        if let Some(loan) = self.loans.of_order(order).filter(|_| wanted.block) {
-            return Err(loan.refusal());
+        if wanted.actor != Actor::System {
+            order.check_not_from_bundle()?;
         }
         if wanted.block && self.is_bundle_stopped() {
             return Err(StateReason::BundleTicket.refusal(
@@ -92,15 +123,14 @@ impl EventSale {
             self.check_policy(order, wanted, now)?;
             self.check_company(order, &ordinals)?;
         }
+        if let Some(terms) = self.bundle().filter(|_| !wanted.is_goodwill()) {
+            return wanted.quote_return(order, terms, self.terms.currency);
+        }
         let amount = self.refund_amount(order, &ordinals, wanted, feature_level)?;
         if matches!(wanted.actor, Actor::User(_)) {
             check_refund_period(order, amount, now)?;
         }
-        if amount > 0 && order.is_disputed() && wanted.actor != Actor::System {
-            let detail = "the payment is disputed, and the buyer's bank has withdrawn the money: \
-                          refund it only if the dispute is won";
-            return Err(StateReason::Disputed.refusal(detail));
-        }
+        wanted.check_undisputed(order, amount)?;
 
         let amounts = order.refunds.iter().filter(|refund| refund.is_free_amount()).count();
         if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.refundable() {
@@ -109,7 +139,7 @@ impl EventSale {
                  remaining amount",
             ));
         }
-        Ok((ordinals, amount))
+        Ok(RefundQuote { tickets: ordinals, amount, returned: None })
     }
 
     /// The order of a refund, if its actor may know it.
@@ -254,12 +284,8 @@ impl EventSale {
         let price = sum_of(&prices, ordinals);
         let worth = sum_of(&worths, ordinals);
         let step = order.refund_step(wanted.step);
+        check_step(wanted.amount.unwrap_or(0), step, self.terms.currency)?;
         match (wanted.amount, wanted.actor) {
-            (Some(amount), _) if !amount.is_multiple_of(step) => {
-                let step = Money { amount: step, currency: self.terms.currency };
-                Err(StateReason::AmountUnpayable
-                    .refusal(&format!("the payment provider refunds only multiples of {step}")))
-            }
             (Some(amount), _) if amount > order.refundable() => Err(StateReason::AmountTooHigh
                 .refusal("the amount is more than what is left to refund")),
             (Some(amount), _) if !ordinals.is_empty() && amount > price => {
@@ -283,10 +309,21 @@ impl EventSale {
                     worth
                 };
                 let amount = amount.saturating_add(wanted.owed(order)).min(order.refundable());
-                Ok(amount - amount % step)
+                Ok(first_level::rounded_refund(feature_level, amount, step)
+                    .unwrap_or(round_to_step(amount, step, order.refundable())))
             }
         }
     }
+}
+
+/// Refuses an amount that is no multiple of the provider's step.
+pub(crate) fn check_step(amount: u64, step: u64, currency: Currency) -> Result<(), Rejection> {
+    if amount.is_multiple_of(step) {
+        return Ok(());
+    }
+    let step = Money { amount: step, currency };
+    Err(StateReason::AmountUnpayable
+        .refusal(&format!("the payment provider refunds only multiples of {step}")))
 }
 
 /// Refuses to promise a buyer an amount that their payment can no longer return.
@@ -305,7 +342,7 @@ pub(super) fn sum_of(amounts: &[u64], ordinals: &[u16]) -> u64 {
 }
 
 /// The ordinals of the tickets that a refund voids, ascending.
-pub(super) fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejection> {
+pub(crate) fn ordinals(order: &Order, wanted: &RefundRequest<'_>) -> Result<Vec<u16>, Rejection> {
     let mut ordinals: Vec<u16> = match (wanted.tickets, wanted.amount) {
         ([], Some(_)) => Vec::new(),
         ([], None) => order.valid_ordinals(),

@@ -31,7 +31,7 @@ fn asked(command: SeatCommand) -> SeatCommand {
 }
 
 fn moved(number: u128, action: SaleAction) -> SeatCommand {
-    SeatCommand::SetSale { request: request(number), event: EVENT, action }
+    SeatCommand::SetSale { request: request(number), event: EVENT, action, coming_dates: None }
 }
 
 fn audited_commands() -> Vec<SeatCommand> {
@@ -50,6 +50,7 @@ fn audited_commands() -> Vec<SeatCommand> {
         block: false,
         until: None,
         step: 0,
+        dates: None,
     };
     let block = SeatCommand::Block {
         request: request(302),

@@ -35,13 +35,19 @@ impl Season {
 #[test]
 fn bundles_survive_encoding() {
     let event = EVENT;
-    let places = Places { seats: (0..3).map(SeatIndex).collect(), areas: vec![(AreaIndex(0), 2)] };
-    let bundle = BundleTerms { dates: DATES.to_vec(), places, until: Timestamp(1_000_000) };
+    let places = Places { seats: (0..4).map(SeatIndex).collect(), areas: vec![(AreaIndex(0), 2)] };
+    let bundle = BundleTerms {
+        dates: DATES.to_vec(),
+        places,
+        until: Timestamp(1_000_000),
+        weights: vec![2, 1],
+    };
     let terms = |bundle| SaleTerms { bundle, orphan_rule: false, ..terms() };
     let cancel = |key, event| SeatCommand::SetSale {
         request: request(key),
         event,
         action: SaleAction::Cancel,
+        coming_dates: (event == EVENT).then(|| DATES.to_vec()),
     };
     let basic = scenario();
 
@@ -69,6 +75,10 @@ fn bundles_survive_encoding() {
     season.apply(cancel(301, DATES[1]));
     season.work(DATES[1]);
     season.apply(refund_next.clone());
+    let places = Places { seats: vec![SeatIndex(3)], areas: vec![] };
+    let action = BundleAction::GiveBack { request: request(303), places };
+    season.apply(SeatCommand::Bundle { event, action });
+    season.apply(SeatCommand::ExpireReservations { event, until: Timestamp(5) });
     season.apply(cancel(302, event));
     season.apply(refund_next);
     let midway = season.ledger.clone();

@@ -45,6 +45,7 @@ fn declined_offers_leave_no_address_and_only_live_ones_change_the_code() {
                 user: USER,
                 to: to.into(),
                 is_silent: false,
+                all_dates: None,
             },
         )
     };
@@ -66,8 +67,15 @@ fn declined_offers_leave_no_address_and_only_live_ones_change_the_code() {
     assert!(!has_text(&restore(&ledger), ADDRESS));
     assert_eq!([0, 1].map(|ordinal| ledger.ticket(EVENT, ticket(ordinal)).unwrap().epoch), [2, 3]);
     assert_eq!(ledger.undelivered(USER).len(), 1, "the owner gets the new code");
-    let claim =
-        act(320, TicketAction::Claim { ticket: ticket(1), user: UserId(2), email: ADDRESS.into() });
+    let claim = act(
+        320,
+        TicketAction::Claim {
+            ticket: ticket(1),
+            user: UserId(2),
+            email: ADDRESS.into(),
+            all_dates: None,
+        },
+    );
     for command in [claim, decline(2)] {
         let outcome = ledger.apply(ledger.at(), &command, &mut Vec::new()).outcome;
         assert_eq!(outcome, SeatOutcome::Rejected(Rejection::NotFound { what: "offer".into() }));
@@ -111,7 +119,13 @@ fn an_account_is_needed_from_its_hold_to_the_delivery_and_while_it_has_an_offer(
     }
 
     let to = ADDRESS.into();
-    let offer = TicketAction::Offer { ticket: ticket(0), user: USER, to, is_silent: false };
+    let offer = TicketAction::Offer {
+        ticket: ticket(0),
+        user: USER,
+        to,
+        is_silent: false,
+        all_dates: None,
+    };
     let ack = SeatCommand::OutboxAck { acks: vec![(9, u64::MAX)] };
     accept(&mut ledger, 10, 1, [act(300, offer), ack]);
     assert_eq!(needed(&ledger), [UserId(2)]);

@@ -96,6 +96,7 @@ fn refund(
         block: false,
         until: None,
         step: 0,
+        dates: None,
     };
     run(ledger, &SeatCommand::Payment(command))
 }
@@ -130,7 +131,14 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     for number in 0..=DISPUTES_MAX {
         let dispute = format!("dp_{number}");
         let state = DisputeState::Open;
-        let command = PaymentCommand::Dispute { event: EVENT, order, dispute, state, amount: 1 };
+        let command = PaymentCommand::Dispute {
+            event: EVENT,
+            order,
+            dispute,
+            state,
+            amount: 1,
+            coming_dates: None,
+        };
         assert_eq!(run(&mut ledger, &SeatCommand::Payment(command)), SeatOutcome::Done);
     }
     let disputes = sale(&ledger).order(order).unwrap().order.disputes;

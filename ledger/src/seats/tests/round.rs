@@ -25,8 +25,12 @@ fn hold_in(round: u64) -> SeatCommand {
 
 /// An event whose first round is over, because its sale is paused.
 fn paused() -> SeatLedger {
-    let pause =
-        SeatCommand::SetSale { request: request(301), event: EVENT, action: SaleAction::Pause };
+    let pause = SeatCommand::SetSale {
+        request: request(301),
+        event: EVENT,
+        action: SaleAction::Pause,
+        coming_dates: None,
+    };
     let mut ledger = on_sale(terms(), 10, 1, vec![hold(1, &[0, 1], &[]), pause]);
     ledger.apply(Timestamp(20_000_000), &hold_in(1), &mut Vec::new());
     ledger

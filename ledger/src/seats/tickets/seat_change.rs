@@ -53,9 +53,11 @@ impl EventSale {
             Some(_) => return Err(missing()),
         }
 
-        self.check_not_bundle("the seats of a bundle cannot change: refund it, and sell another")?;
+        self.check_not_bundle("a bundle keeps its seats: change those of a date's tickets")?;
         self.check_not_cancelled()?;
-        order.check_not_from_bundle()?;
+        if buyer.is_some() {
+            order.check_not_from_bundle()?;
+        }
         for &id in tickets {
             let (_, ticket) =
                 self.issued(id).filter(|(of, _)| of.id == order.id).ok_or_else(missing)?;
@@ -102,6 +104,28 @@ impl EventSale {
         self.takes_presale_codes(now.clock) && code.is_some_and(|(code, _)| code.terms.is_presale())
     }
 
+    /// The bundle can sell every lent place again, and counts on those in areas. So no ticket moves
+    /// to a lent seat, and those from an open loan move only from seat to seat.
+    fn check_loans(
+        &self,
+        order: &Order,
+        moves: &[Reseating],
+        block: bool,
+    ) -> Result<(), Rejection> {
+        let is_lent = |place: TicketPlace| place.seat().and_then(|seat| self.loans.of_seat(seat));
+        for &Reseating { from, to, .. } in moves.iter().filter(|one| one.from != one.to) {
+            if let Some(loan) = is_lent(to).or(is_lent(from).filter(|_| block)) {
+                return Err(loan.refusal());
+            }
+            if self.loans.of_order(order).is_some() && from.seat().and(to.seat()).is_none() {
+                return Err(StateReason::FromBundle.refusal(
+                    "until the bundle's sale ends, its tickets can move only from seat to seat",
+                ));
+            }
+        }
+        Ok(())
+    }
+
     /// Gives each ticket one of the chosen places.
     fn assign_places(&self, change: &SeatChange) -> Result<Vec<Reseating>, Rejection> {
         let seats = change.seats.iter().map(|&seat| TicketPlace::Seat(seat));
@@ -144,6 +168,10 @@ impl Transaction<'_> {
             );
         }
 
+        let block = change.block == Some(true) && !is_buyer;
+        if order.bundle.is_some() {
+            self.sale.check_loans(order, &moves, block)?;
+        }
         let allocation = self.sale.allocation_of(tickets);
         let old_seats: Vec<SeatIndex> = moves.iter().filter_map(|one| one.from.seat()).collect();
         let added_places = added_places(&change.areas, &moves);
@@ -165,10 +193,14 @@ impl Transaction<'_> {
                 *order.seat_changes.get_or_insert(0) += 1;
             }
         });
+        if block {
+            let left = old_seats.iter().copied().filter(|seat| !change.seats.contains(seat));
+            self.mark_blocked(&left.collect::<Vec<_>>(), true);
+        }
         self.free_seats(old_seats);
         self.occupy(&moves, allocation);
         for (&ticket, holder) in tickets.iter().zip(holders) {
-            self.move_ticket(ticket, holder, None)?;
+            self.move_ticket(ticket, holder, None, None)?;
         }
         Ok(SeatOutcome::Done)
     }

@@ -15,7 +15,9 @@ use crate::ids::{OrderId, TicketId, UserId};
 use crate::model::change::TicketChange;
 use crate::model::gates::GateChange;
 use crate::model::orders::{Order, order_of};
-use crate::model::tickets::{OFFER_TTL, TicketAction, TicketOffer, TicketOutcome, TicketRecord};
+use crate::model::tickets::{
+    AllDates, OFFER_TTL, TicketAction, TicketOffer, TicketOutcome, TicketRecord,
+};
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
@@ -77,46 +79,55 @@ impl Transaction<'_> {
             TicketAction::UndoScan { ticket, gate, by } => {
                 self.undo_scan(*ticket, gate.as_deref(), *by)
             }
-            TicketAction::Offer { ticket, user, to, is_silent } => {
-                self.offer(*ticket, *user, to, *is_silent)
+            TicketAction::Offer { ticket, user, to, is_silent, all_dates } => {
+                self.check_offer(*ticket, *user)?;
+                let offer = TicketOffer {
+                    to: to.clone(),
+                    until: self.now.at.plus(OFFER_TTL),
+                    is_silent: *is_silent,
+                    all_dates: *all_dates,
+                };
+                self.move_ticket(*ticket, *user, Some(offer), *all_dates)
             }
-            TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
-            TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),
+            TicketAction::Withdraw { ticket, user, all_dates } => {
+                self.check_withdrawal(*ticket, *user)?;
+                self.move_ticket(*ticket, *user, None, *all_dates)
+            }
+            TicketAction::Reissue { ticket, user, all_dates } => {
+                self.check_reissue(*ticket, *user)?;
+                self.move_ticket(*ticket, *user, None, *all_dates)
+            }
+            TicketAction::Claim { ticket, user, email, all_dates } => {
+                self.check_claim(*ticket, email)?;
+                self.move_ticket(*ticket, *user, None, *all_dates)
+            }
             TicketAction::ChangeSeats(change) => self.change_seats(change),
-            TicketAction::Claim { ticket, user, email } => self.claim(*ticket, *user, email),
             TicketAction::Decline { ticket, email } => self.decline(*ticket, email),
             TicketAction::EraseReasons { order } => Ok(self.erase_reasons(*order)),
         };
         moved.map(Reply::first)
     }
 
-    fn offer(
-        &mut self,
-        ticket: TicketId,
-        user: UserId,
-        to: &str,
-        is_silent: bool,
-    ) -> Result<SeatOutcome, Rejection> {
+    fn check_offer(&self, ticket: TicketId, user: UserId) -> Result<(), Rejection> {
         self.check_owner(ticket, user)?;
         self.sale.check_transferable(ticket, self.now)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
             return Err(StateReason::Offered
                 .refusal("the ticket is already offered: withdraw that offer first"));
         }
-        let until = self.now.at.plus(OFFER_TTL);
-        self.move_ticket(ticket, user, Some(TicketOffer { to: to.into(), until, is_silent }))
+        Ok(())
     }
 
-    fn withdraw(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
+    fn check_withdrawal(&self, ticket: TicketId, user: UserId) -> Result<(), Rejection> {
         self.check_owner(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_none() {
             return Err(StateReason::NotOffered.refusal("the ticket is not offered to anyone"));
         }
-        self.move_ticket(ticket, user, None)
+        Ok(())
     }
 
     /// The owner stays the same, so the event's transfer policy does not apply.
-    fn reissue(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
+    fn check_reissue(&self, ticket: TicketId, user: UserId) -> Result<(), Rejection> {
         self.check_owner(ticket, user)?;
         if self.sale.live_offer(ticket, self.now.at).is_some() {
             return Err(StateReason::Offered.refusal(
@@ -126,22 +137,16 @@ impl Transaction<'_> {
         if self.sale.book.entries.contains(&ticket) {
             return Err(StateReason::Used.refusal("the ticket was used"));
         }
-        self.move_ticket(ticket, user, None)
+        Ok(())
     }
 
-    fn claim(
-        &mut self,
-        ticket: TicketId,
-        user: UserId,
-        email: &str,
-    ) -> Result<SeatOutcome, Rejection> {
+    fn check_claim(&self, ticket: TicketId, email: &str) -> Result<(), Rejection> {
         let offered =
             self.sale.live_offer(ticket, self.now.at).is_some_and(|offer| offer.to == email);
         if !offered {
             return Err(not_found("offer"));
         }
-        self.sale.check_transferable(ticket, self.now)?;
-        self.move_ticket(ticket, user, None)
+        self.sale.check_transferable(ticket, self.now)
     }
 
     /// Checks that a ticket belongs to this user and is not void.
@@ -160,6 +165,7 @@ impl Transaction<'_> {
         ticket: TicketId,
         user: UserId,
         offer: Option<TicketOffer>,
+        all_dates: Option<AllDates>,
     ) -> Result<SeatOutcome, Rejection> {
         let (id, ordinal) = order_of(ticket);
         let before = self
@@ -191,6 +197,7 @@ impl Transaction<'_> {
             holder.offer = offer.map(Arc::new);
         });
         let record = self.sale.ticket(ticket).ok_or_else(|| not_found("ticket"))?;
+        let record = TicketRecord { all_dates, ..record };
         let epoch = record.epoch;
         let mut records = Vec::with_capacity(2);
         if before != user {

@@ -4,6 +4,7 @@ use alloc::format;
 
 use super::{check_areas, check_seats, malformed};
 use crate::command::BundleAction;
+use crate::ids::EventId;
 use crate::limits::{BUNDLE_SEATS_MAX, HOLD_ITEMS_MAX, ISSUE_TICKETS_MAX, RENEWALS_MAX};
 use crate::model::bundles::{BundleOrder, Places};
 use crate::model::orders::TicketPlace;
@@ -20,11 +21,15 @@ pub(super) fn check(action: &BundleAction, sale: Option<&EventSale>) -> Result<(
             check_is_date(sale)?;
             check_orders(orders, sale)
         }
-        BundleAction::EndLoan { .. } | BundleAction::CancellationReported { .. } => {
-            check_is_date(sale)
+        BundleAction::EndLoan { .. }
+        | BundleAction::CancellationReported { .. }
+        | BundleAction::ReportShortage { .. } => check_is_date(sale),
+        BundleAction::Lent { places, .. } | BundleAction::GiveBack { places, .. } => {
+            check_places(places, sale)
         }
-        BundleAction::Lent { places, .. } => check_places(places, sale),
-        BundleAction::Renew { renewals } if renewals.len() > RENEWALS_MAX => {
+        BundleAction::Renew { renewals, extended, .. }
+            if renewals.len().max(extended.len()) > RENEWALS_MAX =>
+        {
             Err(malformed("/renewals", format!("at most {RENEWALS_MAX}")))
         }
         BundleAction::Renew { .. }
@@ -33,6 +38,28 @@ pub(super) fn check(action: &BundleAction, sale: Option<&EventSale>) -> Result<(
         | BundleAction::Stop
         | BundleAction::LoanEnded { .. }
         | BundleAction::DateCancelled { .. } => Ok(()),
+    }
+}
+
+/// Checks the dates that a refund names.
+pub(crate) fn check_dates(dates: &[EventId], sale: Option<&EventSale>) -> Result<(), Rejection> {
+    let Some(sale) = sale else { return Ok(()) };
+    let terms = sale.bundle().ok_or_else(|| malformed("/dates", "only a bundle has dates"))?;
+    match dates.iter().position(|date| !terms.dates.contains(date)) {
+        Some(at) => Err(malformed(format!("/dates/{at}"), "is no date of the bundle")),
+        None => Ok(()),
+    }
+}
+
+/// A cancellation and a dispute cannot be repeated, so they must say which dates are coming.
+pub(super) fn check_coming(
+    dates: Option<&[EventId]>,
+    sale: Option<&EventSale>,
+) -> Result<(), Rejection> {
+    match dates {
+        Some(dates) => check_dates(dates, sale),
+        None if sale.and_then(EventSale::bundle).is_none() => Ok(()),
+        None => Err(malformed("/dates", "name the coming dates of the bundle")),
     }
 }
 

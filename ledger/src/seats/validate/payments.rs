@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::{at_most, chars_at_most, check_order_slot, check_tickets, malformed};
+use super::{at_most, bundles, chars_at_most, check_order_slot, check_tickets, malformed};
 use crate::command::PaymentCommand;
 use crate::ids::{OrderId, TicketId};
 use crate::limits::{
@@ -11,12 +11,13 @@ use crate::limits::{
 };
 use crate::model::orders::{RefundReport, Tender, order_of};
 use crate::outcome::Rejection;
+use crate::seats::event::EventSale;
 
 /// Most orders that one entry refunds.
 const REFUND_NEXT_MAX: u32 = 200;
 
 /// See `check` in the parent module.
-pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
+pub(super) fn check(command: &PaymentCommand, sale: Option<&EventSale>) -> Result<(), Rejection> {
     match command {
         PaymentCommand::Note { event, order, reference, action, .. } => {
             check_order_slot(*event, *order)?;
@@ -39,10 +40,17 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             check_order_slot(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
         }
-        PaymentCommand::Refund { event, order, tickets, amount, reason, .. } => {
+        PaymentCommand::Refund { event, order, tickets, amount, reason, dates, .. } => {
             check_order_slot(*event, *order)?;
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
-            check_refund(*order, tickets, *amount)
+            match dates {
+                Some(dates) => bundles::check_dates(dates, sale)?,
+                None if *amount == Some(0) => {
+                    return Err(malformed("/amount", "at least 1 minor unit"));
+                }
+                None => (),
+            }
+            check_refund(*order, tickets)
         }
         PaymentCommand::SellInPerson { event, hold, order, sale, .. } => {
             check_tender(sale.tender)?;
@@ -53,7 +61,8 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             1..=REFUND_NEXT_MAX => Ok(()),
             _ => Err(malformed("/limit", format!("{limit}: 1 to {REFUND_NEXT_MAX} are allowed"))),
         },
-        PaymentCommand::Dispute { event, order, dispute, .. } => {
+        PaymentCommand::Dispute { event, order, dispute, coming_dates, .. } => {
+            bundles::check_coming(coming_dates.as_deref(), sale)?;
             check_order_slot(*event, *order)?;
             at_most("/dispute", dispute, PAYMENT_METHOD_BYTES_MAX)
         }
@@ -76,14 +85,7 @@ fn check_reports(reports: &[RefundReport]) -> Result<(), Rejection> {
     })
 }
 
-fn check_refund(
-    order: OrderId,
-    tickets: &[TicketId],
-    amount: Option<u64>,
-) -> Result<(), Rejection> {
-    if amount == Some(0) {
-        return Err(malformed("/amount", "at least 1 minor unit"));
-    }
+fn check_refund(order: OrderId, tickets: &[TicketId]) -> Result<(), Rejection> {
     if tickets.is_empty() {
         return Ok(());
     }

@@ -1,25 +1,30 @@
 //! Bundles, in the steps that the ledgers plan. `on` names the bundle.
 //!
-//! - `bundle A1 Floor*3 [dates=1+2] [ends=9s] ...` creates it, with the words of `terms.rs`.
+//! - `bundle A1 Floor*3 [dates=1+2] [weights=3+1] [ends=9s] ...` creates it, with the words of
+//!   `terms.rs`. `giveback A1 Floor*2` gives free places back to its dates.
 //! - `steps` lists what is planned for it, by first command and date: `Issue@2`.
 //! - `plan Issue@2 id=s1` keeps a step. `send s1` applies its command, and `record s1` the
 //!   follow-up to its first success. Both can come late, or again.
 //! - `step Issue@2 [id=s1]` does all three.
 //! - `work [down=2+3]` takes steps until none is left, except for those dates.
-//! - `renew from=4` reserves the seats of that bundle's buyers, and lists those that it cannot.
+//! - `renew from=4 [expires=9s] [unmailed=2]` reserves the seats of that bundle's buyers, and lists
+//!   those that it cannot. The user in `unmailed` has no address.
 //!
-//! `o1@2` is the order that date 2 issues for the bundle's order `o1`.
+//! `o1@2` is the order that date 2 issues for the bundle's order `o1`. `o1@5` is the reservation
+//! with which bundle 5 renews it.
 
 use std::collections::BTreeMap;
 
-use boxoffice_ledger::command::{BundleAction, SeatCommand};
-use boxoffice_ledger::model::bundles::{BundleTerms, Places};
+use boxoffice_ledger::command::{BundleAction, PaymentCommand, SaleAction, SeatCommand};
+use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::model::bundles::{BundleTerms, Places, Renewal, Subscription};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::BundleStep;
+use boxoffice_ledger::states::SaleState;
 
-use super::{Date, Dates, event_of, missing, number_of};
+use super::{Date, Dates, event_of, missing, number_of, numbers};
 use crate::render;
-use crate::script::{Words, moment};
+use crate::script::{Words, moment, user_id};
 
 /// The steps that the worker has read, and their follow-ups, by id.
 #[derive(Default)]
@@ -41,11 +46,51 @@ impl Dates {
         let Places { mut seats, mut areas } = self.groups[0].places(places, words);
         seats.sort();
         areas.sort();
+        let dates: Vec<_> = numbers(words.get("dates").unwrap_or("1+2+3")).map(event_of).collect();
+        let weights = words.get("weights").map(|text| numbers(text).collect());
         BundleTerms {
-            dates: numbers(words.get("dates").unwrap_or("1+2+3")).map(event_of).collect(),
+            weights: weights.unwrap_or(vec![1; dates.len()]),
+            dates,
             places: Places { seats, areas },
             until: moment("1000s"),
         }
+    }
+
+    /// Names a bundle's coming dates in the commands that need them, as a node does.
+    pub(super) fn with_coming_dates(&self, bundle: Date, mut command: SeatCommand) -> SeatCommand {
+        let sale = self.ledger(bundle).event(event_of(bundle));
+        let Some(terms) = sale.and_then(|sale| sale.bundle()) else { return command };
+        let dates = match &mut command {
+            SeatCommand::Payment(PaymentCommand::Refund { amount: Some(_), tickets, .. })
+                if tickets.is_empty() =>
+            {
+                return command;
+            }
+            SeatCommand::SetSale { action: SaleAction::Cancel, coming_dates: dates, .. }
+            | SeatCommand::Payment(
+                PaymentCommand::Refund { dates, .. }
+                | PaymentCommand::Dispute { coming_dates: dates, .. },
+            ) => dates,
+            _ => return command,
+        };
+        let coming = terms.dates.iter().copied().filter(|date| !self.is_played(number_of(*date)));
+        dates.get_or_insert(coming.collect());
+        command
+    }
+
+    fn is_played(&self, date: Date) -> bool {
+        self.start(date) <= self.now() && !self.undated.contains(&date) && !self.is_cancelled(date)
+    }
+
+    pub fn is_cancelled(&self, date: Date) -> bool {
+        let sale = self.ledger(date).event(event_of(date));
+        sale.is_some_and(|sale| sale.state() == SaleState::Cancelled)
+    }
+
+    fn last_date(&self, bundle: Date) -> Option<EventId> {
+        let dates = self.sale(bundle).bundle()?.dates.iter().copied().map(number_of);
+        let dates = dates.filter(|date| !self.is_cancelled(*date));
+        dates.max_by_key(|date| self.start(*date)).map(event_of)
     }
 
     /// The reply to a line about steps; `None` for any other line.
@@ -63,7 +108,7 @@ impl Dates {
         let result = match verb {
             "steps" => return Some(list(&self.step_names(bundle))),
             "work" => return Some(list(&self.work(bundle, words))),
-            "renew" => return Some(self.renew(bundle, words.number("from").unwrap())),
+            "renew" => return Some(self.renew(bundle, words)),
             "plan" => self.plan(bundle, name, id),
             "send" => self.send(name),
             "record" => self.record(name),
@@ -79,16 +124,27 @@ impl Dates {
         })
     }
 
-    fn renew(&mut self, bundle: Date, from: Date) -> String {
-        let old = self.sale(from).subscriptions();
-        let free = old.iter().filter_map(|one| self.sale(bundle).renewal_of(one).ok());
-        let action = BundleAction::Renew { renewals: free.collect() };
-        self.apply(bundle, "renew", SeatCommand::Bundle { event: event_of(bundle), action });
+    fn renew(&mut self, bundle: Date, words: &Words<'_>) -> String {
+        let event = event_of(bundle);
+        let from = words.number("from").unwrap();
+        let old = self.sale(from).subscriptions(self.last_date(from));
+        let renewal = |one: &Subscription| {
+            let Subscription { ticket, buyer, receipt, .. } = *one;
+            let place = self.sale(bundle).place_of(one).ok()?;
+            let has_address = words.number("unmailed").map(user_id) != Some(buyer);
+            Some(Renewal { ticket, buyer, receipt, place, has_address })
+        };
+        let action = BundleAction::Renew {
+            renewals: old.iter().filter_map(renewal).collect(),
+            expires_at: moment(words.get("expires").unwrap_or("1000s")),
+            extended: old.iter().map(|one| HoldId::of_renewal(one.ticket, event)).collect(),
+        };
+        self.apply(bundle, "renew", SeatCommand::Bundle { event, action });
 
         let sale = self.sale(bundle);
         let mut text = render::reply(sale, &self.entries.last().unwrap().reply);
         for one in old.iter().filter(|one| !sale.has_renewed(one.ticket)) {
-            text.extend(sale.renewal_of(one).err().map(|why| format!("; {} {why:?}", one.label)));
+            text.extend(sale.place_of(one).err().map(|why| format!("; {} {why:?}", one.label)));
         }
         text
     }
@@ -98,7 +154,10 @@ impl Dates {
             .iter()
             .flat_map(|group| group.ledger.bundle_events())
             .flat_map(|sale| sale.bundle_steps(self.now()))
-            .filter(move |step| [step.source, step.target].contains(&event_of(bundle)))
+            .filter(move |step| {
+                [step.source, step.target].contains(&event_of(bundle))
+                    || step.action == BundleAction::ReportShortage { bundle: event_of(bundle) }
+            })
     }
 
     /// Returns the names of the steps. A date that refuses one gets no more.
@@ -157,10 +216,6 @@ fn name_of(step: &BundleStep, bundle: Date) -> String {
     let kind = action.split(' ').next().unwrap();
     let date = date_of(step, bundle);
     if date == bundle { kind.into() } else { format!("{kind}@{date}") }
-}
-
-fn numbers(text: &str) -> impl Iterator<Item = Date> {
-    text.split('+').map(|number| number.parse().unwrap())
 }
 
 fn list(names: &[String]) -> String {

@@ -5,9 +5,11 @@ use std::sync::Arc;
 
 use boxoffice_ledger::command::{PaymentCommand, RefundPolicy, SeatCommand};
 use boxoffice_ledger::feature_level::FeatureLevel;
-use boxoffice_ledger::ids::{HoldId, OrderId, PersonId, TicketId};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, PersonId, TicketId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::bundles::{BundleTerms, DateSet};
 use boxoffice_ledger::model::orders::{Actor, DisputeState, Movement, Order, Refund, order_of};
+use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::states::RefundState;
@@ -26,8 +28,12 @@ pub struct Books {
     pub accounts: BTreeMap<OrderId, Account>,
     /// What the counter took less what it handed back, by date and day.
     pub till: BTreeMap<(Date, u64), i64>,
-    /// Tickets from bundles that staff have refunded on a single date.
-    pub taken_back: BTreeSet<TicketId>,
+    /// The holds that buyers made with the link of a reservation.
+    pub by_link: BTreeSet<HoldId>,
+    /// Tickets from bundles that staff have moved on their date.
+    pub moved: BTreeSet<TicketId>,
+    /// The dates that were coming when each bundle was cancelled.
+    pub called_off: BTreeMap<Date, Vec<EventId>>,
     /// The number of standing places that staff have blocked with a refund, by date.
     pub blocked_places: BTreeMap<Date, u32>,
 }
@@ -75,6 +81,12 @@ pub fn price(order: &Order, ordinals: &[u16]) -> u64 {
     ordinals.iter().map(|ordinal| order.tickets[usize::from(*ordinal)].price).sum()
 }
 
+/// The price of some dates of each ticket, by its ordinal.
+fn price_of_parts(terms: &BundleTerms, order: &Order, dates: impl Fn(usize) -> DateSet) -> u64 {
+    let tickets = order.tickets.iter().enumerate();
+    tickets.map(|(ordinal, ticket)| terms.value_of_parts(ticket.price, dates(ordinal))).sum()
+}
+
 impl Books {
     pub fn quote_of(&self, order: OrderId) -> &Quote {
         &self.quotes[&self.accounts[&order].hold]
@@ -96,6 +108,7 @@ impl Books {
         match (step.command, step.outcome) {
             (SeatCommand::Hold { bounds, .. }, Some(SeatOutcome::Hold(hold))) => {
                 self.persons.extend(bounds.proof.map(|proof| (hold.hold, proof.person())));
+                self.by_link.extend(bounds.is_by_link().then_some(hold.hold));
                 self.record_hold(dates, step.date, hold)
             }
             (SeatCommand::SetTypes { .. }, Some(SeatOutcome::Hold(hold))) => {
@@ -121,10 +134,32 @@ impl Books {
                 SeatCommand::Payment(PaymentCommand::Dispute {
                     order,
                     state: DisputeState::Lost,
+                    coming_dates,
                     ..
                 }),
                 Some(SeatOutcome::Done),
-            ) => self.record_chargeback(step, *order, dates.ledger(step.date).feature_level()),
+            ) => match coming_dates {
+                Some(coming) => self.forfeit_played_dates(step, *order, coming),
+                None => {
+                    self.record_chargeback(step, *order, dates.ledger(step.date).feature_level())
+                }
+            },
+            (
+                SeatCommand::SetSale { coming_dates: Some(coming), .. },
+                Some(SeatOutcome::Sale(_)),
+            ) => {
+                self.called_off.entry(step.date).or_insert(coming.clone());
+            }
+            (
+                SeatCommand::Ticket { action: TicketAction::ChangeSeats(change), .. },
+                Some(SeatOutcome::Done),
+            ) => {
+                let place = |sale: &EventSale, id: TicketId| sale.ticket(id).unwrap().seat;
+                let tickets = change.tickets.iter();
+                self.moved.extend(
+                    tickets.filter(|id| place(step.before, **id) != place(step.after, **id)),
+                );
+            }
             (SeatCommand::Void { tickets, block: true, .. }, Some(SeatOutcome::Voided { .. })) => {
                 let standing =
                     tickets.iter().filter(|id| step.after.ticket(**id).unwrap().seat.is_none());
@@ -132,13 +167,8 @@ impl Books {
             }
             _ => (),
         }
-        for (order, refund) in step.new_refunds() {
-            if order.bundle.is_none() {
-                self.record_refund(step, order, refund, dates.ledger(step.date).feature_level());
-            } else if matches!(refund.by, Actor::Staff(_)) {
-                self.taken_back
-                    .extend(refund.tickets.iter().map(|at| TicketId::of_order(order.id, *at)));
-            }
+        for (order, refund) in step.new_refunds().filter(|(order, _)| order.bundle.is_none()) {
+            self.record_refund(step, order, refund, dates.ledger(step.date).feature_level());
         }
     }
 
@@ -165,6 +195,14 @@ impl Books {
         account.fees += forfeited.map(|(_, ticket)| ticket.price).sum::<u64>();
     }
 
+    /// A lost dispute about a bundle forfeits the dates that were played.
+    fn forfeit_played_dates(&mut self, step: &Step<'_>, id: OrderId, coming: &[EventId]) {
+        let terms = step.before.bundle().unwrap();
+        let order = step.before.order_ref(id).unwrap();
+        let played = |ordinal| order.open_parts(terms, ordinal) - terms.date_set(coming);
+        self.accounts.get_mut(&id).unwrap().fees += price_of_parts(terms, order, played);
+    }
+
     /// `order` is as it was before the refund.
     fn record_refund(
         &mut self,
@@ -173,7 +211,11 @@ impl Books {
         refund: &Refund,
         level: FeatureLevel,
     ) {
-        let kept = worth(order, &refund.tickets).saturating_sub(refund.amount);
+        let due = match step.before.bundle().zip(refund.returned.as_ref()) {
+            Some((terms, returned)) => price_of_parts(terms, order, |at| returned.dates_of(at)),
+            None => worth(order, &refund.tickets),
+        };
+        let kept = due.saturating_sub(refund.amount);
         let fee =
             if step.has_chosen_amount() { kept } else { kept.min(self.fee(step, order, refund)) };
         let is_at_counter = order.in_person.is_some() && matches!(refund.by, Actor::Staff(_));

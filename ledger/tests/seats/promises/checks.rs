@@ -7,6 +7,8 @@ mod limits;
 mod prices;
 mod quotes;
 mod reports;
+mod reservations;
+mod returns;
 mod seat_changes;
 mod shares;
 mod tickets;
@@ -67,7 +69,9 @@ pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     shares::check_step(theatre, step)?;
     limits::check_step(theatre, step)?;
     codes::check_step(step)?;
-    bundles::check_step(theatre, step)?;
+    bundles::check_step(step)?;
+    returns::check_step(theatre, step)?;
+    reservations::check_step(step)?;
     reports::check_step(step)
 }
 
@@ -80,6 +84,8 @@ pub fn when_settled(theatre: &Theatre) -> Checked {
     }
     for date in theatre.dates.created() {
         bundles::check_settled(theatre, date)?;
+        returns::check_settled(theatre, date)?;
+        reservations::check_settled(theatre, date)?;
         reports::check_settled(theatre, date)?;
     }
     Ok(())
@@ -92,7 +98,7 @@ impl Step<'_> {
             .flat_map(|(old, new)| {
                 new.refunds[old.refunds.len()..].iter().map(move |refund| (old, refund))
             })
-            .filter(|(_, refund)| refund.by != Actor::Provider)
+            .filter(|(_, refund)| refund.by != Actor::Provider && refund.reference.is_empty())
     }
 
     pub fn has_chosen_amount(&self) -> bool {
@@ -102,12 +108,12 @@ impl Step<'_> {
     /// The part of a refund that does not pay what the order was owed already.
     pub fn without_debt(&self, order: &Order, refund: &Refund) -> u64 {
         let pays_debt = match self.command {
+            _ if refund.returned.is_some() => false,
             SeatCommand::Payment(PaymentCommand::Refund {
                 tickets,
                 actor: Actor::Staff(_),
                 ..
             }) => tickets.is_empty(),
-            _ if refund.share.is_some() => false,
             command => matches!(command, SeatCommand::Payment(PaymentCommand::RefundNext { .. })),
         };
         refund.amount.saturating_sub(if pays_debt { order.owed() } else { 0 })

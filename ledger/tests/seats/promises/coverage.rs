@@ -12,6 +12,7 @@ use boxoffice_ledger::model::promos::PromoAction;
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::EventSale;
+use boxoffice_ledger::states::SaleState;
 use strum::VariantNames;
 
 use super::checks::Step;
@@ -30,8 +31,8 @@ const LEFT_OUT: [(&str, &str, &str); 3] = [
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 
-/// Where bundles must meet other features. See [`situations_of`].
-const WITH_BUNDLES: [&str; 18] = [
+/// Where bundles and reservations must meet other features. See [`situations_of`].
+const SITUATIONS: [&str; 32] = [
     "SeatCommand::Confirm at a bundle",
     "SeatCommand::SetTypes at a bundle",
     "PaymentCommand::SellInPerson at a bundle",
@@ -43,9 +44,23 @@ const WITH_BUNDLES: [&str; 18] = [
     "PaymentCommand::RefundsReported voids a bundle",
     "PaymentCommand::CaptureFailed voids a bundle",
     "PaymentCommand::Dispute voids a bundle",
-    "PaymentCommand::RefundNext refunds a share",
-    "PaymentCommand::RefundNext owes a share",
-    "PaymentCommand::Refund voids a date's ticket",
+    "PaymentCommand::RefundNext returns a date",
+    "PaymentCommand::RefundNext owes a date",
+    "PaymentCommand::RefundNext leaves a cancelled bundle a ticket",
+    "PaymentCommand::Refund returns a date",
+    "PaymentCommand::Refund returns a date for less",
+    "PaymentCommand::RefundsReported returns a date",
+    "PaymentCommand::RefundsReported shrinks an unsent return",
+    "PaymentCommand::Dispute forfeits a played date",
+    "PaymentCommand::Dispute owes what the bank does not keep",
+    "BundleAction::GiveBack shrinks a bundle",
+    "SeatCommand::SetCapacity shrinks a bundle",
+    "TicketAction::ChangeSeats moves a subscriber",
+    "TicketAction::ChangeSeats blocks a subscriber's seat",
+    "SeatCommand::Hold replaces the hold of a link",
+    "SeatCommand::Confirm sells a reservation",
+    "SeatCommand::Confirm sells a renewal",
+    "SeatCommand::ExpireReservations releases a reservation",
     "PaymentCommand::RefundNext voids a date's ticket",
     "BundleAction::Issue voids a date's ticket",
     "BundleAction::Issue voids a friend's ticket",
@@ -68,7 +83,8 @@ pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
     kinds
 }
 
-/// The kind of a command, with each thing that it did to a bundle or its tickets.
+/// The kind of a command, with each thing that it did to a bundle, its tickets or a
+/// reservation.
 pub fn situations_of(step: &Step<'_>) -> Vec<String> {
     if matches!(step.outcome, None | Some(SeatOutcome::Rejected(_))) {
         return Vec::new();
@@ -86,10 +102,63 @@ pub fn situations_of(step: &Step<'_>) -> Vec<String> {
             }
         }));
     }
-    for (_, refund) in step.new_refunds().filter(|(_, one)| one.share.is_some() && one.amount > 0) {
-        effects.push(if refund.owed > 0 { "owes a share" } else { "refunds a share" });
-    }
+    effects.extend(effects_on_parts(step));
+    effects.extend(effects_on_places(step));
     effects.iter().map(|effect| format!("{} {effect}", kinds_of(step.command)[0])).collect()
+}
+
+fn effects_on_parts(step: &Step<'_>) -> Vec<&'static str> {
+    let Some(terms) = step.after.bundle() else { return Vec::new() };
+    let mut effects = Vec::new();
+    for (old, new) in step.changed_orders() {
+        let added = &new.refunds[old.refunds.len()..];
+        let returned = added.iter().find_map(|one| Some((one, one.returned.as_deref()?)));
+        if let Some((refund, returned)) = returned.filter(|(one, _)| one.amount > 0) {
+            effects.push(match () {
+                () if refund.owed > 0 => "owes a date",
+                () if refund.amount < returned.value() => "returns a date for less",
+                () => "returns a date",
+            });
+        }
+
+        let is_left = step.after.state() == SaleState::Cancelled
+            && new.has_valid_ticket()
+            && returned.is_some_and(|(refund, _)| refund.reason.contains("bundle"));
+        let is_shrunk =
+            old.refunds.iter().zip(&new.refunds).any(|(was, is)| was.returned != is.returned);
+        let listed = returned.map(|(_, one)| one.dates()).unwrap_or_default();
+        let is_forfeited = !new.has_valid_ticket() && !(old.open_dates(terms) - listed).is_empty();
+        let all = [
+            (is_left, "leaves a cancelled bundle a ticket"),
+            (is_shrunk, "shrinks an unsent return"),
+            (is_forfeited, "forfeits a played date"),
+            (new.owed() > old.owed(), "owes what the bank does not keep"),
+        ];
+        effects.extend(all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, effect)| effect));
+    }
+    effects
+}
+
+fn effects_on_places(step: &Step<'_>) -> Vec<&'static str> {
+    let capacity = |sale: &EventSale| sale.bundle_status().map(|status| status.capacity);
+    let blocked = |sale: &EventSale| sale.current_terms().blocked;
+    let is_moved = step.changed_orders().any(|(old, _)| old.bundle.is_some());
+    let mut all = vec![
+        (capacity(step.after) < capacity(step.before), "shrinks a bundle"),
+        (is_moved, "moves a subscriber"),
+        (is_moved && blocked(step.after) != blocked(step.before), "blocks a subscriber's seat"),
+    ];
+    for old in step.before.reservations() {
+        let new = step.after.reservation(old.id);
+        let hold = new.and_then(|new| new.hold);
+        let is_sold = old.hold.is_some() && new.is_none_or(|new| new.places != old.places);
+        all.extend([
+            (old.hold.and(hold).is_some() && old.hold != hold, "replaces the hold of a link"),
+            (is_sold, if old.buyer.is_some() { "sells a renewal" } else { "sells a reservation" }),
+            (new.is_none(), "releases a reservation"),
+        ]);
+    }
+    all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, effect)| effect).collect()
 }
 
 /// Why the price of the seats has changed in between.
@@ -117,7 +186,7 @@ pub fn check(mut covered: Coverage) {
         all::<PromoAction>(),
         all::<ReservationAction>(),
         all::<BundleAction>(),
-        WITH_BUNDLES.map(String::from).to_vec(),
+        SITUATIONS.map(String::from).to_vec(),
         ["Scarcity", "TierExhausted", "TierEnded", "Rescheduled"]
             .map(qualified::<PriceCause>)
             .to_vec(),

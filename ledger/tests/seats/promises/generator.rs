@@ -4,6 +4,7 @@
 mod bundles;
 mod buyers;
 mod payments;
+mod reservations;
 mod staff;
 
 use boxoffice_ledger::model::orders::Order;
@@ -34,7 +35,7 @@ const MOVES: [(usize, Move); 21] = [
     (3, buyers::transfer),
     (2, buyers::wait_for_seats),
     (2, staff::sell),
-    (1, staff::reserve),
+    (4, reservations::next),
     (1, staff::exchange),
     (6, staff::refund),
     (5, staff::close_debt),

@@ -37,6 +37,8 @@ pub struct Refund {
     pub amount: u64,
     pub state: RefundState,
     pub tickets: Vec<u16>,
+    /// Those of a return, as in the line `reported`; else empty.
+    pub parts: String,
 }
 
 /// What happens to a payment without boxoffice.
@@ -77,8 +79,8 @@ impl Payment {
         matches!(self.dispute, Some((DisputeState::Open | DisputeState::Lost, _)))
     }
 
-    pub fn refund(&mut self, name: String, amount: u64, tickets: Vec<u16>) {
-        self.refunds.push(Refund { name, amount, state: RefundState::Requested, tickets });
+    pub fn refund(&mut self, name: String, amount: u64, tickets: Vec<u16>, parts: String) {
+        self.refunds.push(Refund { name, amount, state: RefundState::Requested, tickets, parts });
         self.has_news = true;
     }
 
@@ -94,9 +96,10 @@ impl Payment {
     pub fn refund_report(&self, order: OrderId) -> Option<String> {
         let failed = self.refunds.iter().filter(|refund| refund.state == RefundState::Failed);
         let mut line = format!("reported {}", order_name(order));
-        for Refund { name, amount, state, tickets } in failed.chain(self.good_refunds()) {
+        for Refund { name, amount, state, tickets, parts } in failed.chain(self.good_refunds()) {
             line += &format!(" {name}:{amount}:{state:?}");
             line.extend(tickets.iter().map(|ordinal| format!(":{ordinal}")));
+            line += parts;
         }
         (!self.refunds.is_empty()).then_some(line)
     }
@@ -118,7 +121,12 @@ impl Theatre {
                 if amount == 0 || payment.is_withdrawn() {
                     return;
                 }
-                payment.refund(format!("x{}", payment.refunds.len() + 1), amount, Vec::new());
+                payment.refund(
+                    format!("x{}", payment.refunds.len() + 1),
+                    amount,
+                    Vec::new(),
+                    String::new(),
+                );
                 payment.was_emptied |= payment.left() == 0;
                 account.has_old_goodwill |= is_at_first_level;
                 format!("staff refund {amount} in the dashboard")

@@ -33,6 +33,8 @@ pub enum Action {
     /// A message about an order arrives late, or again. The number counts back from the newest.
     Repeat(OrderId, usize),
     AtProvider(OrderId, Incident),
+    /// The provider reports that this date of a bundle's order was returned before a restore.
+    FindLostReturn(OrderId, Date),
     /// The worker takes all steps that are planned for a bundle.
     WorkOnBundle(Date),
     /// The worker takes the named step of a bundle. The number says how many of the step's commands
@@ -140,6 +142,7 @@ impl Theatre {
                 self.at_provider(*order, *incident);
                 Ok(())
             }
+            Action::FindLostReturn(order, date) => self.find_lost_return(*order, *date),
             Action::WorkOnBundle(bundle) => self.work_on_bundle(*bundle),
             Action::TakeStep(bundle, name, arriving) => self.take_step(*bundle, name, *arriving),
             Action::RepeatStep(age) => self.repeat_step(*age),
@@ -212,7 +215,17 @@ impl Theatre {
 
 /// Whether nodes refuse the line at level 1.
 fn needs_raise(line: &str) -> bool {
-    ["exchange=", "replaces=", "presale", "reseat", "dates", "scarcity", "Early", "bundle"]
-        .iter()
-        .any(|word| line.contains(word))
+    let words = [
+        "exchange=",
+        "replaces=",
+        "presale",
+        "reseat",
+        "dates",
+        "scarcity",
+        "Early",
+        "bundle",
+        "expire",
+    ];
+    words.iter().any(|word| line.contains(word))
+        || (line.contains("reservation=") && !line.contains("office="))
 }

@@ -3,14 +3,14 @@
 
 use boxoffice_ledger::ids::{OrderId, RefundId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::model::orders::OpenAttempt;
-use boxoffice_ledger::states::AttemptState;
+use boxoffice_ledger::model::orders::{OpenAttempt, Order, Refund};
+use boxoffice_ledger::states::{AttemptState, RefundState};
 
 use super::checks::{self, Broken, Checked, require};
 use super::provider::Payment;
 use super::theatre::Theatre;
 use crate::dates::{BUNDLES, Date, event_of};
-use crate::render::{attempt_name, order_name, refund_name};
+use crate::render::{self, attempt_name, order_name, refund_name};
 use crate::script::user_id;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -57,6 +57,38 @@ impl Theatre {
         line.map_or(Ok(()), |line| self.run(self.dates.date_of(order).unwrap(), &line))
     }
 
+    /// The provider turns out to have the return of a date that a restore has lost. It is for the
+    /// tickets whose part the ledger has not sent since.
+    pub fn find_lost_return(&mut self, id: OrderId, date: Date) -> Checked {
+        let Some(payment) = self.provider.payments.get(&id) else { return Ok(()) };
+        let order = self.order(id);
+        let terms = self.dates.sale(self.dates.date_of(id).unwrap()).bundle().unwrap();
+        // Anything else would have changed the amount of that return.
+        let is_plain = |one: &Refund| one.returned.is_some() && one.state != RefundState::Failed;
+        let is_known = !payment.has_news && order.captured().is_some();
+        if !is_known || payment.dispute.is_some() || !order.refunds.iter().all(is_plain) {
+            return Ok(());
+        }
+
+        let mut amount = 0;
+        let mut parts = Vec::new();
+        for (ordinal, ticket) in order.tickets.iter().enumerate() {
+            let sent = order.refunds.iter().filter(|one| one.is_at_provider());
+            let sent = sent.filter_map(|one| one.returned.as_deref());
+            let dates = sent
+                .fold(terms.date_set(&[event_of(date)]), |rest, one| rest - one.dates_of(ordinal));
+            amount += terms.value_of_parts(ticket.price, dates);
+            parts.push(if dates.is_empty() { "-".into() } else { date.to_string() });
+        }
+        if amount == 0 {
+            return Ok(());
+        }
+        let payment = self.provider.payments.get_mut(&id).unwrap();
+        let name = format!("r{}", 9000 + payment.refunds.len());
+        payment.refund(name, amount, Vec::new(), format!("@{}", parts.join("/")));
+        self.report_news(id, Luck::Good)
+    }
+
     /// Works until nothing is left to do, and checks what must hold then.
     pub fn settle(&mut self) -> Checked {
         for _ in 0..50 {
@@ -66,6 +98,10 @@ impl Theatre {
             for date in self.dates.created() {
                 if self.dates.ledger(date).refund_backlog() == Some(event_of(date)) {
                     self.run(date, "refundnext")?;
+                }
+                let expiry = self.dates.sale(date).next_reservation_expiry();
+                if expiry.is_some_and(|at| at <= self.dates.now()) {
+                    self.run(date, "expire")?;
                 }
                 let orders: Vec<_> = self.dates.sale(date).orders().map(|order| order.id).collect();
                 orders.into_iter().try_for_each(|order| self.work(order, Luck::Good))?;
@@ -142,8 +178,9 @@ impl Theatre {
         }
 
         let is_disputed = self.order(order).is_disputed();
+        let parts = render::parts(self.dates.sale(self.dates.date_of(order).unwrap()), &refund);
+        let name = name_in_lines(self.order(order), id);
         let payment = self.provider.payments.get_mut(&order).unwrap();
-        let name = name_in_lines(id);
         let amount = refund.amount;
         let is_new = payment.refunds.iter().all(|known| known.name != name);
         require!(
@@ -160,7 +197,7 @@ impl Theatre {
             self.provider.refused.insert(id);
             Some(format!("norefund {} {name} amount={amount}", order_name(order)))
         } else {
-            payment.refund(name, amount, refund.tickets);
+            payment.refund(name, amount, refund.tickets, parts);
             payment.refund_report(order)
         };
         self.send(order, line, luck)
@@ -187,9 +224,12 @@ fn names(open: &OpenAttempt) -> String {
     format!("{} {}", order_name(open.order), attempt_name(open.attempt.id))
 }
 
-fn name_in_lines(id: RefundId) -> String {
+fn name_in_lines(order: &Order, id: RefundId) -> String {
     match refund_name(id) {
         _ if id.made_at_ms() == 0 => format!("k{}", id.0),
+        _ if id.made_at_ms() > 1 => {
+            format!("n{}", order.refunds.iter().position(|one| one.id == id).unwrap() + 1)
+        }
         name if name.starts_with("event") => "event".into(),
         name => name.replace("/o", ""),
     }

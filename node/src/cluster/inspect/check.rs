@@ -194,6 +194,8 @@ impl OutboxRecords {
                     Delivery::SeatsHeld { .. }
                     | Delivery::Incident { .. }
                     | Delivery::WaitlistEnded { .. }
+                    | Delivery::Renewal { .. }
+                    | Delivery::Shortage { .. }
                     | Delivery::ExchangeRefused { .. } => {}
                 }
             }

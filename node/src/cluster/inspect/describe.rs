@@ -195,6 +195,7 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         SeatCommand::SetTerms { event, terms, .. } => {
             vec![("event", event.to_string()), ("version", terms.version.to_string())]
         }
+        SeatCommand::ExpireReservations { event, .. } => vec![("event", event.to_string())],
         SeatCommand::SetDates { event, dates, .. } => {
             vec![("event", event.to_string()), ("version", dates.version.to_string())]
         }
@@ -217,15 +218,16 @@ fn of_bundle(event: EventId, action: &BundleAction) -> Pairs {
         | BundleAction::Reduce { bundle, .. }
         | BundleAction::Issue { bundle, .. }
         | BundleAction::EndLoan { bundle }
+        | BundleAction::ReportShortage { bundle }
         | BundleAction::CancellationReported { bundle } => {
             about.push(("bundle", bundle.to_string()))
         }
         BundleAction::Lent { date, .. }
-        | BundleAction::Reduced { date }
+        | BundleAction::Reduced { date, .. }
         | BundleAction::Issued { date, .. }
         | BundleAction::LoanEnded { date }
         | BundleAction::DateCancelled { date } => about.push(("date", date.to_string())),
-        BundleAction::Renew { .. } | BundleAction::Stop => {}
+        BundleAction::Renew { .. } | BundleAction::GiveBack { .. } | BundleAction::Stop => {}
     }
     about
 }
@@ -310,8 +312,8 @@ fn of_ticket(event: EventId, action: &TicketAction) -> Pairs {
             about.extend(scan.claim.map(|claim| ("ticket", claim.ticket.to_string())))
         }
         TicketAction::Offer { ticket, user, .. }
-        | TicketAction::Withdraw { ticket, user }
-        | TicketAction::Reissue { ticket, user }
+        | TicketAction::Withdraw { ticket, user, .. }
+        | TicketAction::Reissue { ticket, user, .. }
         | TicketAction::Claim { ticket, user, .. } => {
             about.extend([("ticket", ticket.to_string()), ("user", user.to_string())]);
         }

@@ -215,6 +215,7 @@ impl Checklist {
             reference,
             amount: self.total,
             tickets: &[0, 1],
+            parts: None,
         };
         let sent = [self.stripe.refund(&refund).await?, self.stripe.refund(&refund).await?];
         self.record(

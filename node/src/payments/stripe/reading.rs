@@ -196,6 +196,7 @@ pub fn refund(refund: &Value) -> Result<RefundReport, NoResponse> {
         amount: amounts::read(refund, &refund["amount"])?,
         state,
         code: short(code),
+        parts: super::parts::read(metadata("parts")),
     })
 }
 

@@ -210,15 +210,31 @@ impl Service {
     async fn has_coming_tickets(&self, cx: Context, user: UserId) -> BackendResult<bool> {
         let tickets =
             self.ask_user(linearizable(cx), user).tickets_of(user, usize::MAX).await?.value;
-        let events: BTreeSet<EventId> = tickets
-            .iter()
-            .filter(|ticket| !ticket.void && !ticket.moved)
-            .map(|ticket| ticket.event)
-            .collect();
-        let catalog = self.replicas.catalog.read();
+        let valid = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved);
+        let orders: BTreeSet<_> = valid.map(|ticket| (ticket.event, ticket.order)).collect();
         let now = self.clock();
-        let mut events = events.into_iter().filter_map(|event| catalog.event(event));
-        Ok(events.any(|event| event.status == EventStatus::Cancelled || closes_at(event) > now))
+        // The tickets of a cancelled event wait for their refund.
+        let is_coming = |id: EventId| {
+            let catalog = self.replicas.catalog.read();
+            let event = catalog.event(id);
+            event.is_some_and(|event| {
+                event.status == EventStatus::Cancelled || closes_at(event) > now
+            })
+        };
+        for (event, order) in orders {
+            if !is_coming(event) {
+                continue;
+            }
+            let Some(terms) = self.bundle_terms(event) else { return Ok(true) };
+            // A bundle's ticket stays valid for played dates after all others were returned.
+            let found = self.ask_event(linearizable(cx), event).order(event, order).await?.value;
+            if found
+                .is_none_or(|found| terms.dates_in(found.order.open_dates(&terms)).any(is_coming))
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// A user's orders for which `fits` is true, of the events in memory.

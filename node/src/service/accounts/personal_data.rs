@@ -63,8 +63,11 @@ impl PersonalData for Service {
                     .await?
                     .value
                     .ok_or(Failure::NoQuorum(1000))?;
+                let bundle = self.bundle_terms(order.event);
                 refunds.extend(
-                    known.refunds.iter().map(|refund| RefundView::new(order.id, refund, currency)),
+                    known.refunds.iter().map(|refund| {
+                        RefundView::new(order.id, refund, currency, bundle.as_deref())
+                    }),
                 );
             }
         }

@@ -261,12 +261,19 @@ impl Service {
         let offered: Vec<_> = tickets
             .iter()
             .filter(|ticket| ticket.state(now) == TicketState::Offered)
-            .map(|ticket| (ticket.event, ticket.id))
+            .map(|ticket| {
+                (ticket.event, ticket.id, ticket.offer.as_ref().and_then(|offer| offer.all_dates))
+            })
             .collect();
-        for (event, ticket) in offered {
+        for (event, ticket, all_dates) in offered {
             let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
             if self
-                .ticket_write(cx, event, request, TicketAction::Withdraw { ticket, user })
+                .ticket_write(
+                    cx,
+                    event,
+                    request,
+                    TicketAction::Withdraw { ticket, user, all_dates },
+                )
                 .await
                 .is_err()
             {

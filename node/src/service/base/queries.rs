@@ -22,7 +22,7 @@ use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::ListedFile;
+use boxoffice_ledger::seats::{ListedFile, Reservation};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::peers::calls::CallResponse;
 use minicbor::bytes::ByteVec;
@@ -274,9 +274,14 @@ queries! {
     /// What a date in memory has lent to a bundle. Needs feature level 2.
     110 fn loan(date: EventId, bundle: EventId) -> Read<Option<LoanCounts>>;
     /// The valid tickets of a bundle, in memory or archived. Needs feature level 2.
-    118 fn subscriptions(event: EventId) -> Read<Vec<Subscription>>;
+    118 fn subscriptions(event: EventId, last_date: Option<EventId>) -> Read<Vec<Subscription>>;
     /// What a bundle would refund if this date were cancelled.
     120 fn quote_shares(bundle: EventId, date: EventId) -> Read<ShareTotals>;
+    /// What a seat of each level costs without an early discount or a surcharge, in minor units.
+    /// Needs feature level 2.
+    121 fn regular_prices(event: EventId) -> Read<Vec<u64>>;
+    /// A reservation that is neither sold nor released. Needs feature level 2.
+    122 fn open_reservation(event: EventId, id: HoldId) -> Read<Option<Reservation>>;
     /// All tickets of an order of an event in memory, by position. Needs feature level 2.
     115 fn order_tickets(event: EventId, order: OrderId) -> Read<Vec<TicketRecord>>;
 }

@@ -267,6 +267,9 @@ pub struct CurrentTerms {
     /// The active presale codes that let nobody buy early; `None` from a node of 0.1.0.
     #[n(2)]
     pub codes_without_presale: Option<Vec<String>>,
+    /// The latest expiry of an open reservation.
+    #[n(3)]
+    pub reserved_until: Option<Timestamp>,
 }
 
 #[derive(Encode, Decode)]

@@ -61,6 +61,22 @@ impl Service {
             .collect())
     }
 
+    /// Unlike [`Service::find_people`], it fails if the group of a user does not respond.
+    pub async fn current_people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
+        let mut people = People::with_capacity(users.len());
+        for (group, users) in by_group(users, |user| self.user_group(*user)) {
+            for batch in users.chunks(PEOPLE_BATCH) {
+                let known = self.ask(linearizable(cx), group).people(batch.to_vec()).await?.value;
+                people.extend(
+                    known
+                        .into_iter()
+                        .map(|one| (one.user, Person { name: one.name, email: one.email })),
+                );
+            }
+        }
+        Ok(people)
+    }
+
     /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica
     /// has, and else marks the names.
     async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> People {

@@ -49,6 +49,7 @@ pub enum Worker {
     QueueSteps,
     Registry,
     Replicas,
+    Reservations,
     Search,
     Summaries,
     Views,

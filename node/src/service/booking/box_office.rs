@@ -2,14 +2,17 @@
 //! the subscriber who renews them. The payment provider is not involved.
 
 use boxoffice_api::backend::{
-    BackendResult, BoxOffice, Context, HoldInput, InPersonSale, Page, Payment, People, Person,
-    Read, Renewals, ReservationFilter, ReservationView, WriteContext, Written,
+    BackendResult, BoxOffice, Caller, Context, Failure, HoldInput, InPersonSale, Page, Payment,
+    People, Person, Read, Renewals, ReservationFilter, ReservationView, WriteContext, Written,
 };
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{HoldBounds, PaymentCommand, ReservationAction, Role, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Request, Slot, UserId};
 use boxoffice_ledger::model::orders::InPerson;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
 use boxoffice_ledger::seats::{Reservation, SeatLedger};
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use boxoffice_search::NameQuery;
 
@@ -161,14 +164,47 @@ impl BoxOffice for Service {
                 && id.is_none_or(|id| one.id == id || one.hold == Some(id))
                 && seats.as_ref().is_none_or(|seats| one.seats().any(|seat| seats.contains(&seat)))
         };
-        let select = move || Vec::from_iter(sale.reservations().filter(fits).take(most).cloned());
+        let kept = sale.clone();
+        let select = move || Vec::from_iter(kept.reservations().filter(fits).take(most).cloned());
         let found = self.scan_sale(cx, select).await?;
 
         let people =
             self.find_people(cx, found.iter().filter_map(|one| one.buyer).collect()).await?;
-        let value =
+        let mut value =
             self.scan_sale(cx, move || page_of(found, &people, text.as_deref(), limit)).await?;
+        let has_links = self.feature_level_of(CATALOG) >= FeatureLevel::SECOND;
+        for ReservationView { reservation, link, is_held_online, .. } in &mut value.items {
+            *link = has_links.then(|| self.reservation_link(event, reservation.id));
+            *reservation = sale.with_true_expiry(reservation);
+            *is_held_online = sale.is_held_by_link(reservation);
+        }
         Ok(Read { value, revision, age_ms })
+    }
+
+    async fn linked_reservation(
+        &self,
+        cx: Context,
+        event: EventId,
+        token: &str,
+    ) -> BackendResult<Read<Reservation>> {
+        let id = self.reservation_of_link(event, token)?;
+        let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
+        match sale.check_link(id, Some(self.sale_end(event)), self.clock()) {
+            Ok(reservation) => {
+                Ok(Read { value: sale.with_true_expiry(reservation), revision, age_ms })
+            }
+            Err(refusal) => Err(Failure::Rejected(refusal, revision)),
+        }
+    }
+
+    async fn preview_renewals(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        from: EventId,
+    ) -> BackendResult<Read<Renewals>> {
+        Ok(self.plan_renewals(cx, caller, event, from).await?.map(|plan| plan.result))
     }
 
     async fn renew(
@@ -176,8 +212,9 @@ impl BoxOffice for Service {
         write: WriteContext,
         event: EventId,
         from: EventId,
+        expires_at: Timestamp,
     ) -> BackendResult<Written<Renewals>> {
-        self.renew_subscriptions(write, event, from).await
+        self.renew_subscriptions(write, event, from, expires_at).await
     }
 
     async fn change_reservation(
@@ -208,9 +245,14 @@ fn page_of(
     let views = reservations.into_iter().map(|reservation| {
         let subscriber = reservation.buyer.and_then(|buyer| people.get(&buyer)).cloned();
         let caller = || Person { name: reservation.name.clone(), email: String::new() };
-        ReservationView { person: subscriber.unwrap_or_else(caller), reservation }
+        ReservationView {
+            person: subscriber.unwrap_or_else(caller),
+            reservation,
+            link: None,
+            is_held_online: false,
+        }
     });
-    let mut matching = views.filter(|ReservationView { reservation, person }| {
+    let mut matching = views.filter(|ReservationView { reservation, person, .. }| {
         query
             .as_ref()
             .is_none_or(|query| query.matches(&[&person.name, &person.email, &reservation.note]))

@@ -49,6 +49,9 @@ impl Booking for Service {
         if input.is_in_person {
             return Box::pin(self.hold_in_person(write, event, input)).await;
         }
+        if input.reservation_link.is_some() {
+            return Box::pin(self.hold_by_link(write, event, input)).await;
+        }
         let sale_round = self.round_number(cx, event, input.sale_round).await?;
         let now = self.times(group);
         if let Some(applied) = self.decided_hold(request, event, &input, sale_round, now)? {
@@ -159,6 +162,21 @@ impl Booking for Service {
 }
 
 impl Service {
+    /// The seats are set aside already, so neither the queue nor a sale round applies.
+    async fn hold_by_link(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        input: HoldInput,
+    ) -> BackendResult<Written<HoldInfo>> {
+        let token = input.reservation_link.as_deref().unwrap_or_default();
+        let reservation = Some(self.reservation_of_link(event, token)?);
+        let bounds = self.hold_bounds(write.cx, write.caller, event).await?;
+        let command =
+            self.hold_command(write, event, input, HoldBounds { reservation, ..bounds }, None);
+        hold_of(self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?)
+    }
+
     /// The number by which the ledger knows a sale round. Rounds of earlier incarnations of the
     /// cluster are over, like round 0.
     async fn round_number(

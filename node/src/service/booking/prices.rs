@@ -3,7 +3,7 @@
 
 use boxoffice_api::backend::{
     BackendResult, ChangedPrices, Context, Failure, PolicyChange, PriceHistory, PricePosition,
-    PricesView, Pricing, Read, WriteContext, Written,
+    PricesView, Pricing, Problem, Read, WriteContext, Written,
 };
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
@@ -66,7 +66,8 @@ impl Pricing for Service {
             std::slice::from_ref(&policy),
             &[price.unwrap_or(0)],
         )?;
-        let mut new = self.frozen_sale(cx, event).await?.value.current_terms();
+        let sale = self.frozen_sale(cx, event).await?.value;
+        let mut new = sale.current_terms();
         if policy.needs_dates()
             && let Some(dates) = self.newer_dates(&listed, &new)
         {
@@ -101,7 +102,13 @@ impl Pricing for Service {
             .await?;
         }
 
-        let warning = policy_warning(&policy, &new.refunds, "/policy".into());
+        let mut warnings = Vec::from_iter(policy_warning(&policy, &new.refunds, "/policy".into()));
+        if policy.is_moved_by_sales() && sale.has_open_renewals() {
+            let detail = "renewals are open, and each one that is paid can raise the price of the \
+                          others: switch this on after their deadline"
+                .into();
+            warnings.push(Problem { pointer: "/policy".into(), code: "renewals_open", detail });
+        }
         let command = SeatCommand::Audited(audited(
             cx,
             caller,
@@ -110,7 +117,7 @@ impl Pricing for Service {
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         applied.check()?;
         let view = self.read_after_write(cx, event, &applied, |sale| Some(view(sale))).await?;
-        Ok(applied.written(ChangedPrices { prices: self.with_stage(view), warning }))
+        Ok(applied.written(ChangedPrices { prices: self.with_stage(view), warnings }))
     }
 }
 

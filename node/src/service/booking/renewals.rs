@@ -1,76 +1,154 @@
 //! Reserves the seats of an earlier bundle for its buyers. That takes several entries, and each can
 //! be repeated, so a second request continues an interrupted one.
 
+use std::collections::BTreeSet;
+
 use boxoffice_api::backend::{
-    BackendResult, Failure, People, Read, Renewals, SkippedRenewal, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, People, Read, Renewals, SkippedRenewal, WriteContext,
+    Written,
 };
-use boxoffice_ledger::command::{BundleAction, Event, SeatCommand};
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::command::{BundleAction, SeatCommand};
+use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::limits::RENEWALS_MAX;
-use boxoffice_ledger::model::bundles::Subscription;
-use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::model::bundles::{Renewal, Subscription};
+use boxoffice_ledger::model::orders::{TicketPlace, order_of};
+use boxoffice_ledger::money::Money;
 use boxoffice_ledger::seats::{EventSale, RenewalObstacle};
+use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
 use crate::service::base::context::linearizable;
+use crate::service::base::input::invalid;
+
+/// What a request for renewals must send, and its result if no place is taken meanwhile.
+pub(super) struct RenewalPlan {
+    old: Vec<Subscription>,
+    /// Those of one order are next to each other.
+    new: Vec<Renewal>,
+    /// The reservations of earlier requests that are still open.
+    open: BTreeSet<HoldId>,
+    pub result: Renewals,
+}
 
 impl Service {
+    pub(super) async fn plan_renewals(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        from: EventId,
+    ) -> BackendResult<Read<RenewalPlan>> {
+        let cx = linearizable(cx);
+        let bundle = self.event_to_manage(cx, caller, event).await?;
+        bundle.bundle().ok_or(Failure::NotFound("bundle"))?;
+        if self.bundle_terms(from).is_none() || from == event {
+            return Err(invalid("/from", "invalid", "must be the id of another bundle"));
+        }
+        let sale = self.frozen_sale(cx, event).await?;
+        let renewable = sale.value.check_renewable(self.clock());
+        renewable.map_err(|refusal| Failure::Rejected(refusal, sale.revision))?;
+
+        let last_date = self.replicas.catalog.read().last_date(from);
+        let old = self.ask_event(cx, from).subscriptions(from, last_date).await?.value;
+        // A buyer who seemed to have no address would never get the link.
+        let people = self.current_people(cx, old.iter().map(|one| one.buyer).collect()).await?;
+        self.scan_sale(cx, move || sale.map(|sale| plan(&sale, old, people))).await
+    }
+
     pub(super) async fn renew_subscriptions(
         &self,
         write: WriteContext,
         event: EventId,
         from: EventId,
+        expires_at: Timestamp,
     ) -> BackendResult<Written<Renewals>> {
-        let cx = linearizable(write.cx);
-        let bundle = self.event_to_manage(cx, write.caller, event).await?;
-        bundle.bundle().ok_or(Failure::NotFound("bundle"))?;
-        let Read { value: sale, revision, .. } = self.frozen_sale(cx, event).await?;
-        let is_bundle = self.replicas.catalog.read().event(from).and_then(Event::bundle).is_some();
-        if !is_bundle || from == event {
-            let detail = "must be the id of another bundle".into();
-            let refusal = Rejection::Malformed { pointer: "/from".into(), detail };
-            return Err(Failure::Rejected(refusal, revision));
-        }
-
-        let old = self.ask(cx, self.event_group(from)).subscriptions(from).await?.value;
-        let people = self.find_people(cx, old.iter().map(|one| one.buyer).collect()).await?;
-        let due = old
-            .iter()
-            .filter(|one| !sale.has_renewed(one.ticket) && people.contains_key(&one.buyer));
-        let due: Vec<_> = due.filter_map(|one| sale.renewal_of(one).ok()).collect();
-
-        let send = |renewals| {
-            let action = BundleAction::Renew { renewals };
-            self.staff_write(write, event, SeatCommand::Bundle { event, action })
+        let RenewalPlan { old, new, open, result } =
+            self.plan_renewals(write.cx, write.caller, event, from).await?.value;
+        let send = |renewals, extended| {
+            let action = BundleAction::Renew { renewals, expires_at, extended };
+            self.staff_write(write.renewed(), event, SeatCommand::Bundle { event, action })
         };
-        let mut batches = due.chunks(RENEWALS_MAX);
-        // Even an empty batch is sent, so that the caller learns if the bundle cannot sell.
-        let mut written = send(batches.next().unwrap_or_default().to_vec()).await?;
-        for batch in batches {
-            written = send(batch.to_vec()).await?;
+        let open = Vec::from_iter(open);
+        let mut extensions = open.chunks(RENEWALS_MAX);
+        // Even an empty command is sent, so that the caller learns of a wrong expiry.
+        let mut written = send(Vec::new(), extensions.next().unwrap_or_default().to_vec()).await?;
+        for extended in extensions {
+            written = send(Vec::new(), extended.to_vec()).await?;
+        }
+        for renewals in batches(&new) {
+            written = send(renewals, Vec::new()).await?;
         }
 
-        let sale = self.frozen_sale(cx, event).await?.value;
-        Ok(Written {
-            value: report(&sale, old, people),
-            revision: written.revision,
-            replayed: false,
-        })
+        // A place of the plan may have been taken meanwhile.
+        let sale = self.frozen_sale(linearizable(write.renewed().cx), event).await?.value;
+        let after = plan(&sale, old, result.people).result;
+        let value = Renewals { recipients: result.recipients, prices: result.prices, ..after };
+        Ok(Written { value, revision: written.revision, replayed: false })
     }
 }
 
-fn report(sale: &EventSale, old: Vec<Subscription>, people: People) -> Renewals {
-    let total = old.len();
-    let skip = |subscription: Subscription| {
-        let reason = if people.contains_key(&subscription.buyer) {
-            // A place that is free by now was taken a moment ago.
-            sale.renewal_of(&subscription).err().unwrap_or(RenewalObstacle::Taken)
-        } else {
-            RenewalObstacle::BuyerErased
-        };
-        SkippedRenewal { subscription, reason }
+fn plan(sale: &EventSale, old: Vec<Subscription>, people: People) -> RenewalPlan {
+    let mut free_places: Vec<u32> = sale.area_counts().iter().map(|area| area.available).collect();
+    let mut take_place = |one: &Subscription| {
+        people.get(&one.buyer).ok_or(RenewalObstacle::BuyerErased)?;
+        let place = sale.place_of(one)?;
+        if let TicketPlace::Area(area) = place {
+            let free = &mut free_places[usize::from(area.0)];
+            *free = free.checked_sub(1).ok_or(RenewalObstacle::Taken)?;
+        }
+        Ok(place)
     };
-    let skipped: Vec<_> =
-        old.into_iter().filter(|one| !sale.has_renewed(one.ticket)).map(skip).collect();
-    Renewals { reserved: total - skipped.len(), skipped, people }
+
+    let mut new = Vec::new();
+    let mut open = BTreeSet::new();
+    let mut mailed = BTreeSet::new();
+    let mut skipped = Vec::new();
+    let mut without_address = Vec::new();
+    for one in &old {
+        let Subscription { ticket, buyer, receipt, .. } = *one;
+        let id = HoldId::of_renewal(ticket, sale.id());
+        let is_open = sale.reservation(id).is_some();
+        let has_address = people.get(&buyer).is_none_or(|person| !person.email.is_empty());
+        open.extend(is_open.then_some(id));
+        let mut is_waiting = is_open;
+        if !sale.has_renewed(ticket) {
+            match take_place(one) {
+                Ok(place) => {
+                    new.push(Renewal { ticket, buyer, receipt, place, has_address });
+                    mailed.extend((has_address && !is_open).then_some(id));
+                    is_waiting = true;
+                }
+                Err(reason) => skipped.push(SkippedRenewal { subscription: one.clone(), reason }),
+            }
+        }
+        without_address.extend((is_waiting && !has_address).then(|| one.clone()));
+    }
+    without_address.dedup_by_key(|one| order_of(one.ticket).0);
+
+    let money = |amount| Money { amount, currency: sale.terms().currency };
+    let prices = new.iter().map(|renewal| sale.price_of(renewal.place));
+    let still_reserved = open.iter().filter_map(|&id| Some(sale.reservation(id)?.places.len()));
+    let result = Renewals {
+        reserved: still_reserved.sum::<usize>() + new.len(),
+        recipients: mailed.len(),
+        prices: prices.clone().min().map(money).zip(prices.max().map(money)),
+        skipped,
+        without_address,
+        people,
+    };
+    RenewalPlan { old, new, open, result }
+}
+
+/// Keeps the tickets of an order in one command, so that its e-mail lists them all.
+fn batches(renewals: &[Renewal]) -> Vec<Vec<Renewal>> {
+    let mut batches: Vec<Vec<Renewal>> = Vec::new();
+    for order in
+        renewals.chunk_by(|left, right| order_of(left.ticket).0 == order_of(right.ticket).0)
+    {
+        match batches.last_mut().filter(|last| last.len() + order.len() <= RENEWALS_MAX) {
+            Some(last) => last.extend(order),
+            None => batches.push(order.to_vec()),
+        }
+    }
+    batches
 }

@@ -1,13 +1,17 @@
-//! A bundle's progress with its dates, and a date's loans.
+//! Requests about a bundle's loans: their progress, and giving places back.
 
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, BundleOverview, Bundles, Caller, Context, DateOverview, Failure, LoanView, Read,
+    BackendResult, BundleOverview, Bundles, Caller, Context, DateOverview, Difference, Failure,
+    FreeInArea, LentPlaces, LoanView, Read, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Rfc3339, Text};
-use boxoffice_ledger::command::Event;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::command::{BundleAction, Event, SeatCommand};
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::bundles::Places;
+use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_macros::async_trait;
 use futures::future::join_all;
 
@@ -41,7 +45,7 @@ impl Bundles for Service {
                 starts_at: Rfc3339(date.event.starts_at),
                 time_zone: date.venue.time_zone.clone(),
                 cancelled: known.is_cancelled,
-                offered: known.lent,
+                offered: known.offered,
                 returned: known.is_returned,
                 pending: known.pending,
                 loan: loan.ok().and_then(|read| read.value).map(|loan| loan_view(&event, loan)),
@@ -70,6 +74,57 @@ impl Bundles for Service {
             loans.push(loan_view(&bundle, loan.into()));
         }
         Ok(sale.map(|_| loans))
+    }
+
+    async fn lent_places(
+        &self,
+        cx: Context,
+        date: EventId,
+    ) -> BackendResult<Read<Vec<LentPlaces>>> {
+        let select = |ledger: &SeatLedger| {
+            let sale = ledger.event(date)?;
+            Some(Vec::from_iter(sale.loans().map(|loan| (loan.bundle, sale.unsold_places(loan)))))
+        };
+        let found = self.find(cx, self.seats(date)?, select).await?;
+        let found = found.ok_or(Failure::NotFound("event"))?;
+        let catalog = self.replicas.catalog.read();
+        let describe = |(id, places): (EventId, Places)| {
+            let bundle = catalog.event(id).filter(|_| places.count() > 0)?;
+            let areas =
+                places.areas.iter().map(|&(area, quantity)| FreeInArea { area: area.0, quantity });
+            Some(LentPlaces {
+                bundle: Text(id),
+                name: bundle.name.clone(),
+                until: Rfc3339(bundle.bundle()?.until),
+                seats: places.seats.iter().map(|seat| seat.0).collect(),
+                areas: areas.collect(),
+            })
+        };
+        Ok(found.map(|loans| loans.into_iter().filter_map(describe).collect()))
+    }
+
+    async fn give_back(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        places: Places,
+    ) -> BackendResult<Written<()>> {
+        self.event_to_manage(write.cx, write.caller, event).await?;
+        let action = BundleAction::GiveBack { request: write.request, places };
+        self.staff_write(write, event, SeatCommand::Bundle { event, action }).await
+    }
+
+    async fn differences(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: EventId,
+    ) -> BackendResult<Read<Vec<Difference>>> {
+        let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
+        let event = self.event_to_manage(cx, caller, id).await?;
+        // This brings the replica up to date with a queue that was just created.
+        self.newest_sale(cx, id).await?;
+        Ok(Read { value: self.differences_of(&event), revision, age_ms })
     }
 }
 

@@ -78,6 +78,7 @@ async fn attempt(service: &Service, step: BundleStep) {
     let BundleStep { source, target, .. } = step;
     let id = match step.action {
         BundleAction::Stop => format!("the end of bundle {source}"),
+        BundleAction::ReportShortage { bundle } => format!("places of {source} lent to {bundle}"),
         BundleAction::DateCancelled { .. } => format!("cancelled date {source} of bundle {target}"),
         _ => format!("date {target} of bundle {source}"),
     };

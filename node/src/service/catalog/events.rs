@@ -352,10 +352,12 @@ impl Events for Service {
             self.refuse_if_new(cx, self.event_group(id), request, refusal).await?;
         }
 
+        let coming_dates =
+            if action == SaleAction::Cancel { self.coming_dates(cx, id).await? } else { None };
         let command = SeatCommand::Audited(audited(
             cx,
             caller,
-            SeatCommand::SetSale { request, event: id, action },
+            SeatCommand::SetSale { request, event: id, action, coming_dates },
         ));
         let applied = self.write::<SeatLedger>(cx, self.event_group(id), &command).await?;
         let cancels = action == SaleAction::Cancel && event.status != EventStatus::Cancelled;
@@ -480,10 +482,20 @@ impl Service {
     async fn put_event(
         &self,
         write: WriteContext,
-        event: Event,
+        mut event: Event,
         allow_overlap: bool,
     ) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
+        if event.status != EventStatus::Draft
+            && event.bundle().is_some_and(|terms| terms.weights.is_empty())
+        {
+            let weights = Box::pin(self.default_weights(cx, &event)).await?;
+            event
+                .terms
+                .bundle
+                .iter_mut()
+                .for_each(|terms| Arc::make_mut(terms).weights.clone_from(&weights));
+        }
         if let Err(refusal) = self.recall_if_running(cx, &event).await {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }

@@ -127,7 +127,12 @@ async fn create_sale(service: &Service, event: &Event) -> Result<(), Failed> {
         send(
             service,
             event,
-            SeatCommand::SetSale { request, event: event.id, action: SaleAction::Open },
+            SeatCommand::SetSale {
+                request,
+                event: event.id,
+                action: SaleAction::Open,
+                coming_dates: None,
+            },
         )
         .await?;
     }

@@ -98,12 +98,21 @@ impl Reads for Service {
         .await?;
         let mut found = BTreeMap::new();
         for ((event, currency), sale) in listed.into_iter().zip(sales) {
-            let Some(SaleView { stage, available, capacity, from_price, .. }) = sale else {
+            let Some(SaleView { stage, available, lent, capacity, from_price, .. }) = sale else {
                 continue;
             };
             let from_price = from_price.map(|amount| Money { amount, currency });
-            found
-                .insert(event, EventAvailability { event, stage, available, capacity, from_price });
+            found.insert(
+                event,
+                EventAvailability {
+                    event,
+                    stage,
+                    available,
+                    has_lent: lent.is_some(),
+                    capacity,
+                    from_price,
+                },
+            );
         }
         Ok(events.iter().filter_map(|id| found.remove(id)).collect())
     }

@@ -125,6 +125,7 @@ impl Service {
                 |sale| match search::Availability::of(sale.available, sale.capacity) {
                     search::Availability::Available => Availability::Available,
                     search::Availability::Few => Availability::Few,
+                    search::Availability::SoldOut if sale.lent.is_some() => Availability::Lent,
                     search::Availability::SoldOut => Availability::SoldOut,
                 },
             );

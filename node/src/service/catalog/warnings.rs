@@ -1,9 +1,9 @@
 //! Warnings about a stored event: deadlines, tiers and presale codes that leave buyers no time,
-//! and price policies that may cost the house money.
+//! price policies that may cost the house money, and bundles that do not fit their dates.
 
-use boxoffice_api::backend::{Context, Problem};
+use boxoffice_api::backend::{Context, Difference, Problem};
 use boxoffice_ledger::command::{Deadline, Event, EventStatus};
-use boxoffice_ledger::time::Timestamp;
+use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::service::Service;
 use crate::service::views::price_warnings::policy_warning;
@@ -16,6 +16,9 @@ const DEADLINES: [(Deadline, &str); 4] = [
     (Deadline::Refunds, "no_time_for_refunds"),
     (Deadline::Exchanges, "no_time_for_exchanges"),
 ];
+
+/// The least time in which a bundle's first date can sell the seats that come back.
+const SINGLE_SALE_MIN: Millis = Millis::from_mins(24 * 60);
 
 impl Service {
     /// `old` is the event before the change. The change is stored, so codes are left out if the
@@ -61,6 +64,71 @@ impl Service {
             }));
         }
         warnings.extend(self.policy_warnings(cx, old, new).await);
+        warnings.extend(self.until_warnings(old, new));
+        warnings.extend(self.renewals_warning(cx, old, new).await);
+        warnings.extend(self.differences_of(new).iter().map(Difference::warning));
+        warnings
+    }
+
+    /// Subscribers rely on the deadline in their e-mail.
+    async fn renewals_warning(
+        &self,
+        cx: Context,
+        published: Option<&Event>,
+        new: &Event,
+    ) -> Option<Problem> {
+        let before = published?.bundle()?.until;
+        let until = Some(new.bundle()?.until).filter(|until| *until < before)?;
+        let sale = self.ask_event(cx, new.id).current_terms(new.id).await.ok()?;
+        (sale.value.reserved_until? > until).then(|| Problem {
+            pointer: "/bundle/until".into(),
+            code: "renewals_cut_short",
+            detail: "open reservations now end sooner than their buyers were told".into(),
+        })
+    }
+
+    /// About the `until` of a bundle, or of those that have this date.
+    fn until_warnings(&self, published: Option<&Event>, new: &Event) -> Vec<Problem> {
+        let now = self.clock();
+        let catalog = self.replicas.catalog.read();
+        let bundles =
+            if new.bundle().is_some() { vec![new] } else { catalog.bundles_of(new.id).collect() };
+        let mut warnings = Vec::new();
+        for bundle in bundles.into_iter().filter(|one| one.status != EventStatus::Cancelled) {
+            let Some(until) = bundle.bundle().map(|terms| terms.until).filter(|at| *at > now)
+            else {
+                continue;
+            };
+            let mut dates = catalog.dates_of(bundle);
+            dates.retain(|date| date.status != EventStatus::Cancelled);
+            let Some(first) = dates.iter().min_by_key(|date| date.expected_start()) else {
+                continue;
+            };
+            let name = format!("the bundle \"{}\" ({})", bundle.name, bundle.id);
+
+            if [bundle.id, first.id].contains(&new.id)
+                && until.plus(SINGLE_SALE_MIN) > first.sales_end()
+            {
+                let detail = format!(
+                    "the first date has under a day to sell the seats that {name} does not: set an \
+                     earlier `until`, or give places back in time"
+                );
+                warnings.push(Problem {
+                    pointer: "/bundle/until".into(),
+                    code: "no_time_for_single_tickets",
+                    detail,
+                });
+            }
+            let was_first = |old: &Event| old.expected_start() < first.expected_start();
+            if new.id != bundle.id && published.is_some_and(was_first) {
+                let detail = format!("{name} still stops selling at its `until`: move that too");
+                warnings.push(Problem {
+                    pointer: "/starts_at".into(),
+                    code: "bundle_ends_early",
+                    detail,
+                });
+            }
+        }
         warnings
     }
 

@@ -6,11 +6,12 @@ use std::sync::Arc;
 use boxoffice_api::backend::{BackendResult, Context, EventView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{AccessEnded, Account, Notice, NoticeKind};
+use boxoffice_ledger::accounts::{AccessEnded, Account, Notice, NoticeKind, TransferStep};
 use boxoffice_ledger::command::{Event, EventStatus, IncidentKind, Role};
-use boxoffice_ledger::ids::TicketId;
+use boxoffice_ledger::ids::{EventId, TicketId};
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::tickets::{TicketOffer, TicketRecord};
 use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::states::HoldState;
 use fluent_bundle::FluentArgs;
@@ -59,6 +60,9 @@ impl Service {
                 .await?
                 .map(|to| incidents::render(texts, to, &event, *incident, &self.base_url)));
         }
+        if let (NoticeKind::Shortage(bundle), Some(date)) = (&notice.news, notice.event) {
+            return Box::pin(self.shortage_email(date, *bundle)).await;
+        }
 
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
         // Guests of the box office may have no address.
@@ -101,7 +105,7 @@ impl Service {
     }
 
     /// Who gets e-mails about money: `site.contact_email`, or else somebody who is an admin now.
-    async fn house_address(&self) -> BackendResult<Option<String>> {
+    pub(super) async fn house_address(&self) -> BackendResult<Option<String>> {
         if let Some(address) = &self.site.contact_email {
             return Ok(Some(address.clone()));
         }
@@ -171,24 +175,19 @@ impl Service {
         match notice.news {
             NoticeKind::Offered(ticket) => {
                 let ticket = accounts.read().ticket(notice.user, ticket);
-                let is_paid = ticket.as_ref().is_some_and(|ticket| ticket.price > 0)
-                    || strangers::has_paid(&accounts.read(), account);
-                let offer = ticket.and_then(|ticket| ticket.offer);
-                let stands =
-                    offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
-                // With the event's id, the page can show the event before the recipient logs in.
-                let token = self.address_token(&to);
-                let link = format!("{}/#/tickets/{token}/{}", self.base_url, event.event.id);
-                Ok(stands.then(|| {
-                    notices::about_event(
-                        texts,
-                        to,
-                        event,
-                        "offered",
-                        args!(sender = notices::sender(texts, account, is_paid), link),
-                    )
-                }))
+                let stands = |offer: &TicketOffer| offer.to == to && offer.until > self.clock();
+                let Some(ticket) = ticket.filter(|one| one.offer.as_ref().is_some_and(stands))
+                else {
+                    return Ok(None);
+                };
+                let link = self.offer_link(&to, event.event.id);
+                let args = args!(sender = self.sender_of(texts, account, &ticket)?, link);
+                Ok(Some(notices::about_event(texts, to, event, "offered", args)))
             }
+            NoticeKind::AllDates(ticket, step) => {
+                Box::pin(self.all_dates_email(cx, texts, notice, account, (ticket, step))).await
+            }
+            NoticeKind::Renewal(id) => Box::pin(self.renewal_email(cx, texts, to, event, id)).await,
             NoticeKind::SeatsHeld(hold) => {
                 let held = self
                     .ask_event(linearizable(cx), event.event.id)
@@ -250,6 +249,23 @@ impl Service {
         }
     }
 
+    /// With the event's id, the page can show the event before the recipient logs in.
+    pub(super) fn offer_link(&self, to: &str, event: EventId) -> String {
+        format!("{}/#/tickets/{}/{event}", self.base_url, self.address_token(to))
+    }
+
+    /// The name of the account that offers a ticket, if it may be quoted.
+    pub(super) fn sender_of(
+        &self,
+        texts: &Texts,
+        account: &Account,
+        ticket: &TicketRecord,
+    ) -> BackendResult<String> {
+        let accounts = self.account_ledger(self.user_group(account.id))?;
+        let is_paid = ticket.price > 0 || strangers::has_paid(&accounts.read(), account);
+        Ok(notices::sender(texts, account, is_paid))
+    }
+
     /// The order of a notice about a refund, or about a purchase that may be an exchange. Only the
     /// event's group knows where it was sold, what it replaces, and whether it is disputed.
     async fn order_of_notice(
@@ -290,7 +306,11 @@ impl Service {
         self.event_view(event)
     }
 
-    async fn tickets_link(&self, cx: Context, account: &Account) -> BackendResult<String> {
+    pub(super) async fn tickets_link(
+        &self,
+        cx: Context,
+        account: &Account,
+    ) -> BackendResult<String> {
         if account.role == Role::Guest {
             self.guest_link(cx, account).await
         } else {
@@ -514,7 +534,10 @@ impl Service {
 fn outdates_wallet_files(notice: &Notice) -> bool {
     match notice.news {
         NoticeKind::NewCode(_) | NoticeKind::SeatsChanged(_) => true,
-        NoticeKind::OfferExpired(_) => notice.to.is_none(),
+        NoticeKind::AllDates(_, TransferStep::NewCode) => true,
+        NoticeKind::OfferExpired(_) | NoticeKind::AllDates(_, TransferStep::OfferExpired) => {
+            notice.to.is_none()
+        }
         NoticeKind::Changed { is_waiting, topics, .. } => topics.has_details && !is_waiting,
         _ => false,
     }

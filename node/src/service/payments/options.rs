@@ -1,10 +1,10 @@
 //! What a caller can do with tickets now. The ledger's rules answer, and nothing is written.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, ExchangeQuote, FreeInAllocation, FreeInArea, OrderOptions,
-    Read, RefundInput,
+    BackendResult, Caller, Context, ExchangeQuote, Failure, FreeInAllocation, FreeInArea,
+    OrderOptions, Read, RefundInput,
 };
-use boxoffice_api::wire::{Named, money};
+use boxoffice_api::wire::{Named, Text, money};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
@@ -13,6 +13,7 @@ use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::outcome::{Rejection, StateReason};
 use boxoffice_ledger::seats::{EventSale, RefundRequest};
 
+use super::refund_target::RefundTarget;
 use super::seat_change::seat_change_actor;
 use crate::service::Service;
 use crate::service::base::reads::some;
@@ -24,17 +25,19 @@ impl Service {
         cx: Context,
         caller: Caller,
         order: OrderId,
-        tickets: Vec<TicketId>,
+        input: RefundInput,
     ) -> BackendResult<Read<OrderOptions>> {
-        let input = RefundInput { tickets, ..RefundInput::default() };
         let tickets = &input.tickets;
         let found = self.order_to_change(cx, caller, order, tickets).await?;
-        // A seller can change the seats of an online order, but not refund it.
-        let refund_actor = self.refund_actor(caller, &found, &input).ok();
-        let FoundOrder { event, currency, order: known } = found;
+        let FoundOrder { event, currency, order: known } = found.clone();
+        let target = match self.refund_target(cx, caller, found, &input).await {
+            // A seller can change the seats of an online order, but not refund it.
+            Err(Failure::Forbidden(_)) => None,
+            other => Some(other?),
+        };
+        let bundle = target.as_ref().and_then(|target| self.bundle_terms(target.found.event));
         let step = self.payable_totals(currency).total_step;
         let own = RefundRequest::of_buyer(caller.user, tickets, self.refunds_until(event), step);
-        let wanted = refund_actor.map(|actor| RefundRequest { order, actor, ..own });
 
         let now = self.times(self.event_group(event));
         let level = self.feature_level_of(self.event_group(event));
@@ -43,9 +46,27 @@ impl Service {
         let changes_until = self.seat_changes_until(event);
         let actor = seat_change_actor(caller, &known);
         let options = |sale: &EventSale| {
-            let quote = wanted.as_ref().map(|wanted| sale.quote_refund(wanted, level, now));
-            let refund = quote.as_ref().and_then(|quote| Some(quote.as_ref().ok()?.1));
-            let is_too_old = refund > Some(0) && known.is_past_refund_period(now.clock);
+            let quote = target.as_ref().map(|RefundTarget { found, actor, tickets, dates }| {
+                let wanted = RefundRequest {
+                    order: found.order.id,
+                    actor: *actor,
+                    tickets,
+                    dates: dates.as_deref(),
+                    ..own
+                };
+                match bundle.as_deref().filter(|_| found.event != event) {
+                    Some(terms) => wanted.quote_return(&found.order, terms, currency),
+                    None => sale.quote_refund(&wanted, level, now),
+                }
+            });
+            let accepted = quote.as_ref().and_then(|quote| quote.as_ref().ok());
+            let refund = accepted.map(|quote| quote.amount);
+            let returned =
+                accepted.and_then(|quote| quote.returned.as_deref()).zip(bundle.as_deref());
+            let is_too_old = refund > Some(0)
+                && target
+                    .as_ref()
+                    .is_some_and(|to| to.found.order.is_past_refund_period(now.clock));
             let exchange = sale.quote_exchange(&own, exchanges_until, now);
             let change = sale.check_seats_can_change(tickets, actor, changes_until, now);
             let is_free = |id: &TicketId| {
@@ -54,6 +75,8 @@ impl Service {
             };
             OrderOptions {
                 refund: refund.map(|amount| money(amount, currency)),
+                returned_dates: returned
+                    .map(|(parts, terms)| terms.dates_in(parts.dates()).map(Text).collect()),
                 refund_refusal: quote.as_ref().and_then(reason),
                 refund_warning: is_too_old.then_some(Named(StateReason::PaymentTooOld)),
                 transferable: sale.is_holder(caller.user, &known, tickets)

@@ -95,7 +95,12 @@ impl Orders for Service {
             }
         }
 
-        Ok(found.map(|FoundOrder { event, currency, order }| OrderView { event, currency, order }))
+        Ok(found.map(|FoundOrder { event, currency, order }| OrderView {
+            event,
+            currency,
+            order,
+            bundle: self.bundle_terms(event),
+        }))
     }
 }
 

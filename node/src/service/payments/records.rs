@@ -51,7 +51,7 @@ impl Records for Service {
         self.find_records(cx, event, text, limit, move |sale, matcher| {
             let fits = |order: &Order| {
                 after.is_none_or(|after| order.id < after)
-                    && state.map_or(order.was_confirmed(), |state| order.state == state)
+                    && state.map_or(order.was_confirmed(), |state| is_in_state(order, state))
                     && matcher.is_none_or(|matcher| matcher.is_order(sale, order))
             };
             sale.first_orders(limit.saturating_add(1), |order| Reverse(order.id), fits)
@@ -373,4 +373,9 @@ impl Service {
         applied.check()?;
         Ok(applied.written(()))
     }
+}
+
+/// An order stays `ChargedBack` after its dispute, even if that leaves a debt.
+fn is_in_state(order: &Order, state: OrderState) -> bool {
+    order.state == state || (state == OrderState::RefundOwed && order.owed() > 0)
 }

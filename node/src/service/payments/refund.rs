@@ -7,13 +7,13 @@
 //! overlap.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, OrderOptions, Problem, Read, RefundInput,
-    RefundView, Refunds, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, OrderOptions, Problem, Read, RefundInput, RefundView,
+    Refunds, WriteContext, Written,
 };
 use boxoffice_ledger::command::{PaymentCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
 use boxoffice_ledger::limits::REPORTS_MAX;
-use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, RefundReport};
+use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, Order, RefundReport};
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
@@ -22,11 +22,11 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 
+use super::refund_target::RefundTarget;
 use crate::new_id;
 use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
 use crate::service::Service;
-use crate::service::base::access::check_role;
-use crate::service::base::context::context_of_system;
+use crate::service::base::context::{context_of_system, linearizable};
 use crate::service::base::replies::StepOutcome;
 use crate::service::base::writes::audited;
 use crate::service::views::records::FoundOrder;
@@ -39,8 +39,10 @@ impl Refunds for Service {
         caller: Caller,
         order: OrderId,
         tickets: Vec<TicketId>,
+        dates: Option<Vec<EventId>>,
     ) -> BackendResult<Read<OrderOptions>> {
-        self.options_of(cx, caller, order, tickets).await
+        self.options_of(cx, caller, order, RefundInput { tickets, dates, ..RefundInput::default() })
+            .await
     }
 
     /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends
@@ -53,8 +55,10 @@ impl Refunds for Service {
     ) -> BackendResult<Written<RefundView>> {
         let WriteContext { cx, caller, request } = write;
         let found = self.order_to_change(cx, caller, order, &input.tickets).await?;
-        let actor = self.refund_actor(caller, &found, &input)?;
-        let FoundOrder { event, currency, order: known } = found;
+        let RefundTarget { found, actor, tickets, dates } =
+            self.refund_target(cx, caller, found, &input).await?;
+        let FoundOrder { event, currency, order: Order { id: order, .. } } = found;
+        let until = if let Actor::User(_) = actor { self.refunds_until(event) } else { None };
         if let Some(problem) = Problem::of_currency("/amount", input.currency, currency) {
             return Err(Failure::Invalid(vec![problem]));
         }
@@ -75,13 +79,14 @@ impl Refunds for Service {
                 event,
                 order,
                 refund,
-                tickets: input.tickets,
+                tickets,
                 amount: input.amount,
                 actor,
                 reason: input.reason,
                 block: input.block,
-                until: self.refunds_until(event),
+                until,
                 step: self.payable_totals(currency).total_step,
+                dates,
             }
         });
         let command = if let Actor::Staff(_) = actor {
@@ -97,17 +102,10 @@ impl Refunds for Service {
         }
 
         // This node may not have applied the write yet.
-        let found = self
-            .find_order(
-                Context { freshness: Freshness::Linearizable, ..cx },
-                order,
-                Some(known.user),
-            )
-            .await
-            .ok()
-            .flatten();
-        let view = found.and_then(|found| {
-            Some(RefundView::new(order, found.value.order.refund(refund)?, currency))
+        let found = self.ask_event(linearizable(cx), event).order(event, order).await;
+        let view = found.ok().and_then(|found| found.value).and_then(|found| {
+            let bundle = self.bundle_terms(event);
+            Some(RefundView::new(order, found.order.refund(refund)?, currency, bundle.as_deref()))
         });
         Ok(applied.written(view.ok_or(Failure::Unknown)?))
     }
@@ -138,33 +136,17 @@ impl Service {
             .ok_or(Failure::NotFound("order"))
     }
 
-    fn is_buyer_or_holder(&self, caller: Caller, found: &FoundOrder, tickets: &[TicketId]) -> bool {
+    pub(super) fn is_buyer_or_holder(
+        &self,
+        caller: Caller,
+        found: &FoundOrder,
+        tickets: &[TicketId],
+    ) -> bool {
         let is_holder = |sale: &EventSale| sale.is_holder(caller.user, &found.order, tickets);
         found.order.user == caller.user
             || self
                 .seats(found.event)
                 .is_ok_and(|seats| seats.read().event(found.event).is_some_and(is_holder))
-    }
-
-    /// The capacity in which the caller asks for a refund. Fails if their role is too low for it.
-    pub(super) fn refund_actor(
-        &self,
-        caller: Caller,
-        found: &FoundOrder,
-        input: &RefundInput,
-    ) -> BackendResult<Actor> {
-        let is_own = self.is_buyer_or_holder(caller, found, &input.tickets);
-        let needs_staff =
-            input.write_off || input.block || input.amount.is_some() || input.paid_elsewhere;
-        let is_coordinators_order =
-            found.order.user == caller.user && caller.role >= Role::Coordinator;
-        if is_own && !needs_staff && !is_coordinators_order {
-            return Ok(Actor::User(caller.user));
-        }
-
-        let is_at_counter = found.order.in_person.is_some() && !input.block && !input.write_off;
-        check_role(caller, if is_at_counter { Role::Seller } else { Role::Coordinator })?;
-        Ok(Actor::Staff(caller.user))
     }
 
     /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better
@@ -208,6 +190,11 @@ impl Service {
             reference,
             amount,
             tickets: &open.refund.tickets,
+            parts: open
+                .refund
+                .returned
+                .as_ref()
+                .map(|returned| returned.tickets.iter().map(|parts| parts.dates).collect()),
         };
         let sent = match (is_sent, open.is_disputed) {
             (true, _) => Refunding::Undecided,
@@ -315,7 +302,10 @@ impl Service {
             amount,
             "a payment is disputed{outcome}"
         );
-        self.record(PaymentCommand::Dispute { event, order, dispute, state, amount }).await
+        let coming_dates =
+            self.coming_dates(context_of_system(), event).await.map_err(ledger_unavailable)?;
+        self.record(PaymentCommand::Dispute { event, order, dispute, state, amount, coming_dates })
+            .await
     }
 
     /// Writes a report of the provider. A refusal is only logged: it would be repeated for ever,
@@ -379,7 +369,7 @@ impl Service {
             None => {
                 self.payments
                     .provider
-                    .refund(&NewRefund { id, origin, reference, amount, tickets: &[] })
+                    .refund(&NewRefund { id, origin, reference, amount, tickets: &[], parts: None })
                     .await?
             }
         };

@@ -36,7 +36,7 @@ impl SeatChanges for Service {
         input: SeatChangeInput,
     ) -> BackendResult<Written<OrderView>> {
         let WriteContext { cx, caller, request } = write;
-        let SeatChangeInput { tickets, seats, areas } = input;
+        let SeatChangeInput { tickets, seats, areas, block } = input;
         self.check_open()?;
         self.check_supported(cx, FeatureLevel::SECOND).await?;
         let found = self.order_to_change(cx, caller, order, &tickets).await?;
@@ -47,8 +47,13 @@ impl SeatChanges for Service {
         }
 
         let actor = seat_change_actor(caller, &found.order);
+        if block && !matches!(actor, Actor::Staff(_)) {
+            return Err(Failure::Forbidden("Only staff can block seats."));
+        }
+        let block = block.then_some(true);
         let until = self.seat_changes_until(event);
-        let action = TicketAction::ChangeSeats(SeatChange { tickets, seats, areas, actor, until });
+        let action =
+            TicketAction::ChangeSeats(SeatChange { tickets, seats, areas, actor, until, block });
         let mut command = SeatCommand::Ticket { request, event, action };
         if let Actor::Staff(_) = actor {
             command = SeatCommand::Audited(audited(cx, caller, command));

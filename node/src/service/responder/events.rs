@@ -12,10 +12,13 @@ use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::model::orders::{Exchange, Order, ShareTotals, order_of};
+use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::queue::pack;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::{Counts, EventSale, ListedFile, QueueState, SeatLedger, Stub};
+use boxoffice_ledger::seats::{
+    Counts, EventSale, ListedFile, QueueState, Reservation, SeatLedger, Stub,
+};
 use minicbor::bytes::ByteVec;
 
 use super::Local;
@@ -90,6 +93,7 @@ impl Local<'_> {
                     .map(|(promo, _)| promo.code.to_string())
                     .collect(),
             ),
+            reserved_until: sale.reservations().filter_map(|one| one.expires_at).max(),
             terms: sale.current_terms(),
             area_capacities: sale.area_counts().iter().map(Counts::total).collect(),
         }))
@@ -301,11 +305,31 @@ impl Local<'_> {
         }))
     }
 
-    pub async fn subscriptions(self, event: EventId) -> BackendResult<Read<Vec<Subscription>>> {
+    pub async fn subscriptions(
+        self,
+        event: EventId,
+        last_date: Option<EventId>,
+    ) -> BackendResult<Read<Vec<Subscription>>> {
         let Read { value: sale, revision, age_ms } =
             self.service.frozen_sale(self.cx, event).await?;
-        let value = self.service.scan_sale(self.cx, move || sale.subscriptions()).await?;
+        let value = self.service.scan_sale(self.cx, move || sale.subscriptions(last_date)).await?;
         Ok(Read { value, revision, age_ms })
+    }
+
+    pub async fn regular_prices(self, event: EventId) -> BackendResult<Read<Vec<u64>>> {
+        let sale = self.service.frozen_sale(self.cx, event).await?;
+        Ok(sale.map(|sale| {
+            let levels = (0..).map_while(|level| sale.price_view(LevelIndex(level)));
+            levels.map(|level| level.policy.regular_price(level.entered_price)).collect()
+        }))
+    }
+
+    pub async fn open_reservation(
+        self,
+        event: EventId,
+        id: HoldId,
+    ) -> BackendResult<Read<Option<Reservation>>> {
+        self.seats(|ledger| ledger.event(event)?.reservation(id).cloned()).await
     }
 
     pub async fn undelivered(self, user: UserId) -> BackendResult<Read<Vec<Delivery>>> {

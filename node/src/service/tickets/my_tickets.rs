@@ -262,6 +262,8 @@ impl Service {
             | Delivery::SeatsHeld { .. }
             | Delivery::Incident { .. }
             | Delivery::WaitlistEnded { .. }
+            | Delivery::Renewal { .. }
+            | Delivery::Shortage { .. }
             | Delivery::ExchangeRefused { .. } => None,
         };
         Ok(self

@@ -3,20 +3,25 @@
 //! offers.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, Page, Read, TicketPage, TicketView,
-    Transfer, Transfers, WriteContext, Written,
+    BackendResult, Caller, Changed, Context, Failure, Freshness, Page, Read, TicketPage,
+    TicketTarget, TicketView, Transfer, Transfers, WriteContext, Written,
 };
 use boxoffice_ledger::accounts::Account;
-use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId};
-use boxoffice_ledger::model::orders::order_of;
-use boxoffice_ledger::model::tickets::{OFFER_TTL, TicketAction, TicketOutcome, TicketRecord};
+use boxoffice_ledger::command::{Role, SeatCommand};
+use boxoffice_ledger::ids::{Request, RequestId};
+use boxoffice_ledger::model::tickets::{
+    AllDates, OFFER_TTL, TicketAction, TicketOutcome, TicketRecord,
+};
 use boxoffice_ledger::outcome::{Rejection, StateReason};
 use boxoffice_macros::async_trait;
 
+use super::all_dates::TicketStep;
 use crate::new_id;
 use crate::service::Service;
+use crate::service::base::access::check_role;
 use crate::service::base::context::{linearizable, with_half_the_time};
 use crate::service::base::input::invalid;
+use crate::service::base::writes::unconfirmed;
 
 /// How many codes a ticket can have had when its owner asks for another, plus one for each time
 /// that they ended all other access, or the buyer changed seats. So a thief cannot quietly reach
@@ -30,50 +35,49 @@ impl Transfers for Service {
     async fn offer_ticket(
         &self,
         write: WriteContext,
-        ticket: TicketId,
+        target: TicketTarget,
         to: String,
         notify: bool,
-    ) -> BackendResult<Written<Transfer>> {
-        let WriteContext { cx, caller, request } = write;
-        let account = self.own_account_now(cx, caller).await?;
-        if *account.email == *to {
+    ) -> BackendResult<Written<Changed<Transfer>>> {
+        if *self.own_account_now(write.cx, write.caller).await?.email == *to {
             return Err(invalid("/to", "own_address", "the ticket already belongs to you"));
         }
-
-        let event = self.event_of_ticket(cx, ticket).await?;
-        let action =
-            TicketAction::Offer { ticket, user: caller.user, to: to.clone(), is_silent: !notify };
-        let applied = self.ticket_write(cx, event, request, action).await?;
-        match applied.outcome {
-            TicketOutcome::Moved { until: Some(until), .. } => {
-                if let Err(failure) = self.check_access_remains(cx).await {
-                    let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
-                    self.withdraw_offer(WriteContext { cx, caller, request }, ticket).await?;
-                    return Err(failure);
-                }
-                Ok(applied.written(Transfer { ticket, to, until }))
-            }
-            _ => Err(applied.failure()),
-        }
+        self.on_tickets(write, target, |step| self.offer(step, &to, notify)).await
     }
 
     async fn withdraw_offer(
         &self,
         write: WriteContext,
-        ticket: TicketId,
-    ) -> BackendResult<Written<()>> {
-        let WriteContext { cx, caller, request } = write;
-        let event = self.event_of_ticket(cx, ticket).await?;
-        let action = TicketAction::Withdraw { ticket, user: caller.user };
-        Ok(self.ticket_write(cx, event, request, action).await?.written(()))
+        target: TicketTarget,
+    ) -> BackendResult<Written<Changed<()>>> {
+        self.on_tickets(write, target, |step| self.withdraw(step)).await
     }
 
     async fn reissue_ticket(
         &self,
         write: WriteContext,
-        ticket: TicketId,
-    ) -> BackendResult<Written<()>> {
-        self.reissue(write, self.event_of_ticket(write.cx, ticket).await?, ticket).await
+        target: TicketTarget,
+    ) -> BackendResult<Written<Changed<()>>> {
+        self.on_tickets(write, target, |step| self.reissue(step)).await
+    }
+
+    /// The seller has seen the person, so the limits for owners do not apply.
+    async fn replace_code(
+        &self,
+        write: WriteContext,
+        target: TicketTarget,
+    ) -> BackendResult<Written<Changed<()>>> {
+        check_role(write.caller, Role::Seller)?;
+        let replace = |TicketStep { write, ticket, named, all_dates }| {
+            let action = TicketAction::Reissue { ticket: ticket.id, user: named.user, all_dates };
+            let event = ticket.event;
+            self.staff_write(
+                write,
+                event,
+                SeatCommand::Ticket { request: write.request, event, action },
+            )
+        };
+        self.on_tickets(write, target, replace).await
     }
 
     async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
@@ -102,62 +106,94 @@ impl Transfers for Service {
     async fn accept_offer(
         &self,
         write: WriteContext,
-        ticket: TicketId,
-    ) -> BackendResult<Written<TicketView>> {
-        let WriteContext { cx, caller, request } = write;
-        let email = self.confirmed_email(cx, caller).await?;
-        let event = match self.event_of_ticket(cx, ticket).await {
-            Err(Failure::NotFound(_)) => return Err(Failure::NotFound("offer")),
-            other => other?,
-        };
-        self.check_offer_valid(cx, event, ticket).await?;
-        let action = TicketAction::Claim { ticket, user: caller.user, email: email.clone() };
-        let applied = self.ticket_write(cx, event, request, action).await?;
-        self.credit_opened(&email, &ticket.to_string());
-        self.fresh(
-            Context { freshness: Freshness::AtLeast(applied.revision), ..cx },
-            self.event_group(event),
-        )
-        .await?;
-        let record =
-            self.seats(event)?.read().ticket(event, ticket).ok_or(Failure::NotFound("offer"))?;
-        if record.user != caller.user {
-            // A late retry: the ticket has another owner by now.
-            return Err(Failure::NotFound("offer"));
+        target: TicketTarget,
+    ) -> BackendResult<Written<Changed<TicketView>>> {
+        let email = self.confirmed_email(write.cx, write.caller).await?;
+        match self.on_tickets(write, target, |step| self.accept(step, &email)).await {
+            Err(Failure::NotFound(_)) => Err(Failure::NotFound("offer")),
+            other => other,
         }
-        // The write has happened, so nothing may fail any more.
-        let cx = Context { freshness: Freshness::Local, ..cx };
-        Ok(applied.written(self.ticket_view(cx, record, true).await?))
     }
 }
 
 impl Service {
-    /// Gives a ticket a new code.
-    pub async fn reissue(
+    async fn offer(
         &self,
-        write: WriteContext,
-        event: EventId,
-        ticket: TicketId,
-    ) -> BackendResult<Written<()>> {
-        let WriteContext { cx, caller, request } = write;
-        let found = self.ask_event(linearizable(cx), event).ticket(event, ticket).await?;
-        let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
-        let own = found.value.map(|found| found.ticket).filter(|record| record.user == caller.user);
-        let mut codes_max = CODES_MAX.saturating_add(version);
-        if own.as_ref().is_some_and(|record| record.epoch > codes_max) {
-            let sold =
-                self.ask_event(linearizable(cx), event).order(event, order_of(ticket).0).await?;
-            let changes = sold.value.and_then(|sold| sold.order.seat_changes);
-            codes_max = codes_max.saturating_add(changes.map_or(0, u32::from));
+        step: TicketStep,
+        to: &str,
+        notify: bool,
+    ) -> BackendResult<Written<Transfer>> {
+        let WriteContext { cx, caller, request } = step.write;
+        let ticket = step.ticket.id;
+        let action = TicketAction::Offer {
+            ticket,
+            user: caller.user,
+            to: to.into(),
+            is_silent: !notify,
+            all_dates: step.all_dates,
+        };
+        let applied = self.ticket_write(cx, step.ticket.event, request, action).await?;
+        let TicketOutcome::Moved { until: Some(until), .. } = applied.outcome else {
+            return Err(applied.failure());
+        };
+        if let Err(failure) = self.check_access_remains(cx).await {
+            let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
+            self.withdraw(TicketStep { write: WriteContext { cx, caller, request }, ..step })
+                .await?;
+            return Err(failure);
         }
-        if let Some(rejection) = own.and_then(|record| self.reissue_error(&record, codes_max)) {
-            let refusal = Failure::Rejected(rejection, found.revision);
-            self.refuse_if_new(cx, self.event_group(event), request, refusal).await?;
+        Ok(applied.written(Transfer { ticket, to: to.into(), until }))
+    }
+
+    async fn withdraw(&self, step: TicketStep) -> BackendResult<Written<()>> {
+        let TicketStep { write: WriteContext { cx, caller, request }, ticket, all_dates, .. } =
+            step;
+        let action = TicketAction::Withdraw { ticket: ticket.id, user: caller.user, all_dates };
+        Ok(self.ticket_write(cx, ticket.event, request, action).await?.written(()))
+    }
+
+    async fn accept(&self, step: TicketStep, email: &str) -> BackendResult<Written<TicketView>> {
+        let TicketStep { write: WriteContext { cx, caller, request }, ticket, named, all_dates } =
+            step;
+        // During a retry, the caller may have either ticket already.
+        if ticket.user != named.user && ![ticket.user, named.user].contains(&caller.user) {
+            return Err(Failure::NotFound("offer"));
         }
-        Ok(self
-            .ticket_write(cx, event, request, TicketAction::Reissue { ticket, user: caller.user })
-            .await?
-            .written(()))
+        self.check_offer_valid(cx, &ticket).await?;
+        let TicketRecord { id, event, .. } = ticket;
+        let action =
+            TicketAction::Claim { ticket: id, user: caller.user, email: email.into(), all_dates };
+        let applied = self.ticket_write(cx, event, request, action).await?;
+        if all_dates != Some(AllDates::Quiet) {
+            self.credit_opened(email, &id.to_string());
+        }
+        let after = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
+        let found = self.ask_event(after, event).ticket(event, id).await.map_err(unconfirmed)?;
+        // After a late retry, the ticket may have another owner.
+        let record = found.value.map(|found| found.ticket).filter(|now| now.user == caller.user);
+        let record = record.ok_or(Failure::NotFound("offer"))?;
+        // The write has happened, so nothing may fail any more.
+        let cx = Context { freshness: Freshness::Local, ..cx };
+        Ok(applied.written(self.ticket_view(cx, record, true).await?))
+    }
+
+    async fn reissue(&self, step: TicketStep) -> BackendResult<Written<()>> {
+        let TicketStep { write: WriteContext { cx, caller, request }, ticket, all_dates, .. } =
+            step;
+        let event = ticket.event;
+        let group = self.event_group(event);
+        if ticket.user == caller.user {
+            let sold = self.ask_event(linearizable(cx), event).order(event, ticket.order).await?;
+            let seat_changes = sold.value.and_then(|sold| sold.order.seat_changes).unwrap_or(0);
+            let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
+            let codes_max = CODES_MAX.saturating_add(version).saturating_add(seat_changes.into());
+            if let Some(rejection) = self.reissue_error(&ticket, codes_max) {
+                let refusal = Failure::Rejected(rejection, sold.revision);
+                self.refuse_if_new(cx, group, request, refusal).await?;
+            }
+        }
+        let action = TicketAction::Reissue { ticket: ticket.id, user: caller.user, all_dates };
+        Ok(self.ticket_write(cx, event, request, action).await?.written(()))
     }
 
     /// Why a ticket cannot get a new code; `None` if it can.
@@ -186,19 +222,9 @@ impl Service {
 
     /// Refuses an offer from before its owner ended all access to their account, because an
     /// attacker may have made it.
-    async fn check_offer_valid(
-        &self,
-        cx: Context,
-        event: EventId,
-        ticket: TicketId,
-    ) -> BackendResult<()> {
-        let now = Context { freshness: Freshness::Linearizable, ..cx };
-        let found =
-            self.find(now, self.seats(event)?, |ledger| ledger.ticket(event, ticket)).await?;
-        let TicketRecord { user: giver, offer, .. } =
-            found.ok_or(Failure::NotFound("offer"))?.value;
-        let Some(offer) = offer else { return Ok(()) };
-        let giver = self.account_now(cx, giver).await?;
+    async fn check_offer_valid(&self, cx: Context, ticket: &TicketRecord) -> BackendResult<()> {
+        let Some(offer) = &ticket.offer else { return Ok(()) };
+        let giver = self.account_now(cx, ticket.user).await?;
         let is_over = giver.is_some_and(|giver| {
             giver.access_ended_at.0 > 0 && giver.access_ended_at.plus(OFFER_TTL) >= offer.until
         });
@@ -217,14 +243,5 @@ impl Service {
         } else {
             Err(Failure::EmailUnconfirmed)
         }
-    }
-
-    async fn event_of_ticket(&self, cx: Context, ticket: TicketId) -> BackendResult<EventId> {
-        let (order, ordinal) = order_of(ticket);
-        let found = self
-            .find_order(cx, order, None)
-            .await?
-            .filter(|found| usize::from(ordinal) < found.value.order.tickets.len());
-        found.map(|found| found.value.event).ok_or(Failure::NotFound("ticket"))
     }
 }

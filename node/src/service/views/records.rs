@@ -17,6 +17,7 @@ use crate::service::base::context::with_half_the_time;
 use crate::service::base::writes::{Applied, unconfirmed};
 
 /// An order with its event.
+#[derive(Clone)]
 pub struct FoundOrder {
     pub event: EventId,
     pub currency: Currency,

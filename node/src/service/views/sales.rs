@@ -4,10 +4,11 @@
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, BundleOffer, Caller, Context, EventView, Failure, Freshness, HoldView,
+    BackendResult, BundleOffer, Caller, Context, EventView, Failure, Freshness, HoldView, LentView,
     ManagedEvent, Progress, Read, SaleRound, SaleStage, SaleView,
 };
-use boxoffice_ledger::command::{Event, EventStatus, SaleSummary};
+use boxoffice_api::wire::{Rfc3339, Text};
+use boxoffice_ledger::command::{Event, EventStatus, Lent, SaleSummary};
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
@@ -143,7 +144,12 @@ impl Service {
             prices,
             has_dynamic_pricing,
             from_bundles: _,
+            lent,
         } = summary;
+        let lent = lent.and_then(|Lent { count, bundle }| {
+            let until = Rfc3339(self.bundle_terms(bundle)?.until);
+            Some(LentView { count, bundle: Text(bundle), until })
+        });
         let (stage, until) = SaleStage::at(state, opens_at, self.sale_end(event), self.clock());
         SaleView {
             index,
@@ -153,6 +159,7 @@ impl Service {
             has_queue,
             presale,
             available,
+            lent,
             held,
             sold,
             capacity,

@@ -38,11 +38,12 @@ const CAUSED: [(&str, &str); 13] = [
 
 /// The others that a stranger can get. Those in one line are written by the same code as its first,
 /// which the test causes, or have nothing but the event and links.
-const ALIKE: [&str; 5] = [
+const ALIKE: [&str; 6] = [
     "ordered ordered-exchange ordered-bundle bundle-date-tickets",
-    "refunded refunded-exchanged refunded-cancelled bundle-date-returned cancelled",
+    "refunded refunded-exchanged refunded-cancelled cancelled",
     "new-date changed",
-    "offered offer-withdrawn offer-expired",
+    "offered offer-withdrawn offer-expired all-offered all-offer-withdrawn all-offer-expired",
+    "new-code all-new-code renewal",
     "confirm-email confirm-new-email address-code",
 ];
 
@@ -50,10 +51,11 @@ const ALIKE: [&str; 5] = [
 const NOT_FOR_STRANGERS: [&str; 4] = [
     "charged-back order-lost order-lost-for-event refund-failed exchange-refused",
     "received given offer-declined lost lost-cancelled offer-made offer-made-by-guest \
-     own-offer-expired seats-held seats-revoked waitlist-ended",
+     own-offer-expired seats-held seats-revoked waitlist-ended all-received all-given \
+     all-own-offer-expired",
     "email-change-asked account-erased key-created factor-set factor-removed access-ended",
     "webhook-disabled incident incident-refund incident-inquiry incident-closed incident-disputed \
-     incident-lost incident-won incident-exchange",
+     incident-lost incident-won incident-exchange only-lent-left",
 ];
 
 /// So the author of a new e-mail has to decide whether a stranger can get it.

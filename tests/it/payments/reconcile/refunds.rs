@@ -80,7 +80,7 @@ async fn tickets_are_refunded_in_amounts_that_the_provider_accepts() {
     shop.captured(&order).await;
     let refund =
         shop.buyer.post(&format!("/user/ticket/{ticket}/refund"), &json!({})).await.expect(201);
-    assert_eq!(refund["amount"]["amount"], 6_660, "of 6.667 KWD");
+    assert_eq!(refund["amount"]["amount"], 6_670, "of 6.667 KWD");
 
     let _ = shop.coordinator.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
     let done = |order: &serde_json::Value| {
@@ -89,7 +89,7 @@ async fn tickets_are_refunded_in_amounts_that_the_provider_accepts() {
             .is_some_and(|all| all.len() == 2 && all.iter().all(|one| one["state"] == "done"))
     };
     shop.order("both refunds", &order, done).await;
-    assert_eq!(shop.at_provider(&order).await["refunded"], 6_660 + 13_330);
+    assert_eq!(shop.at_provider(&order).await["refunded"], 20_000);
 }
 
 #[tokio::test(flavor = "multi_thread")]

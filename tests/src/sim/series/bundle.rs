@@ -1,4 +1,5 @@
-//! A bundle of the series' dates. Fans buy it beside single seats, until its sale ends.
+//! A bundle of the series' dates. Fans buy it beside single seats, until its sale ends. Staff
+//! return single dates, move subscribers, and give seats back.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,9 +7,9 @@ use std::sync::Arc;
 use boxoffice_ledger::command::{Event, RefundPolicy};
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::model::bundles::{BundleTerms, Places};
-use boxoffice_ledger::model::orders::{Order, TicketPlace};
+use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::plan::SeatIndex;
-use boxoffice_ledger::seats::{DateStatus, EventSale};
+use boxoffice_ledger::seats::{BundlePhase, DateStatus, EventSale};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::sim::clock::BEGIN_US;
@@ -17,16 +18,20 @@ use crate::sim::world::World;
 
 /// It borrows the first seats of each date.
 pub const SEATS: u32 = 6;
+/// Staff give only its seats from this index on back, so that it keeps some.
+pub const SEATS_KEPT: u32 = 4;
 /// In cents.
 const PRICE: u64 = 5_000;
 
-type TicketKey = (OrderId, TicketPlace);
+/// The order of the bundle, and the position in it.
+type TicketKey = (OrderId, usize);
 
 pub async fn put_on_sale(world: &World, dates: &[EventId]) -> EventId {
     let until = Timestamp(BEGIN_US + world.trace.now_us());
     let terms = Arc::new(BundleTerms {
         dates: dates.to_vec(),
         places: Places { seats: (0..SEATS).map(SeatIndex).collect(), areas: Vec::new() },
+        weights: super::PRICES.to_vec(),
         until: until.plus(Millis::from_secs(world.options.secs + 5)),
     });
     let as_bundle = |event: &mut Event| {
@@ -53,11 +58,24 @@ pub fn check(world: &World, sales: &[&EventSale]) {
 fn violation(bundle: &EventSale, date: &EventSale, known: DateStatus) -> Option<&'static str> {
     let loan = date.loan(bundle.id());
     let is_ended = loan.is_some_and(|loan| loan.is_ended);
-    let sold = tickets(bundle, |order| Some(order.id));
-    let issued = tickets(date, |order| Some(order.bundle.as_ref()?.order));
-    if (known.lent.is_some() && loan.is_none()) || (is_ended && !bundle.is_bundle_stopped()) {
+    let terms = bundle.bundle()?;
+    let part = terms.date_set(&[date.id()]);
+    let sold = tickets(bundle, |order, ordinal| {
+        Some((order.id, (order.open_parts(terms, ordinal) & part).is_empty()))
+    });
+    let issued = tickets(date, |order, ordinal| {
+        Some((order.bundle.as_ref()?.order, order.tickets[ordinal].void))
+    });
+    let lent = loan.map_or(0, |loan| loan.places.count());
+    let capacity = bundle.bundle_status()?.capacity;
+    let has_borrowed = bundle.bundle_status()?.phase != BundlePhase::Borrowing;
+    let is_behind = bundle.bundle_steps(Timestamp(0)).iter().any(|step| step.target == date.id());
+    if (known.offered.is_some() && loan.is_none())
+        || (has_borrowed && lent < capacity)
+        || (is_ended && !bundle.is_bundle_stopped())
+    {
         Some("bundle_without_loan")
-    } else if known.is_returned && !is_ended {
+    } else if !is_ended && (known.is_returned || (has_borrowed && !is_behind && lent > capacity)) {
         Some("seats_not_returned")
     } else if issued.iter().any(|(ticket, is_void)| sold.get(ticket) < Some(is_void)) {
         Some("ticket_without_bundle")
@@ -66,10 +84,16 @@ fn violation(bundle: &EventSale, date: &EventSale, known: DateStatus) -> Option<
     }
 }
 
-/// Whether each ticket is void, by the bundle's order and the place.
-fn tickets(sale: &EventSale, id: fn(&Order) -> Option<OrderId>) -> BTreeMap<TicketKey, bool> {
-    let tickets = sale.orders().flat_map(|order| {
-        order.tickets.iter().filter_map(move |one| Some(((id(order)?, one.place), one.void)))
-    });
-    tickets.collect()
+/// Whether each ticket has ended. `of` returns that, with the order of the bundle.
+fn tickets(
+    sale: &EventSale,
+    of: impl Fn(&Order, usize) -> Option<(OrderId, bool)>,
+) -> BTreeMap<TicketKey, bool> {
+    let mut tickets = BTreeMap::new();
+    for order in sale.orders() {
+        for ordinal in 0..order.tickets.len() {
+            tickets.extend(of(order, ordinal).map(|(id, is_ended)| ((id, ordinal), is_ended)));
+        }
+    }
+    tickets
 }

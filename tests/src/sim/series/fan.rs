@@ -11,6 +11,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, TicketId, UserId};
+use boxoffice_ledger::model::bundles::Places;
 use boxoffice_ledger::model::plan::SeatIndex;
 use tokio::time::sleep;
 
@@ -82,9 +83,54 @@ impl Fan {
         let Some(tab) = self.hold(bundle, 1, &[]).await else { return };
         let Some(order) = self.pay(tab).await else { return };
         self.orders.retain(|own| *own != order);
-        if self.rng.per_mille(700) {
+        let date = self.series.dates[self.rng.below(2) as usize];
+        let is_refunded = self.rng.per_mille(700);
+        if is_refunded && self.rng.per_mille(500) {
+            self.move_subscriber(order, date).await;
+        }
+        if self.rng.per_mille(400) {
+            self.return_date(order, date).await;
+        }
+        if is_refunded {
             self.refund(order, None).await;
         }
+        if self.rng.per_mille(300) {
+            self.give_back(bundle).await;
+        }
+    }
+
+    /// Staff move a bundle's ticket on one date, which may not have issued it yet.
+    async fn move_subscriber(&self, order: OrderId, date: EventId) {
+        let order = OrderId::of_date(order, date);
+        let seats = self.choose(date, 1);
+        let invoked_us = self.now_us();
+        let moved = self.settle(coordinator(), date.slot(), |backend, write| {
+            let tickets = vec![TicketId::of_order(order, 0)];
+            let input =
+                SeatChangeInput { tickets, seats: seats.clone(), areas: Vec::new(), block: false };
+            async move { backend.change_seats(write, order, input).await.map(drop) }
+        });
+        if moved.await.is_some() {
+            self.series.check_exclusive(date, &seats, invoked_us);
+        }
+    }
+
+    async fn return_date(&self, order: OrderId, date: EventId) {
+        let returned = self.settle(coordinator(), order.slot(), move |backend, write| async move {
+            let input = RefundInput { dates: Some(vec![date]), ..RefundInput::default() };
+            backend.refund(write, order, input).await.map(|written| written.value.id.0)
+        });
+        let returned = returned.await;
+        self.update(order, |purchase| purchase.refunds.extend(returned));
+    }
+
+    async fn give_back(&self, bundle: EventId) {
+        let seat = self.rng.range(bundle::SEATS_KEPT.into(), u64::from(bundle::SEATS) - 1) as u32;
+        self.settle(coordinator(), bundle.slot(), move |backend, write| async move {
+            let places = Places { seats: vec![SeatIndex(seat)], areas: Vec::new() };
+            backend.give_back(write, bundle, places).await.map(drop)
+        })
+        .await;
     }
 
     async fn change_seats(&self, order: OrderId) {
@@ -93,7 +139,8 @@ impl Fan {
         let invoked_us = self.now_us();
         let changed = self.settle(self.caller, order.slot(), |backend, write| {
             let tickets = before.tickets.clone();
-            let input = SeatChangeInput { tickets, seats: seats.clone(), areas: Vec::new() };
+            let input =
+                SeatChangeInput { tickets, seats: seats.clone(), areas: Vec::new(), block: false };
             async move { backend.change_seats(write, order, input).await.map(drop) }
         });
         if changed.await.is_some() {

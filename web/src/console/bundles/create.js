@@ -1,13 +1,14 @@
 // The form that makes a bundle from coming events with the same plan.
 
-import { count, dateLabel, longDate } from "../../shared/format.js";
+import { count, dateLabel, listOf, longDate } from "../../shared/format.js";
 import { navigate } from "../../shared/router.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
-import { readAll, useLoad, write } from "../data.js";
+import { read, readAll, useLoad, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
+import { Fold } from "../editor/sections.js";
 import { Picker, useStaffSale } from "../event/picker.js";
 import { fieldErrors, Head, Input, reasonOf, Section, sum } from "../parts.js";
 import { byStart } from "../series/dates.js";
@@ -16,12 +17,16 @@ import {
   bundleBody,
   bundleFieldFor,
   DISCOUNT_PERCENT,
+  hasWeights,
   obstacleOf,
   offersOf,
   pricesOf,
+  sharesOf,
+  taxRatesOf,
+  untilOf,
 } from "./form.js";
 
-/** @import { FullEvent } from "../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { StaffSale } from "../event/picker.js" */
 /** @import { BundleForm, Choice, Offer } from "./form.js" */
 /** @typedef {import("../editor/binding.js").Binding<BundleForm>} Binding */
@@ -74,13 +79,36 @@ function WithSeats({ offer }) {
   return html`<${Form} offer=${offer} sale=${sale} />`;
 }
 
+/**
+ * The regular prices of dates by level, without early tiers and the steps of scarcity. Each date is
+ * read once.
+ * @param {string[]} ids
+ */
+function useRegularPrices(ids) {
+  const [regular] = useState(/** @type {Choice["regular"]} */ ({}));
+  const { error, reload } = useLoad(`regular prices of ${ids}`, async (isWanted) => {
+    for (const id of ids) {
+      if (regular[id] || !isWanted()) continue;
+      /** @type {Schema<"Prices">} */
+      const { levels } = await read(`/event/${id}/price`);
+      regular[id] = levels.map(({ regular_price: price }) => price.amount);
+    }
+  });
+  return { regular, error, reload };
+}
+
 /** @param {{offer: Offer, sale: StaffSale}} props */
 function Form({ offer: { listed, dates, ticked }, sale }) {
   const { model, selection } = sale;
   const free = model.areas.map((_, area) => sale.freeIn(area));
   const binding = useBinding(() => blankBundle(ticked, free, model.count > 0));
   const { form, field, refuse } = binding;
-  const choice = { dates, seats: [...selection.chosen], model };
+  const chosen = dates.filter(({ id }) => form.dates[id]);
+  const { regular, error, reload } = useRegularPrices(chosen.map(({ id }) => id));
+  // The proposed times stay while the form is open.
+  const [now] = useState(() => api.now());
+  const choice = { dates, seats: [...selection.chosen], model, regular, now };
+  const isLoading = chosen.some(({ id }) => !regular[id]);
   const { isBusy, run } = useAction();
   const publish = async () => {
     const { body, errors } = bundleBody(form, choice);
@@ -89,12 +117,12 @@ function Form({ offer: { listed, dates, ticked }, sale }) {
     try {
       const { id } = await write("POST", "/event", body, { isQuiet: true });
       navigate(`/console/e/${id}/overview`, { replace: true });
-    } catch (error) {
-      const found = Object.entries(fieldErrors(error)).map(([path, text]) => [
+    } catch (refusal) {
+      const found = Object.entries(fieldErrors(refusal)).map(([path, text]) => [
         bundleFieldFor(path),
         text,
       ]);
-      refuse(found.length > 0 ? Object.fromEntries(found) : { request: reasonOf(error) });
+      refuse(found.length > 0 ? Object.fromEntries(found) : { request: reasonOf(refusal) });
     }
   };
   const line = (/** @type {FullEvent} */ date) => {
@@ -133,10 +161,17 @@ function Form({ offer: { listed, dates, ticked }, sale }) {
         choice=${choice}
         names=${model.levels.map(({ name }) => name)}
       />
-      <${SaleTimes} binding=${binding} dates=${dates} />
+      <${Tax} binding=${binding} rates=${taxRatesOf(chosen)} />
+      <${SaleTimes} binding=${binding} choice=${choice} />
       <div class="save-bar">
+        <${Failure} error=${error} retry=${reload} />
         <${Failure} error=${binding.unplaced.join(" ")} />
-        <button type="button" class="button" aria-disabled=${isBusy} onClick=${() => run(publish)}>
+        <button
+          type="button"
+          class="button"
+          aria-disabled=${isBusy || isLoading}
+          onClick=${() => isLoading || run(publish)}
+        >
           ${t(form.opening === "now" ? "c-publish-and-sell" : "c-publish")}
         </button>
         <p class="hint">${t("c-bundle-final")}</p>
@@ -191,8 +226,9 @@ function Places({ binding: { field }, sale }) {
 }
 
 /** @param {{binding: Binding, choice: Choice, names: string[]}} props `names` are of the levels */
-function Prices({ binding: { form, field }, choice, names }) {
-  const { first, levels, types } = pricesOf(form, choice);
+function Prices({ binding, choice, names }) {
+  const { form, field } = binding;
+  const { first, levels, types, isKnown } = pricesOf(form, choice);
   const { currency } = first.prices[0];
   /**
    * @param {string} path
@@ -206,7 +242,7 @@ function Prices({ binding: { form, field }, choice, names }) {
       unit: currency,
       inputmode: "decimal",
       required: true,
-      hint: t("c-bundle-single", { amount: sum(single, currency) }),
+      hint: isKnown && t("c-bundle-single", { amount: sum(single, currency) }),
     });
   return html`
     <${Section}
@@ -221,14 +257,48 @@ function Prices({ binding: { form, field }, choice, names }) {
           )}
           ${types.map((type) => amount("types", type.name, type))}
         </div>
+        <${Weights} binding=${binding} choice=${choice} />
       `}
     <//>
   `;
 }
 
-/** @param {{binding: Binding, dates: FullEvent[]}} props */
-function SaleTimes({ binding: { form, field }, dates }) {
-  const first = dates.find((date) => form.dates[date.id] && !date.date_unknown) ?? dates[0];
+/** @param {{binding: Binding, choice: Choice}} props */
+function Weights({ binding: { form, field }, choice }) {
+  const shares = sharesOf(form, choice);
+  const dates = shares.map(({ date }) => date);
+  const line = (/** @type {(typeof shares)[0]} */ { date, share }) =>
+    field(`weights/${date.id}`, "c-date", {
+      label: dateLabel(date, dates),
+      inputmode: "numeric",
+      hint: t("c-bundle-share", { percent: 100 * share }),
+    });
+  const text = t(hasWeights(form, dates) ? "c-bundle-weights-own" : "c-bundle-weights-usual");
+  return html`
+    <${Fold} name="weights" text=${text}>
+      <p class="hint">${t("c-bundle-weights-text")}</p>
+      <div class="fields">${shares.map(line)}</div>
+    <//>
+  `;
+}
+
+/** @param {{binding: Binding, rates: number[]}} props `rates` are those of the ticked dates */
+function Tax({ binding: { field }, rates }) {
+  if (rates.length < 2) return null;
+  const texts = rates.map((rate) => t("c-rate", { percent: rate / 10_000 }));
+  return html`
+    <${Section} title=${t("c-fold-tax")} text=${t("c-bundle-tax-text", { rates: listOf(texts) })}>
+      <div class="fields">
+        ${field("tax", "c-tax-rate", { inputmode: "decimal", unit: "%", required: true })}
+      </div>
+    <//>
+  `;
+}
+
+/** @param {{binding: Binding, choice: Choice}} props */
+function SaleTimes({ binding: { form, field }, choice }) {
+  const { first, text } = untilOf(form, choice);
+  const date = first ? longDate(first.starts_at, first.time_zone) : "…";
   const options = ["now", "at", "hand"].map((name) => [name, t(`c-opening-${name}`)]);
   return html`
     <${Section} title=${t("c-fold-sale")} text=${t("c-bundle-sale-text")}>
@@ -237,7 +307,9 @@ function SaleTimes({ binding: { form, field }, dates }) {
         ${form.opening === "at" && field("opens", "c-opens", { type: "datetime-local" })}
         ${field("until", "c-bundle-until", {
           type: "datetime-local",
-          hint: t("c-bundle-until-text", { date: longDate(first.starts_at, first.time_zone) }),
+          value: text,
+          required: true,
+          hint: t("c-bundle-until-text", { date }),
         })}
       </div>
     <//>

@@ -1,7 +1,7 @@
 // What an organiser has typed about a new bundle, its defaults, and how it becomes a request. Pure.
 
 import { t } from "../../shared/texts.js";
-import { decimalsOf, Parser, unscaled } from "../values.js";
+import { DAY, decimalsOf, localOf, Parser, unscaled } from "../values.js";
 
 /** @import { FullEvent } from "../../types.js" */
 /** @typedef {ReturnType<typeof blankBundle>} BundleForm */
@@ -10,6 +10,9 @@ import { decimalsOf, Parser, unscaled } from "../values.js";
  * @property {FullEvent[]} dates those that a bundle can have, by start
  * @property {number[]} seats the selected ones
  * @property {{level: ArrayLike<number>, areas: {level: number}[]}} model
+ * @property {Record<string, number[] | undefined>} regular the regular prices of a date, by level;
+ *   absent while they load
+ * @property {number} now
  */
 
 /**
@@ -74,18 +77,94 @@ export const blankBundle = (dates, free, hasSeats) => ({
   /** By level. Until one is typed, it follows the suggestion. So do the `types`. */
   prices: /** @type {(string | undefined)[]} */ ([]),
   types: /** @type {(string | undefined)[]} */ ([]),
-  until: "",
+  /** Follows the proposal until it is typed. */
+  until: /** @type {string | undefined} */ (undefined),
+  /** By date. If all are empty, the API takes the prices of the dates. */
+  weights: /** @type {Record<string, string | undefined>} */ ({}),
+  /** Asked for only if the dates have different rates. */
+  tax: "",
   opening: "now",
   opens: "",
 });
 
 /**
- * The amounts to ask for: one for each level that has a chosen place, and one for each ticket type
- * with a fixed amount. `single` is what the dates cost one by one, in minor units.
+ * When unsold places should return, so that the first date has time to sell them.
+ * @param {number} start of the first date
+ * @param {boolean} hasSeats
+ * @param {number} now
+ */
+export function proposedUntil(start, hasSeats, now) {
+  const usual = start - (hasSeats ? 7 : 1) * DAY;
+  return usual > now ? usual : Math.round((now + start) / 2);
+}
+
+/**
+ * The first date that has a start, and the time at which unsold places return, as typed or
+ * proposed.
  * @param {BundleForm} form
  * @param {Choice} choice
  */
-export function pricesOf(form, { dates: all, seats, model }) {
+export function untilOf(form, { dates, seats, now }) {
+  const first = dates.find((date) => form.dates[date.id] && !date.date_unknown);
+  const isStanding = seats.length === 0 && form.areas.some((text) => Number(text) > 0);
+  const proposed =
+    first && localOf(proposedUntil(Date.parse(first.starts_at), !isStanding, now), first.time_zone);
+  return { first, text: form.until ?? proposed ?? "" };
+}
+
+/**
+ * The number of chosen places, by price level.
+ * @param {BundleForm} form
+ * @param {Choice} choice
+ */
+function placesByLevel(form, { seats, model }) {
+  const places = /** @type {Map<number, number>} */ (new Map());
+  const add = (/** @type {number} */ level, /** @type {number} */ count) =>
+    count > 0 && places.set(level, (places.get(level) ?? 0) + count);
+  for (const seat of seats) add(model.level[seat], 1);
+  model.areas.forEach(({ level }, at) => add(level, Number(form.areas[at])));
+  return places;
+}
+
+/**
+ * Each ticked date's share of the price, from 0 to 1: by the typed weights, or else by what the
+ * chosen places cost on that date.
+ * @param {BundleForm} form
+ * @param {Choice} choice
+ */
+export function sharesOf(form, choice) {
+  const dates = choice.dates.filter(({ id }) => form.dates[id]);
+  const places = [...placesByLevel(form, choice)];
+  const cost = (/** @type {string} */ id) =>
+    places.reduce((sum, [level, count]) => sum + count * (choice.regular[id]?.[level] ?? 0), 0);
+  const isTyped = hasWeights(form, dates);
+  const weights = dates.map(({ id }) => (isTyped ? Number(form.weights[id]) || 0 : cost(id)));
+  const total = weights.reduce((sum, weight) => sum + weight, 0);
+  return dates.map((date, at) => ({ date, share: total ? weights[at] / total : 1 / dates.length }));
+}
+
+/**
+ * @param {BundleForm} form
+ * @param {FullEvent[]} dates the ticked ones
+ */
+export const hasWeights = (form, dates) => dates.some(({ id }) => form.weights[id]?.trim());
+
+/**
+ * The tax rates of dates, each once, in parts per million.
+ * @param {FullEvent[]} dates
+ */
+export const taxRatesOf = (dates) =>
+  [...new Set(dates.map(({ tax_ppm: rate = 0 }) => rate))].sort((a, b) => a - b);
+
+/**
+ * The amounts to ask for: one for each level that has a chosen place, and one for each ticket type
+ * with a fixed amount. `single` is what the dates cost one by one, in minor units. Nothing is
+ * suggested for a level until the prices of all dates are known.
+ * @param {BundleForm} form
+ * @param {Choice} choice
+ */
+export function pricesOf(form, choice) {
+  const { dates: all, regular } = choice;
   const dates = all.filter(({ id }) => form.dates[id]);
   const first = dates[0] ?? all[0];
   const decimals = decimalsOf(first.prices[0].currency);
@@ -93,21 +172,18 @@ export function pricesOf(form, { dates: all, seats, model }) {
     const amount = Math.floor((single * (100 - DISCOUNT_PERCENT)) / 100);
     return unscaled(amount - (amount % 10 ** decimals) || amount, decimals);
   };
-  const used = new Set([
-    ...seats.map((seat) => model.level[seat]),
-    ...model.areas.filter((_, at) => Number(form.areas[at]) > 0).map(({ level }) => level),
-  ]);
-  const levels = [...used]
+  const isKnown = dates.every(({ id }) => regular[id]);
+  const levels = [...placesByLevel(form, choice).keys()]
     .sort((a, b) => a - b)
     .map((at) => {
-      const single = dates.reduce((sum, date) => sum + date.prices[at].amount, 0);
-      return { at, single, text: form.prices[at] ?? suggested(single) };
+      const single = dates.reduce((sum, { id }) => sum + (regular[id]?.[at] ?? 0), 0);
+      return { at, single, text: form.prices[at] ?? (isKnown ? suggested(single) : "") };
     });
   const types = activeTypes(first).flatMap(({ name, amount }, at) => {
     const single = (amount ?? 0) * dates.length;
     return amount ? [{ at, name, single, text: form.types[at] ?? suggested(single) }] : [];
   });
-  return { dates, first, levels, types };
+  return { dates, first, levels, types, isKnown };
 }
 
 /** @param {FullEvent} date */
@@ -132,17 +208,22 @@ export function bundleBody(form, choice) {
   if (dates.length < 2 || dates.length > DATES_MAX)
     parse.errors.dates = t("c-bundle-invalid-dates", { most: DATES_MAX });
   if (levels.length === 0) parse.errors.areas = t("c-bundle-invalid-places");
+  const weighted = (/** @type {FullEvent} */ { id }) => ({
+    id,
+    weight: parse.whole(`weights/${id}`, form.weights[id], true),
+  });
 
   const body = {
     copy_of: first.id,
     name: parse.text("name", form.name),
     draft: false,
     bundle: {
-      dates: dates.map(({ id }) => id),
+      dates: hasWeights(form, dates) ? dates.map(weighted) : dates.map(({ id }) => id),
       seats: choice.seats.length > 0 ? choice.seats : undefined,
       areas: areas.length > 0 ? areas : undefined,
-      until: parse.time("until", form.until) ?? undefined,
+      until: parse.time("until", untilOf(form, choice).text, true),
     },
+    tax_ppm: taxRatesOf(dates).length > 1 ? parse.percent("tax", form.tax, true, 4) : undefined,
     // A level without places needs a price too. The highest leaves the range of prices as it is.
     prices: first.prices.map((_, at) => prices.get(at) ?? Math.max(...prices.values())),
     ticket_types: activeTypes(first).map((type, at) => ({
@@ -163,4 +244,5 @@ export const bundleFieldFor = (path) =>
   path
     .replace(/^bundle\//, "")
     .replace("on_sale_at", "opens")
+    .replace("tax_ppm", "tax")
     .replace(/^ticket_(types\/\d+).*/, "$1");

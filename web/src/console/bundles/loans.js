@@ -7,6 +7,8 @@ import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useState } from "../../vendor/preact.js";
 import { refresh, useRead } from "../data.js";
 import { Table } from "../parts.js";
+import { GiveBack } from "./give-back.js";
+import { countOf, useLent } from "./lent.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { Read } from "../data.js" */
@@ -51,8 +53,7 @@ function OfBundle({ event }) {
   if (!data) return html`<${Failure} error=${error} retry=${reload} />`;
 
   const { phase, requested, capacity } = data;
-  const until = event.bundle?.until;
-  const text = phase === "selling" && !until ? "c-bundle-undated" : `c-bundle-phase-${phase}`;
+  const until = event.bundle?.until ?? event.starts_at;
   const dates = event.bundle?.dates ?? [];
   const rows = data.dates.map((date) => [
     html`
@@ -67,7 +68,7 @@ function OfBundle({ event }) {
   return html`
     <section class="stack loans">
       <h2>${t("c-loans-of-bundle")}</h2>
-      <p>${t(text, { date: until ? longDate(until, event.time_zone) : "" })}</p>
+      <p>${t(`c-bundle-phase-${phase}`, { date: longDate(until, event.time_zone) })}</p>
       ${phase === "selling" && capacity < requested && html`
         <p class="notice">${t("c-bundle-short", { capacity, requested })}</p>
       `}
@@ -78,9 +79,29 @@ function OfBundle({ event }) {
         right=${[2, 3, 4]}
         rows=${rows}
       />
+      ${phase === "selling" && !hasStopped(event) && html`
+        <div class="actions"><${GiveBack} bundle=${event.id} /></div>
+      `}
     </section>
   `;
 }
+
+/**
+ * What a date keeps for each bundle, and the button that gives it back.
+ * @param {{event: FullEvent}} props
+ */
+export const LentPlaces = ({ event }) =>
+  useLent(event)?.map((lent) => {
+    const date = longDate(lent.until, event.time_zone);
+    const isOver = Date.parse(lent.until) <= api.now();
+    const args = { count: countOf(lent), name: lent.name, date };
+    return html`
+      <div class="notice actions lent" key=${lent.bundle}>
+        <p>${t(isOver ? "c-lent-returning" : "c-lent-until", args)}</p>
+        ${!isOver && html`<${GiveBack} bundle=${lent.bundle} />`}
+      </div>
+    `;
+  });
 
 /** @param {{event: FullEvent}} props */
 function OfDate({ event }) {
@@ -98,6 +119,7 @@ function OfDate({ event }) {
     <section class="stack loans">
       <h2>${t("c-loans-of-date")}</h2>
       <p>${t("c-loans-of-date-text")}</p>
+      <${LentPlaces} event=${event} />
       <${Table}
         label=${t("c-loans-of-date")}
         main=${0}
@@ -114,4 +136,4 @@ function OfDate({ event }) {
  * @param {FullEvent} event
  */
 export const hasStopped = ({ bundle }) =>
-  bundle?.until !== undefined && Date.parse(bundle.until) <= api.now();
+  bundle !== undefined && Date.parse(bundle.until) <= api.now();

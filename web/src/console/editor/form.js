@@ -389,18 +389,18 @@ export function bodyOf(form) {
     tax_ppm: parse.percent("tax", form.tax, false, 4) ?? 0,
     questions: questionsBody(form.questions, parse),
     ...terms,
-    ...(form.bundle && { bundle: { until: parse.time("bundle/until", form.bundle.until) } }),
+    ...(form.bundle && { bundle: { until: parse.time("bundle/until", form.bundle.until, true) } }),
   };
   return { body, errors: parse.errors };
 }
 
 /**
- * That body without the fields that a bundle takes from its dates.
+ * That body without the fields that a bundle leaves to its dates.
  * @param {EventForm} form
  */
 export function requestOf(form) {
-  const { starts_at, ends_at, entry, ...own } = bodyOf(form).body;
-  return { ...own, ...(form.bundle ? {} : { starts_at, ends_at, entry }) };
+  const { starts_at, ends_at, entry, exchange, ...own } = bodyOf(form).body;
+  return { ...own, ...(form.bundle ? {} : { starts_at, ends_at, entry, exchange }) };
 }
 
 /** The fields of the form whose names differ from those of the API. */
@@ -467,7 +467,7 @@ export function formOf(event, layout) {
     name: event.name,
     start: localOf(event.starts_at, zone),
     end: event.date_unknown ? "" : localOf(event.ends_at, zone),
-    bundle: event.bundle ? { until: until === event.starts_at ? "" : localOf(until, zone) } : null,
+    bundle: event.bundle ? { until: localOf(until, zone) } : null,
     description: event.description,
     category: event.category,
     performers: event.performers.map(({ name }) => name).join("\n"),

@@ -236,6 +236,7 @@ export function Terms({ binding, published, hasOpened = false, hasStopped = fals
         ${form.bundle &&
           field("bundle/until", "c-bundle-until", {
             ...TIME,
+            required: true,
             disabled: hasStopped,
             hint: t("c-bundle-until-text", { date: date(body.starts_at) }),
           })}

@@ -9,6 +9,9 @@ import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { CodeEntry, useCode } from "../../shared/sale/code-entry.js";
 import { Stepper } from "../../shared/sale/parts.js";
+import { lentIn } from "../bundles/lent.js";
+import { hasStopped, LentPlaces } from "../bundles/loans.js";
+import { OldSeats } from "../bundles/old-seats.js";
 import { read, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
 import { Answers } from "./answers.js";
@@ -92,6 +95,9 @@ export function BoxOffice({ event, item }) {
   if (exchange.loading) return html`<${Failure} ...${exchange.loading} />`;
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
   if (hold === undefined) return html`<${Failure} error=${holdError} retry=${resume} />`;
+  // A hold from before the stop can still be paid.
+  if (hasStopped(event) && !hold && !sold)
+    return html`<p class="lead">${t("c-bundle-stopped")} ${t("c-bundle-sell-dates")}</p>`;
   const paid = (/** @type {Sold} */ result) => (
     setHold(null),
     show(""),
@@ -152,6 +158,7 @@ export function BoxOffice({ event, item }) {
         show=${(/** @type {string} */ id) => (list.reload(), show(id))}
       />
     `}
+    ${!hold && !sold && html`<${LentPlaces} event=${event} />`}
     ${shown && html`
       <${Collect}
         key=${placesOf(shown).length}
@@ -184,12 +191,15 @@ export function BoxOffice({ event, item }) {
 function Choice({ sale, held, moved, exchange }) {
   const { model, selection, event, prices, code } = sale;
   const [best, setBest] = useState(0);
+  const [blocks, setBlocks] = useState(false);
+  const subscribed = exchange.begun?.order.bundle;
   const areas = [...selection.areas].map(([area, quantity]) => ({ area, quantity }));
   const picked = areas.reduce((sum, { quantity }) => sum + quantity, selection.chosen.size);
   const old = sale.exchange;
   const isMove = picked === old?.ids.length && old.keepsLevels(selection);
   const move = async () => {
-    const body = { tickets: old?.ids, seats: [...selection.chosen], areas };
+    const block = blocks || undefined;
+    const body = { tickets: old?.ids, seats: [...selection.chosen], areas, block };
     moved(await write("POST", `/order/${old?.order}/seats`, body, QUIET));
   };
   const suggest = () => {
@@ -200,6 +210,7 @@ function Choice({ sale, held, moved, exchange }) {
   };
   const hold = async () => {
     if (picked + best === 0) throw new Error(t("c-choose-first"));
+    if (subscribed) throw new Error(t("c-move-subscriber"));
     if (exchange.begun && !exchange.refund) throw new Error(t("c-exchange-impossible"));
     if (old?.keepsSeat(selection)) throw new Error(t("exchange-keeps-seat"));
     const choice =
@@ -220,6 +231,12 @@ function Choice({ sale, held, moved, exchange }) {
       <${Stepper} label=${label} ...${stepper} />
     </div>
   `;
+  const offerText = (/** @type {number} */ level, /** @type {number} */ area) =>
+    t("c-area-offer", {
+      price: money(prices.of(level)),
+      count: sale.freeIn(area),
+      lent: lentIn(sale.lent, area),
+    });
   const moveText = selection.chosen.size > 0 ? "move-confirm" : "move-area";
   const choose = model.count > 0 ? "c-exchange-go" : "choose-tickets";
   return html`
@@ -234,16 +251,19 @@ function Choice({ sale, held, moved, exchange }) {
       picked === 0 &&
       line(t("c-best-seats"), t("c-or-on-map"), { value: best, max: TICKETS_MAX, set: setBest })}
     ${model.areas.map(({ name, level }, area) =>
-      line(name, t("c-area-offer", { price: money(prices.of(level)), count: sale.freeIn(area) }), {
+      line(name, offerText(level, area), {
         value: selection.areas.get(area) ?? 0,
         max: Math.min(TICKETS_MAX, sale.freeIn(area)),
         set: (/** @type {number} */ quantity) => selection.setArea(area, quantity),
       }),
     )}
+    ${subscribed && old && old.ownSeats.size > 0 && html`
+      <${OldSeats} of=${subscribed} seats=${[...old.ownSeats]} ...${{ blocks, setBlocks }} />
+    `}
     <${Action} look="button" run=${isMove ? move : hold}>
       ${t(isMove ? moveText : "c-continue", { count: picked || best })}
     <//>
-    ${!isMove && html`<${CodeEntry} code=${code} event=${event} />`}
+    ${!isMove && !subscribed && html`<${CodeEntry} code=${code} event=${event} />`}
     ${picked > 0 && html`
       <p>
         <button type="button" class="link" onClick=${() => selection.clear()}>
@@ -364,7 +384,9 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
         options=${["cash", "terminal", "free"].map((name) => [name, t(`c-payment-${name}`)])}
       />
     <//>
-    ${!caller && !exchange.begun && html`<${Reserve} path=${path} done=${reserved} />`}
+    ${!caller && !exchange.begun && html`
+      <${Reserve} path=${path} zone=${event.time_zone} done=${reserved} />
+    `}
     <p>
       <${Action} look="link" run=${cancel}>${t(caller ? "c-keep-reserved" : "c-release-hold")}<//>
     </p>

@@ -31,7 +31,8 @@ export const RefundWarning = ({ options }) =>
 
 /** @param {{event: FullEvent, options: Schema<"OrderOptions">} & Begun} props */
 export function BeginExchange({ event, order, tickets, options }) {
-  const { refund, seats_changeable: isMovable } = options;
+  const isMovable = options.seats_changeable;
+  const refund = order.bundle ? undefined : options.refund;
   /** @type {ReturnType<typeof useList<FullEvent>>} */
   const list = useList(event.series && refund ? `/event?series=${event.series}&sort=start` : null, {
     pages: 5,
@@ -48,14 +49,15 @@ export function BeginExchange({ event, order, tickets, options }) {
   ];
   const terms = refund
     ? t("c-exchange-text", { count: tickets.length, refund: exact(refund) })
-    : t("c-exchange-impossible");
+    : t(order.bundle ? "c-move-subscriber" : "c-exchange-impossible");
   const hasSeats = event.sale?.seats !== 0;
   const submit = t(hasSeats ? "c-exchange-go" : "choose-tickets");
+  const label = t(order.bundle ? "c-move-seats" : "c-exchange");
   return html`
-    <${Ask} label=${t("c-exchange")} submit=${submit} fields=${fields} send=${send}>
+    <${Ask} label=${label} submit=${submit} fields=${fields} send=${send}>
       ${isMovable && hasSeats && html`<p>${t("c-move-text")}</p>`}
       <p>${terms}</p>
-      <${RefundWarning} options=${options} />
+      ${refund && html`<${RefundWarning} options=${options} />`}
       <${Failure} error=${list.error} retry=${list.reload} />
     <//>
   `;
@@ -105,7 +107,8 @@ export function useExchange(event) {
   const options = useRead(quote ?? null);
   /** @type {import("../data.js").Read<Schema<"Hold">>} */
   const sent = useRead(begun?.hold ? `/event/${event.id}/hold/${begun.hold}` : null);
-  const refund = options.data?.refund;
+  // A subscriber's ticket can only move.
+  const refund = begun?.order.bundle ? undefined : options.data?.refund;
   const isHere = named.data?.order.event === event.id && `${begun?.tickets}` === `${named.ids}`;
   const movable =
     isHere && named.data && options.data?.seats_changeable
@@ -169,15 +172,15 @@ export function useExchange(event) {
 }
 
 /** @param {Exchange} props */
-export function ExchangeNotice({ begun, said, error, isSold, finish, end, movable, options }) {
+export function ExchangeNotice({ begun, said, error, isSold, finish, end, movable, refund }) {
   if (!begun) return said && html`<p class="notice good" role="status">${said}</p>`;
   const { order, tickets } = begun;
   const isOpen = Boolean(isSold || error);
-  const args = { count: tickets.length, receipt: String(order.receipt) };
+  const args = { count: tickets.length, receipt: String(order.receipt ?? order.bundle?.receipt) };
   const isSeated = movable?.tickets.some(({ seat }) => seat);
   const usual = isSeated
     ? "c-moving"
-    : movable || options?.refund
+    : movable || refund
       ? "c-exchanging"
       : "c-exchange-impossible";
   return html`

@@ -1,22 +1,35 @@
 // One order: its tickets, scans, payments and refunds, and what staff can do about it.
 
 import { ApiError } from "../../shared/api.js";
-import { money, shortDate, startText, taxText } from "../../shared/format.js";
+import { dateLabel, money, shortDate, startText, taxText } from "../../shared/format.js";
 import { navigate } from "../../shared/router.js";
 import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { announce, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
-import { hasStopped } from "../bundles/loans.js";
+import { returnedOn } from "../bundles/parts.js";
+import { ReturnDates } from "../bundles/returns.js";
 import { read, useList, useRead, write } from "../data.js";
 import { Action, Ask, Figures, reasonField, State, Table } from "../parts.js";
 import { Invalid, Parser } from "../values.js";
 import { Answers } from "./answers.js";
 import { BeginExchange, RefundWarning } from "./exchange.js";
 import { placeOf, PrintTickets } from "./print.js";
+import { ReplaceCodes } from "./reissue.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {Schema<"Ticket">} Ticket */
+
+const REFRESH_MS = 5000;
+/**
+ * The texts for the reasons in ledger/src/seats/bundles/returns.rs.
+ * @type {Map<string | undefined, string>}
+ */
+const RETURN_REASONS = new Map([
+  ["a date is cancelled", "c-reason-date-cancelled"],
+  ["the bundle is cancelled", "c-reason-bundle-cancelled"],
+  ["a dispute is lost", "c-dispute-lost"],
+]);
 
 const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });
 /**
@@ -38,9 +51,9 @@ export const paymentOf = (order) =>
 /** @param {{event: FullEvent, id: string}} props */
 export function Order({ event, id }) {
   /** @type {import("../data.js").Read<Schema<"Order">>} */
-  const { data: order, error, reload } = useRead(`/order/${id}`, 5000);
+  const { data: order, error, reload } = useRead(`/order/${id}`, REFRESH_MS);
   /** @type {ReturnType<typeof useList<Ticket>>} */
-  const tickets = useList(`/event/${event.id}/ticket?q=${id}`);
+  const tickets = useList(`/event/${event.id}/ticket?q=${id}`, { everyMs: REFRESH_MS });
   const [said, setSaid] = useState("");
   const failure = html`
     <${Failure} error=${error ?? tickets.error} retry=${() => (reload(), tickets.reload())} />
@@ -95,7 +108,7 @@ export function Order({ event, id }) {
       <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
       ${(order.in_person || session.hasRole("coordinator")) && html`<${RefundAmount} order=${order} />`}
       ${event.questions && !order.bundle && html`<${Answers} event=${event} order=${order} />`}
-      ${event.bundle && at && html`<${Dates} id=${id} dates=${event.bundle.dates} />`}
+      ${event.bundle && at && html`<${Dates} order=${order} dates=${event.bundle.dates} />`}
       <${Movements} order=${order} event=${event} />
     </div>
   `;
@@ -111,21 +124,33 @@ const FromBundle = ({ event, order, receipt, name = "" }) => html`
 
 /**
  * Leads from a bundle's order to that of each date, which has the holders and the scans.
- * @param {{id: string, dates: NonNullable<FullEvent["bundle"]>["dates"]}} props
+ * @param {{order: Schema<"Order">, dates: Schema<"IncludedDate">[]}} props
  */
-function Dates({ id, dates }) {
+function Dates({ order: { id, tickets, refunds }, dates }) {
   const open = async (/** @type {string} */ date) => {
     const [order] = (await read(`/event/${date}/order?q=${id}`)).data;
     if (!order) throw new Error(t("c-date-not-issued"));
     navigate(`/console/e/${date}/orders/${order.id}`);
   };
-  const line = (/** @type {(typeof dates)[number]} */ date) => html`
-    <div>
-      <${Action} look="link" run=${() => open(date.id)}>${startText(date)} · ${date.name}<//>
-      ${date.state === "cancelled" && html`${" "}<${State} event=${date} />`}
+  const line = (/** @type {Schema<"IncludedDate">} */ date) => {
+    const count = returnedOn(refunds, date.id).length;
+    return html`
+      <div class="actions">
+        <${Action} look="link" run=${() => open(date.id)}>${startText(date)} · ${date.name}<//>
+        ${date.state === "cancelled" && html`<${State} event=${date} />`}
+        ${count > 0 && html`
+          <span class="soft">${t("c-returned-tickets", { count, all: tickets.length })}</span>
+        `}
+      </div>
+    `;
+  };
+  return html`
+    <div class="stack">
+      <h3>${t("c-tickets-by-date")}</h3>
+      <p class="hint">${t("c-tickets-by-date-text")}</p>
+      ${dates.map(line)}
     </div>
   `;
-  return html`<div class="stack"><h3>${t("c-tickets-by-date")}</h3>${dates.map(line)}</div>`;
 }
 
 /** @param {Schema<"Exchange">} props */
@@ -185,7 +210,8 @@ function Owed({ order: { id, state, in_person: tender }, owed }) {
 function Tickets({ event, order, tickets }) {
   const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
   const mayManage = session.hasRole("coordinator");
-  const mayRefund = mayManage || Boolean(order.in_person);
+  // For a date's order, the API asks how the bundle was paid.
+  const mayRefund = mayManage || Boolean(order.in_person || order.bundle);
   const valid = tickets.filter(({ state }) => state !== "void");
   // A ticked ticket stays chosen when it turns out to be refunded. Otherwise, a retry would
   // refund all the others.
@@ -195,7 +221,10 @@ function Tickets({ event, order, tickets }) {
   /** @type {import("../data.js").Read<Schema<"OrderOptions">>} */
   const options = useRead(query ? `/order/${order.id}/options?tickets=${query}` : null);
   const { refund: worth, refund_refusal: reason } = (mayRefund && options.data) || {};
-  const amount = exact(worth);
+  // Without a coming date, staff can still choose a played one.
+  const isRefundable = Boolean(worth || (event.bundle && reason === "nothing_to_return"));
+  const Refund = event.bundle || order.bundle ? ReturnDates : RefundTickets;
+  const isMovable = !event.bundle && (options.data?.seats_changeable || (worth && !order.bundle));
   const immovable = options.data?.seat_change_refusal;
   const subject = { order, tickets: affected.map(({ id }) => id), options: options.data };
   const untick = () => setTicked([]);
@@ -260,24 +289,23 @@ function Tickets({ event, order, tickets }) {
           rows=${rows}
         />
       `}
-      ${reason && reason !== "void" && html`
+      ${reason && !["void", "nothing_to_return"].includes(reason) && html`
         <p class="hint">${t(reason === "disputed" ? "c-refund-disputed" : "c-refund-own")}</p>
       `}
       <${Failure} error=${options.error} retry=${options.reload} />
-      ${valid.length > 0 && !mayRefund && !order.bundle && html`
+      ${valid.length > 0 && !mayManage && options.data && !isRefundable && !reason && html`
         <p class="hint">${t("c-refund-online")}</p>
       `}
       ${(immovable === "used" || immovable === "offered") && html`
         <p class="hint">${t(`c-move-${immovable}`)}</p>
       `}
-      ${valid.length > 0 && (amount || options.data?.seats_changeable) && html`
+      ${valid.length > 0 && html`
         <div class="actions">
-          ${amount && html`
-            <${RefundTickets} ...${subject} event=${event} count=${chosen.length} done=${untick} />
+          ${isRefundable && html`
+            <${Refund} ...${subject} event=${event} count=${chosen.length} done=${untick} />
           `}
-          ${!event.bundle && !order.bundle && html`
-            <${BeginExchange} ...${subject} event=${event} />
-          `}
+          ${isMovable && html`<${BeginExchange} ...${subject} event=${event} />`}
+          <${ReplaceCodes} event=${event} order=${order} tickets=${affected} />
           ${valid.length > 1 && chosen.length === 0 && html`
             <p class="hint">${t("c-tick-text")}</p>
           `}
@@ -292,29 +320,22 @@ function Tickets({ event, order, tickets }) {
  *   order: Schema<"Order">,
  *   tickets: string[],
  *   options: Schema<"OrderOptions">,
- *   event: FullEvent,
  *   count: number,
  *   done: () => void,
  * }} props `count` is the number of ticked tickets
  */
-function RefundTickets({ order, tickets, options, event, count, done }) {
+function RefundTickets({ order, tickets, options, count, done }) {
   const amount = exact(options.refund);
   const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
     await write("POST", `/order/${order.id}/refund`, { tickets, reason, block: Boolean(block) });
     done();
   };
   const reason = { ...reasonField(), required: false };
-  const mayBlock = session.hasRole("coordinator") && !hasStopped(event);
+  const mayBlock = session.hasRole("coordinator");
   const fields = [
     reason,
     mayBlock && { name: "block", type: "checkbox", label: t("c-keep-off-sale") },
   ];
-  if (order.bundle) {
-    const label = t("c-take-back", { count: tickets.length });
-    return html`
-      <${Ask} label=${label} fields=${[reason]} send=${refund}><p>${t("c-take-back-text")}</p><//>
-    `;
-  }
   const online = options.refund_warning ? "c-refund-voids" : "c-refund-text";
   const text = order.in_person ? "c-refund-by-hand" : online;
   return html`
@@ -375,13 +396,24 @@ function Movements({ order, event: { bundle, time_zone: zone } }) {
   const labelOf = (/** @type {Schema<"Refund">} */ refund) => {
     if (refund.written_off) return "c-order-refund_written_off";
     if (refund.paid_elsewhere) return "c-refund-elsewhere";
+    if (refund.parts && refund.amount.amount === 0) return "c-returned-for-nothing";
     return isPaidToStaff(order) ? "c-refund-by-staff" : `c-refund-${refund.state}`;
   };
   const reasonOf = (/** @type {Schema<"Refund">} */ refund) => {
-    const date = bundle?.dates.find(({ id }) => id === refund.cancelled_date);
-    if (date) return t("c-share-reason", { date: shortDate(date.starts_at, date.time_zone) });
-    return refund.replaced_by ? t("c-exchange-reason") : refund.reason;
+    const text = refund.replaced_by ? "c-exchange-reason" : RETURN_REASONS.get(refund.reason);
+    return text ? t(text) : refund.reason;
   };
+  const amountOf = (/** @type {Schema<"Refund">} */ refund) => {
+    const back = refund.paid_elsewhere ?? refund.amount;
+    if (refund.written_off) return exact(refund.written_off);
+    return back.amount > 0 ? `−${exact(back)}` : exact(back);
+  };
+  const dates = bundle?.dates ?? [];
+  const datesOf = (/** @type {Schema<"Refund">} */ refund) =>
+    dates
+      .filter(({ id }) => returnedOn([refund], id).length > 0)
+      .map((date) => html`<div class="soft">${dateLabel(date, dates)}</div>`);
+  /** @type {any[][]} each begins with its time */
   const lines = [
     ...attempts.map((one) => [
       one.started_at,
@@ -392,10 +424,10 @@ function Movements({ order, event: { bundle, time_zone: zone } }) {
     ]),
     ...paid.map((one) => [
       one.requested_at,
-      t(labelOf(one)),
+      [t(labelOf(one)), datesOf(one)],
       one.failure_code ?? reasonOf(one),
       one.provider_id,
-      one.written_off ? exact(one.written_off) : `−${exact(one.paid_elsewhere ?? one.amount)}`,
+      amountOf(one),
     ]),
     ...disputes.map((one) => [
       one.opened_at,

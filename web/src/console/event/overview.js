@@ -5,6 +5,7 @@ import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
+import { Differences } from "../bundles/differences.js";
 import { Loans } from "../bundles/loans.js";
 import { Chart } from "../chart.js";
 import { useRead } from "../data.js";
@@ -38,6 +39,7 @@ export function Overview({ event, status }) {
       t("c-sold-note", {
         capacity: count(status.capacity),
         held: status.held,
+        lent: event.sale?.lent?.count ?? 0,
         waiting: status.waiting,
       }),
     ],
@@ -54,6 +56,7 @@ export function Overview({ event, status }) {
     <div class="stack roomy">
       <${Incidents} event=${event.id} incidents=${status.incidents} />
       ${refunds && html`<${Refunds} refunds=${refunds} report=${report} />`}
+      <${Differences} event=${event} />
       <${Figures} items=${figures} />
       <${Loans} event=${event} />
       <${Failure} error=${error} retry=${reload} />

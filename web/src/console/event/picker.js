@@ -9,6 +9,7 @@ import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { MapCanvas, MapFoot } from "../../shared/sale/map.js";
 import { rowsOf, useRedraw } from "../../shared/sale/parts.js";
+import { useLent } from "../bundles/lent.js";
 import { Choices, Fields, Input } from "../parts.js";
 import { Invalid, numbersIn } from "../values.js";
 
@@ -23,6 +24,28 @@ class StaffSelection {
     this.chosen = new Set();
     /** @type {Map<number, number>} */
     this.areas = new Map();
+    /**
+     * The seats that bundles keep.
+     * @type {Set<number>}
+     */
+    this.lent = new Set();
+  }
+
+  /** @param {number} seat */
+  isLent(seat) {
+    return this.lent.has(seat) && this.sale.seats.states[seat] === BLOCKED;
+  }
+
+  /** @param {Sale["lent"]} lent */
+  setLent(lent) {
+    const before = this.lent;
+    this.lent = new Set(lent.flatMap(({ seats }) => seats));
+    this.sale.lent = lent;
+    this.sale.kept.clear();
+    const changed = [...before, ...this.lent].filter(
+      (seat) => before.has(seat) !== this.lent.has(seat),
+    );
+    this.sale.notify(changed);
   }
 
   /** @param {number} seat */
@@ -32,12 +55,13 @@ class StaffSelection {
   }
 
   /**
-   * Seats that are held or sold are left out.
+   * Seats that are held, sold or lent are left out.
    * @param {number[]} seats
    */
   add(seats) {
     for (const seat of seats)
-      if ([FREE, BLOCKED].includes(this.sale.seats.states[seat])) this.chosen.add(seat);
+      if ([FREE, BLOCKED].includes(this.sale.seats.states[seat]) && !this.isLent(seat))
+        this.chosen.add(seat);
     this.sale.notify([]);
   }
 
@@ -83,6 +107,8 @@ export function useStaffSale(event, old, code) {
   };
   useLayoutEffect(load, [key, code]);
   useLayoutEffect(() => (state.sale?.listeners.add(redraw), state.sale?.watch()), [state.sale]);
+  const lent = useLent(event);
+  useLayoutEffect(() => lent && state.sale?.selection.setLent(lent), [state.sale, lent]);
   return { ...state, load };
 }
 
@@ -107,7 +133,11 @@ export function Chosen({ sale: { model, selection } }) {
 export function Picker({ sale, tool: first = "move" }) {
   const control = useRef(/** @type {MapInput | null} */ (null));
   const [tool, setTool] = useState(matchMedia("(pointer: coarse)").matches ? "move" : first);
-  const look = { ...lookOf(sale.amounts(), ownColors(sale.model.levels)), marksBlocked: true };
+  const look = {
+    ...lookOf(sale.amounts(), ownColors(sale.model.levels)),
+    marksBlocked: true,
+    isLent: (/** @type {number} */ seat) => sale.selection.isLent(seat),
+  };
   const tools = ["move", "rectangle"].map((name) => [name, t(`c-tool-${name}`)]);
   return html`
     <div class="staff-map">

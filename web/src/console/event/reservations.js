@@ -2,7 +2,7 @@
 // or release its seats.
 
 import { ApiError } from "../../shared/api.js";
-import { dateLabel, isOver } from "../../shared/format.js";
+import { dateLabel, isOver, shortDate } from "../../shared/format.js";
 import { rowsOf } from "../../shared/sale/parts.js";
 import { api, session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
@@ -10,8 +10,9 @@ import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { hasStopped } from "../bundles/loans.js";
 import { read, useList, useLoad, useRead, write } from "../data.js";
-import { Action, Ask, Input, ListEnd, State, Table } from "../parts.js";
+import { Action, Ask, Copy, Input, ListEnd, State, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
+import { Parser } from "../values.js";
 import { placeOf, placesOf } from "./print.js";
 import { Renewals } from "./renewals.js";
 
@@ -64,6 +65,15 @@ const explain = (text, codes) => (/** @type {unknown} */ error) =>
 /** @param {Reservation} reservation */
 const noteOf = ({ buyer, note }) => (buyer ? t("c-renewal-of", { receipt: note }) : note);
 
+/**
+ * @param {Reservation} reservation
+ * @param {string} zone
+ */
+const stateText = ({ expires_at: end, is_held_online: isOnline }, zone) =>
+  [end && t("c-until", { date: shortDate(end, zone) }), isOnline && t("c-held-online")]
+    .filter(Boolean)
+    .join(" · ");
+
 /** @param {Reservation} reservation */
 const seatsText = ({ seats, areas }) =>
   rowsOf(seats.map((seat) => ({ ...seat, seat: seat.name })))
@@ -81,9 +91,10 @@ const dateText = (date, event = date) => html`
 
 /**
  * Turns a hold into a reservation.
- * @param {{path: string, done: (name: string) => void}} props `path` is that of the hold
+ * @param {{path: string, zone: string, done: (name: string) => void}} props `path` is that of
+ *   the hold
  */
-export function Reserve({ path, done }) {
+export function Reserve({ path, zone, done }) {
   const fields = [
     { name: "name", label: t("field-name"), required: true, maxlength: 120, wide: true },
     {
@@ -93,9 +104,21 @@ export function Reserve({ path, done }) {
       maxlength: 255,
       wide: true,
     },
+    {
+      name: "expires_at",
+      type: "datetime-local",
+      label: t("c-reserved-until"),
+      unit: t("c-optional"),
+      hint: t("c-reserved-until-text"),
+      wide: true,
+    },
   ];
-  const send = (/** @type {Record<string, string>} */ values) =>
-    write("POST", `${path}/reserve`, values).then(() => done(values.name));
+  const send = async (/** @type {Record<string, string>} */ values) => {
+    const parse = new Parser("", zone);
+    const end = parse.done(parse.time("expires_at", values.expires_at)) ?? undefined;
+    await write("POST", `${path}/reserve`, { ...values, expires_at: end });
+    done(values.name);
+  };
   return html`
     <${Ask} label=${t("c-reserve-for")} submit=${t("c-reserve")} fields=${fields} send=${send}>
       <p>${t("c-reserve-text")}</p>
@@ -154,12 +177,14 @@ export function Reservations({ event, list, show }) {
     event.bundle ? one.email : dateText(date, event),
     seatsText(one),
     noteOf(one),
+    stateText(one, date.time_zone),
   ]);
   const head = [
     t("field-name"),
     t(event.bundle ? "field-email" : "c-date"),
     t("c-places"),
     t("c-reservation-note"),
+    t("c-state"),
   ];
   const mustCall = event.state === "cancelled" && own.length > 0;
   const isOpenBundle = Boolean(event.bundle) && event.state !== "cancelled" && !hasStopped(event);
@@ -207,7 +232,7 @@ export function Reservations({ event, list, show }) {
  * }} props
  */
 export function Collect({ event, reservation, held, close }) {
-  const { id, hold } = reservation;
+  const { id, hold, link, is_held_online: isOnline } = reservation;
   const path = `/event/${event.id}`;
   const places = placesOf(reservation);
   const [ticks, setTicks] = useState(places.map(() => true));
@@ -253,10 +278,24 @@ export function Collect({ event, reservation, held, close }) {
   return html`
     <${Dialog} title=${nameOf(reservation)} close=${close}>
       <div class="stack">
-        <p class="soft">${dateText(event)}<br />${noteOf(reservation)}</p>
-        ${hold
+        <div class="soft">
+          <p>${dateText(event)}</p>
+          <p>${noteOf(reservation)}</p>
+          <p>${stateText(reservation, event.time_zone)}</p>
+        </div>
+        ${isOnline && html`<p class="notice">${t("c-held-online-text")}</p>`}
+        ${hold && !isOnline
           ? html`<p>${t("c-being-sold")}</p><${Action} run=${resume}>${t("c-resume-sale")}<//>`
           : choice}
+        ${link && event.state !== "cancelled" && html`
+          <${Copy}
+            look="button outline"
+            field=${{ name: "link", label: t("c-pay-link"), hint: t("c-pay-link-text") }}
+            value=${link}
+            submit=${t("c-link-copy")}
+            done=${t("c-link-copied")}
+          />
+        `}
       </div>
     <//>
   `;

@@ -6,6 +6,7 @@ import { BLOCKED, FREE } from "../../shared/map/state.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
+import { lentIn } from "../bundles/lent.js";
 import { Loans } from "../bundles/loans.js";
 import { useList, useRead, write } from "../data.js";
 import { Ask, ListEnd, reasonField, Section, Table } from "../parts.js";
@@ -122,7 +123,8 @@ function Selected({ sale }) {
 }
 
 /** @param {{sale: StaffSale}} props */
-function Areas({ sale: { event, model } }) {
+function Areas({ sale: { event, model, lent } }) {
+  const hasLent = lent.some(({ areas }) => areas.length > 0);
   /** @type {import("../data.js").Read<Schema<"SeatMap">>} */
   const { data, error, reload } = useRead(`/event/${event.id}/seat`, 10_000);
   const rows = model.areas.map(({ name }, area) => {
@@ -153,7 +155,7 @@ function Areas({ sale: { event, model } }) {
       ...number,
       name: "capacity",
       label: t("c-capacity"),
-      hint: t("c-resize-text"),
+      hint: t(event.bundle ? "c-resize-bundle-text" : "c-resize-text"),
       defaultValue: String(capacity),
     };
     const buttons = html`
@@ -173,13 +175,16 @@ function Areas({ sale: { event, model } }) {
         />
       </div>
     `;
-    return [html`<b>${name}</b>`, count(capacity), count(sold), count(available), buttons];
+    const figures = [capacity, sold, ...(hasLent ? [lentIn(lent, area)] : []), available];
+    return [html`<b>${name}</b>`, ...figures.map(count), buttons];
   });
-  const head = [t("c-area"), t("c-places"), t("c-sold"), t("c-available"), ""];
+  const lentHead = hasLent ? [t("c-loan-lent")] : [];
+  const head = [t("c-area"), t("c-places"), t("c-sold"), ...lentHead, t("c-available"), ""];
+  const right = [1, 2, 3, 4, 5];
   return html`
     <${Section} title=${t("c-areas")} text=${t("c-areas-text")}>
       ${data && html`
-        <${Table} label=${t("c-areas")} main=${0} head=${head} right=${[1, 2, 3, 4]} rows=${rows} />
+        <${Table} label=${t("c-areas")} main=${0} head=${head} right=${right} rows=${rows} />
       `}
       <${Failure} error=${error} retry=${reload} />
     <//>

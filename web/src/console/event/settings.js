@@ -18,6 +18,7 @@ import { sharedChanges } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
 import { Invalid, Parser } from "../values.js";
 import { Announce, useMessage } from "./announcement.js";
+import { CancelRefunds } from "./cancel-refunds.js";
 import { Prices } from "./prices.js";
 import { Unreachable } from "./unreachable.js";
 
@@ -309,37 +310,15 @@ function Affected({ event, isCancelled }) {
   const { data: report, error, reload, isFresh } = useRead(`/event/${event.id}/report`);
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   const { orders, total, currency } = report;
-  const paid = report.by_payment.filter(({ takings }) => takings.net > 0);
   const tickets = netTickets(total);
   return html`
     <p><b>${event.name}<br />${startText({ ...event, date_unknown: false }, longDate)}</b></p>
-    <p>${t("c-affected", { orders, tickets, amount: sum(total.net, currency) })}</p>
-    ${isCancelled &&
-      paid.map(({ key, takings }) => html`
-        <p class="notice">${t(`c-back-${key}`, { amount: sum(takings.net, currency) })}</p>
-      `)}
-    ${isCancelled && html`<${Shares} id=${event.id} />`}
-    ${isCancelled && event.bundle && html`<p class="notice">${t("c-cancel-bundle-text")}</p>`}
-    <p>${t(isCancelled ? "c-cancel-text" : "c-postpone-text")}</p>
+    ${!event.bundle && html`
+      <p>${t("c-affected", { orders, tickets, amount: sum(total.net, currency) })}</p>
+    `}
+    ${isCancelled
+      ? html`<${CancelRefunds} event=${event} report=${report} />`
+      : html`<p>${t("c-postpone-text")}</p>`}
     <${Unreachable} id=${event.id} />
   `;
-}
-
-/**
- * What bundles refund if this date is cancelled.
- * @param {{id: string}} props
- */
-function Shares({ id }) {
-  /** @type {import("../data.js").Read<Schema<"Shares">>} */
-  const { data: shares, error, reload, isFresh } = useRead(`/event/${id}/shares`);
-  if (!shares || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
-  return shares.bundles.flatMap(({ name, online, in_person: inPerson }) =>
-    Object.entries({ "c-shares-online": online, "c-shares-in-person": inPerson })
-      .filter(([, { amount }]) => amount > 0)
-      .map(
-        ([text, { amount, currency }]) => html`
-        <p class="notice">${t(text, { name, amount: sum(amount, currency) })}</p>
-      `,
-      ),
-  );
 }

@@ -22,8 +22,13 @@ export const INKS = {
 
 /**
  * @typedef {typeof INKS.light} Ink
- * @typedef {{ink: Ink, colors: string[], dimmed: boolean[], marksBlocked?: boolean}} Look `colors`
- *   and `dimmed` are by price level
+ * @typedef {{
+ *   ink: Ink,
+ *   colors: string[],
+ *   dimmed: boolean[],
+ *   marksBlocked?: boolean,
+ *   isLent?: (seat: number) => boolean,
+ * }} Look `colors` and `dimmed` are by price level; the last two are for staff
  */
 
 /** What the server stores for levels without a colour: `PALETTE` in import/src/draft.rs. */

@@ -11,11 +11,18 @@ import { BLOCKED, FREE, HELD, isOrdinaryKind, RESTRICTED, SOLD } from "./state.j
  * @param {number} x
  * @param {number} y
  * @param {number} r radius of a free seat
- * @param {{state: number, level: number, kind: number}} seat
+ * @param {{seat: number, state: number, level: number, kind: number}} shape
  * @param {Look} look
  */
-export function paintSeat(ctx, x, y, r, { state, level, kind }, look) {
+export function paintSeat(ctx, x, y, r, { seat, state, level, kind }, look) {
   const square = !isOrdinaryKind(kind);
+  if (look.isLent?.(seat)) {
+    ctx.fillStyle = look.ink.soft;
+    blob(ctx, x, y, r * 0.75, true);
+    ctx.fillStyle = look.ink.paper;
+    blob(ctx, x, y, r * 0.5, true);
+    return;
+  }
   if (state !== FREE && state !== HELD) {
     const isMarked = state === BLOCKED && look.marksBlocked === true;
     ctx.fillStyle = isMarked ? look.ink.text : look.ink.taken;

@@ -236,7 +236,7 @@ export class SeatMap {
         const [sx, sy] = view.toScreen(x, y);
         const state = seats.states[seat];
         const level = model.level[seat];
-        paintSeat(ctx, sx, sy, r, { state, level, kind: model.kind[seat] }, look);
+        paintSeat(ctx, sx, sy, r, { seat, state, level, kind: model.kind[seat] }, look);
         if (view.seatPixels < 30 || state !== FREE || look.dimmed[level]) continue;
         this.text(
           model.names[seat],

@@ -114,7 +114,12 @@ export class Tiles {
     const { model } = this;
     const x = (model.x[seat] - section.box.x0) * tile.step;
     const y = (model.y[seat] - section.box.y0) * tile.step;
-    const shape = { state: this.states[seat], level: model.level[seat], kind: model.kind[seat] };
+    const shape = {
+      seat,
+      state: this.states[seat],
+      level: model.level[seat],
+      kind: model.kind[seat],
+    };
     paintSeat(tile.ctx, x, y, model.pitch * this.radius * tile.step, shape, look);
   }
 

@@ -99,6 +99,8 @@ export class Checkout {
     this.declined = "";
     /** The sale round of the seat map; empty if it has none. */
     this.round = "";
+    /** The token of the reservation that is being paid; empty for other purchases. */
+    this.reservation = "";
     /** The id of the paid order; empty if it is not known. */
     this.order = "";
     /**
@@ -123,7 +125,7 @@ export class Checkout {
    * @returns {string | undefined}
    */
   pass() {
-    return stored(this.store, this.queue).session?.pass;
+    return this.reservation ? undefined : stored(this.store, this.queue).session?.pass;
   }
 
   /**
@@ -196,7 +198,11 @@ export class Checkout {
    * @returns {Promise<Hold>}
    */
   async sendHold(body) {
-    const named = this.round ? { ...body, sale_round: this.round } : body;
+    const named = {
+      ...body,
+      ...(this.round && { sale_round: this.round }),
+      ...(this.reservation && { reservation_link: this.reservation }),
+    };
     // A hold with an unknown outcome may have raised the price itself. Its retry keeps the total,
     // and so the key.
     const [, sent] = JSON.parse(this.intent?.body ?? "[]");
@@ -550,7 +556,7 @@ export class Checkout {
     this.order = order;
     this.forget(hold);
     // A purchase ends the time to hold seats, and uses up the place.
-    this.leaveQueue("session", "place");
+    if (!this.reservation) this.leaveQueue("session", "place");
     this.enter("done");
   }
 

@@ -1,14 +1,14 @@
 // The seat map on the page: its canvas, the card next to the mouse, the legend
 // and the zoom buttons.
 
-import { money } from "../format.js";
+import { datePart, money } from "../format.js";
 import { MapInput } from "../map/input.js";
 import { SeatMap } from "../map/render.js";
 import { ACCESSIBLE, FREE, KINDS, STANDARD } from "../map/state.js";
 import { SEAT_CLICK, View } from "../map/view.js";
 import { t } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
-import { placesText, sectionText } from "./parts.js";
+import { noneFreeText, placesText, sectionText } from "./parts.js";
 
 /** @import { Sale } from "./sale.js" */
 /** @import { Hit } from "../map/input.js" */
@@ -51,10 +51,14 @@ export function labelsOf(sale) {
   const levels = model.sections.map(({ first, count }) => [
     ...new Set(model.level.slice(first, first + count)),
   ]);
-  const label = (/** @type {number} */ level, /** @type {number[]} */ others = []) => {
+  const none = (/** @type {string} */ until) => {
     // Outside a bundle or the allocation of a code, seats may well be free.
     const isPart = sale.allocated || event.bundle;
-    if (level < 0) return { level, text: t(isPart ? "map-unavailable" : "map-sold-out") };
+    const day = until && datePart(until, event.time_zone, { day: "numeric", month: "short" });
+    const text = day ? t("map-kept", { day }) : t("map-sold-out");
+    return { level: -1, text: isPart ? t("map-unavailable") : text };
+  };
+  const label = (/** @type {number} */ level, /** @type {number[]} */ others = []) => {
     const price = prices.of(level);
     const hasHigher = others.some((other) => prices.of(other).amount > price.amount);
     const key = `${price.amount} ${hasHigher}`;
@@ -70,8 +74,12 @@ export function labelsOf(sale) {
   return {
     font: "Archivo, system-ui, sans-serif",
     focal: t(model.stage?.surrounded && event.category === "sport" ? "pitch" : "stage"),
-    section: (section) => label(sale.cheapestInSection(section), levels[section]),
-    area: (area) => label(sale.freeIn(area) > 0 ? model.areas[area].level : -1),
+    section: (section) =>
+      sale.cheapestInSection(section) < 0
+        ? none(sale.keptInSection(section))
+        : label(sale.cheapestInSection(section), levels[section]),
+    area: (area) =>
+      sale.freeIn(area) > 0 ? label(model.areas[area].level) : none(sale.keptInArea(area)),
   };
 }
 
@@ -139,23 +147,27 @@ export function MapCanvas({ sale, look, control }) {
       role="img"
       aria-label=${t("map-label")}
     />
-    <${HoverCard} sale=${sale} ...${hover} width=${control.current?.view.width ?? 0} />
+    <${HoverCard} ...${{ sale, look, ...hover }} width=${control.current?.view.width ?? 0} />
   `;
 }
 
-/** @param {{sale: Sale, hit: Hit, x: number, y: number, width: number}} props */
-function HoverCard({ sale, hit, x, y, width }) {
+/** @param {{sale: Sale, look: Look, hit: Hit, x: number, y: number, width: number}} props */
+function HoverCard({ sale, look, hit, x, y, width }) {
   const { model, prices } = sale;
   let lines;
   if (hit.kind === "seat") {
     const section = sectionText(model.place(hit.seat).section);
-    lines = [placesText([model.place(hit.seat)]), `${section}, ${seatText(sale, hit.seat)}`];
+    const state = look.isLent?.(hit.seat) ? t("seat-lent") : seatText(sale, hit.seat);
+    lines = [placesText([model.place(hit.seat)]), `${section}, ${state}`];
   } else if (hit.kind === "section") {
     const level = sale.cheapestInSection(hit.section);
     const count = sale.seats.free[hit.section];
+    const none = sale.event.bundle
+      ? t("map-unavailable")
+      : noneFreeText(sale, sale.keptInSection(hit.section));
     const price =
       level < 0
-        ? t(sale.event.bundle ? "map-unavailable" : "sale-sold-out")
+        ? none
         : t("free-from", {
             count,
             amount: prices.of(level).amount,
@@ -192,6 +204,8 @@ export function usePriceList(sale, colors) {
 /** @param {{sale: Sale, look: Look, control: {current: MapInput | null}}} props */
 export function MapFoot({ sale, look, control }) {
   const hasSpaces = useMemo(() => sale.model.kind.includes(ACCESSIBLE), [sale]);
+  const hasUnsold = sale.allocated || (sale.keptUntil() && !look.isLent);
+  const hasLent = look.isLent && sale.lent.some(({ seats }) => seats.length > 0);
   const zoom = (
     /** @type {string} */ label,
     /** @type {string} */ sign,
@@ -211,7 +225,9 @@ export function MapFoot({ sale, look, control }) {
           <li><i class="dot" style=${{ color: look.colors[level] }} />${money(price)}</li>
         `)}
         <li><i class="dot held" />${t("seat-held")}</li>
-        <li><i class="dot sold" />${t(sale.allocated ? "map-unavailable" : "seat-sold")}</li>
+        <li><i class="dot sold" />${t(hasUnsold ? "map-unavailable" : "seat-sold")}</li>
+        ${look.marksBlocked && html`<li><i class="dot blocked" />${t("seat-blocked")}</li>`}
+        ${hasLent && html`<li><i class="dot hollow" />${t("seat-lent")}</li>`}
         ${hasSpaces && html`<li><i class="dot square" />${t("accessible")}</li>`}
       </ul>
       ${zoom(t("zoom-out"), "−", 1 / 2.2)}${zoom(t("zoom-in"), "+", 2.2)}

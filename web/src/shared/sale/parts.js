@@ -1,6 +1,6 @@
 // What the seat page and the checkout share: the names of seats, messages, and the stepper.
 
-import { listOf } from "../format.js";
+import { keptText, listOf, longDate } from "../format.js";
 import { t } from "../texts.js";
 import { messageOf } from "../ui.js";
 import { html, useReducer } from "../../vendor/preact.js";
@@ -55,6 +55,33 @@ export const placesText = (places) =>
   rowsOf(places)
     .map(({ text }) => text)
     .join("; ");
+
+/**
+ * Why a sale, or a part of it, has no free place.
+ * @param {import("./sale.js").Sale} sale
+ * @param {string} until when a bundle returns places of it; empty if none keeps any
+ */
+export const noneFreeText = ({ event, api }, until) =>
+  until ? keptText(until, event.time_zone, api.now()) : t("sale-sold-out");
+
+/**
+ * Explains that a date keeps places for a bundle, and links to it if it is on sale.
+ * @param {{event: import("../../types.js").Schema<"Event">}} props
+ */
+export function Kept({ event: { sale: own, bundles = [], time_zone: zone } }) {
+  const lent = own?.lent;
+  if (!lent) return null;
+  const open = bundles.filter(({ sale, sold_out: isSoldOut }) => sale === "on_sale" && !isSoldOut);
+  const offer = open.find(({ id }) => id === lent.bundle) ?? open[0];
+  return html`
+    <p class="kept">
+      ${t("about-kept", { date: longDate(lent.until, zone) })}
+      ${offer && html`
+        <a class="link" href="/e/${offer.id}">${t("kept-buy", { name: offer.name })}</a>
+      `}
+    </p>
+  `;
+}
 
 /** @param {import("./checkout.js").Notice} notice */
 export const noticeText = (notice) =>

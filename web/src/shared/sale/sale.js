@@ -30,12 +30,13 @@ export class Sale {
    */
   static async load(api, event, old, code) {
     const plan = (/** @type {string} */ hash) => api.get(`/layout/${hash}/compact`);
-    const [map, layout] = await Promise.all([
+    const [map, layout, lent] = await Promise.all([
       api.get(`/event/${event.id}/seat`),
       plan(event.layout),
+      event.sale?.lent && api.get(`/event/${event.id}/lent`),
     ]);
     // A cached event may name the plan from before a correction.
-    return new Sale(
+    const sale = new Sale(
       api,
       { ...event, layout: map.layout },
       map,
@@ -43,6 +44,8 @@ export class Sale {
       old,
       code,
     );
+    sale.lent = lent?.data ?? [];
+    return sale;
   }
 
   /**
@@ -84,6 +87,16 @@ export class Sale {
      * @type {Map<number, number>}
      */
     this.cheapest = new Map();
+    /**
+     * The free places that are kept for bundles.
+     * @type {Schema<"LentPlaces">[]}
+     */
+    this.lent = [];
+    /**
+     * The results of `keptInSection`.
+     * @type {Map<number, string>}
+     */
+    this.kept = new Map();
     this.checkout = new Checkout(api, event, deviceStore);
     this.checkout.round = map.sale_round ?? "";
     this.selection = new Selection(
@@ -211,6 +224,7 @@ export class Sale {
     if (this.prices.take(prices).length > 0) this.cheapest.clear();
     if (this.listPrice().amount !== listed) this.quote = null;
     for (const seat of changed) this.cheapest.delete(this.model.section[seat]);
+    if (changed.length > 0) this.kept.clear();
     if (this.total().amount !== before && this.checkout.phase === "choosing")
       this.checkout.notice = this.repriced();
     this.version++;
@@ -345,6 +359,49 @@ export class Sale {
     const level = this.cheapest.get(section) ?? this.cheapestIn(this.model.sections[section]);
     this.cheapest.set(section, level);
     return level;
+  }
+
+  /** Reads again which places are kept for bundles. The live updates do not say that. */
+  async readLent() {
+    const list = await this.api.get(`/event/${this.event.id}/lent`).catch(() => null);
+    if (!list) return;
+    this.lent = list.data;
+    this.kept.clear();
+    this.notify([]);
+  }
+
+  /**
+   * The first time until which a bundle keeps places that fit; empty if none does.
+   * @param {(lent: Schema<"LentPlaces">) => boolean} [fits] by default, any
+   */
+  keptUntil(fits = () => true) {
+    const times = this.lent.filter(fits).map(({ until }) => until);
+    return times.sort((a, b) => Date.parse(a) - Date.parse(b))[0] ?? "";
+  }
+
+  /**
+   * The same for a range of seats.
+   * @param {{first: number, count: number}} range
+   */
+  keptIn({ first, count }) {
+    const isKept = (/** @type {number} */ seat) =>
+      seat >= first && seat < first + count && this.seats.public[seat] === BLOCKED;
+    return this.keptUntil(({ seats }) => seats.some(isKept));
+  }
+
+  /**
+   * The same for a section, cached.
+   * @param {number} section
+   */
+  keptInSection(section) {
+    const until = this.kept.get(section) ?? this.keptIn(this.model.sections[section]);
+    this.kept.set(section, until);
+    return until;
+  }
+
+  /** @param {number} area */
+  keptInArea(area) {
+    return this.keptUntil(({ areas }) => areas.some((one) => one.area === area));
   }
 
   /** Whether nothing is left but accessible seats, which the waiting list does not offer. */

@@ -5,7 +5,7 @@ import { t } from "../../shared/texts.js";
 import { Failure, Lazy } from "../../shared/ui.js";
 import { html, useLayoutEffect } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
-import { Message, Stepper } from "../../shared/sale/parts.js";
+import { Kept, Message, noneFreeText, Stepper } from "../../shared/sale/parts.js";
 
 /** @import { OldTickets } from "../../shared/sale/exchange.js" */
 
@@ -32,9 +32,11 @@ export function Areas({ event, code, old, onPrices }) {
   if (!sale) return html`<div class="areas"><${Failure} error=${error} retry=${load} /></div>`;
   const { model, selection, checkout, prices } = sale;
   if (sale.isSoldOut() && !sale.allocated && !checkout.hold && selection.quantity() === 0) {
+    const until = sale.keptUntil();
     return html`
       <div class="areas">
-        <h2>${t("sale-sold-out")}</h2>
+        <h2>${noneFreeText(sale, until)}</h2>
+        ${until && html`<${Kept} event=${event} />`}
         <${Lazy} load=${() => import("./waitlist.js")} name="Waitlist" event=${event} />
       </div>
     `;
@@ -49,7 +51,7 @@ export function Areas({ event, code, old, onPrices }) {
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
     const note =
       free === 0
-        ? t("sale-sold-out")
+        ? noneFreeText(sale, sale.keptInArea(area))
         : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
     return html`
       <li class="line">

@@ -6,7 +6,7 @@ import { holdCountdown, isPresale, money, saleNote, saleState } from "../../shar
 import { loginUrl, navigate } from "../../shared/router.js";
 import { CodeEntry, proofUrl } from "../../shared/sale/code-entry.js";
 import { Sale } from "../../shared/sale/sale.js";
-import { api, session, useNow, useUser } from "../../shared/shop.js";
+import { api, session, useInterval, useNow, useUser } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Dialog, Field, Form, Lazy } from "../../shared/ui.js";
 import {
@@ -20,6 +20,9 @@ import {
 import { useRedraw } from "../../shared/sale/parts.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
+
+/** How often the places that are kept for bundles are read again, in milliseconds. */
+const LENT_REFRESH = 30_000;
 
 export const loadExchange = () => import("./exchange.js");
 
@@ -57,6 +60,9 @@ export function useSale(event, code, old) {
       removeEventListener("pageshow", onShow);
     };
   }, [sale]);
+  const lent = event?.sale?.lent;
+  useInterval(() => void (document.hidden || sale?.readLent()), lent ? LENT_REFRESH : null);
+  useEffect(() => void sale?.readLent(), [lent?.count, lent?.until]);
   if (sale && event) sale.event = { ...event, layout: sale.event.layout };
   return { ...state, load };
 }

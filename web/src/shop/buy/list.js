@@ -5,7 +5,7 @@ import { FREE } from "../../shared/map/state.js";
 import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { ownSeats, seatText } from "../../shared/sale/map.js";
-import { sectionText } from "../../shared/sale/parts.js";
+import { noneFreeText, sectionText } from "../../shared/sale/parts.js";
 
 /** @import { Sale } from "../../shared/sale/sale.js" */
 
@@ -19,10 +19,13 @@ export function SeatList({ sale, look }) {
   const heading = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => heading.current?.focus(), [section, row]);
 
+  const noneText = (/** @type {string} */ until) =>
+    sale.event.bundle ? t("map-unavailable") : noneFreeText(sale, until);
   const line = (
     /** @type {string} */ name,
     /** @type {number} */ level,
     /** @type {number} */ count,
+    /** @type {string} */ keptUntil,
     /** @type {() => void} */ open,
   ) => html`
     <li>
@@ -36,7 +39,7 @@ export function SeatList({ sale, look }) {
         <b>${name}</b>
         <span class="soft figures">
           ${level < 0
-            ? t(sale.event.bundle ? "map-unavailable" : "sale-sold-out")
+            ? noneText(keptUntil)
             : t("free-from", {
                 count,
                 amount: prices.of(level).amount,
@@ -47,20 +50,24 @@ export function SeatList({ sale, look }) {
     </li>
   `;
   const sectionLine = (/** @type {{name: string}} */ { name }, /** @type {number} */ index) =>
-    line(sectionText(name), sale.cheapestInSection(index), seats.free[index], () =>
-      go({ section: index, row: -1 }),
+    line(
+      sectionText(name),
+      sale.cheapestInSection(index),
+      seats.free[index],
+      sale.keptInSection(index),
+      () => go({ section: index, row: -1 }),
     );
   const areaLine = (
     /** @type {{name: string, level: number}} */ { name, level },
     /** @type {number} */ area,
   ) =>
-    line(name, sale.freeIn(area) > 0 ? level : -1, sale.freeIn(area), () =>
+    line(name, sale.freeIn(area) > 0 ? level : -1, sale.freeIn(area), sale.keptInArea(area), () =>
       selection.setArea(area, (selection.areas.get(area) ?? 0) + 1),
     );
   const rowLine = (/** @type {number} */ index) => {
     const one = model.rows[index];
     const free = seatsIn(one).filter((seat) => seats.states[seat] === FREE).length;
-    return line(t("row", { row: one.name }), sale.cheapestIn(one), free, () =>
+    return line(t("row", { row: one.name }), sale.cheapestIn(one), free, sale.keptIn(one), () =>
       go({ section, row: index }),
     );
   };

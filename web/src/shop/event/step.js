@@ -11,6 +11,7 @@ import {
   saleState,
 } from "../../shared/format.js";
 import { CodeEntry, proofUrl } from "../../shared/sale/code-entry.js";
+import { Kept } from "../../shared/sale/parts.js";
 import { useNow } from "../../shared/shop.js";
 import { deviceStore, queuePlace, stored } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
@@ -66,6 +67,7 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
     const singles = next === "closed" && event.bundle && t("next-single-dates");
     return html`
       <h2>${note?.text}</h2>
+      ${next === "cancelled" && event.bundle && html`<p>${t("bundle-cancelled")}</p>`}
       <p>${t(`next-${next}`)} ${singles}</p>
       <a class="button wide" href="/">${t("all-events")}</a>
     `;
@@ -119,6 +121,7 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
   if (sale?.available === 0 && !code.available) {
     return html`
       <h2>${note?.text}</h2>
+      <${Kept} event=${event} />
       <${Lazy}
         key="waitlist"
         load=${() => import("../buy/waitlist.js")}

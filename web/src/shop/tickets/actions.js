@@ -8,7 +8,6 @@ import {
   isUndated,
   money,
   refundText,
-  startText,
 } from "../../shared/format.js";
 import { TRANSFER } from "../../shared/session.js";
 import { api, session, useGet, useInterval } from "../../shared/shop.js";
@@ -17,10 +16,12 @@ import { t } from "../../shared/texts.js";
 import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { EditAnswers, placeOf, Saved } from "../tickets.js";
+import { Skipped, WhichDates } from "./all-dates.js";
 import { Exchange } from "./exchange.js";
-import { isOwned } from "./stored.js";
+import { comingOfSeat, isOwned } from "./stored.js";
 
 /** @import { Schema } from "../../types.js" */
+/** @import { AllDates } from "./all-dates.js" */
 /** @import { MyTickets } from "./load.js" */
 /** @import { Ticket } from "./stored.js" */
 
@@ -57,46 +58,81 @@ function useOptions({ id, order, event, state, price }, mine) {
   return { refund, transferable, exchangeable, terms: [...sentences].filter(Boolean).join(" ") };
 }
 
+/**
+ * The number of dates for which a ticket's seat can be handled in one step; 0 without other dates.
+ * @param {Ticket} ticket
+ * @param {MyTickets} mine
+ */
+function countDates(ticket, { tickets = [] }) {
+  const coming = comingOfSeat(ticket, tickets, api.now());
+  const alike = coming.filter(({ state }) => ticket.state !== "offered" || state === "offered");
+  return alike.some(({ id }) => id !== ticket.id) ? alike.length : 0;
+}
+
 /** @param {{ticket: Ticket, mine: MyTickets}} props */
 export function Actions({ ticket, mine }) {
   // A dialog keeps its key, so that a second attempt after a lost response has no second effect.
   const [open, setOpen] = useState(
-    /** @type {{name: string, key: string, refund?: Schema<"Money">} | null} */ (null),
+    /** @type {{name: string, key: string, refund?: Schema<"Money">, count: number} | null} */ (
+      null
+    ),
   );
-  const [said, setSaid] = useState("");
+  const [said, setSaid] = useState(/** @type {{text: string, dates?: AllDates} | null} */ (null));
   const { error, run } = useAction();
   const { id, state, code, event } = ticket;
   const path = `/user/ticket/${id}`;
   const close = () => setOpen(null);
   const { refund, transferable, exchangeable, terms } = useOptions(ticket, mine);
 
-  const [friend, setFriend] = useState("");
+  const show = (/** @type {string} */ name) =>
+    setOpen({ name, key: newKey(), refund, count: countDates(ticket, mine) });
+  const [friend, setFriend] = useState({ to: "", dates: "" });
   useEffect(() => {
     const begun = stored(deviceStore, TRANSFER, null);
     if (begun?.ticket !== id) return;
     deviceStore.removeItem(TRANSFER);
-    setFriend(begun.to);
-    setOpen({ name: "transfer", key: newKey(), refund });
+    setFriend(begun);
+    show("transfer");
   }, []);
 
-  const changed = (/** @type {string} */ text) => {
+  /**
+   * @param {string} text
+   * @param {AllDates} [dates]
+   */
+  const changed = (text, dates) => {
     close();
-    setSaid(text);
+    setSaid({ text, dates });
     announce(text);
-    mine.expect(
-      (tickets) =>
-        !tickets.some((one) => one.id === id && one.state === state && one.code === code),
-    );
+    const ids = dates?.changed.map((one) => one.ticket) ?? [id];
+    const before = mine.tickets?.filter((one) => ids.includes(one.id)) ?? [];
+    const isOld = (/** @type {Ticket} */ one) =>
+      before.some((old) => old.id === one.id && old.state === one.state && old.code === one.code);
+    mine.expect((tickets) => !tickets.some(isOld));
+  };
+  /** Sends a request for this ticket, or with the query `dates` for all, and says what changed. */
+  const act = async (
+    /** @type {"offered" | "withdrawn" | "reissued"} */ outcome,
+    /** @type {string} */ key,
+    { dates = "", to = "" } = {},
+  ) => {
+    const method = outcome === "withdrawn" ? "DELETE" : "POST";
+    const action = outcome === "reissued" ? "reissue" : "transfer";
+    const { all_dates: all } = await api.request(method, `${path}/${action}${dates}`, {
+      body: to ? { to } : undefined,
+      key: key + (dates && "-all") + encodeURIComponent(to).slice(0, 200),
+    });
+    changed(t(outcome, { to, count: all?.changed.length ?? 1 }), all);
   };
   const button = (/** @type {string} */ label, /** @type {() => unknown} */ action) => html`
-    <button type="button" class="link" onClick=${() => (setSaid(""), run(action))}>${label}</button>
+    <button type="button" class="link" onClick=${() => (setSaid(null), run(action))}>
+      ${label}
+    </button>
   `;
-  const opener = (/** @type {string} */ name) =>
-    button(t(`action-${name}`), () => setOpen({ name, key: newKey(), refund }));
-  const withdraw = async () => (
-    await api.request("DELETE", `${path}/transfer`, { key: newKey() }),
-    changed(t("withdrawn"))
-  );
+  const opener = (/** @type {string} */ name) => button(t(`action-${name}`), () => show(name));
+  const withdraw = () => (countDates(ticket, mine) ? show("withdraw") : act("withdrawn", newKey()));
+  const whichDates = (chosen = "") => html`
+    <${WhichDates} ticket=${ticket} count=${open?.count} chosen=${chosen} />
+  `;
   const savePdf = async () => download(await api.file(`${path}.pdf`), `${id}.pdf`);
   // iPhones need a navigation, not a blob. The request before it renews the session's cookie, and
   // shows a refusal on this page.
@@ -108,36 +144,29 @@ export function Actions({ ticket, mine }) {
   /** @type {Record<string, (key: string) => unknown>} */
   const dialogs = {
     transfer: (key) => {
-      const send = async (/** @type {Record<string, string>} */ { to }) => {
+      const send = async (/** @type {Record<string, string>} */ { to, dates }) => {
         try {
-          await api.post(
-            `${path}/transfer`,
-            { to },
-            { key: key + encodeURIComponent(to).slice(0, 200) },
-          );
-          changed(t("offered", { to }));
+          await act("offered", key, { to, dates });
         } catch (error) {
           if (!(error instanceof ApiError && error.code === "email_unconfirmed")) throw error;
           const email = session.user?.email ?? "";
-          deviceStore.setItem(TRANSFER, JSON.stringify({ ticket: id, to }));
+          deviceStore.setItem(TRANSFER, JSON.stringify({ ticket: id, to, dates }));
           // The e-mail about the order has the same link, if the address may get no more e-mails.
           await session.askReset(email).catch(() => {});
           return t("transfer-needs-link", { email });
         }
       };
       return html`
-        ${ticket.bundle?.order && html`
-          <p><b>${t("about-transfer-date", { date: startText(event) })}</b></p>
-        `}
         <p>${t("about-transfer", { place: placeOf(ticket) })}</p>
         <${Form} submit=${t("send-ticket")} send=${send}>
+          ${whichDates(friend.dates)}
           <${Field}
             label=${t("friend-email")}
             name="to"
             type="email"
             maxlength="254"
             autocomplete="off"
-            defaultValue=${friend}
+            defaultValue=${friend.to}
           />
         <//>
       `;
@@ -168,13 +197,23 @@ export function Actions({ ticket, mine }) {
       `;
     },
     exchange: () => html`<${Exchange} ticket=${ticket} mine=${mine} />`,
-    reissue: (key) => {
-      const send = async () => (
-        await api.request("POST", `${path}/reissue`, { key }),
-        changed(t("reissued"))
-      );
-      return html`<p>${t("about-reissue")}</p><${Form} submit=${t("replace-code")} send=${send} />`;
-    },
+    withdraw: (key) => html`
+      <${Form}
+        submit=${t("action-withdraw")}
+        send=${(/** @type {{dates?: string}} */ values) => act("withdrawn", key, values)}
+      >
+        ${whichDates()}
+      <//>
+    `,
+    reissue: (key) => html`
+      <p>${t("about-reissue")}</p>
+      <${Form}
+        submit=${t("replace-code")}
+        send=${(/** @type {{dates?: string}} */ values) => act("reissued", key, values)}
+      >
+        ${whichDates()}
+      <//>
+    `,
   };
   const isComing = isOwned(ticket) && !isOver(event, api.now()) && !isUndated(event);
   const admits = isOwned(ticket) && state !== "offered" && code;
@@ -186,7 +225,8 @@ export function Actions({ ticket, mine }) {
         </button>
       `}
       ${admits && html`<${Saved} mine=${mine} />`}
-      ${said && html`<p class="notice">${said}</p>`}
+      ${said && html`<p class="notice">${said.text}</p>`}
+      <${Skipped} result=${said?.dates} tickets=${mine.tickets} />
       <${Failure} error=${error} />
       <div>
         ${transferable && opener("transfer")}${" "}

@@ -1,15 +1,15 @@
 // A bundle in the list of tickets: its next date on top, and the other dates below.
 
-import { longDate, money, movedText, startText } from "../../shared/format.js";
+import { longDate, movedText, startText } from "../../shared/format.js";
 import { Announcement } from "../../shared/prose.js";
-import { api, useGet, useInterval } from "../../shared/shop.js";
+import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { download, Failure, useAction } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 import { EditAnswers, stateOf, StubHead, TicketLines } from "../tickets.js";
+import { Returns } from "./returns.js";
 import { isOwned } from "./stored.js";
 
-/** @import { Schema } from "../../types.js" */
 /** @import { MyTickets } from "./load.js" */
 /** @import { BundleDate, Group, Ticket } from "./stored.js" */
 
@@ -25,9 +25,8 @@ export function BundleTickets({ group, isNext, mine }) {
   const listed = others.filter(({ isPast }) => !isPast).slice(0, LISTED_MAX);
   const folded = others.filter((date) => !listed.includes(date));
   const owned = tickets.filter(isOwned);
-  const paid = ordersOf(owned.filter(({ price }) => price.amount > 0));
   const line = (/** @type {BundleDate} */ date) => html`
-    <${DateLine} key=${date.event.id} date=${date} paid=${paid} />
+    <${DateLine} key=${date.event.id} date=${date} />
   `;
   return html`
     <section class="stub">
@@ -46,6 +45,9 @@ export function BundleTickets({ group, isNext, mine }) {
             <ul>${folded.map(line)}</ul>
           </details>
         `}
+        ${ordersOf(tickets).map((id) => html`
+          <${Returns} key="returns ${id}" id=${id} group=${group} />
+        `)}
         ${next && ordersOf(owned).map((order, at, all) => html`
           <${OrderActions}
             key=${order}
@@ -86,8 +88,8 @@ function dateState({ event, tickets, isPast, isPending }) {
   return distinct.map((one) => `${states.filter((any) => any === one).length} × ${one}`).join(", ");
 }
 
-/** @param {{date: BundleDate, paid: string[]}} props `paid` has the ids of the bundle's orders */
-function DateLine({ date, paid }) {
+/** @param {{date: BundleDate}} props */
+function DateLine({ date }) {
   const { event, tickets } = date;
   const isCancelled = event.state === "cancelled";
   const state = dateState(date);
@@ -97,29 +99,8 @@ function DateLine({ date, paid }) {
       <a href=${tickets[0] && !isCancelled ? `/tickets/${tickets[0].id}` : `/e/${event.id}`}>
         <span class="my-date"><b>${startText(event)}${movedText(event)}</b> ${event.name}</span>
         <span class=${look}>${state}</span>
-        ${isCancelled && paid.map((id) => html`<${Share} key=${id} id=${id} date=${event.id} />`)}
       </a>
     </li>
-  `;
-}
-
-/**
- * What the order `id` gets back for a cancelled date. The amount needs a network.
- * @param {{id: string, date: string}} props
- */
-function Share({ id, date }) {
-  /** @type {ReturnType<typeof useGet<Schema<"Order">>>} */
-  const { data: order, reload } = useGet(`/order/${id}`);
-  const share = order?.refunds?.find((refund) => refund.cancelled_date === date);
-  useInterval(() => void (document.hidden || reload()), share ? null : 15_000);
-  const isOwed = share?.state === "failed" && order?.owed;
-  const state = !share ? "due" : !isOwed ? "refunded" : order.in_person ? "in-person" : "owed";
-  // Staff have paid a failed refund in another way, or closed it.
-  if (share?.state === "failed" && !isOwed) return null;
-  return html`
-    <span class="soft my-share">
-      ${t(`my-share-${state}`, { amount: money(share?.amount, { exact: true }) })}
-    </span>
   `;
 }
 

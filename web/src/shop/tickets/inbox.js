@@ -1,6 +1,6 @@
 // What may become a ticket: transfers that are offered to the user, and their waiting lists.
 
-import { newKey } from "../../shared/api.js";
+import { ApiError, newKey } from "../../shared/api.js";
 import { shortDate, startText } from "../../shared/format.js";
 import { loginUrl } from "../../shared/router.js";
 import { api, useEvent, useGet, useInterval } from "../../shared/shop.js";
@@ -9,9 +9,13 @@ import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
+import { ALL_DATES, Skipped } from "./all-dates.js";
+import { bySeat } from "./stored.js";
 
 /** @import { List, Schema } from "../../types.js" */
+/** @import { AllDates } from "./all-dates.js" */
 /** @import { MyTickets } from "./load.js" */
+/** @typedef {ReturnType<typeof bySeat>[number]} Offered */
 
 /** How often the lists are read again, in milliseconds. */
 const REFRESH = 15_000;
@@ -28,6 +32,13 @@ export function Inbox({ user, token, mine }) {
   /** @type {ReturnType<typeof useGet<List<Schema<"WaitlistEntry">>>>} */
   const waits = useGet(mine.isFresh && !isGuest ? "/user/waitlist" : null);
   const { error, run } = useAction();
+  // An acceptance that has stopped halfway continues if it is sent again as it was.
+  const [unfinished] = useState(
+    /** @type {Map<string, {path: string, key: string}>} */ (new Map()),
+  );
+  const [accepted, setAccepted] = useState(
+    /** @type {Parameters<typeof Skipped>[0]} */ ({ tickets: [] }),
+  );
   useInterval(
     () => void (document.hidden || (offers.data && offers.reload(), waits.reload())),
     REFRESH,
@@ -46,11 +57,25 @@ export function Inbox({ user, token, mine }) {
       </p>
     `;
 
-  const accept = async (/** @type {string} */ id) => {
-    await api.post(`/user/transfer/${id}/accept`, {});
+  const accept = async (/** @type {Offered} */ { key: seat, tickets }) => {
+    const [{ id }] = tickets;
+    const path = `/user/transfer/${id}/accept${tickets.length > 1 ? ALL_DATES : ""}`;
+    const request = unfinished.get(seat) ?? { path, key: newKey() };
+    unfinished.set(seat, request);
+    /** @type {{all_dates?: AllDates}} */
+    const { all_dates: result } = await api
+      .post(request.path, {}, { key: request.key })
+      .catch((error) => {
+        if (error instanceof ApiError && !error.isTemporary && !error.unknown)
+          unfinished.delete(seat);
+        throw error;
+      });
+    unfinished.delete(seat);
+    setAccepted({ result, tickets });
     offers.reload();
-    mine.expect((tickets) =>
-      tickets.some((ticket) => ticket.id === id && ticket.state === "issued"),
+    const ids = result?.changed.map(({ ticket }) => ticket) ?? [id];
+    mine.expect((all) =>
+      ids.every((id) => all.some((ticket) => ticket.id === id && ticket.state === "issued")),
     );
   };
   const leave = async (/** @type {Schema<"WaitlistEntry">} */ { event, offer }) => {
@@ -60,25 +85,42 @@ export function Inbox({ user, token, mine }) {
       deviceStore.removeItem(holdPlace(event));
     waits.reload();
   };
-  const offer = (/** @type {Schema<"Ticket">} */ ticket) => html`
-    <div class="inbox" key=${ticket.id}>
-      <div>
-        <h2>${t("offer-title", { event: ticket.event_summary?.name ?? "" })}</h2>
-        ${ticket.event_summary && html`
-          <p>${startText({ ...ticket.event_summary, state: "published" })}</p>
-        `}
-        <p>${placeOf(ticket)}</p>
-      </div>
-      <button type="button" class="button outline" onClick=${() => run(() => accept(ticket.id))}>
-        ${t("accept-ticket")}
-      </button>
-    </div>
-  `;
   return html`
-    <${Failure} error=${error} /> ${offers.data?.data.map(offer)}
+    <${Failure} error=${error} />
+    <${Skipped} ...${accepted} />
+    ${bySeat(offers.data?.data ?? []).map((one) => html`
+      <${Offer} key=${one.key} tickets=${one.tickets} accept=${() => run(() => accept(one))} />
+    `)}
     ${waits.data?.data.map((entry) => html`
       <${Waiting} key=${entry.event} entry=${entry} leave=${() => run(() => leave(entry))} />
     `)}
+  `;
+}
+
+/**
+ * One ticket, or the dates of one seat of a bundle.
+ * @param {{tickets: Schema<"Ticket">[], accept: () => void}} props
+ */
+function Offer({ tickets, accept }) {
+  const [{ event_summary: first, bundle }] = tickets;
+  const count = tickets.length;
+  const title =
+    count > 1
+      ? t("offer-dates-title", { count, name: bundle?.name ?? "" })
+      : t("offer-title", { event: first?.name ?? "" });
+  const date = (/** @type {Schema<"Ticket">} */ { event_summary: one }) =>
+    one && html`<p>${startText({ ...one, state: "published" })}${count > 1 && `, ${one.name}`}</p>`;
+  return html`
+    <div class="inbox">
+      <div>
+        <h2>${title}</h2>
+        <p><b>${[...new Set(tickets.map(placeOf))].join("; ")}</b></p>
+        ${tickets.map(date)}
+      </div>
+      <button type="button" class="button outline" onClick=${accept}>
+        ${count > 1 ? t("accept-dates", { count }) : t("accept-ticket")}
+      </button>
+    </div>
   `;
 }
 

@@ -239,7 +239,9 @@ export function withBundles(tickets, now) {
  */
 function withDates(group, parts, now) {
   if (!group.event.bundle) return group;
-  const valid = group.tickets.filter(isValid);
+  // A cancelled bundle keeps its tickets for the dates that have begun, but issues no more.
+  const owned = group.tickets.filter(isOwned);
+  const valid = owned.filter(isValid);
   const own = parts.filter(({ bundle }) => bundle?.event === group.event.id);
   const issued = byEvent(own, now);
   const dates = group.event.bundle.dates.map((event) => {
@@ -255,6 +257,36 @@ function withDates(group, parts, now) {
   const open = coming.filter(
     ({ tickets }) => Date.parse(tickets[0]?.event.entry.doors_open_at ?? "") <= now,
   );
-  const next = valid.length > 0 ? (open.at(-1) ?? coming[0]) : undefined;
+  const next = owned.length > 0 ? (open.at(-1) ?? coming[0]) : undefined;
   return { ...group, dates, next, isPast: dates.every(({ isPast }) => isPast) };
+}
+
+/**
+ * The tickets of one seat of a bundle for the dates that have not begun. They include `ticket`, if
+ * that is one of them.
+ * @param {Ticket} ticket
+ * @param {Ticket[]} tickets all of the user's
+ * @param {number} now
+ */
+export const comingOfSeat = ({ bundle }, tickets, now) =>
+  tickets.filter(
+    (one) =>
+      bundle?.group &&
+      one.bundle?.group === bundle.group &&
+      isValid(one) &&
+      (isUndated(one.event) || Date.parse(one.event.starts_at) > now),
+  );
+
+/**
+ * Offers that are accepted in one step: the dates of one seat of a bundle, earliest first.
+ * @param {Schema<"Ticket">[]} offers
+ */
+export function bySeat(offers) {
+  const keyOf = (/** @type {Schema<"Ticket">} */ { id, bundle }) => bundle?.group ?? id;
+  const start = (/** @type {Schema<"Ticket">} */ one) =>
+    Date.parse(one.event_summary?.starts_at ?? "") || 0;
+  return [...new Set(offers.map(keyOf))].map((key) => ({
+    key,
+    tickets: offers.filter((one) => keyOf(one) === key).sort((a, b) => start(a) - start(b)),
+  }));
 }

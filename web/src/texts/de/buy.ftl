@@ -11,6 +11,7 @@ row-seats = Reihe { $row }, { $count ->
 seat-held = reserviert
 seat-sold = verkauft
 seat-blocked = nicht im Verkauf
+seat-lent = an ein Paket verliehen
 kind-accessible = Rollstuhlplatz
 kind-companion = Begleitplatz
 kind-restricted = eingeschränkte Sicht
@@ -25,6 +26,7 @@ free-from = { $amount ->
 
 map-unavailable = nicht verfügbar
 map-sold-out = ausverkauft
+map-kept = gesperrt bis { $day }
 stage = Bühne
 pitch = Spielfeld
 map-label = Saalplan. Verschiebe ihn mit den Pfeiltasten, und zoome mit Plus und Minus. Mit der Tastatur wählst du in der Platzliste.
@@ -112,7 +114,7 @@ advice-need = Ich brauche den Platz
 advice-held = Deine Tickets sind reserviert. Bezahle sie, oder gib sie frei, um andere zu wählen.
 limit = Es gibt höchstens { $limit } pro Person. Entferne ein Ticket, um ein anderes zu wählen.
 area-short = { $available ->
-    [0] { $area } ist jetzt ausverkauft. Wähle etwas anderes.
+    [0] Für { $area } sind gerade keine Tickets im Verkauf. Wähle etwas anderes.
    *[other] { $area }: nur noch { $available } frei. Wir haben deine Auswahl angepasst. Prüfe sie, bevor du weitergehst.
 }
 repriced-total = Der Preis hat sich gerade geändert. Die neue Summe ist { $total }. Geh weiter, um sie anzunehmen.
@@ -153,6 +155,33 @@ waitlist-offer = Du bist dran. { $count ->
     [one] 1 Ticket ist
    *[other] { $count } Tickets sind
 } bis { $until } für dich reserviert.
+
+## The link of a reservation
+
+reserved-title = Deine Reservierung
+reserved-renewal = Verlängere deine Plätze
+reserved-until = Für dich reserviert bis { $date }.
+reserved-rest = Plätze, die du weglässt, bleiben reserviert. Du kannst sie mit demselben Link bezahlen.
+reserved-choose = Wähle mindestens einen Platz.
+reserved-account = Du hast ein Konto?
+reserved-back = Zurück zur Reservierung
+reserved-to-event = Zur Seite der Veranstaltung
+reserved-not-held = Wir konnten diese Plätze nicht wieder für dich halten. Es wurde nichts abgebucht.
+reserved-being-paid = Für diese Reservierung läuft gerade eine Zahlung. Ist es deine, schließe sie dort ab, wo du sie begonnen hast. Schlägt sie fehl, versuche es hier noch einmal.
+reserved-no-link = Öffne deinen Link noch einmal
+reserved-no-link-text = Dieser Tab hat den Link deiner Reservierung nicht mehr. Du findest ihn in der Nachricht des Veranstalters.
+reserved-gone = Diese Reservierung ist nicht mehr offen
+reserved-gone-text = Sie ist schon bezahlt, oder ihre Plätze wurden freigegeben, etwa nach Ablauf der Frist. Hast du bezahlt, findest du die Tickets in deinen E-Mails. Prüfe sonst, ob der Link vollständig ist, oder frag an der Kasse.
+reserved-expired = Diese Reservierung ist abgelaufen
+reserved-expired-text = Die Frist zum Bezahlen ist vorbei. Frag an der Kasse, ob deine Plätze noch frei sind.
+reserved-paused = Der Verkauf pausiert
+reserved-paused-text = Du kannst bezahlen, sobald der Verkauf weitergeht. Bleib auf dieser Seite, oder öffne deinen Link später noch einmal.
+reserved-closed = Der Verkauf ist beendet
+reserved-closed-text = Diese Reservierung lässt sich nicht mehr online bezahlen. Frag an der Kasse.
+reserved-cancelled = Diese Veranstaltung ist abgesagt
+reserved-cancelled-text = Für diese Reservierung ist nichts zu bezahlen.
+error-wrong_state-reservation_changed = Die Kasse ändert diese Reservierung gerade oder hat sie eben geändert. Prüfe die Plätze, und versuche es in ein paar Minuten noch einmal.
+error-wrong_state-reservation_expired = { reserved-expired-text }
 
 ## The checkout
 

@@ -18,13 +18,19 @@ c-bundle-other-plan = Er hat einen anderen Saalplan.
 c-bundle-other-currency = Er hat eine andere Währung.
 c-bundle-places-text = Die Termine leihen sie dem Paket und verkaufen den Rest als Einzeltickets. Das Paket bekommt nur, was an jedem Termin frei ist.
 c-bundle-free = Am ersten Termin frei: { $count }
-c-bundle-prices-text = Für alle Termine zusammen. Der Vorschlag liegt { $percent } % unter den Einzeltickets.
+c-bundle-prices-text = Für alle Termine zusammen. Der Vorschlag liegt { $percent } % unter dem regulären Preis der Einzeltickets.
 c-bundle-prices-later = Die Preise erscheinen, sobald du Plätze gewählt hast.
 c-bundle-single = Als Einzeltickets: { $amount }
-c-bundle-sale-text = Wenn Stammgäste ihre Plätze der letzten Saison behalten, öffne den Verkauf später und reserviere sie zuerst an der Kasse.
+c-fold-weights = Anteile der Termine
+c-bundle-weights-usual = Nach den Preisen der Termine.
+c-bundle-weights-own = Nach deinen Gewichten.
+c-bundle-weights-text = Wenn du einen Termin absagst oder erstattest, geht sein Anteil zurück. Für andere Anteile gib bei jedem Termin eine ganze Zahl ein, etwa 1, 2 und 1.
+c-bundle-share = { NUMBER($percent, maximumFractionDigits: 1) } % des Preises
+c-bundle-tax-text = Die Termine haben verschiedene Sätze: { $rates }. Ein Paket hat einen Satz für seinen ganzen Preis.
+c-bundle-sale-text = Wenn Stammgäste ihre Plätze der letzten Saison behalten, öffne den Verkauf zu einer späteren Zeit. Bis dahin können sie mit einem Link verlängern.
 c-bundle-until = Freie Plätze gehen zurück
-c-bundle-until-text = Dann endet der Verkauf des Pakets endgültig. Wenn leer, zum ersten Beginn: { $date }.
-c-bundle-final = Termine und Plätze lassen sich danach nicht mehr ändern.
+c-bundle-until-text = Dann endet der Verkauf des Pakets endgültig. Lass dem ersten Termin Zeit, sie zu verkaufen: Er beginnt am { $date }.
+c-bundle-final = Danach stehen die Termine und ihre Anteile fest, und du kannst keine Plätze hinzufügen.
 c-bundle-invalid-dates = Wähle 2 bis { $most } Termine.
 c-bundle-invalid-places = Wähle Sitzplätze oder gib eine Zahl von Stehplätzen ein.
 
@@ -33,22 +39,25 @@ c-bundle-invalid-places = Wähle Sitzplätze oder gib eine Zahl von Stehplätzen
 c-bundle-draft = Das ist ein Paket aus { $count } Terminen, mit deren Ort und Saalplan. Es leiht seine Plätze, sobald du es veröffentlichst.
 c-bundle-sale-ends = Endet, wenn freie Plätze zurückgehen.
 c-bundle-ends-text = Wenn leer, sobald freie Plätze zurückgehen.
-c-bundle-keeps = Ein pausiertes oder geschlossenes Paket behält seine Plätze. Um sie früher freizugeben, ändere unten bei „Verkauf“ die Zeit „Freie Plätze gehen zurück“.
+c-bundle-keeps = Ein pausiertes oder geschlossenes Paket behält seine Plätze. Um sie früher freizugeben, wähle in der Übersicht „Plätze zurückgeben“.
 c-bundle-stopped = Der Verkauf des Pakets ist endgültig beendet, auch an der Kasse.
+c-bundle-sell-dates = Verkaufe Einzeltickets an der Kasse des jeweiligen Termins.
 c-bundle-call-off = Das sagt das ganze Paket ab, aber keinen seiner Termine. Um einen Termin zu verschieben oder abzusagen, öffne ihn.
+c-bundle-stops = Der Verkauf von „{ $name }“ endet am { $date }.
+c-bundle-move-until = Diese Zeit verschieben
+c-resize-bundle-text = Insgesamt, mit den verkauften. Plätze, die du wegnimmst, gehen endgültig an alle Termine zurück.
 
 ## Loans
 
 c-loans-of-bundle = Plätze je Termin
 c-loans-of-date = An Pakete verliehen
-c-loans-of-date-text = Unverkaufte Plätze gelten hier als gesperrt, bis der Verkauf des Pakets endet. Seine Tickets zählen als verkauft, ihr Geld steht beim Paket.
+c-loans-of-date-text = Die Tickets eines Pakets zählen hier als verkauft, ihr Geld steht beim Paket.
 c-bundle-phase-borrowing = Die Termine stellen die Plätze bereit. Kaufen geht erst, wenn alle so weit sind.
 c-bundle-phase-selling = Freie Plätze gehen am { $date } an die Termine zurück.
 c-bundle-phase-stopped = Der Verkauf ist beendet. Freie Plätze gehen zurück, sobald die letzten Käufe bezahlt oder abgebrochen sind.
 c-bundle-phase-returning = Der Verkauf ist beendet. Freie Plätze gehen gerade an die Termine zurück.
 c-bundle-phase-returned = Der Verkauf ist beendet. Die Termine haben ihre freien Plätze zurück.
-c-bundle-undated = Alle Termine sind verschoben. Freie Plätze gehen zu Beginn des ersten neuen Termins zurück.
-c-bundle-short = Das Paket hat { $capacity } der { $requested } gewählten Plätze bekommen. Die übrigen waren nicht an jedem Termin frei.
+c-bundle-short = Das Paket hat { $capacity } der { $requested } gewählten Plätze. Die übrigen waren nicht an jedem Termin frei oder wurden zurückgegeben.
 c-loan-lent = Verliehen
 c-loan-issued = Tickets
 c-loan-unsold = Unverkauft
@@ -59,3 +68,92 @@ c-loan-pending = Bestellungen unterwegs: { $count }
 c-loan-returned = Zurückgegeben
 c-loan-cancelled = Abgesagt: Der Anteil wird erstattet
 c-error-wrong_state-bundle_not_ready = Das Paket leiht noch seine Plätze. Seine Übersicht zeigt, auf welchen Termin es wartet.
+
+## Giving places back
+
+c-lent-until = { $count ->
+    [one] 1 freier Platz ist
+   *[other] { $count } freie Plätze sind
+} bis { $date } an „{ $name }“ verliehen.
+c-lent-returning = { $count ->
+    [one] 1 freier Platz kommt
+   *[other] { $count } freie Plätze kommen
+} von „{ $name }“ zurück, sobald dort die letzten Käufe bezahlt oder abgebrochen sind.
+c-give-back = Plätze zurückgeben
+c-give-back-ask = Um sie hier zu verkaufen, bitte die Koordination, sie zurückzugeben.
+c-give-back-text = Wähle freie Plätze von „{ $name }“. Sie gehen an allen seinen Terminen als Einzeltickets in den Verkauf.
+c-give-back-all = Alle freien Plätze auswählen
+c-give-back-free = Im Paket frei: { $count }
+c-give-back-final = Das ist endgültig: Das Paket kann diese Plätze nie wieder verkaufen.
+c-give-back-count = { $count ->
+    [0] Zurückgeben
+    [one] 1 Platz zurückgeben
+   *[other] { $count } Plätze zurückgeben
+}
+c-give-back-choose = Wähle mindestens einen Platz.
+c-give-back-most = Gib höchstens { $count } ein.
+c-give-back-none = Das Paket hat keine freien Plätze. Gib zuerst die frei, die dort reserviert, gesperrt oder zurückgelegt sind.
+
+## Terms that differ
+
+c-differences-of-bundle = Die Bedingungen des Pakets weichen von denen dieser Termine ab:
+c-differences-of-date = Die Bedingungen dieses Termins weichen von denen dieser Pakete ab:
+c-differs-tax_ppm = Steuersatz
+c-differs-min_age = Mindestalter
+c-differs-questions = Pflichtfragen
+c-differs-ticket_types = Ticketarten
+c-differs-transfer = Verbot der Weitergabe
+c-differs-per_user_limit = Limit pro Person
+c-differs-queue = Warteschlange
+
+## Refunds of dates
+
+c-return-dates = { $count ->
+    [0] Termine erstatten
+    [one] Termine von 1 Ticket erstatten
+   *[other] Termine von { $count } Tickets erstatten
+}
+c-return-date = { $count ->
+    [0] Diesen Termin erstatten
+    [one] Diesen Termin für 1 Ticket erstatten
+   *[other] Diesen Termin für { $count } Tickets erstatten
+}
+c-return-dates-text = { $count ->
+    [one] Das Ticket gilt
+   *[other] Die { $count } Tickets gelten
+} an den angehakten Terminen nicht mehr. Das ist endgültig.
+c-return-date-text = { $count ->
+    [one] Das Ticket gilt
+   *[other] Die { $count } Tickets gelten
+} an diesem Termin nicht mehr. Die anderen Termine bleiben gültig. Das ist endgültig.
+c-return-played = Hat stattgefunden
+c-return-done = Schon erstattet
+c-return-choose = Hake mindestens einen Termin an, der noch nicht erstattet ist.
+c-return-worth = Wert: { $amount }. Du kannst weniger erstatten, auch 0.
+c-return-most = Gib höchstens { $amount } ein.
+c-return-online = { $amount } gehen auf dem Zahlungsweg zurück.
+c-return-by-hand = Das wurde an der Kasse verkauft, daher musst du { $amount } selbst zurückgeben.
+c-return-for-nothing = Ohne Erstattung zurücknehmen
+c-returned-for-nothing = Ohne Erstattung zurückgenommen
+c-reason-date-cancelled = Termin abgesagt
+c-reason-bundle-cancelled = Paket abgesagt
+c-returned-tickets = Erstattet: { $count } von { $all }
+c-error-wrong_state-nothing_to_return = Diese Termine sind schon erstattet. Prüfe die Bestellung.
+
+## Moving a subscriber
+
+c-move-seats = Plätze wechseln
+c-move-subscriber = Ein Ticket aus einem Paket wechselt nur für diesen Termin und nur innerhalb seiner Preisstufe.
+c-old-seats-lent = { $count ->
+    [one] Der alte Platz bleibt an das Paket verliehen und geht am { $date } in den Verkauf. Wenn er defekt ist, sperre ihn dann.
+   *[other] Die alten Plätze bleiben an das Paket verliehen und gehen am { $date } in den Verkauf. Wenn sie defekt sind, sperre sie dann.
+}
+c-old-seats-block = { $count ->
+    [one] Alten Platz sperren
+   *[other] Alte Plätze sperren
+}
+c-old-seats-block-text = { $count ->
+    [one] Sonst geht er sofort in den Verkauf.
+   *[other] Sonst gehen sie sofort in den Verkauf.
+}
+c-error-wrong_state-from_bundle = Solange das Paket verkauft wird, können seine Tickets nur von Sitzplatz zu Sitzplatz wechseln.

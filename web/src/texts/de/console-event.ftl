@@ -24,6 +24,9 @@ c-sold-note = von { $capacity }{ $held ->
     [0] {""}
     [one] , 1 reserviert
    *[other] , { $held } reserviert
+}{ $lent ->
+    [0] {""}
+   *[other] , { $lent } verliehen
 }{ $waiting ->
     [0] {""}
     [one] , 1 wartet
@@ -138,6 +141,18 @@ c-resend = E-Mail erneut senden
 c-mailed-to = Die Tickets gehen an { $email }.
 c-print = Tickets drucken
 c-nothing-to-print = Diese Tickets wurden erstattet oder weitergegeben, daher gibt es nichts zu drucken.
+c-reissue = { $count ->
+    [one] Code ersetzen
+   *[other] Codes ersetzen
+}
+c-reissue-text = Mach das, wenn Tickets verloren oder kopiert sind. Unbenutzte Tickets bekommen neue Codes, die alten gelten nicht mehr. Prüfe zuerst, ob die Tickets der Person gehören.
+c-reissue-bundle = Das gilt für alle kommenden Termine. Für einen einzelnen öffne ihn unter „Tickets nach Termin“.
+c-reissue-all-dates = Für alle kommenden Termine des Pakets
+c-reissue-now = Ersetzen
+c-reissue-skipped = Diese Termine behalten ihren alten Code:
+c-reissue-used = Das Ticket ist schon gescannt.
+c-reissue-offered = Das Ticket ist jemandem angeboten.
+c-reissue-refused = Den Grund siehst du in der Bestellung dieses Termins.
 c-ticket-name = Name auf dem Ticket
 c-answer = Antwort
 c-answer-yes = Ja
@@ -210,7 +225,10 @@ c-dispute-won = Anfechtung gewonnen
 c-sell-tickets = Tickets verkaufen
 c-best-seats = Beste Plätze
 c-or-on-map = Oder im Plan wählen
-c-area-offer = { $price }, { $count } frei
+c-area-offer = { $price }, { $count } frei{ $lent ->
+    [0] {""}
+   *[other] , { $lent } verliehen
+}
 c-choose-first = Wähle mindestens ein Ticket.
 c-continue = Weiter{ $count ->
     [0] {""}
@@ -226,7 +244,14 @@ c-take-terminal = { $total } per Terminal buchen
 c-take-free = Kostenlos ausgeben
 c-reserve-for = Auf einen Namen reservieren
 c-reserve = Reservieren
-c-reserve-text = Die Plätze bleiben reserviert, bis du sie verkaufst oder freigibst. Preise und Ticketarten werden erst beim Verkauf festgelegt.
+c-reserve-text = Die Plätze bleiben reserviert, bis sie verkauft oder freigegeben werden. Preise und Ticketarten werden erst beim Verkauf festgelegt. In der Reservierung findest du danach einen Link zum Bezahlen im Shop.
+c-reserved-until = Reserviert bis
+c-reserved-until-text = Plätze, die bis dahin nicht bezahlt sind, gehen wieder in den Verkauf.
+c-pay-link = Link zum Bezahlen
+c-pay-link-text = Wer ihn hat, kann diese Plätze kaufen und bekommt dann die Tickets.
+c-held-online = Wird gerade online gekauft
+c-held-online-text = Jemand kauft diese Plätze gerade mit dem Link. Wenn du welche verkaufst oder freigibst, endet dieser Kauf.
+c-error-wrong_state-payment_started = Diese Plätze werden gerade online bezahlt. Sieh in ein paar Minuten noch einmal nach.
 c-reserved-for = Reserviert für { $name }
 c-reservations = Reservierungen
 c-reservations-count = { $count } für diesen Termin
@@ -251,29 +276,46 @@ c-colleague-sells = Jemand anderes hat diesen Verkauf begonnen. Frag nach oder w
 c-reservations-of-bundle = { $count } für dieses Paket
 c-reservations-more = Mehr als { $count }
 c-renew = Plätze der letzten Saison reservieren
-c-renew-text = Wer das frühere Paket gekauft hat, bekommt eine Reservierung für dieselben Plätze, aber keine E-Mail. Erledige das vor dem Verkaufsstart. Wenn du es wiederholst, wird nichts doppelt reserviert.
+c-renew-text = Wer das frühere Paket gekauft hat, bekommt eine Reservierung für dieselben Plätze und eine E-Mail mit einem Link zum Bezahlen. Erledige das vor dem Verkaufsstart. Wenn du es wiederholst, bekommt niemand eine zweite Reservierung oder E-Mail.
 c-renew-from = Früheres Paket
 c-renew-none = Es gibt kein früheres Paket. Wähle zum Reservieren Plätze im Plan und dann „Weiter“.
+c-renew-places = Insgesamt { $count ->
+    [one] wird 1 Platz
+   *[other] werden { $count } Plätze
+} reserviert.
+c-renew-price = Ein Platz kostet heute { $lowest }.
+c-renew-prices = Ein Platz kostet heute { $lowest } bis { $highest }.
+c-renew-until = Verlängern bis
+c-renew-until-text = Plätze, die bis dahin nicht bezahlt sind, gehen in den Verkauf. Spätestens: { $date }.
+c-renew-send = { $count ->
+    [0] Reservieren
+    [one] Reservieren und 1 E-Mail senden
+   *[other] Reservieren und { $count } E-Mails senden
+}
+c-renew-pricing = Verkäufe bewegen den Preis dieses Pakets, also würden Verlängerungen ihren eigenen erhöhen. Wähle in den Einstellungen einen festen Preis oder Preisphasen, die nach Zeit enden.
+c-renew-no-address = Ohne E-Mail-Adresse: { $count }
+c-renew-no-address-text = Sag diesen Personen selbst Bescheid. Ihre Reservierungen gelten, bis der Verkauf des Pakets endet.
 c-renewed = { $count ->
     [one] 1 Platz
    *[other] { $count } Plätze
-} reserviert
+} reserviert. { $recipients ->
+    [0] Niemand bekommt eine E-Mail.
+    [one] 1 E-Mail ist unterwegs.
+   *[other] { $recipients } E-Mails sind unterwegs.
+}
 c-renew-skipped = Nicht reserviert: { $count }
 c-renew-not_in_plan = Nicht mehr im Plan
 c-renew-not_in_bundle = Nicht in diesem Paket
 c-renew-taken = Vergeben oder gesperrt
 c-renew-buyer_erased = Kundendaten gelöscht
+c-renew-returned = Letzter Termin erstattet
 c-renewal-of = Verlängert Bestellung { $receipt }
 c-renewal-account = Die Tickets gehen an das bisherige Konto, außer du trägst eine andere Person ein.
 c-print-dates = Tickets aller Termine drucken
 c-tickets-by-date = Tickets nach Termin
+c-tickets-by-date-text = Öffne einen Termin, um zu sehen, wer die Tickets hat und ob sie gescannt wurden, oder um dort Plätze zu wechseln oder einen Code zu ersetzen.
 c-date-not-issued = Die Tickets für diesen Termin sind noch nicht ausgestellt. Versuche es gleich noch einmal.
-c-take-back = { $count ->
-    [one] 1 Ticket
-   *[other] { $count } Tickets
-} zurücknehmen
-c-take-back-text = Das betrifft nur diesen Termin und ist endgültig. Es geht kein Geld zurück: Erstatte dafür einen Betrag in der Bestellung des Pakets. Die Plätze gehen in den Verkauf, sobald der Verkauf des Pakets beendet ist.
-c-error-wrong_state-seats_lent = Ein Platz gehört gerade zu einem Paket. Sperre ihn dort oder beende zuerst den Verkauf des Pakets.
+c-error-wrong_state-seats_lent = Ein Platz ist an ein Paket verliehen. Wähle einen anderen oder gib ihn zuerst zurück.
 c-release-hold = Plätze freigeben
 c-sold-for = Verkauft für { $total }
 c-next-sale = Nächster Verkauf
@@ -442,9 +484,24 @@ c-back-online = { $amount } wurden online bezahlt und werden automatisch erstatt
 c-back-cash = { $amount } wurden bar bezahlt. Dein Team muss sie zurückgeben.
 c-back-terminal = { $amount } wurden per Terminal bezahlt. Dein Team muss sie dort erstatten.
 c-back-paypal = { $amount } wurden mit PayPal bezahlt und werden automatisch erstattet.
+c-back-paypal-old = { $amount } wurden mit PayPal bezahlt. Zahlungen der letzten 179 Tage werden automatisch erstattet. Ältere muss dein Team auf anderem Weg zurückzahlen.
+c-back-disputed = { $amount } sind angefochten und werden nicht automatisch erstattet. Wenn du die Anfechtung gewinnst, muss dein Team sie erstatten.
+c-back-bundle-online = Bis zu { $amount } werden automatisch online erstattet.
+c-back-bundle-in_person = Dein Team muss bis zu { $amount } an der Kasse zurückzahlen.
+c-back-bundle-by_hand = Dein Team muss bis zu { $amount } auf anderem Weg zurückzahlen, weil die Zahlungen angefochten oder für PayPal zu alt sind.
 c-shares-online = Wer „{ $name }“ online gekauft hat, bekommt den Anteil dieses Termins automatisch zurück: zusätzlich { $amount }.
-c-shares-in-person = Dein Team muss den Anteil dieses Termins an „{ $name }“ an der Kasse zurückzahlen: zusätzlich { $amount }.
-c-cancel-bundle-text = Das erstattet auch Termine, die schon stattgefunden haben. Um nur die übrigen zu erstatten, sage stattdessen diese ab.
+c-shares-in_person = Dein Team muss den Anteil dieses Termins an „{ $name }“ an der Kasse zurückzahlen: zusätzlich { $amount }.
+c-shares-by_hand = Einige Zahlungen für „{ $name }“ sind angefochten oder für PayPal zu alt. Dein Team muss ihren Anteil auf anderem Weg zurückzahlen: zusätzlich { $amount }.
+c-cancel-bundle-dates = { $count ->
+    [0] Es steht kein Termin mehr aus, daher wird nichts erstattet.
+    [one] Der Anteil des 1 kommenden Termins wird erstattet.
+   *[other] Die Anteile der { $count } kommenden Termine werden erstattet.
+}{ $played ->
+    [0] {""}
+    [one] {" "}Der Termin, der stattgefunden hat, wird nicht erstattet.
+   *[other] {" "}Die { $played } Termine, die stattgefunden haben, werden nicht erstattet.
+}
+c-cancel-bundle-text = Die Tickets des Pakets für kommende Termine werden ungültig. Die Termine bleiben im Verkauf. Das ist endgültig.
 
 c-payment-card = Karte, online
 c-payment-paypal = PayPal
@@ -472,7 +529,6 @@ c-members-none = Gib mindestens ein Mitglied ein.
 c-members-save = Links als CSV herunterladen
 c-members-saved = Erstellte Links: { $count }
 c-exchange = Umtauschen
-c-share-reason = Abgesagter Termin: { $date }
 c-exchange-reason = Umtausch
 c-exchange-date = Neuer Termin
 c-exchange-go = Plätze wählen

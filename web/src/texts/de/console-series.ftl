@@ -63,6 +63,7 @@ c-tickets = Verkaufte Tickets
 c-charged_back = Rückbuchungen
 c-payment-all = Alle Zahlungen
 c-takings-text = Verkäufe und Erstattungen zählen am Tag der Zahlung, nicht an dem der Vorstellung. Zurückgenommene Tickets sind abgezogen. Online ist, was über deinen Zahlungsanbieter lief, vor dessen Gebühren.
+c-takings-bundles = Ein Paket mit einem Termin dieser Serie zählt ganz, auch wenn es Termine anderer Serien enthält.
 c-takings-loading = Wird zusammengerechnet …
 c-no-takings = In diesem Monat wurde nichts verkauft oder erstattet.
 

@@ -44,6 +44,7 @@ c-state-published = Noch nicht im Verkauf
 c-state-scheduled = Verkauf geplant
 c-state-on_sale = Im Verkauf
 c-state-sold_out = Ausverkauft
+c-state-lent = Nur noch verliehene Plätze
 c-state-paused = Pausiert
 c-state-closed = Verkauf beendet
 c-state-cancelled = Abgesagt

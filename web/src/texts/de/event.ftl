@@ -50,7 +50,7 @@ per-person = { $count ->
 }
 transfer-free = Die Weitergabe an Freunde ist kostenlos.
 transfer-until = Die Weitergabe an Freunde ist bis { $date } kostenlos möglich.
-transfer-dates = Einzelne Termine kannst du an Freunde weitergeben, sofern der Termin das erlaubt.
+transfer-dates = Du kannst einzelne oder alle Termine weitergeben, soweit die Termine es erlauben.
 transfer-never = Tickets können nicht weitergegeben werden.
 
 ## Dynamic prices

@@ -211,6 +211,7 @@ amount-with-tax = { $amount } (darin { $tax } Steuer zu { $percent } %)
 back-free = Die Tickets waren kostenlos, deshalb gibt es nichts zu erstatten.
 back-collect = Die Kasse zahlt dir { $amount } zurück. Bitte hole das Geld dort ab.
 back-disputed = Du hast diese Zahlung angefochten, deshalb entscheidet deine Bank über das Geld. Wenn sie es dir nicht zurückgibt, schuldet dir der Veranstalter die Erstattung.
+back-by-hand = Deine Zahlung ist zu alt für eine Online-Erstattung. Der Veranstalter weiß Bescheid und schuldet dir { $amount }.
 back-nothing = Dafür wird kein Geld erstattet.
 back-partly = Die Kasse hat { $amount } erstattet und schuldet dir noch { $owed }.
 back-in-person = Die Kasse hat { $amount } erstattet.
@@ -235,12 +236,99 @@ bundle-date-tickets = Hier sind deine Tickets für diesen Termin.
     .subject = { ordered.subject }
 bundle-date-void = Deine Tickets für diesen Termin gelten nicht mehr.
 bundle-date-share = { bundle-date-void } Du bekommst seinen Anteil am Preis von „{ $bundle }“ zurück. Der Betrag steht in einer eigenen E-Mail.
-bundle-date-only = Das betrifft nur diesen Termin von „{ $bundle }“.
-bundle-date-returned = { $outcome }
-    .subject = Tickets storniert: { $name }, { $start }
-bundle-shares = Deine bisherigen Erstattungen für abgesagte Termine:
-returned-some-dates = { $back } Für die Termine, die stattfinden, bleiben deine Tickets gültig.
-returned-all-dates = { $back } Alle Termine sind abgesagt.
+bundle-returns = Bisher zurückgegeben:
+bundle-return =
+    { $dates } ({ $count ->
+        [one] ein Ticket
+       *[other] { $count } Tickets
+    }): { $amount }
+returned-some-dates = { $back } Die unten genannten Termine sind zurückgegeben. Deine anderen Tickets bleiben gültig.
+renewal =
+    Wir halten deine Plätze für „{ $name }“ bis { $until } frei:
+
+    { $places }
+
+    Um alle oder einige zu verlängern, öffne diesen Link und bezahle. Es gilt der Preis des Tages. Ermäßigungen wählst du dort.
+
+    { $link }
+
+    Wer diesen Link hat, kann deine Plätze kaufen. Wenn du sie nicht möchtest, musst du nichts tun: Sie gehen danach in den Verkauf.
+
+    { $dates }
+    .subject = Verlängere deine Plätze für { $name }
+    .button = Plätze verlängern
+only-lent-left =
+    Für diesen Termin kann niemand ein Ticket kaufen, obwohl { $count ->
+        [one] ein Platz unverkauft ist
+       *[other] { $count } Plätze unverkauft sind
+    }: „{ $bundle }“ behält sie bis { $until }.
+
+    { $facts }
+
+    Um sie jetzt einzeln zu verkaufen, gib sie an alle Termine zurück. Für Plätze, die im Paket reserviert oder gesperrt sind, geht das nicht.
+
+    { $link }
+    .subject = Nur noch verliehene Plätze frei: { $name }, { $start }
+    .button = Veranstaltung öffnen
+
+## One seat on all coming dates of a bundle
+
+all-seat = { $name }: { $place }
+all-offered =
+    { $sender } möchte dir die Tickets für die kommenden Termine dieses Platzes weitergeben.
+
+    { all-seat }
+
+    Um sie anzunehmen, öffne diesen Link. Melde dich dann mit dieser E-Mail-Adresse an, oder erstelle damit ein Konto:
+
+    { $link }
+
+    Das Angebot gilt 7 Tage. Gib den Link nicht weiter: Er bestätigt, dass diese E-Mail-Adresse dir gehört.
+    Wenn du die Tickets nicht möchtest, ignoriere diese E-Mail.
+    .subject = Tickets für { $name } warten auf dich
+    .button = Tickets annehmen
+all-offer-withdrawn =
+    Das Angebot dieser Tickets wurde zurückgezogen. Du kannst sie nicht mehr annehmen.
+
+    { all-seat }
+    .subject = Das Angebot für { $name } wurde zurückgezogen
+all-offer-expired =
+    Das Angebot dieser Tickets ist abgelaufen. Du kannst sie nicht mehr annehmen.
+
+    { all-seat }
+    .subject = Das Angebot für { $name } ist abgelaufen
+all-own-offer-expired =
+    { $receiver } hat deine Tickets nicht angenommen, deshalb behältst du sie. Sie haben neue QR-Codes.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = Deine Tickets für { $name } wurden nicht angenommen
+    .button = { view-tickets }
+all-given =
+    Die Tickets, die du angeboten hast, wurden angenommen. Deine QR-Codes dafür gelten nicht mehr.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = Deine Tickets für { $name } wurden weitergegeben
+    .button = { view-tickets }
+all-received =
+    Die angenommenen Tickets gehören jetzt dir. Sie haben neue QR-Codes, frühere gelten nicht mehr.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = Deine Tickets für { $name }
+    .button = { view-tickets }
+all-new-code =
+    Deine Tickets für die kommenden Termine haben neue QR-Codes. Frühere Codes, PDFs und Ausdrucke gelten nicht mehr.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = Neue Codes für deine Tickets für { $name }
+    .button = { view-tickets }
 
 ## Changes of an event. The variable "stays" is one of the first two sentences.
 
@@ -288,7 +376,7 @@ offered =
     .subject = Ein Ticket wartet auf dich
     .button = Ticket annehmen
 offer-made =
-    Du hast { $receiver } eines deiner Tickets angeboten. Es gehört dieser Person, sobald sie es annimmt.
+    Du hast { $receiver } ein Ticket oder deinen Platz für eine Saison angeboten. Es gehört dieser Person, sobald sie es annimmt.
 
     Wenn du das nicht warst, melde dich an und ändere sofort dein Passwort. Damit holst du auch das Ticket zurück:
 
@@ -296,7 +384,7 @@ offer-made =
     .subject = Du hast ein Ticket angeboten
     .button = Dein Konto öffnen
 offer-made-by-guest =
-    Du hast { $receiver } eines deiner Tickets angeboten. Es gehört dieser Person, sobald sie es annimmt. Bis dahin kannst du es zurückholen.
+    Du hast { $receiver } ein Ticket oder deinen Platz für eine Saison angeboten. Es gehört dieser Person, sobald sie es annimmt. Bis dahin kannst du es zurückholen.
 
     Wenn du das nicht warst, hole es zurück und erstelle ein Konto. Dann gelten die Links in deinen E-Mails nicht mehr.
 

@@ -70,16 +70,22 @@ announcement = Mitteilung des Veranstalters
 sale-cancelled = Abgesagt
 sale-held = Letzte Tickets reserviert
 sale-sold-out = Ausverkauft
+sale-kept = Plätze zurückgehalten bis { $date }
+sale-kept-over = Bald gibt es weitere Tickets
+sale-none-now = Gerade nicht im Verkauf
+about-kept = Einige Plätze sind für Tickets zurückgehalten, die für mehrere Termine gelten. Was bis { $date } nicht verkauft ist, kommt danach hier in den Verkauf.
+kept-buy = { $name } kaufen
 sale-few = Noch { $count }
 refunds-staff = Erstattungen gibt es beim Veranstalter. Bei einer Absage bekommst du dein Geld zurück.
 refunds-nobody = Keine Erstattung, außer bei einer Absage.
 bundle-same-seat = Du zahlst einmal und hast an allen Terminen denselben Platz.
 bundle-same-area = Du zahlst einmal und bekommst für jeden Termin ein Ticket.
 bundle-share = Wird ein Termin abgesagt, bekommst du seinen Anteil am Preis zurück.
-bundle-share-due = { $count } der { $all } Termine { $count ->
-    [one] ist
-   *[other] sind
-} abgesagt. Du zahlst den vollen Preis und bekommst diesen Teil danach zurück.
+bundle-share-due = { $count ->
+    [one] 1 der { $all } Termine ist abgesagt. Du zahlst den vollen Preis, und wir erstatten danach den Anteil dieses Termins.
+   *[other] { $count } der { $all } Termine sind abgesagt. Du zahlst den vollen Preis, und wir erstatten danach ihre Anteile.
+}
+bundle-cancelled = Du bekommst den Anteil der Termine zurück, die noch nicht begonnen hatten. Tickets für frühere Termine bleiben gültig.
 bundle-refunds-staff = Für andere Erstattungen wende dich an den Veranstalter.
 bundle-refunds-nobody = Andere Erstattungen gibt es nicht.
 refunds-over = Die Frist für Erstattungen ist vorbei. Bei einer Absage bekommst du dein Geld zurück.

@@ -60,8 +60,14 @@ action-wallet = Zum Wallet hinzufügen
 about-transfer = { $place }. Wir schicken einen Link per E-Mail. Bis das Ticket angenommen ist, gilt es nicht am Einlass, und du kannst es zurückholen.
 friend-email = E-Mail der anderen Person
 send-ticket = Ticket senden
-offered = Wir haben { $to } eine E-Mail geschickt.
-withdrawn = Das Ticket gehört wieder dir.
+offered = { $count ->
+    [one] Wir haben { $to } eine E-Mail geschickt.
+   *[other] Wir haben { $to } in einer E-Mail { $count } Termine angeboten.
+}
+withdrawn = { $count ->
+    [one] Das Ticket gehört wieder dir.
+   *[other] Die Tickets für { $count } Termine gehören wieder dir.
+}
 about-refund = { $place }. Du hast { $paid } bezahlt und bekommst { $amount } zurück. Das Ticket wird sofort ungültig.
 about-return = { $place }. Das Ticket wird sofort ungültig, und jemand anderes kann es bekommen.
 refund-amount = { $amount } erstatten
@@ -71,7 +77,10 @@ error-wrong_state-not_buyer = Dieses Ticket wurde nicht mit deinem Konto gekauft
 error-wrong_state-in_person = An der Kasse gekauft. Dort kannst du das Ticket zurückgeben und bekommst eine Erstattung direkt ausgezahlt.
 about-reissue = Hat jemand deinen Code gesehen? Ersetze ihn. Ausdrucke, E-Mails, Screenshots und Wallet-Tickets mit dem alten Code gelten dann nicht mehr.
 replace-code = Code ersetzen
-reissued = Der alte Code gilt nicht mehr.
+reissued = { $count ->
+    [one] Der alte Code gilt nicht mehr.
+   *[other] Die alten Codes für { $count } Termine gelten nicht mehr.
+}
 error-wrong_state = Das ist nicht mehr möglich. Lade die Seite neu, um zu sehen, was sich geändert hat.
 error-wrong_state-policy = Dieses Ticket lässt sich hier nicht mehr zurückgeben. Wende dich an den Veranstalter.
 error-wrong_state-not_offered = Dieses Angebot ist nicht mehr offen. Lade die Seite neu.
@@ -109,19 +118,29 @@ my-more-dates = { $count ->
 my-dates-pending = Deine Buchung ist bestätigt. Die Tickets erscheinen gleich hier.
 my-dates-pdf = Alle Termine als PDF
 my-order-number = Bestellung { $number }
-my-share-due = Du bekommst den Anteil für diesen Termin zurück.
-my-share-refunded = Deine Erstattung für diesen Termin: { $amount }.
-my-share-in-person = Hol dir deine Erstattung von { $amount } an der Kasse ab.
-my-share-owed = Wir konnten dir { $amount } nicht erstatten. Wende dich an den Veranstalter.
+my-returns = Zurückgegebene Termine
+my-return-due = Du bekommst diesen Anteil am Preis zurück.
+my-return-unpaid = Keine Erstattung.
+my-return-refunded = Deine Erstattung: { $amount }.
+my-return-in-person = Hol dir deine Erstattung von { $amount } an der Kasse ab.
+my-return-owed = Wir konnten dir { $amount } nicht erstatten. Wende dich an den Veranstalter.
 open-next-date = Nächsten Termin anzeigen
 link-sent-to = Ein Link zu deinen Tickets ist unterwegs an { $email }.
 ticket-part-of = Enthalten in { $name }
-about-transfer-date = Nur { $date }. Deine anderen Termine behältst du.
+which-dates = Für welche Termine?
+only-this-date = Nur { $date }
+all-coming-dates = Alle kommenden Termine dieses Platzes ({ $count })
+dates-skipped = { $count ->
+    [one] 1 Termin wurde ausgelassen:
+   *[other] { $count } Termine wurden ausgelassen:
+}
 
 ## Offers and waiting lists
 
 offer-title = Jemand hat dir ein Ticket für { $event } geschickt
 accept-ticket = Ticket annehmen
+offer-dates-title = Jemand hat dir { $count } Termine von { $name } geschickt
+accept-dates = Alle { $count } Tickets annehmen
 wait-position = { $count ->
     [one] Du bist Nummer { $position } auf der Warteliste, für 1 Ticket.
    *[other] Du bist Nummer { $position } auf der Warteliste, für { $count } Tickets.

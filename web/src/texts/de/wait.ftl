@@ -53,6 +53,7 @@ wait-seats = { $free } { $free ->
 wait-likely = Nummern bis etwa { $last } bekommen meist eins.
 wait-unlikely = Nummern über { $last } bekommen selten eins.
 wait-none-free = Im Moment ist nichts frei, außer vielleicht barrierefreien Plätzen. Sind alle anderen verkauft, gehen zurückgegebene Tickets zuerst an die Warteliste.
+wait-kept = Die freien Plätze sind bis { $time } für Tickets zurückgehalten, die für mehrere Termine gelten. Was übrig bleibt, kommt danach in den Verkauf.
 wait-ahead = { $ahead } { $ahead ->
     [one] Person ist
    *[other] Personen sind

@@ -11,6 +11,7 @@ row-seats = Row { $row }, { $count ->
 seat-held = on hold
 seat-sold = sold
 seat-blocked = not for sale
+seat-lent = lent to a bundle
 kind-accessible = wheelchair space
 kind-companion = companion seat
 kind-restricted = restricted view
@@ -25,6 +26,7 @@ free-from = { $amount ->
 
 map-unavailable = not available
 map-sold-out = sold out
+map-kept = kept until { $day }
 stage = Stage
 pitch = Pitch
 map-label = Seat map. Move with the arrow keys, and zoom with plus and minus. To choose with the keyboard, open the seat list.
@@ -112,7 +114,7 @@ advice-need = I need the space
 advice-held = Your tickets are held. Pay for them, or release them to choose others.
 limit = The limit is { $limit } per person. Remove a ticket to choose another.
 area-short = { $available ->
-    [0] { $area } has just sold out. Choose something else.
+    [0] { $area } has no tickets on sale right now. Choose something else.
    *[other] { $area } has only { $available } left, so we changed your choice. Check it and continue.
 }
 repriced-total = The price has just changed. The new total is { $total }. Continue to accept it.
@@ -153,6 +155,33 @@ waitlist-offer = It’s your turn. { $count ->
     [one] 1 ticket is
    *[other] { $count } tickets are
 } held for you until { $until }.
+
+## The link of a reservation
+
+reserved-title = Your reservation
+reserved-renewal = Renew your places
+reserved-until = Reserved for you until { $date }.
+reserved-rest = The places that you leave out stay reserved. You can pay for them with the same link.
+reserved-choose = Choose at least one place.
+reserved-account = Do you have an account?
+reserved-back = Back to the reservation
+reserved-to-event = Go to the event’s page
+reserved-not-held = We could not hold these places again. Nothing was charged.
+reserved-being-paid = A payment for this reservation is running. If it is yours, finish it where you began. If it fails, try again here.
+reserved-no-link = Open your link again
+reserved-no-link-text = This tab no longer has the link of your reservation. You find it in the message from the organiser.
+reserved-gone = This reservation is no longer open
+reserved-gone-text = It is already paid, or its places were released, for example after its deadline. If you have paid, your tickets are in your e-mail. Otherwise, check that the link is complete, or ask the box office.
+reserved-expired = This reservation has expired
+reserved-expired-text = The time to pay is over. Ask the box office whether your places are still free.
+reserved-paused = Sales are paused
+reserved-paused-text = You can pay as soon as sales continue. Stay on this page, or open your link again later.
+reserved-closed = Sales have ended
+reserved-closed-text = This reservation can no longer be paid online. Ask the box office.
+reserved-cancelled = This event is cancelled
+reserved-cancelled-text = There is nothing to pay for this reservation.
+error-wrong_state-reservation_changed = The box office is changing this reservation, or has just done so. Check the places, and try again in a few minutes.
+error-wrong_state-reservation_expired = { reserved-expired-text }
 
 ## The checkout
 

@@ -24,6 +24,9 @@ c-sold-note = of { $capacity }{ $held ->
     [0] {""}
     [one] , 1 on hold
    *[other] , { $held } on hold
+}{ $lent ->
+    [0] {""}
+   *[other] , { $lent } lent
 }{ $waiting ->
     [0] {""}
     [one] , 1 waiting
@@ -138,6 +141,18 @@ c-resend = Send the e-mail again
 c-mailed-to = The tickets go to { $email }.
 c-print = Print tickets
 c-nothing-to-print = These tickets were refunded or passed on, so there is nothing to print.
+c-reissue = { $count ->
+    [one] Replace the code
+   *[other] Replace the codes
+}
+c-reissue-text = Do this if tickets are lost or copied. Unused tickets get new codes, and the old ones no longer admit. Check first that you are talking to the holder.
+c-reissue-bundle = This covers all coming dates. For one date, open it under “Tickets by date”.
+c-reissue-all-dates = For all coming dates of the bundle
+c-reissue-now = Replace
+c-reissue-skipped = These dates keep their old code:
+c-reissue-used = The ticket is already scanned.
+c-reissue-offered = The ticket is offered to someone.
+c-reissue-refused = Open that date’s order to see why.
 c-ticket-name = Name on the ticket
 c-answer = Answer
 c-answer-yes = Yes
@@ -210,7 +225,10 @@ c-dispute-won = Dispute won
 c-sell-tickets = Sell tickets
 c-best-seats = Best seats
 c-or-on-map = Or choose on the map
-c-area-offer = { $price }, { $count } free
+c-area-offer = { $price }, { $count } free{ $lent ->
+    [0] {""}
+   *[other] , { $lent } lent
+}
 c-choose-first = Choose at least one ticket.
 c-continue = Continue{ $count ->
     [0] {""}
@@ -226,7 +244,14 @@ c-take-terminal = Record { $total } by terminal
 c-take-free = Give away for free
 c-reserve-for = Reserve under a name
 c-reserve = Reserve
-c-reserve-text = The tickets stay reserved until you sell or release them. Prices and ticket types are set at the sale.
+c-reserve-text = The tickets stay reserved until they are sold or released. Prices and ticket types are set at the sale. Open the reservation afterwards for a link with which the caller can pay online.
+c-reserved-until = Reserved until
+c-reserved-until-text = Places that are not paid by then go back on sale.
+c-pay-link = Link to pay online
+c-pay-link-text = Anybody who has it can buy these places, and then owns the tickets.
+c-held-online = In the online checkout
+c-held-online-text = Somebody is buying these places with the link. If you sell or release any, their checkout ends.
+c-error-wrong_state-payment_started = These places are being paid online. Check again in a few minutes.
 c-reserved-for = Reserved for { $name }
 c-reservations = Reservations
 c-reservations-count = { $count } for this date
@@ -251,29 +276,46 @@ c-colleague-sells = A colleague started this sale. Ask them, or wait until their
 c-reservations-of-bundle = { $count } for this bundle
 c-reservations-more = More than { $count }
 c-renew = Reserve last season’s seats
-c-renew-text = Each buyer of the earlier bundle gets a reservation for the same seats, but no e-mail. Do this before the sale opens. If you repeat it, nothing is reserved twice.
+c-renew-text = Each buyer of the earlier bundle gets a reservation for the same seats, and an e-mail with a link to pay. Do this before the sale opens. If you repeat it, nobody gets a second reservation or e-mail.
 c-renew-from = Earlier bundle
 c-renew-none = There is no earlier bundle. To reserve seats, choose them on the map and continue.
+c-renew-places = { $count ->
+    [one] 1 place
+   *[other] { $count } places
+} in all will be reserved.
+c-renew-price = A place costs { $lowest } today.
+c-renew-prices = A place costs { $lowest } to { $highest } today.
+c-renew-until = Renew by
+c-renew-until-text = Places that are not paid by then go on sale. At the latest: { $date }.
+c-renew-send = { $count ->
+    [0] Reserve
+    [one] Reserve, and send 1 e-mail
+   *[other] Reserve, and send { $count } e-mails
+}
+c-renew-pricing = Sales move this bundle’s price, so renewals would raise their own. Under Settings, choose a fixed price, or tiers that end by time.
+c-renew-no-address = Without an e-mail address: { $count }
+c-renew-no-address-text = Tell these buyers yourself. Their reservations last until the bundle stops selling.
 c-renewed = { $count ->
     [one] 1 place
    *[other] { $count } places
-} reserved
+} reserved. { $recipients ->
+    [0] Nobody gets an e-mail.
+    [one] 1 e-mail is on its way.
+   *[other] { $recipients } e-mails are on their way.
+}
 c-renew-skipped = Not reserved: { $count }
 c-renew-not_in_plan = No longer in the plan
 c-renew-not_in_bundle = Not in this bundle
 c-renew-taken = Taken or blocked
 c-renew-buyer_erased = Buyer’s data erased
+c-renew-returned = Last date was refunded
 c-renewal-of = Renews order { $receipt }
 c-renewal-account = The tickets go to the subscriber’s account, unless you enter someone else.
 c-print-dates = Print the tickets of all dates
 c-tickets-by-date = Tickets by date
+c-tickets-by-date-text = Open a date to see its holders and scans, or to change seats or replace a code for that date.
 c-date-not-issued = This date has not issued its tickets yet. Try again in a moment.
-c-take-back = Take back { $count ->
-    [one] 1 ticket
-   *[other] { $count } tickets
-}
-c-take-back-text = This affects only this date, and cannot be undone. No money goes back: refund an amount in the bundle’s order for that. The seats go on sale once the bundle’s sale has ended.
-c-error-wrong_state-seats_lent = A seat is lent to a bundle. Block it in the bundle, or end the bundle’s sale first.
+c-error-wrong_state-seats_lent = A seat is lent to a bundle. Choose another, or give it back first.
 c-release-hold = Release the tickets
 c-sold-for = Sold for { $total }
 c-next-sale = Next sale
@@ -441,9 +483,24 @@ c-back-online = { $amount } was paid online, and is refunded automatically.
 c-back-cash = { $amount } was paid in cash. Your staff must hand it back.
 c-back-terminal = { $amount } was paid by terminal. Your staff must refund it there.
 c-back-paypal = { $amount } was paid with PayPal, and is refunded automatically.
+c-back-paypal-old = { $amount } was paid with PayPal. Payments of the last 179 days are refunded automatically. Your staff must pay back older ones in another way.
+c-back-disputed = { $amount } is disputed, and is not refunded automatically. If you win the dispute, your staff must refund it.
+c-back-bundle-online = Up to { $amount } is refunded online, automatically.
+c-back-bundle-in_person = Your staff must hand back up to { $amount } at the box office.
+c-back-bundle-by_hand = Your staff must pay back up to { $amount } in another way, because the payments are disputed or too old for PayPal.
 c-shares-online = Online buyers of “{ $name }” get this date’s share back automatically: { $amount } in addition.
-c-shares-in-person = Your staff must hand back this date’s share of “{ $name }” at the box office: { $amount } in addition.
-c-cancel-bundle-text = This also refunds dates that have taken place. To refund only the remaining dates, cancel those instead.
+c-shares-in_person = Your staff must hand back this date’s share of “{ $name }” at the box office: { $amount } in addition.
+c-shares-by_hand = Some payments for “{ $name }” are disputed or too old for PayPal. Your staff must pay back their share in another way: { $amount } in addition.
+c-cancel-bundle-dates = { $count ->
+    [0] No date is still to come, so nothing is refunded.
+    [one] Buyers get the share of the 1 coming date back.
+   *[other] Buyers get the shares of the { $count } coming dates back.
+}{ $played ->
+    [0] {""}
+    [one] {" "}The date that has taken place is not refunded.
+   *[other] {" "}The { $played } dates that have taken place are not refunded.
+}
+c-cancel-bundle-text = The bundle’s tickets for coming dates become invalid. The dates stay on sale. This cannot be undone.
 
 c-payment-card = Card, online
 c-payment-paypal = PayPal
@@ -471,7 +528,6 @@ c-members-none = Enter at least one member.
 c-members-save = Download links as CSV
 c-members-saved = Links created: { $count }
 c-exchange = Exchange
-c-share-reason = Cancelled date: { $date }
 c-exchange-reason = Exchange
 c-exchange-date = New date
 c-exchange-go = Choose seats

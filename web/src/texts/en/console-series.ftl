@@ -63,6 +63,7 @@ c-tickets = Tickets sold
 c-charged_back = Lost disputes
 c-payment-all = All payments
 c-takings-text = Sales and refunds count on the day on which they were made, not on that of the performance. Tickets that were taken back are deducted. Online is what went through your payment provider, before its fees.
+c-takings-bundles = A bundle with a date in this series counts in full, even if it also has dates of other series.
 c-takings-loading = Adding up…
 c-no-takings = Nothing was sold or refunded in this month.
 

@@ -44,6 +44,7 @@ c-state-published = Not on sale yet
 c-state-scheduled = Sale scheduled
 c-state-on_sale = On sale
 c-state-sold_out = Sold out
+c-state-lent = Only lent places left
 c-state-paused = Paused
 c-state-closed = Sale ended
 c-state-cancelled = Cancelled

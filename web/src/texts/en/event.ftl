@@ -50,7 +50,7 @@ per-person = { $count ->
 }
 transfer-free = Transfer to friends is free.
 transfer-until = Transfer to friends is free until { $date }.
-transfer-dates = You can give single dates to friends, where the date allows it.
+transfer-dates = You can give one date or all of them to a friend, where the dates allow it.
 transfer-never = Tickets cannot be transferred.
 
 ## Dynamic prices

@@ -197,6 +197,7 @@ amount-with-tax = { $amount } (including { $tax } tax at { $percent }%)
 back-free = The tickets were free, so there is nothing to refund.
 back-collect = The box office hands { $amount } back to you. Please collect it there.
 back-disputed = You have disputed this payment, so your bank decides about the money. If it does not return it to you, the organiser owes you the refund.
+back-by-hand = Your payment is too old to be refunded online. The organiser has been told, and owes you { $amount }.
 back-nothing = No money is refunded for them.
 back-partly = The box office has refunded { $amount }, and still owes you { $owed }.
 back-in-person = The box office has refunded { $amount }.
@@ -221,12 +222,99 @@ bundle-date-tickets = Here are your tickets for this date.
     .subject = { ordered.subject }
 bundle-date-void = Your tickets for this date are no longer valid.
 bundle-date-share = { bundle-date-void } You get back this date's share of what you paid for { $bundle }. A separate e-mail has the amount.
-bundle-date-only = This affects only this date of { $bundle }.
-bundle-date-returned = { $outcome }
-    .subject = Tickets returned: { $name }, { $start }
-bundle-shares = Your refunds for cancelled dates so far:
-returned-some-dates = { $back } Your tickets stay valid for the dates that take place.
-returned-all-dates = { $back } All dates are cancelled.
+bundle-returns = Returned so far:
+bundle-return =
+    { $dates } ({ $count ->
+        [one] one ticket
+       *[other] { $count } tickets
+    }): { $amount }
+returned-some-dates = { $back } The dates below are returned. Your other tickets stay valid.
+renewal =
+    We are keeping your places for { $name } until { $until }:
+
+    { $places }
+
+    To renew all or some of them, open this link and pay. You pay the price of that day, and choose reduced prices there.
+
+    { $link }
+
+    Anyone with this link can buy your places. If you do not want them, do nothing: they go on sale afterwards.
+
+    { $dates }
+    .subject = Renew your places for { $name }
+    .button = Renew your places
+only-lent-left =
+    Fans cannot buy a ticket for this date, although { $count ->
+        [one] one place is
+       *[other] { $count } places are
+    } unsold: { $bundle } keeps them until { $until }.
+
+    { $facts }
+
+    To sell them as single tickets now, give them back to all of its dates. That is not possible for places that are reserved or blocked in the bundle.
+
+    { $link }
+    .subject = Only lent places are left: { $name }, { $start }
+    .button = Open the event
+
+## One seat on all coming dates of a bundle
+
+all-seat = { $name }: { $place }
+all-offered =
+    { $sender } wants to transfer the tickets for the coming dates of this place to you.
+
+    { all-seat }
+
+    To accept them, open this link. Then log in with this e-mail address, or create an account with it:
+
+    { $link }
+
+    The offer expires after 7 days. Do not share the link: it confirms that this e-mail address is yours.
+    If you do not want the tickets, ignore this e-mail.
+    .subject = Tickets for { $name } are waiting for you
+    .button = Accept the tickets
+all-offer-withdrawn =
+    The offer of these tickets was withdrawn. You can no longer accept them.
+
+    { all-seat }
+    .subject = The offer of tickets for { $name } was withdrawn
+all-offer-expired =
+    The offer of these tickets has expired. You can no longer accept them.
+
+    { all-seat }
+    .subject = The offer of tickets for { $name } has expired
+all-own-offer-expired =
+    { $receiver } did not accept the tickets that you offered, so you keep them. They have new QR codes.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = Your tickets for { $name } were not accepted
+    .button = { view-tickets }
+all-given =
+    The tickets that you offered were accepted. Your QR codes for them are no longer valid.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = Your tickets for { $name } were transferred
+    .button = { view-tickets }
+all-received =
+    The tickets that you accepted are now yours. They have new QR codes, and earlier ones are no longer valid.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = Your tickets for { $name }
+    .button = { view-tickets }
+all-new-code =
+    Your tickets for the coming dates have new QR codes. Earlier codes, PDFs and printouts of them are no longer valid.
+
+    { all-seat }
+
+    { tickets-link }
+    .subject = New codes for your tickets for { $name }
+    .button = { view-tickets }
 
 ## Changes of an event. The variable "stays" is one of the first two sentences.
 
@@ -274,7 +362,7 @@ offered =
     .subject = A ticket is waiting for you
     .button = Accept the ticket
 offer-made =
-    You offered one of your tickets to { $receiver }. It becomes theirs when they accept it.
+    You offered a ticket, or your place for a season, to { $receiver }. It becomes theirs when they accept it.
 
     If it was not you, log in and change your password now. This also withdraws the offer:
 
@@ -282,7 +370,7 @@ offer-made =
     .subject = You offered a ticket
     .button = Open your account
 offer-made-by-guest =
-    You offered one of your tickets to { $receiver }. It becomes theirs when they accept it. Until then, you can take it back.
+    You offered a ticket, or your place for a season, to { $receiver }. It becomes theirs when they accept it. Until then, you can take it back.
 
     If it was not you, take it back and create an account, so that the links in your e-mails stop working.
 

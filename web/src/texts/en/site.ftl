@@ -70,16 +70,22 @@ announcement = From the organiser
 sale-cancelled = Cancelled
 sale-held = Last tickets on hold
 sale-sold-out = Sold out
+sale-kept = Places kept until { $date }
+sale-kept-over = More tickets soon
+sale-none-now = None on sale right now
+about-kept = Some places are kept for tickets that cover several dates. Those that are not sold by { $date } then go on sale here.
+kept-buy = Buy { $name }
 sale-few = { $count } left
 refunds-staff = Ask the organiser for refunds. If the event is cancelled, you get your money back.
 refunds-nobody = No refunds, unless the event is cancelled.
 bundle-same-seat = You pay once, and have the same seat on all dates.
 bundle-same-area = You pay once, and get a ticket for each date.
-bundle-share = If a date is cancelled, you get its share of the price back.
-bundle-share-due = { $count } of the { $all } dates { $count ->
-    [one] is
-   *[other] are
-} cancelled. You pay the full price, and get that part back afterwards.
+bundle-share = If a date is cancelled, you get its part of the price back.
+bundle-share-due = { $count ->
+    [one] 1 of the { $all } dates is cancelled. You pay the full price, and we then refund that date’s part of it.
+   *[other] { $count } of the { $all } dates are cancelled. You pay the full price, and we then refund their parts of it.
+}
+bundle-cancelled = You get back the part of the price for the dates that had not begun. Tickets for earlier dates stay valid.
 bundle-refunds-staff = Ask the organiser for other refunds.
 bundle-refunds-nobody = There are no other refunds.
 refunds-over = It is too late for refunds, unless the event is cancelled.

@@ -60,8 +60,14 @@ action-wallet = Add to wallet
 about-transfer = { $place }. We e-mail your friend a link. Until they accept, the ticket does not admit anyone, and you can take it back.
 friend-email = Your friend’s e-mail
 send-ticket = Send ticket
-offered = We have e-mailed { $to }.
-withdrawn = The ticket is yours again.
+offered = { $count ->
+    [one] We have e-mailed { $to }.
+   *[other] We have offered { $count } dates to { $to }, in one e-mail.
+}
+withdrawn = { $count ->
+    [one] The ticket is yours again.
+   *[other] The tickets for { $count } dates are yours again.
+}
 about-refund = { $place }. You paid { $paid } and get { $amount } back. The ticket stops working at once.
 about-return = { $place }. The ticket stops working at once, and someone else can have it.
 refund-amount = Refund { $amount }
@@ -71,7 +77,10 @@ error-wrong_state-not_buyer = This ticket was not bought with your account, so y
 error-wrong_state-in_person = Bought at the box office. To return this ticket, go there: refunds are handed back in person.
 about-reissue = Has someone else seen your code? Replace it. The old code stops working everywhere: on printouts and screenshots, in e-mails and wallets.
 replace-code = Replace the code
-reissued = The old code no longer works.
+reissued = { $count ->
+    [one] The old code no longer works.
+   *[other] The old codes for { $count } dates no longer work.
+}
 error-wrong_state = That is no longer possible. Reload the page to see what has changed.
 error-wrong_state-policy = This ticket can no longer be returned here. Ask the organiser.
 error-wrong_state-not_offered = This offer is no longer open. Reload the page.
@@ -109,19 +118,29 @@ my-more-dates = { $count ->
 my-dates-pending = Your booking is confirmed. The tickets appear here in a moment.
 my-dates-pdf = All dates as PDF
 my-order-number = Order { $number }
-my-share-due = You get this date’s share of the price back.
-my-share-refunded = Your refund for this date: { $amount }.
-my-share-in-person = Collect your refund of { $amount } at the box office.
-my-share-owed = We could not send your refund of { $amount }. Ask the organiser.
+my-returns = Returned dates
+my-return-due = You get this part of the price back.
+my-return-unpaid = No refund.
+my-return-refunded = Your refund: { $amount }.
+my-return-in-person = Collect your refund of { $amount } at the box office.
+my-return-owed = We could not send your refund of { $amount }. Ask the organiser.
 open-next-date = Show the next date
 link-sent-to = A link to your tickets is on its way to { $email }.
 ticket-part-of = Part of { $name }
-about-transfer-date = Only { $date }. You keep your other dates.
+which-dates = For which dates?
+only-this-date = Only { $date }
+all-coming-dates = All coming dates of this place ({ $count })
+dates-skipped = { $count ->
+    [one] 1 date was left out:
+   *[other] { $count } dates were left out:
+}
 
 ## Offers and waiting lists
 
 offer-title = Someone sent you a ticket for { $event }
 accept-ticket = Accept ticket
+offer-dates-title = Someone sent you { $count } dates of { $name }
+accept-dates = Accept all { $count } tickets
 wait-position = { $count ->
     [one] You are number { $position } on the waiting list, for 1 ticket.
    *[other] You are number { $position } on the waiting list, for { $count } tickets.

@@ -53,6 +53,7 @@ wait-seats = { $free } { $free ->
 wait-likely = Numbers up to about { $last } usually get one.
 wait-unlikely = Numbers above { $last } rarely get one.
 wait-none-free = Nothing is left at the moment, except perhaps accessible places. Once all other tickets are sold, those that come back go to the waiting list first.
+wait-kept = The free places are kept for tickets that cover several dates, until { $time }. Those that are left then go on sale.
 wait-ahead = { $ahead } { $ahead ->
     [one] person is
    *[other] people are

@@ -19,7 +19,7 @@ use crate::backend::{Context, EventView, Freshness, WriteContext};
 use crate::endpoint::response::HttpResult;
 use crate::http::check::Check;
 use crate::http::error::HttpProblem;
-use crate::http::json::{PlacesBody, SeatRef, Text, clearable, nullable};
+use crate::http::json::{PlacesBody, SeatRef, Text};
 use crate::layout::Layout;
 use crate::pages::palette;
 use crate::route::booking::resolve::{resolve_areas, resolve_seats};
@@ -27,9 +27,10 @@ use crate::state::App;
 
 const DATES_MIN: usize = *BUNDLE_DATES_RANGE.start();
 const DATES_MAX: usize = *BUNDLE_DATES_RANGE.end();
+const WEIGHT_MAX: u64 = i64::MAX.unsigned_abs();
 
-/// What a bundle sells. A new one needs `dates`, and `seats` or `areas`. Fields that are left out
-/// stay as they are. After publishing, only `until` can change.
+/// What a bundle sells. A new one needs `dates`, `until`, and `seats` or `areas`. Fields that are
+/// left out stay as they are. After publishing, only `until` can change.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct BundleBody {
@@ -41,23 +42,41 @@ pub struct BundleBody {
     seats: Option<Vec<SeatRef>>,
     /// The same for places in areas.
     areas: Option<Vec<PlacesBody>>,
-    /// When it stops selling for good, and returns its unsold seats: by default at the first start,
-    /// and at the latest when the first doors close. It cannot change once it has passed.
-    #[serde(default, deserialize_with = "nullable")]
-    #[schemars(transform = clearable, extend("format" = "date-time"))]
-    until: Option<Option<String>>,
+    /// When it stops selling for good, and its unsold seats go on sale at the dates. Leave the
+    /// first date time to sell them. The latest is when its doors close. It cannot change once it
+    /// has passed.
+    #[schemars(extend("format" = "date-time"))]
+    until: Option<String>,
 }
 
 #[derive(Debug, Deserialize, JsonSchema)]
-#[serde(untagged, expecting = "a date must be the id of an event")]
+#[serde(
+    untagged,
+    expecting = "a date must be the id of an event, or have an id and a whole number as its weight"
+)]
 #[schemars(inline)]
 enum DateRef {
     Id(#[schemars(with = "Text<EventId>")] String),
-    /// A date as it was read. Its other fields are ignored.
+    /// A date with a weight, or as it was read. Other fields are ignored.
     Read {
         #[schemars(with = "Text<EventId>")]
         id: String,
+        /// A ticket's price is divided among the dates in this proportion. Give one to every date,
+        /// or to none: by default, it is what the bundle's places cost on that date.
+        #[schemars(range(max = WEIGHT_MAX))]
+        weight: Option<u64>,
     },
+}
+
+impl DateRef {
+    fn id(&self) -> &str {
+        let (Self::Id(id) | Self::Read { id, .. }) = self;
+        id
+    }
+
+    fn weight(&self) -> Option<u64> {
+        if let Self::Read { weight, .. } = self { *weight } else { None }
+    }
 }
 
 /// Gives a bundle the dates in the body, with their venue, plan, currency and times. Returns the
@@ -89,9 +108,12 @@ pub async fn apply_dates(
         return Ok(None);
     }
 
+    if event.version == 0 && body.tax_ppm.is_none() {
+        check_one_tax_rate(first, &views)?;
+    }
+
     let start = first.event.starts_at;
-    let kept_until = known.as_ref().map(|old| old.until).filter(|until| *until != event.starts_at);
-    let until = kept_until.filter(|_| event.version != 0).unwrap_or(start);
+    let until = known.as_ref().map_or(start, |old| old.until);
     let places = match known {
         Some(old) if event.plan == first.event.plan => old.places.clone(),
         _ => Places::default(),
@@ -106,8 +128,23 @@ pub async fn apply_dates(
         event.plan = first.event.plan;
     }
     event.span_dates(&views.iter().map(|view| &*view.event).collect::<Vec<_>>());
-    event.terms.bundle = Some(Arc::new(BundleTerms { dates, places, until }));
+    event.terms.bundle = Some(Arc::new(BundleTerms { dates, places, until, weights: Vec::new() }));
     Ok(Some(first.clone()))
+}
+
+/// An order has one tax rate, and only the house can say which.
+fn check_one_tax_rate(first: &EventView, dates: &[EventView]) -> HttpResult<()> {
+    let first = &first.event;
+    let Some(other) =
+        dates.iter().map(|date| &date.event).find(|date| date.terms.tax != first.terms.tax)
+    else {
+        return Ok(());
+    };
+    let detail = format!(
+        "is required, because the date \"{}\" ({}) has {} tax, and the first date {}",
+        other.name, other.id, other.terms.tax, first.terms.tax
+    );
+    Err(HttpProblem::field("/tax_ppm", "mixed_tax", detail))
 }
 
 /// The events, ascending by start.
@@ -117,8 +154,7 @@ async fn read_dates(
     refs: &[DateRef],
 ) -> HttpResult<Vec<EventView>> {
     let mut check = Check::default();
-    let texts: Vec<String> =
-        refs.iter().map(|(DateRef::Id(id) | DateRef::Read { id })| id.clone()).collect();
+    let texts: Vec<String> = refs.iter().map(|date| date.id().into()).collect();
     let ids: Vec<EventId> = distinct(&mut check, "/bundle/dates", &texts, DATES_MAX, Check::id);
     check.done()?;
 
@@ -160,16 +196,34 @@ fn set_defaults(event: &mut Event, dates: &[EventView]) {
     terms.blocked.clear();
     terms.refunds = RefundPolicy::default();
     terms.exchange = None;
-    terms.entry = EntryTerms { transfer: false, ..EntryTerms::default() };
+    terms.entry = EntryTerms::default();
 }
 
 impl BundleBody {
-    /// Sets the places and `until`. `layout` is `None` if the plan is invalid.
+    /// Sets the places, the weights and `until`. `layout` is `None` if the plan is invalid.
     pub fn apply(&self, check: &mut Check, event: &mut Event, layout: Option<&Layout>) {
-        let start = event.expected_start();
+        let is_draft = event.status == EventStatus::Draft;
+        if event.version == 0 && self.until.is_none() {
+            let detail = "is required: say when unsold seats go back to the dates";
+            check.add_problem("/bundle/until", "missing", detail);
+        }
         let Some((terms, layout)) = event.terms.bundle.as_mut().zip(layout) else { return };
-        let BundleTerms { places, until, .. } = Arc::make_mut(terms);
+        let BundleTerms { dates, places, until, weights } = Arc::make_mut(terms);
         let mut own = Check::default();
+        if let Some(refs) = &self.dates {
+            let given = |date: &EventId| {
+                refs.iter()
+                    .find(|one| one.id().parse().ok() == Some(*date))
+                    .and_then(DateRef::weight)
+            };
+            let given: Vec<u64> = dates.iter().filter_map(given).collect();
+            for &weight in &given {
+                own.range("/dates", weight, 0, WEIGHT_MAX);
+            }
+            if is_draft || !given.is_empty() {
+                *weights = given;
+            }
+        }
         match self.seats.as_deref() {
             Some(seats) if seats.len() > BUNDLE_SEATS_MAX => {
                 let detail = format!("must have at most {BUNDLE_SEATS_MAX} seats");
@@ -184,7 +238,7 @@ impl BundleBody {
         places.seats.sort_unstable();
         places.areas.sort_unstable();
         if let Some(text) = &self.until {
-            *until = text.as_ref().map_or(start, |text| own.timestamp("/until", text));
+            *until = own.timestamp("/until", text);
         }
         for problem in own.into_problems() {
             check.add_problem(format!("/bundle{}", problem.pointer), problem.code, problem.detail);

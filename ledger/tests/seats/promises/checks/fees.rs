@@ -11,7 +11,7 @@ use crate::render::order_name;
 pub fn check_settled(theatre: &Theatre, order: &Order) -> Checked {
     let is_cancelled = |date| theatre.dates.sale(date).state() == SaleState::Cancelled;
     let account = &theatre.books.accounts[&order.id];
-    // The shares of its dates add up to a bundle, so that need not be cancelled itself.
+    // The parts of its dates add up to a bundle, so that need not be cancelled itself.
     let mut dates = theatre.dates.created().into_iter().filter(|date| DATES.contains(date));
     if account.has_old_goodwill || !dates.all(is_cancelled) {
         return Ok(());

@@ -1,5 +1,6 @@
 //! Promise 5: no sequence of a buyer's own actions exceeds a limit. Staff can lower a limit, so a
-//! count is judged when it rises.
+//! count is judged when it rises. Staff also chose the seats of a reservation, so those may exceed
+//! a limit, but they count towards it afterwards.
 
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::model::orders::Order;
@@ -15,12 +16,15 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     let quotes = theatre.books.quotes.values().filter(|quote| quote.date == step.date);
     let holds: Vec<_> = quotes.map(|quote| &quote.hold).collect();
     for new in holds.iter().filter(|hold| BUYERS.map(user_id).contains(&hold.user)) {
-        if step.before.hold(new.hold, step.now).is_none() && held(step, new) > 0 {
+        let is_new = step.before.hold(new.hold, step.now).is_none() && held(step, new) > 0;
+        if is_new && !theatre.books.by_link.contains(&new.hold) {
             check_new_hold(theatre, step, &holds, new)?;
         }
     }
     match (step.command, step.outcome) {
-        (SeatCommand::Confirm { .. }, Some(SeatOutcome::Confirmed(_))) => {
+        (SeatCommand::Confirm { .. }, Some(SeatOutcome::Confirmed(sold)))
+            if !theatre.books.by_link.contains(&sold.hold) =>
+        {
             let count: u32 = online(step.after).filter(|order| order.total > 0).map(valid).sum();
             let limit = step.after.card_limit();
             require!(

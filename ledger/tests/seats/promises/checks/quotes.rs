@@ -6,7 +6,7 @@ use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Order, Tender, order_of};
 use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::seats::{EventSale, RefundRequest};
+use boxoffice_ledger::seats::{EventSale, RefundQuote, RefundRequest};
 use boxoffice_ledger::states::{HoldState, SaleState};
 
 use super::{Balance, Checked, Step, Theatre, accounted_for, require};
@@ -87,19 +87,31 @@ fn check_refund(theatre: &Theatre, step: &Step<'_>) -> Checked {
         amount,
         actor,
         until,
+        block,
+        ref dates,
         ..
     }) = step.command
     else {
         return Ok(());
     };
     let Some(buyer) = step.before.order_ref(order).map(|order| order.user) else { return Ok(()) };
-    let wanted =
-        RefundRequest { order, amount, actor, ..RefundRequest::of_buyer(buyer, tickets, until, 0) };
+    let wanted = RefundRequest {
+        order,
+        amount,
+        actor,
+        block,
+        dates: dates.as_deref(),
+        ..RefundRequest::of_buyer(buyer, tickets, until, 0)
+    };
     let quote = step
         .before
         .quote_refund(&wanted, theatre.dates.ledger(step.date).feature_level(), step.now)
         .ok();
-    let made = step.new_refunds().next().map(|(_, made)| (made.tickets.clone(), made.amount));
+    let made = step.new_refunds().next().map(|(_, made)| RefundQuote {
+        tickets: made.tickets.clone(),
+        amount: made.amount,
+        returned: made.returned.clone(),
+    });
     require!(quote == made, "a refund is as quoted", "the quote was {quote:?}");
     Ok(())
 }

@@ -8,9 +8,10 @@ use crate::render::order_name;
 
 pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     for (order, refund) in step.new_refunds().filter(|_| !step.has_chosen_amount()) {
-        let share = if refund.share.is_some() {
-            let valid = (0..).zip(order.tickets.iter()).filter(|(_, ticket)| !ticket.void);
-            worth(order, &valid.map(|(ordinal, _)| ordinal).collect::<Vec<_>>())
+        let share = if let Some(returned) = &refund.returned {
+            let all = 0..order.tickets.len() as u16;
+            let named = all.filter(|ordinal| !returned.dates_of(usize::from(*ordinal)).is_empty());
+            worth(order, &named.collect::<Vec<_>>())
         } else if order.bundle.is_some() {
             0
         } else if theatre.books.accounts[&order.id].has_old_goodwill {

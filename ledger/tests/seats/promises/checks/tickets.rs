@@ -6,6 +6,7 @@ use boxoffice_ledger::ids::TicketId;
 use boxoffice_ledger::model::orders::{DisputeState, Order, TicketPlace, order_of};
 use boxoffice_ledger::states::{RefundState, SaleState};
 
+use super::bundles::is_open;
 use super::{Checked, Step, Theatre, require};
 use crate::render::{order_name, ticket_name};
 
@@ -57,11 +58,15 @@ fn is_named(theatre: &Theatre, step: &Step<'_>, ticket: TicketId) -> bool {
     if let Some(offer) = theatre.books.exchange_of(step.command) {
         return offer.tickets.contains(&ticket);
     }
+    // `returns` checks each date of a bundle's own ticket.
+    if step.before.bundle().is_some() {
+        return true;
+    }
     let (own, ordinal) = order_of(ticket);
     match step.command {
         SeatCommand::Bundle { .. } => {
             let origin = theatre.order(own).bundle.as_ref();
-            origin.is_some_and(|of| theatre.order(of.order).tickets[usize::from(ordinal)].void)
+            origin.is_some_and(|of| !is_open(theatre, of, usize::from(ordinal), step.date))
         }
         SeatCommand::Void { tickets, .. } => tickets.contains(&ticket),
         SeatCommand::Payment(command) => match command {

@@ -1,10 +1,32 @@
 //! What happens only to bundles. All other moves take them for ordinary events.
 
-use super::{ACTIONS_PER_SEED, Action, BUNDLES, DATES, Move, Turn, buyers, staff};
+use boxoffice_ledger::model::orders::DisputeState::{Lost, Won};
+use boxoffice_ledger::model::orders::{Order, TicketPlace};
+use boxoffice_ledger::states::SeatState;
+
+use super::{
+    ACTIONS_PER_SEED, Action, BUNDLES, DATES, Move, Turn, buyers, payments, reservations, staff,
+};
+use crate::promises::provider::Incident;
+use crate::promises::workers::Luck;
+use crate::render::{order_name, seat_name};
+use crate::script::ticket_id;
 
 /// Each with its weight.
-pub(super) const MOVES: [(usize, Move); 6] =
-    [(14, work), (7, repeat), (8, buy), (10, use_date_ticket), (2, renew), (3, interrupt)];
+pub(super) const MOVES: [(usize, Move); 12] = [
+    (14, work),
+    (7, repeat),
+    (8, buy),
+    (10, use_date_ticket),
+    (5, renew),
+    (3, interrupt),
+    (6, return_dates),
+    (3, find_lost_return),
+    (2, lose_dispute),
+    (3, give_back),
+    (4, move_subscriber),
+    (2, play_date),
+];
 
 /// The dates sell a little first, so that they lend different seats.
 pub(super) const OPENING: [Move; 9] = [
@@ -21,8 +43,9 @@ pub(super) const OPENING: [Move; 9] = [
 
 /// The first bundle has all dates. The second has two, and may want some of the same seats.
 fn publish(turn: &mut Turn<'_>) -> Option<()> {
-    let first = turn.pick(["A2 A3 A4 A5 A6 Floor*4", "A1 A2 A3 A4 A5 A6", "A4 A5 A6 Floor*7"]);
-    let second = turn.pick(["A6 A7 A8 Floor*2 dates=3+1", "Floor*3 dates=1+2"]);
+    let places = turn.pick(["A2 A3 A4 A5 A6 Floor*4", "A1 A2 A3 A4 A5 A6", "A4 A5 A6 Floor*5"]);
+    let first = &format!("{places} weights={}", turn.pick(["1+1+1", "30+120+0", "7+11+13"]))[..];
+    let second = turn.pick(["A6 A7 A8 Floor*2 dates=3+1 weights=1+2", "Floor*3 dates=1+2"]);
     let count = turn.pick([1, 2]);
     for (bundle, places) in BUNDLES.into_iter().zip([first, second]).take(count) {
         turn.date = bundle;
@@ -69,8 +92,97 @@ fn buy(turn: &mut Turn<'_>) -> Option<()> {
 /// The two bundles share a date, so only standing places can be renewed.
 fn renew(turn: &mut Turn<'_>) -> Option<()> {
     turn.date = turn.theatre.dates.created().into_iter().find(|event| *event == BUNDLES[1])?;
-    turn.theatre.dates.sale(BUNDLES[0]).subscriptions().first()?;
-    turn.request(format!("renew from={}", BUNDLES[0]));
+    if turn.sale().has_open_renewals() && !turn.one_in(4) {
+        return reservations::next(turn);
+    }
+    let is_standing = |order: &&Order| {
+        order.tickets.iter().any(|one| !one.void && matches!(one.place, TicketPlace::Area(_)))
+    };
+    let old = turn.theatre.dates.sale(BUNDLES[0]).orders().filter(is_standing).last()?;
+    if !turn.one_in(4) {
+        turn.request("policy 0 fixed price=1999");
+        turn.request("policy 1 fixed price=1999");
+    }
+    let expires = turn.theatre.seconds() + turn.pick([60, 900]);
+    let unmailed = turn.pick(["", "unmailed=3"]);
+    turn.request(format!("renew from={} expires={expires}s {unmailed}", BUNDLES[0]));
+    if turn.one_in(2) {
+        let hold = format!("h{}", turn.number);
+        let link = format!("reservation={}@{}", order_name(old.id), turn.date);
+        turn.request(format!("hold Floor*1 user=1 id={hold} {link}"));
+        buyers::pay(turn, &hold, 1);
+    }
+    Some(())
+}
+
+/// Staff take back some dates of some tickets, often for less.
+fn return_dates(turn: &mut Turn<'_>) -> Option<()> {
+    choose_bundle(turn)?;
+    let order = turn.order(Order::has_valid_ticket)?;
+    let tickets = if turn.one_in(2) { String::new() } else { turn.tickets(order).join(" ") };
+    let dates = turn.pick(["1", "1", "2", "3", "1+2", "1+3", "1+2+3"]);
+    let extra = turn.pick(["", "", "", "amount=0", "amount=500", "amount=500", "block"]);
+    staff::refund_of(turn, order, &format!("{tickets} dates={dates} {extra}"));
+    Some(())
+}
+
+/// Often, staff have just returned the same date again.
+fn find_lost_return(turn: &mut Turn<'_>) -> Option<()> {
+    choose_bundle(turn)?;
+    let payments = &turn.theatre.provider.payments;
+    let order = turn.order(|order| payments.contains_key(&order.id))?.id;
+    let date = turn.pick(DATES);
+    if turn.one_in(2) {
+        let dates = turn.pick([date.to_string(), "1+2+3".into()]);
+        let name = order_name(order);
+        turn.request(format!("refund {name} dates={dates} staff=9 id=r{}", turn.number));
+    }
+    turn.actions.push(Action::FindLostReturn(order, date));
+    Some(())
+}
+
+/// The bank may keep only a part, or give the money back later.
+fn lose_dispute(turn: &mut Turn<'_>) -> Option<()> {
+    choose_bundle(turn)?;
+    let payments = &turn.theatre.provider.payments;
+    let order = turn.order(|order| payments.contains_key(&order.id))?.id;
+    let state = if payments[&order].charged_back() > 0 { Won } else { Lost };
+    let incident = Incident::Dispute(state, turn.pick([20, 100]));
+    turn.actions.extend([Action::AtProvider(order, incident), Action::Work(order, Luck::Good)]);
+    payments::follow_up(turn, order, 1);
+    Some(())
+}
+
+fn give_back(turn: &mut Turn<'_>) -> Option<()> {
+    choose_bundle(turn)?;
+    let line = match turn.rng.u8(..3) {
+        0 => format!("capacity Floor {}", turn.sale().area_counts()[0].total().checked_sub(1)?),
+        1 => "giveback Floor*1".into(),
+        _ => format!("giveback {}", turn.seats(1, SeatState::Available)?),
+    };
+    turn.request(format!("audited {line}"));
+    Some(())
+}
+
+fn move_subscriber(turn: &mut Turn<'_>) -> Option<()> {
+    turn.date = turn.pick(DATES);
+    turn.is_from_bundle = true;
+    let order = turn.order(Order::has_valid_ticket)?;
+    let ticket = turn.tickets(order).pop()?;
+    let old = seat_name(turn.sale(), turn.sale().ticket(ticket_id(&ticket))?.seat?);
+    let new = turn.seats(1, SeatState::Available)?;
+    let block = turn.pick(["", "", "block=yes"]);
+    turn.request(format!("reseat {new} tickets={ticket} staff=9 {block}"));
+    if turn.one_in(2) {
+        turn.request(format!("reseat {old} tickets={ticket} staff=9 block=yes"));
+    }
+    Some(())
+}
+
+/// A date's start moves into the past. Staff may postpone it again later.
+fn play_date(turn: &mut Turn<'_>) -> Option<()> {
+    turn.date = turn.pick([2, 3]);
+    turn.request(format!("correct start={}s", turn.theatre.seconds()));
     Some(())
 }
 
@@ -91,10 +203,10 @@ fn use_date_ticket(turn: &mut Turn<'_>) -> Option<()> {
     next(turn)
 }
 
-/// A date is cancelled, or staff move the end of the sale, or look at the reports.
+/// A date or the bundle is cancelled, or staff move the end of the sale, or look at the reports.
 fn interrupt(turn: &mut Turn<'_>) -> Option<()> {
     choose_bundle(turn)?;
-    match turn.rng.u8(..4) {
+    match turn.rng.u8(..5) {
         0 => {
             turn.date = turn.pick(DATES);
             turn.request("cancel");
@@ -104,6 +216,7 @@ fn interrupt(turn: &mut Turn<'_>) -> Option<()> {
             turn.request(format!("correct start={}s ends={ends}s", turn.start()));
         }
         2 => turn.request("refundnext limit=1"),
+        3 if turn.number > ACTIONS_PER_SEED / 2 => turn.request("cancel"),
         _ => turn.actions.push(Action::Settle),
     }
     Some(())
@@ -115,6 +228,7 @@ pub(super) fn end_season(turn: &mut Turn<'_>) -> Option<()> {
     if !turn.one_in(3) {
         turn.actions.extend([Action::Wait(200_000), Action::Settle]);
         turn.actions.extend([DATES[0], BUNDLES[0]].map(Action::Archive));
+        move_subscriber(turn);
         (0..5).for_each(|_| _ = repeat(turn));
     }
     let mut events = turn.theatre.dates.created();

@@ -49,7 +49,8 @@ pub(super) fn change_seats(turn: &mut Turn<'_>) -> Option<()> {
     let mut places: Vec<_> = seats[..seated].iter().map(|seat| seat_name(sale, *seat)).collect();
     places.extend((seated < tickets.len()).then(|| format!("Floor*{}", tickets.len() - seated)));
     let buyer = number_of(order.user).filter(|_| !turn.one_in(3));
-    let actor = buyer.map_or_else(|| "staff=9".into(), |user| format!("user={user}"));
+    let staff = turn.pick(["staff=9", "staff=9 block=yes"]);
+    let actor = buyer.map_or_else(|| staff.into(), |user| format!("user={user}"));
     let until = turn.start();
     turn.request(format!(
         "reseat {} tickets={} {actor} until={until}s",
@@ -172,7 +173,7 @@ fn check_out(turn: &mut Turn<'_>, user: u64, count: usize, replaces: &str) -> Op
     Some(())
 }
 
-fn pay(turn: &mut Turn<'_>, hold: &str, user: u64) {
+pub(super) fn pay(turn: &mut Turn<'_>, hold: &str, user: u64) {
     turn.request(format!("pay {hold} user={user} attempt=p{}", turn.number));
     payments::follow_up(turn, order_id(hold), 3);
 }

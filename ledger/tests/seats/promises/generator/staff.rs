@@ -6,7 +6,7 @@ use boxoffice_ledger::states::SeatState;
 
 use super::{ACTIONS_PER_SEED, Action, BUYERS, DATES, Turn, buyers, payments};
 use crate::price;
-use crate::render::{hold_name, order_name, seat_name};
+use crate::render::order_name;
 use crate::script::ticket_id;
 
 const TYPES: &str = "type=Child:50% type=Flat:1500 type=Baby:0:max1:accompanied";
@@ -113,23 +113,6 @@ pub(super) fn sell(turn: &mut Turn<'_>) -> Option<()> {
     let places = format!("{} {}", turn.places(count)?, buyers::code(turn));
     let buyer = turn.pick(BUYERS);
     sell_to(turn, buyer, &places, count);
-    Some(())
-}
-
-pub(super) fn reserve(turn: &mut Turn<'_>) -> Option<()> {
-    let Some(reservation) = turn.sale().reservations().next() else {
-        let seats = turn.seats(2, SeatState::Available)?;
-        turn.request(format!("hold {seats} user=9 id=h{} office=yes", turn.number));
-        turn.request(format!("reserve h{} user=9 name=Ada", turn.number));
-        return Some(());
-    };
-    let name = hold_name(reservation.id);
-    let seat = reservation.seats().next().map_or("Floor*1".into(), |at| seat_name(turn.sale(), at));
-    if turn.one_in(2) {
-        turn.request(format!("unreserve {name} {seat}"));
-    } else {
-        sell_to(turn, 1, &format!("{seat} reservation={name}"), 1);
-    }
     Some(())
 }
 
@@ -297,7 +280,7 @@ fn postpone_tiers(turn: &mut Turn<'_>, start: u64) -> Option<()> {
     Some(())
 }
 
-fn sell_to(turn: &mut Turn<'_>, buyer: u64, places: &str, count: usize) {
+pub(super) fn sell_to(turn: &mut Turn<'_>, buyer: u64, places: &str, count: usize) {
     let hold = format!("h{}", turn.number);
     turn.request(format!("hold {places} user=9 id={hold} office=yes"));
     if turn.one_in(3) {
@@ -307,7 +290,7 @@ fn sell_to(turn: &mut Turn<'_>, buyer: u64, places: &str, count: usize) {
     turn.request(format!("sell {hold} {tender} user=9 to={buyer}"));
 }
 
-fn refund_of(turn: &mut Turn<'_>, order: &Order, what: &str) {
+pub(super) fn refund_of(turn: &mut Turn<'_>, order: &Order, what: &str) {
     turn.request(format!("refund {} {what} staff=9 id=r{}", order_name(order.id), turn.number));
     payments::follow_up(turn, order.id, 1);
 }

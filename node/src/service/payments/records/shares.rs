@@ -2,7 +2,7 @@
 
 use boxoffice_api::backend::{BackendResult, Context, Read, ShareQuote};
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{Event, EventStatus};
+use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::orders::ShareTotals;
 
@@ -15,7 +15,7 @@ impl Service {
         cx: Context,
         date: EventId,
     ) -> BackendResult<Read<Vec<ShareQuote>>> {
-        let has_sale = |one: &&Event| one.status == EventStatus::Published && one.provisioned;
+        let has_sale = |one: &&Event| one.provisioned;
         let select = |catalog: &CatalogLedger| {
             Vec::from_iter(catalog.bundles_of(date).filter(has_sale).map(|bundle| bundle.id))
         };
@@ -38,6 +38,7 @@ impl Service {
     ) -> BackendResult<Read<ShareTotals>> {
         let sale = self.frozen_sale(cx, bundle).await?;
         let step = self.payable_totals(sale.value.terms().currency).total_step;
-        self.scan_sale(cx, move || sale.map(|sale| sale.quote_shares(date, step))).await
+        let now = self.clock();
+        self.scan_sale(cx, move || sale.map(|sale| sale.quote_shares(date, step, now))).await
     }
 }

@@ -1,0 +1,96 @@
+//! Reads what the e-mails about renewals, lent places and a seat on all dates need.
+
+use boxoffice_api::backend::{BackendResult, Context, EventView};
+use boxoffice_ledger::accounts::{Account, Notice, TransferStep};
+use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
+use fluent_bundle::FluentArgs;
+
+use crate::mail::{Email, bundles, notices};
+use crate::service::Service;
+use crate::service::base::context::{context_of_system, linearizable};
+use crate::texts::{Texts, args};
+
+impl Service {
+    /// `None` if the reservation was sold or released meanwhile.
+    pub(super) async fn renewal_email(
+        &self,
+        cx: Context,
+        texts: &Texts,
+        to: String,
+        bundle: &EventView,
+        id: HoldId,
+    ) -> BackendResult<Option<Email>> {
+        let event = bundle.event.id;
+        let found = self.ask_event(linearizable(cx), event).open_reservation(event, id).await?;
+        let plan = self.replicas.catalog.read().plan(bundle.event.plan).cloned();
+        Ok(found.value.zip(plan).and_then(|(reservation, plan)| {
+            bundles::renewal(
+                texts,
+                to,
+                bundle,
+                &reservation,
+                &plan,
+                &self.reservation_link(event, id),
+            )
+        }))
+    }
+
+    /// `None` if the places have come back meanwhile, or the house has no address.
+    pub(super) async fn shortage_email(
+        &self,
+        date: EventId,
+        bundle: EventId,
+    ) -> BackendResult<Option<Email>> {
+        let sale = self.newest_sale(linearizable(context_of_system()), date).await?;
+        let date = EventView { sale, ..self.view_of_sale(date)? };
+        let bundle = self.view_of_sale(bundle)?.event;
+        let texts = self.languages.house();
+        let to = self.house_address().await?;
+        Ok(to.and_then(|to| bundles::shortage(texts, to, &date, &bundle, &self.base_url)))
+    }
+
+    /// It has a link in place of the tickets. `None` if the offer that it is about has changed.
+    pub(super) async fn all_dates_email(
+        &self,
+        cx: Context,
+        texts: &Texts,
+        notice: &Notice,
+        account: &Account,
+        (id, step): (TicketId, TransferStep),
+    ) -> BackendResult<Option<Email>> {
+        let ticket =
+            self.account_ledger(self.user_group(account.id))?.read().ticket(account.id, id);
+        let bundle =
+            ticket.as_ref().and_then(|ticket| self.event_view(ticket.bundle.as_ref()?.event));
+        let Some((ticket, bundle)) = ticket.zip(bundle) else { return Ok(None) };
+        let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
+        let now = self.clock();
+        let offer = ticket.offer.as_ref();
+
+        let (text, mut args) = match step {
+            TransferStep::Offered
+                if offer.is_some_and(|offer| offer.to == to && offer.until > now) =>
+            {
+                let link = self.offer_link(&to, bundle.event.id);
+                ("all-offered", args!(link, sender = self.sender_of(texts, account, &ticket)?))
+            }
+            TransferStep::Offered => return Ok(None),
+            TransferStep::OfferExpired => match offer.filter(|offer| offer.until <= now) {
+                None => return Ok(None),
+                Some(_) if notice.to.is_some() => ("all-offer-expired", FluentArgs::new()),
+                Some(offer) => (
+                    "all-own-offer-expired",
+                    args!(receiver = notices::receiver(texts, account, &offer.to)),
+                ),
+            },
+            TransferStep::OfferWithdrawn => ("all-offer-withdrawn", FluentArgs::new()),
+            TransferStep::Given => ("all-given", FluentArgs::new()),
+            TransferStep::Received => ("all-received", FluentArgs::new()),
+            TransferStep::NewCode => ("all-new-code", FluentArgs::new()),
+        };
+        if notice.to.is_none() {
+            args.set("link", self.tickets_link(cx, account).await?);
+        }
+        Ok(Some(bundles::all_dates(texts, to, &bundle, &ticket, text, args)))
+    }
+}
