@@ -21,7 +21,7 @@ const amend = async (route, fields) =>
  */
 export async function useStripe(page) {
   const file = (name) => (route) =>
-    route.fulfill({ path: fileURLToPath(new URL(name, import.meta.url)) });
+    route.fulfill({ path: fileURLToPath(new URL(`stripe/${name}`, import.meta.url)) });
   await page.route("https://js.stripe.com/*/stripe.js", file("stripe.js"));
   await page.route("https://js.stripe.com/frame.html?*", file("stripe.html"));
   await page.route("https://js.stripe.com/frame.js", file("stripe-frame.mjs"));

@@ -136,7 +136,7 @@ async fn only_files_of_this_build_may_be_cached() {
 
     for missing in [
         "../package.json",
-        "../browser/stripe.js",
+        "../browser/stripe/stripe.js",
         "nothing.js",
         "..%2fsrc%2flib.rs",
         "../../Cargo.toml",

@@ -110,8 +110,16 @@ fn the_code_has_no_words_of_its_own_and_names_only_texts_that_exist() {
         let own: String =
             literal.replace("\\n", "").replace("\\u", "").split(['{', '}']).step_by(2).collect();
         let is_name = own.starts_with(['/', '%'])
-            || [".subject", "name", "start", "facts", "charge_disputed", "boxoffice"]
-                .contains(&own.as_str());
+            || [
+                ".subject",
+                "name",
+                "start",
+                "facts",
+                "charge_disputed",
+                "payment_too_old",
+                "boxoffice",
+            ]
+            .contains(&own.as_str());
         assert!(
             !own.contains(char::is_alphabetic) || is_name || texts.has(literal),
             "{literal:?} is no text of {FILE}"

@@ -237,7 +237,8 @@ async fn charge_if_free(
     payer.charge_many(app, &[Charge::Record], 1 + (tickets / TICKETS_PER_RECORD) as u32).await
 }
 
-/// Body of `POST /order/{id}/refund`.
+/// Body of `POST /order/{id}/refund`. An `amount` alone is goodwill. With `tickets` or `dates`, it
+/// replaces what they are worth. Only the return of a bundle can have 0.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct RefundBody {
@@ -246,8 +247,6 @@ struct RefundBody {
     /// For a bundle: the dates to return. By default, those that are not played.
     #[schemars(with = "Option<Vec<Text<EventId>>>", length(min = 1, max = DATES_MAX))]
     dates: Option<Vec<String>>,
-    /// Alone, it is goodwill. With `tickets` or `dates`, it replaces what they are worth. Only a
-    /// return of a bundle can have 0.
     amount: Option<AmountBody>,
     #[schemars(length(max = REASON_CHARS_MAX))]
     reason: Option<String>,

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { reportExpired, useStripe } from "../buying.mjs";
+import { reportExpired, useStripe } from "./buying.mjs";
 import {
   asStaff,
   buy,
@@ -12,9 +12,9 @@ import {
   hall,
   newEmail,
   PASSWORD,
-} from "../cluster.mjs";
-import { assertAccessible, heading, PHONE, press, scenario } from "../harness.mjs";
-import { fill, payByCard, see } from "./steps.mjs";
+} from "./cluster.mjs";
+import { assertAccessible, heading, PHONE, press, scenario } from "./harness.mjs";
+import { fill, payByCard, see } from "./stories/steps.mjs";
 
 const inHours = (hours) => new Date(Date.now() + hours * 3_600_000).toISOString();
 
