@@ -104,7 +104,7 @@ async fn sell_with_every_feature(staff: &Client, buyer: &Client) -> (Vec<Value>,
     let code = json!({"code": "FANS", "presale": true, "from": "2020-01-01T00:00:00Z"});
     let _ = staff.post(&format!("/event/{popular}/promo"), &code).await.expect(201);
     let held = questions::hold(buyer, &popular, json!({"seats": [0], "promo": "FANS"})).await;
-    let answers = json!({"tickets": [{"Name": "Grace Hopper"}]});
+    let answers = json!({"tickets": [{"0": "Grace Hopper"}]});
     let _ = buyer.put(&format!("{held}/answers"), &answers).await.expect(200);
     let early = shop::pay_with(buyer, &held, shop::CARD_THAT_PAYS).await.expect(200);
     exchange::reaches(buyer, &early["id"], "/payment", "captured").await;

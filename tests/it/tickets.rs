@@ -2,5 +2,6 @@
 
 mod gates;
 mod my_tickets;
+mod names;
 pub mod scan;
 mod wallet;

@@ -406,7 +406,7 @@ scenario(
 
 const NAME = { label: "Name", kind: "name", required: true };
 const MEAL = { label: "Meal / diet", kind: "choice", per: "ticket", choices: ["Fish", "Vegan"] };
-const nameOn = (page, ticket) => page.locator(`[name="/tickets/${ticket}/Name"]`);
+const nameOn = (page, ticket) => page.locator(`[name="/tickets/${ticket}/0"]`);
 const logInAsStaff = (page, path) =>
   logIn(page, { email: STAFF_EMAIL, password: STAFF_PASSWORD }, path);
 
@@ -420,7 +420,7 @@ async function checkOut(page, event) {
 }
 
 scenario("answers survive a reload, a decline and the bank, and are corrected", async (device) => {
-  const event = await createEvent({ questions: [MEAL, NAME] });
+  const event = await createEvent({ questions: [NAME, MEAL] });
   const page = await device(PHONE);
   await checkOut(page, event);
   await typeCard(page, CARDS.pays);
@@ -481,7 +481,11 @@ scenario("a checkout loads no questions until the organiser adds one", async (de
   await logInAsStaff(staff, `/console/e/${event.id}/settings`);
   await staff.getByText("Names and questions").click();
   await press(staff, "Add a question");
-  await fill(staff, { label: "I am 18 / over", kind: "checkbox" }, "questions/0/");
+  await fill(
+    staff,
+    { label: "I accept https://example.org/rules.", kind: "checkbox" },
+    "questions/0/",
+  );
   await staff.getByLabel("Required").check();
   await press(staff, "Save changes");
   await sees(staff, "Saved.");
@@ -491,6 +495,76 @@ scenario("a checkout loads no questions until the organiser adds one", async (de
   await page.click(PAY);
   await sees(page, "Tick this box to continue.");
   await assertAccessible(page);
-  await page.getByLabel("I am 18 / over").check();
+  const rules = page.getByRole("link", { name: "https://example.org/rules", exact: true });
+  assert.equal(await rules.getAttribute("target"), "_blank");
+  await page.getByLabel("I accept").check();
   await payByCard(page);
+
+  // A corrected and moved question keeps its answer.
+  await fill(staff, { label: "I accept the rules" }, "questions/0/");
+  await sees(staff, "Earlier answers stay with this question.");
+  await press(staff, "Add a question");
+  await fill(staff, { label: "Phone" }, "questions/1/");
+  await press(staff, "Move up");
+  await assertAccessible(staff);
+  await press(staff, "Save changes");
+  await eventually("the new questions", async () => {
+    const { questions } = await call("GET", `/event/${event.id}`);
+    return questions.map(({ id, label }) => id + label).join() === "1Phone,0I accept the rules";
+  });
+});
+
+/** Buys the first seat for Grace, who eats fish. */
+async function buyNamed({ token }, event) {
+  const { id } = await call("POST", `/event/${event.id}/hold`, { body: { seats: [0] }, token });
+  const hold = `/event/${event.id}/hold/${id}`;
+  await call("PUT", `${hold}/answers`, { body: { tickets: [{ 0: "Grace", 1: "Fish" }] }, token });
+  return call("POST", `${hold}/pay`, { body: { payment_method: "pm_test_ok" }, token });
+}
+
+scenario("a friend is asked for the meal after a transfer, and reminded", async (device) => {
+  const event = await createEvent({ questions: [NAME, { ...MEAL, required: true }] });
+  const ada = await createPerson();
+  const ben = await createPerson({ name: "Ben Okri" });
+  const { id: order, tickets } = await buyNamed(ada, event);
+  const offer = { body: { to: ben.email }, token: ada.token };
+  await call("POST", `/user/ticket/${tickets[0]}/transfer`, offer);
+
+  const page = await device(PHONE);
+  await logIn(page, ben);
+  await page.goto(await mailedLink(ben.email, "tickets"));
+  await press(page, "Accept ticket");
+  assert.equal(await nameOn(page, 0).inputValue(), "Ben Okri");
+  assert.equal(await page.getByLabel(MEAL.label).inputValue(), "");
+  await assertAccessible(page);
+  await page.keyboard.press("Escape");
+
+  await page.goto(`/tickets/${tickets[0]}`);
+  await sees(page, "has questions for you");
+  await assertAccessible(page);
+  await press(page, "Answer the questions");
+  await page.getByLabel(MEAL.label).selectOption("Vegan");
+  await press(page, "Save");
+  await button(page, "Edit names and answers").waitFor();
+  const saved = await asStaff("GET", `/order/${order}/answers`);
+  assert.deepEqual(saved.tickets, [{ 0: "Ben Okri", 1: "Vegan" }]);
+});
+
+scenario("an exchange shows the old answers, and keeps a fixed name", async (device) => {
+  const terms = { exchange: {}, entry: { transfer: false }, questions: [NAME, MEAL] };
+  const event = await createEvent(terms);
+  const ada = await createPerson();
+  const { tickets } = await buyNamed(ada, event);
+  const exchange = { body: { seats: [4], replaces: tickets }, token: ada.token };
+  const hold = await call("POST", `/event/${event.id}/hold`, exchange);
+
+  const page = await device(PHONE);
+  await useStripe(page);
+  await logIn(page, ada, `/checkout/${event.id}/${hold.id}`);
+  await sees(page, "Only the organiser can change this name.");
+  assert.equal(await nameOn(page, 0).inputValue(), "Grace");
+  assert.equal(await page.getByLabel(MEAL.label).inputValue(), "Fish");
+  await assertAccessible(page);
+  await payByCard(page);
+  await sees(page, "Grace");
 });

@@ -115,3 +115,23 @@ test("a later date gets new and changed questions once, and keeps its own", () =
   const changes = sharedChanges({ ...first, questions: [meal] }, { ...first, questions: [off] });
   assert.deepEqual(applied(changed, changes).body.questions.map(questionForm), [talk, off]);
 });
+
+test("a later date keeps its own ids when a question is reworded or moved", () => {
+  const mael = questionForm({ id: 0, label: "Mael" });
+  const age = questionForm({ id: 1, label: "Age" });
+  const talk = questionForm({ id: 0, label: "Talk" });
+  const own = [talk, { ...age, id: 1 }, { ...mael, id: 2 }];
+  const carried = (after, questions = own, mustReplace = false) => {
+    const from = { ...first, questions: [mael, age] };
+    const changes = sharedChanges(from, { ...first, questions: after });
+    const { body } = applied({ ...matinee, questions }, changes, mustReplace);
+    return body.questions?.map(({ id, label }) => `${id} ${label}`).join(", ");
+  };
+  const meal = { ...mael, label: "Meal" };
+  const wish = questionForm({ label: "Wish" });
+  assert.equal(carried([meal, age]), "0 Talk, 1 Age, 2 Meal");
+  assert.equal(carried([meal, age], own.with(2, { ...meal, id: 2 }), true), undefined);
+  assert.equal(carried([age, meal]), "1 Age, 2 Meal, 0 Talk");
+  assert.equal(carried([mael, age, wish]), "0 Talk, 1 Age, 2 Mael, undefined Wish");
+  assert.equal(carried([wish, mael, age]), "undefined Wish, 2 Mael, 1 Age, 0 Talk");
+});

@@ -99,7 +99,7 @@ pub struct Table<I> {
 }
 
 /// Finds the answer for a record to a question.
-type AnswerOf<I> = for<'a> fn(&'a SaleAnswers, I, &Question, &'a People) -> Option<&'a str>;
+type AnswerOf<I> = for<'a> fn(&'a SaleAnswers, I, &Question) -> Option<&'a str>;
 
 /// One cell for each column.
 pub type Row = Vec<String>;
@@ -164,13 +164,8 @@ pub fn response<I: Copy + Send + Sync + 'static>(
     table: &'static Table<I>,
 ) -> Response {
     let name = format!("{}-{}", table.name, found.event.event.id);
-    // Programs find a column by its title, so a question must not take that of another.
-    let titles = Vec::from_iter(found.questions(table.per).into_iter().map(|asked| {
-        let suffix = if table.header.contains(&asked.label.as_str()) { " (answer)" } else { "" };
-        format!("{}{suffix}", asked.label)
-    }));
-    let mut header: Vec<&str> = table.header.to_vec();
-    header.extend(titles.iter().map(String::as_str));
+    let titles = titles_of(table.header, &found.questions(table.per));
+    let header = Vec::from_iter(titles.iter().map(String::as_str));
 
     let rows = stream::try_unfold((app, found, 0), move |(app, found, from)| async move {
         let Some(ids) = found.ids.get(from..).and_then(|rest| rest.chunks(ROWS).next()) else {
@@ -190,7 +185,7 @@ pub fn response<I: Copy + Send + Sync + 'static>(
         let row = |id: I| {
             let mut row = (table.row)(&found, id, &people, &cells)?;
             for question in &questions {
-                row.push((table.answer)(&answers, id, question, &people).unwrap_or("").into());
+                row.push((table.answer)(&answers, id, question).unwrap_or("").into());
             }
             Some(row)
         };
@@ -199,6 +194,18 @@ pub fn response<I: Copy + Send + Sync + 'static>(
         Ok::<_, io::Error>(Some((bytes, (app, found, from + ROWS))))
     });
     file(&name, dialect, &header, rows)
+}
+
+/// The fixed titles, and one for each question. Programs find a column by its title, so all differ.
+fn titles_of(fixed: &[&str], questions: &[&Question]) -> Vec<String> {
+    let mut titles = Vec::from_iter(fixed.iter().copied().map(String::from));
+    for Question { label, .. } in questions {
+        let is_fixed = fixed.contains(&label.as_str());
+        let first = if is_fixed { format!("{label} (answer)") } else { label.clone() };
+        let mut choices = [first].into_iter().chain((2..).map(|nth| format!("{label} ({nth})")));
+        titles.extend(choices.find(|title| !titles.contains(title)));
+    }
+    titles
 }
 
 fn not_loaded(failure: Failure) -> io::Error {

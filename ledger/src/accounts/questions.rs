@@ -1,6 +1,6 @@
-//! Stores what buyers answered at the checkout. Answers go with their account when it is erased or
-//! forgotten. Otherwise a review deletes them: after their hold has lapsed, or long after their
-//! event.
+//! Stores what buyers and the recipients of tickets answered. Answers go with their account when it
+//! is erased or forgotten. Otherwise a review deletes them: after their hold has lapsed, or long
+//! after their event.
 
 use alloc::format;
 use alloc::string::String;
@@ -19,13 +19,13 @@ use crate::states::HoldState;
 
 /// Read access.
 impl AccountLedger {
-    /// `None` if the buyer has answered nothing.
+    /// `None` if the set was never written, or is deleted.
     pub fn answer_set(&self, key: AnswersKey) -> Option<&AnswerSet> {
         let sets = self.answers.get(&key.user)?;
         sets.binary_search_by_key(&key, |set| set.key).ok().map(|at| &*sets[at])
     }
 
-    /// The answers of one buyer, by event and hold.
+    /// The answers of one account, by event and occasion.
     pub fn answer_sets_of(&self, user: UserId) -> impl Iterator<Item = &AnswerSet> {
         self.answers.get(&user).into_iter().flat_map(|sets| sets.iter()).map(|set| &**set)
     }
@@ -62,9 +62,7 @@ impl AccountLedger {
         check_size(&answers)?;
 
         self.remove_answers(sent.key);
-        if !answers.is_empty() {
-            self.store_answers(AnswerSet { key: sent.key, order: sent.order, answers });
-        }
+        self.store_answers(AnswerSet { key: sent.key, order: sent.order, answers });
         Ok(AccountOutcome::Done)
     }
 
@@ -120,8 +118,8 @@ impl AccountLedger {
             if self.is_erased(set.key.user) {
                 return Err(format!("the erased account {} has answers", set.key.user));
             }
-            if set.answers.is_empty() || check_size(&set.answers).is_err() {
-                return Err(format!("the answers for {} are empty or too large", set.key.hold));
+            if check_size(&set.answers).is_err() {
+                return Err(format!("answers of the account {} are too large", set.key.user));
             }
         }
         Ok(())
@@ -130,7 +128,7 @@ impl AccountLedger {
 
 fn check_size(answers: &[Answer]) -> Result<(), Rejection> {
     let fits = |Answer { field, text }: &Answer| {
-        usize::from(field.question) < QUESTIONS_MAX
+        usize::from(field.question.0) < QUESTIONS_MAX
             && field.ticket.is_none_or(|ticket| u32::from(ticket) < HOLD_ITEMS_MAX)
             && text.chars().count() <= ANSWER_CHARS_MAX
     };

@@ -426,7 +426,7 @@ fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
             (
                 "/questions",
                 keeps_questions(old.questions(), new.questions()),
-                "the questions of a published event can only be added or switched off",
+                "a published question keeps its kind and its per, and can only be switched off",
             ),
             ("/terms", is_same || old.status != EventStatus::Cancelled, "the event is cancelled"),
         ];

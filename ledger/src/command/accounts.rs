@@ -242,12 +242,12 @@ pub enum AccountCommand {
         #[n(2)]
         needed: Vec<UserId>,
     },
-    /// Set or delete the listed answers of a checkout. Its other answers stay.
+    /// Set or delete the listed answers of a set. Its other answers stay.
     #[n(37)]
     SetAnswers {
         #[n(0)]
         request: Request,
-        /// With an order, this is a correction after the purchase.
+        /// With an order, this is a correction or a transfer after the purchase.
         #[n(1)]
         set: AnswerSet,
     },

@@ -10,7 +10,7 @@ use crate::cow::CowKey;
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
 use crate::model::bundles::BundleTerms;
 use crate::model::promos::Presale;
-use crate::model::questions::{Question, QuestionKind};
+use crate::model::questions::{Question, QuestionId, QuestionKind};
 use crate::model::tickets::{DELAY_MAX, Doors, Reentry};
 use crate::states::SaleState;
 use crate::time::{Millis, Timestamp};
@@ -134,7 +134,7 @@ pub struct Event {
     /// `2031-05-01T19:30`; `None` = unknown. Newer rules of the time zone may give another time.
     #[n(30)]
     pub planned_local: Option<String>,
-    /// What the checkout asks; `None` = nothing. Answers refer to positions in this list.
+    /// What the checkout asks, in this order; `None` = nothing.
     #[n(31)]
     pub questions: Option<Vec<Question>>,
     /// For a bundle: when the doors close of its last date that is not cancelled. That is far in
@@ -265,10 +265,9 @@ impl Event {
         self.questions.as_deref().unwrap_or_default()
     }
 
-    /// The position of the question for the name on a ticket, even if it is switched off.
-    pub fn name_question(&self) -> Option<u8> {
-        let at = self.questions().iter().position(|asked| asked.kind == QuestionKind::Name)?;
-        u8::try_from(at).ok()
+    /// The question for the name on a ticket, even if it is switched off.
+    pub fn name_question(&self) -> Option<QuestionId> {
+        self.questions().iter().find(|asked| asked.kind == QuestionKind::Name).map(|asked| asked.id)
     }
 
     /// Whether online buyers must answer something before they pay.

@@ -1,5 +1,5 @@
-//! Questions that an event asks at the checkout, and the answers of buyers. The catalog has the
-//! questions. Answers are personal data, so only the buyer's user group stores them.
+//! Questions that an event asks at the checkout, and their answers. The catalog has the questions.
+//! Answers are personal data, so only the user group of a ticket's holder stores them.
 
 mod form;
 
@@ -11,14 +11,15 @@ use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use super::invalid_field::InvalidField;
-use crate::ids::{EventId, HoldId, OrderId, UserId};
+use super::orders::{Order, order_of};
+use crate::ids::{EventId, HoldId, OrderId, TicketId, UserId};
 pub use form::{Entry, EntryValue, Form, FormError, Submission, answer_pointer};
 
 /// The most questions of an event, including those that are switched off.
 pub const QUESTIONS_MAX: usize = 10;
 
 /// The longest label of a question, in characters.
-pub const QUESTION_CHARS_MAX: usize = 120;
+pub const QUESTION_CHARS_MAX: usize = 500;
 
 /// The most choices of a question.
 pub const CHOICES_MAX: usize = 20;
@@ -29,13 +30,20 @@ pub const CHOICE_CHARS_MAX: usize = 80;
 /// The longest answer, in characters.
 pub const ANSWER_CHARS_MAX: usize = 200;
 
-/// The most bytes of text in all answers for one hold or order.
+/// The most bytes of text in one [`AnswerSet`].
 pub const ANSWERS_BYTES_MAX: usize = 16_000;
+
+/// Identifies a question within its event, whatever its wording and its place. Below
+/// [`QUESTIONS_MAX`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[cbor(transparent)]
+pub struct QuestionId(#[n(0)] pub u8);
 
 /// A field of an event's checkout.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Question {
-    /// Unique within the event.
+    #[n(6)]
+    pub id: QuestionId,
     #[n(0)]
     pub label: String,
     #[n(1)]
@@ -109,9 +117,8 @@ pub struct Field {
     /// The ticket's position in its hold and its order, from 0; `None` = the order itself.
     #[n(0)]
     pub ticket: Option<u16>,
-    /// The question's position in its event, from 0.
     #[n(1)]
-    pub question: u8,
+    pub question: QuestionId,
 }
 
 /// The value of a field.
@@ -124,28 +131,91 @@ pub struct Answer {
     pub text: String,
 }
 
-/// Identifies the answers of one checkout.
+/// Identifies an [`AnswerSet`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
 pub struct AnswersKey {
-    /// The buyer.
+    /// The buyer or the recipient.
     #[n(0)]
     pub user: UserId,
+    /// The event that asks. For a ticket from a bundle, that is the bundle.
     #[n(1)]
     pub event: EventId,
     #[n(2)]
-    pub hold: HoldId,
+    pub occasion: Occasion,
 }
 
-/// The answers of one checkout.
+/// When a set of answers began.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum Occasion {
+    /// The set covers the hold's order, and those of its tickets that were never transferred.
+    #[n(0)]
+    Checkout(#[n(0)] HoldId),
+    /// The set covers only this ticket. It starts again whenever its user accepts the ticket.
+    #[n(1)]
+    Transfer(#[n(0)] TicketId),
+}
+
+/// The answers of one person, for one checkout or one ticket that they received.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct AnswerSet {
     #[n(0)]
     pub key: AnswersKey,
-    /// The order that the hold became; `None` until a correction or a review records it.
+    /// The order of its tickets. That of a checkout is `None` until a correction or a review
+    /// records it.
     #[n(1)]
     pub order: Option<OrderId>,
+    /// An empty set is stored too, so that older answers do not take its place.
     #[n(2)]
     pub answers: Vec<Answer>,
+}
+
+impl AnswersKey {
+    /// The buyer's answers for an order of `event`. A date's order from a bundle has the bundle's.
+    pub fn of_order(event: EventId, order: &Order) -> Self {
+        let event = order.bundle.as_ref().map_or(event, |origin| origin.event);
+        Self { user: order.user, event, occasion: Occasion::Checkout(order.hold) }
+    }
+
+    /// The sets that can have a ticket's answers. The first of them that is stored has them. If
+    /// none is, new answers go to the last.
+    pub fn of_ticket(
+        event: EventId,
+        order: &Order,
+        ticket: TicketId,
+        holder: UserId,
+    ) -> impl Iterator<Item = Self> + use<> {
+        let checkout = Self::of_order(event, order);
+        let transfer = Self { user: holder, occasion: Occasion::Transfer(ticket), ..checkout };
+        // A transfer raises the epoch, so most tickets need no look-up of their own.
+        let issued = order.tickets.get(usize::from(order_of(ticket).1));
+        let may_be_transferred = holder != order.user || issued.is_some_and(|one| one.epoch > 1);
+        let transfer = may_be_transferred.then_some(transfer);
+        transfer.into_iter().chain((holder == order.user).then_some(checkout))
+    }
+}
+
+impl AnswerSet {
+    /// What the recipient of a ticket starts with: their name, and no other answer. `event` asks
+    /// these `questions`. `None` if it asks nothing for tickets.
+    pub fn for_recipient(
+        user: UserId,
+        name: &str,
+        event: EventId,
+        questions: &[Question],
+        ticket: TicketId,
+    ) -> Option<Self> {
+        let (order, ordinal) = order_of(ticket);
+        let start = |asked: &Question| Answer {
+            field: Field { ticket: Some(ordinal), question: asked.id },
+            text: if asked.kind == QuestionKind::Name && asked.is_active { name } else { "" }
+                .into(),
+        };
+        let per_ticket = questions.iter().filter(|asked| asked.per == Per::Ticket);
+        let answers = Vec::from_iter(per_ticket.map(start));
+        let key = AnswersKey { user, event, occasion: Occasion::Transfer(ticket) };
+        (!answers.is_empty()).then_some(Self { key, order: Some(order), answers })
+    }
 }
 
 impl Field {
@@ -156,10 +226,18 @@ impl Field {
 }
 
 impl Question {
-    /// Whether both are versions of one question. The label identifies it, except that an event has
-    /// only one question for the name.
-    pub fn is_same_as(&self, other: &Self) -> bool {
-        self.label == other.label || [self.kind, other.kind] == [QuestionKind::Name; 2]
+    /// Whether a question of another event asks the same. Ids belong to one event, so this compares
+    /// labels, except that an event has only one question for the name.
+    pub fn asks_same_as(&self, other: &Self) -> bool {
+        (self.kind, self.per) == (other.kind, other.per)
+            && (self.kind == QuestionKind::Name || self.label == other.label)
+    }
+
+    /// The question that asks the same among those of an event, which may be its own. Of several,
+    /// this is the question itself, or else one that is active.
+    pub fn counterpart_in<'a>(&self, questions: &'a [Self]) -> Option<&'a Self> {
+        let same = questions.iter().filter(|other| self.asks_same_as(other));
+        same.min_by_key(|other| (*other != self, !other.is_active))
     }
 
     fn has_valid_choices(&self) -> bool {
@@ -180,12 +258,19 @@ pub fn invalid_questions_field(questions: &[Question]) -> Option<InvalidField> {
     }
     questions.iter().enumerate().find_map(|(at, one)| {
         let earlier = &questions[..at];
+        let looks_the_same = |other: &Question| {
+            other.is_active && (&other.label, other.per) == (&one.label, one.per)
+        };
         let (field, detail) = match one.kind {
-            _ if !(1..=QUESTION_CHARS_MAX).contains(&one.label.chars().count()) => {
-                ("label", "must have 1 to 120 characters")
+            _ if usize::from(one.id.0) >= QUESTIONS_MAX => ("id", "must be from 0 to 9"),
+            _ if earlier.iter().any(|other| other.id == one.id) => {
+                ("id", "another question has this id")
             }
-            _ if earlier.iter().any(|other| other.label == one.label) => {
-                ("label", "another question has this label")
+            _ if !(1..=QUESTION_CHARS_MAX).contains(&one.label.chars().count()) => {
+                ("label", "must have 1 to 500 characters")
+            }
+            _ if one.is_active && earlier.iter().any(looks_the_same) => {
+                ("label", "buyers cannot tell it from another question with this label")
             }
             QuestionKind::Name if earlier.iter().any(|other| other.kind == one.kind) => {
                 ("kind", "only one question can ask for the name on the ticket")
@@ -203,12 +288,10 @@ pub fn invalid_questions_field(questions: &[Question]) -> Option<InvalidField> {
     })
 }
 
-/// Whether answers to the `old` questions mean the same with the `new` ones.
+/// Whether every answer to the `old` questions still has its field among the `new` ones.
 pub(crate) fn keeps_questions(old: &[Question], new: &[Question]) -> bool {
-    let is_kept = |(old, new): (&Question, &Question)| {
-        old.is_same_as(new) && old.kind == new.kind && old.per == new.per
-    };
-    old.len() <= new.len() && old.iter().zip(new).all(is_kept)
+    let fixed = |asked: &Question| (asked.id, asked.kind, asked.per);
+    old.iter().all(|old| new.iter().any(|new| fixed(new) == fixed(old)))
 }
 
 #[cfg(test)]

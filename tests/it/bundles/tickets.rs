@@ -150,8 +150,7 @@ async fn answers_for_the_bundle_reach_every_date() {
         json!([{"label": "Name", "kind": "name"}, {"label": "Club", "kind": "text"}, meal]);
     let season = Season::of(&staff, dates, json!({"questions": questions})).await;
     let fan = buyer(1);
-    let answers =
-        |name| json!({"order": {"Club": "Owls"}, "tickets": [{"Name": name, "Meal": "Fish"}]});
+    let answers = |name| json!({"order": {"1": "Owls"}, "tickets": [{"0": name, "2": "Fish"}]});
     let held = hold(&fan, &season.bundle, json!({"seats": [0]})).await;
     let _ = fan.put(&format!("{held}/answers"), &answers("Grace")).await.expect(200);
     let order = shop::pay_with(&fan, &held, CARD_THAT_PAYS).await.expect(200);
@@ -182,6 +181,45 @@ async fn answers_for_the_bundle_reach_every_date() {
 }
 
 #[tokio::test]
+async fn a_friend_answers_once_for_all_dates_within_the_deadlines_of_each() {
+    let staff = coordinator();
+    let dates = days(&staff, 4, DAY_S, json!({})).await;
+    let meal = json!({"label": "Meal", "kind": "text", "per": "ticket", "required": true});
+    let questions = json!({"questions": [{"label": "Name", "kind": "name"}, meal]});
+    let season = Season::of(&staff, dates, questions).await;
+    let (ada, _) = people::confirmed(cluster(), &cluster().anonymous_client(1), "ada").await;
+    let (bob, to) = people::confirmed(cluster(), &cluster().anonymous_client(2), "bob").await;
+    let answers = |name, meal| json!({"tickets": [{"0": name, "1": meal}]});
+    let held = hold(&ada, &season.bundle, json!({"seats": [0]})).await;
+    let _ = ada.put(&format!("{held}/answers"), &answers("Grace", "Fish")).await.expect(200);
+    let _ = shop::pay_with(&ada, &held, CARD_THAT_PAYS).await.expect(200);
+    let tickets = season.tickets(&ada).await;
+    for ticket in &tickets[1..] {
+        let offer = format!("/user/ticket/{}/transfer", id(ticket));
+        let _ = ada.post(&offer, &json!({"to": to})).await.expect(201);
+    }
+    let accept = format!("/user/transfer/{}/accept?all_dates=true", id(&tickets[1]));
+    let _ = bob.post(&accept, &json!({})).await.expect(200);
+
+    let no_transfers = json!({"entry": {"transfer": false}});
+    let _ = shop::change(&staff, &season.dates[3], &no_transfers).await.expect(200);
+    for node in 1..=3 {
+        let path = format!("/event/{}?consistency=linearizable", season.dates[3]);
+        let _ = cluster().anonymous_client(node).get(&path).await.expect(200);
+    }
+    let path = format!("/order/{}/answers", text(&tickets[1]["order"]));
+    let all = format!("{path}?all_dates=true");
+    let _ = bob.put(&all, &answers("Emmy", "Vegan")).await.expect(200);
+    let _ = bob.put(&path, &answers("Mary", "Eel")).await.expect(200);
+    for (date, end) in
+        season.dates.iter().zip(["Grace,Fish", "Mary,Eel", "Emmy,Vegan", "bob,Vegan"])
+    {
+        let rows = csv(&staff, date, "ticket").await;
+        assert!(rows.ends_with(&format!(",{end}\r\n")), "{rows}");
+    }
+}
+
+#[tokio::test]
 #[ignore = "long campaign"]
 async fn a_guest_and_their_answers_outlast_the_first_date_and_go_after_a_refund() {
     let mut options = Options { nodes: 1, ..Options::default() };
@@ -195,7 +233,7 @@ async fn a_guest_and_their_answers_outlast_the_first_date_and_go_after_a_refund(
     let email = people::new_email("gus");
     let gus = people::guest(&visitor, &email).await;
     let held = hold(&gus, &season.bundle, json!({"seats": [0]})).await;
-    let named = json!({"tickets": [{"Name": "Grace"}]});
+    let named = json!({"tickets": [{"0": "Grace"}]});
     let _ = gus.put(&format!("{held}/answers"), &named).await.expect(200);
     let order = shop::pay_with(&gus, &held, CARD_THAT_PAYS).await.expect(200);
     let link = people::link(&cluster, &email, "guest").await;

@@ -179,7 +179,7 @@ impl Script<'_, '_> {
                 {"label": "Parking", "kind": "checkbox"},
             ],
         });
-        let answers = json!({"order": {"Parking": true}, "tickets": [{"Name": "Ada"}, {}]});
+        let answers = json!({"order": {"2": true}, "tickets": [{"0": "Ada"}, {}]});
         let event = id(&self.event(venue, Terms { more, ..Terms::free(SEATS).priced(4500) }).await);
         let best = json!({"best": {"quantity": 2}});
         let hold = id(&self.call(&buyer, "createHold", &[("id", &event)], best.clone()).await);

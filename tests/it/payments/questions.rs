@@ -12,6 +12,11 @@ use super::exchange::reaches;
 use super::seat_change::change_seats;
 use crate::{archive, shared};
 
+/// The ids of the questions in `event_with`.
+pub const NAME: &str = "0";
+pub const MEAL: &str = "1";
+const SUM: &str = "2";
+
 /// Nine seats, with a required name and two optional questions.
 async fn event_with(staff: &Client, price: u64, mut more: Value) -> String {
     more["questions"] = json!([
@@ -29,7 +34,7 @@ pub async fn hold(buyer: &Client, event: &str, body: Value) -> String {
 }
 
 fn named(name: &str) -> Value {
-    json!({"tickets": [{"Name": name}]})
+    json!({"tickets": [{NAME: name}]})
 }
 
 async fn buy_for(name: &str, buyer: &Client, event: &str, seat: u32) -> Value {
@@ -54,7 +59,7 @@ async fn scan(staff: &Client, event: &str, ticket: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn names_reach_tickets_doors_and_exports_until_a_transfer() {
+async fn names_reach_tickets_doors_and_exports() {
     let cluster = shared::cluster();
     let staff = shared::coordinator();
     let (ada, email) = people::confirmed(cluster, &cluster.anonymous_client(1), "ada").await;
@@ -65,12 +70,12 @@ async fn names_reach_tickets_doors_and_exports_until_a_transfer() {
     let card = json!({"payment_method": CARD_THAT_PAYS});
     let pay = async || shop::post_until_done(&ada, &format!("{held}/pay"), &key, &card).await;
 
-    let mut body = json!({"order": {"=1+1": "=2"}, "tickets": [{"Name": "Grace"}, {}]});
-    assert_eq!(refused_field(ada.put(&path, &body).await), "/tickets/1/Name");
-    assert_eq!(refused_field(pay().await), "/tickets/0/Name");
+    let mut body = json!({"order": {SUM: "=2"}, "tickets": [{NAME: "Grace"}, {}]});
+    assert_eq!(refused_field(ada.put(&path, &body).await), "/tickets/1/0");
+    assert_eq!(refused_field(pay().await), "/tickets/0/0");
     let unpaid = ada.get(&held).await.expect(200);
     assert!(unpaid["state"] == "active" && unpaid["order"].is_null(), "{unpaid}");
-    body["tickets"][1] = json!({"Name": "Emmy", "Meal": "Vegan"});
+    body["tickets"][1] = json!({NAME: "Emmy", MEAL: "Vegan"});
     let _ = shared::buyer(2).put(&path, &body).await.expect(404);
     assert_eq!(ada.put(&path, &body).await.expect(200)["tickets"], body["tickets"]);
     let order = pay().await.expect(200);
@@ -78,7 +83,7 @@ async fn names_reach_tickets_doors_and_exports_until_a_transfer() {
 
     let added = json!({"questions": [{"label": "email", "kind": "checkbox", "required": true}]});
     let changed = shop::change(&staff, &event, &added).await.expect(200);
-    assert_eq!(changed["questions"][0]["active"], false);
+    assert_eq!(changed["questions"][1]["active"], false);
     assert_eq!(pay().await.expect(200)["id"], order["id"]);
 
     let ticket = order["tickets"][1].as_str().expect("a ticket");
@@ -88,22 +93,171 @@ async fn names_reach_tickets_doors_and_exports_until_a_transfer() {
     assert!(door.body["data"][1]["name"] == "Emmy" && !door.text.contains("Vegan"));
     let orders = csv(&staff, &event, "order").await;
     assert!(
-        orders.contains(",'=1+1,email (answer)\r\n") && orders.ends_with(",'=2,\r\n"),
+        orders.contains(",email (answer),'=1+1\r\n") && orders.ends_with(",,'=2\r\n"),
         "{orders}"
     );
     assert!(csv(&staff, &event, "ticket").await.ends_with(",Emmy,Vegan\r\n"));
     assert_eq!(ada.get("/user/export").await.expect(200)["answers"][3]["answer"], "Vegan");
+}
 
-    let (bob, to) = people::confirmed(cluster, &cluster.anonymous_client(1), "bob").await;
-    let offer = ada.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": to})).await;
-    assert!(offer.status < 300, "{}", offer.text);
-    let taken = bob.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await;
-    assert_eq!(taken.expect(200)["name"], "bob");
-    assert!(csv(&staff, &event, "ticket").await.ends_with(",bob,\r\n"));
-    assert_eq!(staff.get(&search).await.expect(200)["data"], json!([]));
-    let path = format!("/order/{}/answers", id(&order));
-    assert_eq!(ada.get(&path).await.expect(200)["tickets"], json!([{"Name": "Grace"}, {}]));
-    let _ = bob.get(&path).await.expect(404);
+/// Ada buys a ticket for Grace, who eats fish, and gives one for Emmy to Bob.
+struct Gift {
+    ada: Client,
+    bob: Client,
+    event: String,
+    /// The path of the order's answers.
+    answers: String,
+    /// The path of Bob's ticket.
+    ticket: String,
+}
+
+impl Gift {
+    async fn new(cluster: &Cluster, staff: &Client, more: Value) -> Self {
+        let (ada, _) = people::confirmed(cluster, &cluster.anonymous_client(1), "ada").await;
+        let (bob, to) = people::confirmed(cluster, &cluster.anonymous_client(1), "bob").await;
+        let event = event_with(staff, 0, more).await;
+        let held = hold(&ada, &event, json!({"seats": [0, 1]})).await;
+        let tickets = json!([{NAME: "Grace", MEAL: "Fish"}, {NAME: "Emmy", MEAL: "Vegan"}]);
+        let body = json!({"order": {SUM: "Two"}, "tickets": tickets});
+        let _ = ada.put(&format!("{held}/answers"), &body).await.expect(200);
+        let order = shop::pay_with(&ada, &held, CARD_THAT_PAYS).await.expect(200);
+
+        let given = order["tickets"][1].as_str().expect("a ticket");
+        let ticket = format!("/user/ticket/{given}");
+        let _ = ada.post(&format!("{ticket}/transfer"), &json!({"to": to})).await.expect(201);
+        let taken = bob.post(&format!("/user/transfer/{given}/accept"), &json!({})).await;
+        assert_eq!(taken.expect(200)["name"], "bob");
+        Self { ada, bob, event, answers: format!("/order/{}/answers", id(&order)), ticket }
+    }
+}
+
+#[tokio::test]
+async fn a_friend_answers_for_their_ticket_and_sees_nothing_else() {
+    let staff = shared::coordinator();
+    let Gift { ada, bob, event, answers, .. } =
+        Gift::new(shared::cluster(), &staff, json!({})).await;
+    let asked = bob.get(&answers).await.expect(200);
+    assert_eq!(asked["tickets"], json!([{}, {NAME: "bob"}]));
+    assert_eq!((&asked["order"], &asked["locked_tickets"]), (&json!({}), &json!([0])));
+    let _ = shared::buyer(2).get(&answers).await.expect(404);
+
+    let own = json!({NAME: "Bob B", MEAL: "Fish"});
+    for (body, pointer) in [
+        (json!({"tickets": [{NAME: "Grace"}, own]}), "/tickets/0/0"),
+        (json!({"order": {SUM: "Three"}, "tickets": [{}, own]}), "/order/2"),
+        (json!({"tickets": [{}, {MEAL: "Fish"}]}), "/tickets/1/0"),
+    ] {
+        assert_eq!(refused_field(bob.put(&answers, &body).await), pointer);
+    }
+    let _ = bob.put(&answers, &json!({"tickets": [{}, own]})).await.expect(200);
+    assert_eq!(bob.get("/user/export").await.expect(200)["answers"][1]["answer"], "Fish");
+
+    let theft = json!({"tickets": [{NAME: "Grace"}, {NAME: "Eve"}]});
+    assert_eq!(refused_field(ada.put(&answers, &theft).await), "/tickets/1/0");
+    let kept = ada.get(&answers).await.expect(200);
+    assert_eq!(kept["tickets"], json!([{NAME: "Grace", MEAL: "Fish"}, {}]));
+    assert_eq!(kept["order"], json!({SUM: "Two"}));
+
+    let both = json!({"tickets": [{NAME: "Mary", MEAL: "Vegan"}, {NAME: "Bob C", MEAL: "Fish"}]});
+    assert_eq!(staff.put(&answers, &both).await.expect(200)["tickets"], both["tickets"]);
+    let rows = csv(&staff, &event, "ticket").await;
+    assert!(rows.contains(",Mary,Vegan\r\n") && rows.ends_with(",Bob C,Fish\r\n"), "{rows}");
+}
+
+#[tokio::test]
+async fn a_friends_name_is_fixed_when_transfers_end_and_a_missing_meal_admits() {
+    let staff = shared::coordinator();
+    let Gift { bob, event, answers, ticket, .. } =
+        Gift::new(shared::cluster(), &staff, json!({})).await;
+    let _ = shop::change(&staff, &event, &json!({"entry": {"transfer": false}})).await.expect(200);
+    let _ = bob.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
+    let rename = bob.request("PATCH", "/user").json(&json!({"name": "Eve"}));
+    let _ = bob.send(rename).await.expect("a response").expect(200);
+    let door = staff.get(&format!("/event/{event}/gate/ticket")).await.expect(200);
+    assert_eq!(door["data"][1]["name"], "bob");
+    let renamed = bob.put(&answers, &json!({"tickets": [{}, {NAME: "Eve"}]})).await;
+    assert_eq!(refused_field(renamed), "/tickets/1/0");
+
+    let required = json!({"label": "Diet", "kind": "text", "per": "ticket", "required": true});
+    let change = json!({"questions": [required], "starts_at": shop::in_an_hour()});
+    let _ = shop::change(&staff, &event, &change).await.expect(200);
+    let ticket = bob.get(&ticket).await.expect(200);
+    assert_eq!(scan(&staff, &event, &ticket["id"]).await["name"], "bob");
+}
+
+#[tokio::test]
+async fn an_exchange_keeps_a_fixed_name_and_starts_with_the_other_answers() {
+    let buyer = shared::buyer(1);
+    let more = json!({"entry": {"transfer": false}, "exchange": {}});
+    let event = event_with(&shared::coordinator(), 900, more).await;
+    let held = hold(&buyer, &event, json!({"seats": [0]})).await;
+    let first = json!({"order": {SUM: "Two"}, "tickets": [{NAME: "Grace", MEAL: "Fish"}]});
+    let _ = buyer.put(&format!("{held}/answers"), &first).await.expect(200);
+    let order = shop::pay_with(&buyer, &held, CARD_THAT_PAYS).await.expect(200);
+    reaches(&buyer, &order["id"], "/payment", "captured").await;
+
+    let held = hold(&buyer, &event, json!({"seats": [7], "replaces": order["tickets"]})).await;
+    let path = format!("{held}/answers");
+    assert_eq!(refused_field(buyer.put(&path, &named("Eve")).await), "/tickets/0/0");
+    let start = buyer.get(&path).await.expect(200);
+    assert_eq!((&start["order"], &start["tickets"]), (&first["order"], &first["tickets"]));
+    let _ = buyer.put(&path, &json!({"tickets": [{MEAL: "Vegan"}]})).await.expect(200);
+
+    let new = shop::pay_with(&buyer, &held, CARD_THAT_PAYS).await.expect(200);
+    let kept = buyer.get(&format!("/order/{}/answers", id(&new))).await.expect(200);
+    assert_eq!(kept["tickets"], json!([{NAME: "Grace", MEAL: "Vegan"}]));
+    assert_eq!(kept["order"], json!({}), "it was left out");
+}
+
+/// Sends an event's questions back as they were read, after `edit`.
+async fn edit_questions(staff: &Client, event: &str, edit: impl Fn(&mut Vec<Value>)) -> Reply {
+    let read = staff.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
+    let mut questions = read["questions"].as_array().cloned().expect("questions");
+    edit(&mut questions);
+    shop::change(staff, event, &json!({"questions": questions})).await
+}
+
+#[tokio::test]
+async fn a_reworded_question_keeps_its_column_and_its_answers() {
+    let staff = shared::coordinator();
+    let buyer = shared::buyer(1);
+    let event = event_with(&staff, 0, json!({})).await;
+    let held = hold(&buyer, &event, json!({"seats": [0]})).await;
+    let body = json!({"tickets": [{NAME: "Grace", MEAL: "Fish"}]});
+    let _ = buyer.put(&format!("{held}/answers"), &body).await.expect(200);
+    let _ = shop::pay_with(&buyer, &held, CARD_THAT_PAYS).await.expect(200);
+
+    let _ = edit_questions(&staff, &event, |all| all[1]["label"] = "Dish".into()).await.expect(200);
+    let rows = csv(&staff, &event, "ticket").await;
+    assert!(rows.contains(",bundle,Name,Dish\r\n") && rows.ends_with(",Grace,Fish\r\n"), "{rows}");
+
+    // A question that is switched off does not use up its wording.
+    let replace = |all: &mut Vec<Value>| {
+        all[1] = json!({"label": "Dish", "kind": "text", "per": "ticket"});
+    };
+    let _ = edit_questions(&staff, &event, replace).await.expect(200);
+    let rows = csv(&staff, &event, "ticket").await;
+    assert!(rows.contains(",Name,Dish,Dish (2)\r\n") && rows.ends_with(",,Fish\r\n"), "{rows}");
+}
+
+#[tokio::test]
+async fn a_new_question_takes_the_place_in_which_it_is_sent() {
+    let staff = shared::coordinator();
+    let event = event_with(&staff, 0, json!({})).await;
+    let insert = |all: &mut Vec<Value>| all.insert(0, json!({"label": "Age", "kind": "text"}));
+    let changed = edit_questions(&staff, &event, insert).await.expect(200);
+    assert_eq!(changed["questions"][0]["label"], "Age");
+    assert_eq!(changed["questions"][0]["id"], 3);
+}
+
+#[tokio::test]
+async fn a_question_has_up_to_500_characters() {
+    let staff = shared::coordinator();
+    let event = event_with(&staff, 0, json!({})).await;
+    for (length, status) in [(122, 200), (500, 200), (501, 422)] {
+        let reword = |all: &mut Vec<Value>| all[2]["label"] = "ä".repeat(length).into();
+        assert_eq!(edit_questions(&staff, &event, reword).await.status, status, "{length}");
+    }
 }
 
 #[tokio::test]
@@ -115,9 +269,9 @@ async fn without_transfers_only_staff_change_a_name() {
     let path = format!("/order/{}/answers", id(&order));
     let of_hold = format!("/event/{event}/hold/{}/answers", order["hold"].as_str().expect("an id"));
     let _ = buyer.put(&of_hold, &named("Eve")).await.expect(410);
-    assert_eq!(refused_field(buyer.put(&path, &named("Eve")).await), "/tickets/0/Name");
-    let kept = buyer.put(&path, &json!({"tickets": [{"Meal": "Fish"}]})).await.expect(200);
-    assert_eq!(kept["tickets"], json!([{"Name": "Grace", "Meal": "Fish"}]));
+    assert_eq!(refused_field(buyer.put(&path, &named("Eve")).await), "/tickets/0/0");
+    let kept = buyer.put(&path, &json!({"tickets": [{MEAL: "Fish"}]})).await.expect(200);
+    assert_eq!(kept["tickets"], json!([{NAME: "Grace", MEAL: "Fish"}]));
     let seller = shared::cluster().client(3, Role::Seller);
     let _ = seller.put(&path, &named("Emmy")).await.expect(200);
 
@@ -126,9 +280,6 @@ async fn without_transfers_only_staff_change_a_name() {
     let ticket = format!("/user/ticket/{}", order["tickets"][0].as_str().expect("a ticket"));
     let _ = buyer.post(&format!("{ticket}/reissue"), &json!({})).await.expect(204);
     assert_eq!(buyer.get(&ticket).await.expect(200)["name"], "Emmy");
-    let exchange = hold(&buyer, &event, json!({"seats": [7], "replaces": order["tickets"]})).await;
-    let asked_again = shop::pay_with(&buyer, &exchange, CARD_THAT_PAYS).await;
-    assert_eq!(refused_field(asked_again), "/tickets/0/Name");
 }
 
 #[tokio::test]
@@ -171,6 +322,45 @@ async fn an_erasure_after_archiving_leaves_empty_cells() {
     assert_eq!(std::fs::read(&file).ok(), Some(bytes));
 }
 
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_friends_answers_go_with_their_account_and_outlast_that_of_the_buyer() {
+    let cluster = &Cluster::start(Options { nodes: 1, ..Options::default() }).expect("it starts");
+    let staff = cluster.client(1, Role::Coordinator);
+    for (erased, left) in [("bob", ",Grace,Fish"), ("ada", ",bob,")] {
+        let gift = Gift::new(cluster, &staff, json!({"entry": {"doors_after_s": 0}})).await;
+        shop::start_soon(&staff, &gift.event).await;
+        let person = if erased == "bob" { &gift.bob } else { &gift.ada };
+        eventually("the erasure", TIMEOUT, async || {
+            let erase = person.request("DELETE", "/user").json(&json!({"password": PASSWORD}));
+            (person.send(erase).await.ok()?.status == 204).then_some(())
+        })
+        .await;
+
+        let rows = csv(&staff, &gift.event, "ticket").await;
+        let answered = Vec::from_iter(rows.lines().skip(1).filter(|row| !row.ends_with(",,,")));
+        assert!(matches!(answered[..], [row] if row.ends_with(left)), "{rows}");
+        let locked = staff.get(&gift.answers).await.expect(200)["locked_tickets"].take();
+        assert_eq!(locked, json!([u8::from(erased == "bob")]));
+    }
+}
+
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_friends_answers_are_deleted_after_the_event() {
+    let mut options = Options { nodes: 1, ..Options::default() };
+    options.accounts.erase_guests_after_days = 0;
+    let cluster = Cluster::start(options).expect("the node starts");
+    let staff = cluster.client(1, Role::Coordinator);
+    let gift = Gift::new(&cluster, &staff, json!({"entry": {"doors_after_s": 0}})).await;
+    let stored = async || gift.bob.get("/user/export").await.expect(200)["answers"].take();
+    let is_reviewed = async || (count_commands(&cluster, "review_answers") > 0).then_some(());
+    eventually("a review", TIMEOUT, is_reviewed).await;
+    assert_eq!(stored().await[0]["answer"], "bob");
+    shop::start_soon(&staff, &gift.event).await;
+    eventually("the deletion", TIMEOUT, async || (stored().await == json!([])).then_some(())).await;
+}
+
 /// How often the logs of all groups have a command with this name.
 fn count_commands(cluster: &Cluster, name: &str) -> usize {
     let count = |group: u32| {
@@ -190,7 +380,12 @@ async fn answers_cost_one_entry_and_go_with_their_hold_or_event() {
     let cluster = Cluster::start(options).expect("the node starts");
     let staff = cluster.client(1, Role::Coordinator);
     let (ada, _) = people::confirmed(&cluster, &cluster.anonymous_client(1), "ada").await;
-    shop::buy(&ada, &shop::put_on_sale(&staff, &Terms::free(2)).await, 0).await;
+    let plain = shop::buy(&ada, &shop::put_on_sale(&staff, &Terms::free(2)).await, 0).await;
+    let ticket = plain["tickets"][0].as_str().expect("a ticket");
+    let (bob, to) = people::confirmed(&cluster, &cluster.anonymous_client(1), "bob").await;
+    let offer = format!("/user/ticket/{ticket}/transfer");
+    let _ = ada.post(&offer, &json!({"to": to})).await.expect(201);
+    let _ = bob.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.expect(200);
     assert_eq!(count_commands(&cluster, "answers"), 0);
 
     let event = event_with(&staff, 0, json!({"entry": {"doors_after_s": 0}})).await;

@@ -45,10 +45,10 @@ openssl cms -cmsout -print -inform DER -in signature | grep -q signingTime
 cat pass.json"#;
 
 /// A folder with a chain like Apple's in `chain.pem`, and its key in `own.key`.
-struct Chain(TempDir);
+pub struct Chain(TempDir);
 
 impl Chain {
-    fn new() -> Self {
+    pub fn new() -> Self {
         let chain = Self(tempfile::tempdir().expect("a folder"));
         chain.run(AUTHORITY);
         chain.renew(365);
@@ -62,12 +62,20 @@ impl Chain {
         ));
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    /// The settings with which a node signs with it.
+    pub fn environment(&self) -> Vec<(&'static str, String)> {
+        vec![
+            ("BOXOFFICE_WALLET__CERTIFICATE", self.path("chain.pem").display().to_string()),
+            ("BOXOFFICE_WALLET__KEY", self.path("own.key").display().to_string()),
+        ]
+    }
+
+    pub fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
     /// Returns what a shell script prints.
-    fn run(&self, script: &str) -> Vec<u8> {
+    pub fn run(&self, script: &str) -> Vec<u8> {
         let output = Command::new("sh").args(["-ec", script]).current_dir(&self.0).output();
         let output = output.expect("a shell");
         assert!(output.status.success(), "{script}: {}", String::from_utf8_lossy(&output.stderr));
@@ -75,7 +83,7 @@ impl Chain {
     }
 
     /// Saves the wallet file of the ticket at this path, verifies it, and returns its JSON.
-    async fn download(&self, holder: &Client, ticket: &str) -> Value {
+    pub async fn download(&self, holder: &Client, ticket: &str) -> Value {
         let response = holder.request("GET", &format!("{ticket}.pkpass")).send().await;
         let response = response.expect("a response");
         assert_eq!(response.headers()["content-type"], "application/vnd.apple.pkpass");
@@ -136,11 +144,7 @@ async fn other_programs_accept_a_wallet_file_and_its_code_admits() {
         return skip("kitinerary", "install libkpimitinerary-bin, openssl and python3");
     };
     let chain = Chain::new();
-    let environment = vec![
-        ("BOXOFFICE_WALLET__CERTIFICATE", chain.path("chain.pem").display().to_string()),
-        ("BOXOFFICE_WALLET__KEY", chain.path("own.key").display().to_string()),
-    ];
-    let options = Options { nodes: 1, environment, ..Options::default() };
+    let options = Options { nodes: 1, environment: chain.environment(), ..Options::default() };
     let cluster = Cluster::start(options).expect("a cluster");
     let staff = cluster.client(1, Role::Coordinator);
     let start = at_second(SOON);

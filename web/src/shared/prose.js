@@ -36,16 +36,23 @@ export function splitLinks(text) {
   return [...pieces, { text: text.slice(end) }];
 }
 
-/** @param {{text: string, href?: string}} piece */
-const drawn = ({ text, href }) =>
-  href ? html`<a class="link" href=${href} rel="nofollow noreferrer">${text}</a>` : text;
+/**
+ * One line of text.
+ * @param {{text: string, target?: string}} props `target` is that of its links
+ */
+export const Linked = ({ text, target }) =>
+  splitLinks(text).map(({ text, href }) =>
+    href
+      ? html`<a class="link" href=${href} target=${target} rel="nofollow noreferrer">${text}</a>`
+      : text,
+  );
 
 /**
  * An empty line starts a paragraph.
  * @param {{text: string}} props
  */
 export const Paragraphs = ({ text }) =>
-  text.split(/\n\s*\n/).map((paragraph) => html`<p>${splitLinks(paragraph).map(drawn)}</p>`);
+  text.split(/\n\s*\n/).map((paragraph) => html`<p><${Linked} text=${paragraph} /></p>`);
 
 /**
  * An event's announcement, if it has one.

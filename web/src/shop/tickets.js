@@ -212,13 +212,14 @@ export function Saved({ mine: { offline, groups } }) {
 }
 
 /**
- * The link that corrects the names and answers of a ticket's order, if its event asks for any.
- * Those of a bundle are corrected once, and not on its dates.
- * @param {{ticket: Ticket, mine: MyTickets}} props
+ * Enters and corrects the names and answers of a ticket's order, if its event asks for any. A
+ * ticket from a bundle has the bundle's questions.
+ * @param {import("./tickets/answers.js").Props} props
  */
 export const EditAnswers = (props) =>
-  !props.ticket.bundle &&
-  props.ticket.event.questions?.some(({ active }) => active) &&
+  (props.ticket.bundle
+    ? props.ticket.bundle.has_questions
+    : props.ticket.event.questions?.some(({ active }) => active)) &&
   html`<${Lazy} load=${() => import("./tickets/answers.js")} name="OwnAnswers" ...${props} />`;
 
 /**

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::OrderRecord;
-use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
@@ -32,12 +32,17 @@ pub struct Export {
     pub audit: Vec<AuditEntry>,
 }
 
-/// An answer that the account gave at a checkout.
+/// An answer that the account gave at a checkout, or for a ticket that it received.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct ExportedAnswer {
     pub event: Text<EventId>,
-    pub hold: Text<HoldId>,
-    /// The position of its ticket in the hold, from 0. Absent for a question per order.
+    /// Only for a checkout.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hold: Option<Text<HoldId>>,
+    /// Only for a ticket that another account has transferred to this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub received_ticket: Option<Text<TicketId>>,
+    /// The position of its ticket in the order, from 0. Absent for a question per order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ticket: Option<u16>,
     /// The label of the question.

@@ -7,44 +7,51 @@ use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, order_of};
 use boxoffice_ledger::model::questions::{
-    Answer, Field, Form, Per, Question, QuestionKind, Submission,
+    Answer, AnswersKey, Field, Form, Per, Question, QuestionKind, Submission,
 };
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_macros::async_trait;
 
-use crate::backend::{BackendResult, Caller, Context, Found, People, Read, WriteContext, Written};
+use crate::backend::{BackendResult, Caller, Context, Found, Read, WriteContext, Written};
 
 /// What answers belong to.
 #[derive(Clone, Copy, Debug)]
 pub enum AnswersOf {
     /// A live hold of the caller.
     Hold(EventId, HoldId),
-    /// An order of the caller, or any order for sellers.
-    Order(OrderId),
+    /// An order that the caller bought or has a ticket of, or any order for sellers.
+    Order {
+        id: OrderId,
+        /// Whether a write also reaches the same transferred tickets on all coming dates of their
+        /// bundle.
+        all_dates: bool,
+    },
 }
 
 /// The answers for a hold or an order, and what the caller may do with them now.
 #[derive(Clone, Debug)]
 pub struct AnswersView {
-    /// Without the answers for transferred tickets.
     pub form: Form,
     pub may_change: bool,
+    /// Those of the order; empty for a hold.
+    pub tickets: Vec<TicketId>,
+    /// The most dates that one write can reach.
+    pub dates: usize,
 }
 
-/// The answers for some orders of a sale. An answer is `?` if no replica of its buyer responded.
+/// The answers for some orders of a sale. An answer is `?` if no replica of its set responded.
 pub struct SaleAnswers {
     pub event: Arc<Event>,
     pub sale: Arc<EventSale>,
     /// See [`Found::bundles`].
     pub bundles: Vec<Arc<Event>>,
-    /// By buyer and hold.
-    pub known: BTreeMap<(UserId, HoldId), Vec<Answer>>,
+    pub known: BTreeMap<AnswersKey, Vec<Answer>>,
     pub unreachable: BTreeSet<UserId>,
 }
 
 #[async_trait]
 pub trait Questions: Send + Sync + 'static {
-    /// Fails if the buyer's user group does not respond, or if the hold has ended.
+    /// Fails if a user group with its answers does not respond, or if the hold has ended.
     async fn get_answers(
         &self,
         cx: Context,
@@ -72,10 +79,10 @@ pub trait Questions: Send + Sync + 'static {
 impl<I> Found<I> {
     /// The questions of this kind that the event asks, and then the further ones of its bundles.
     pub fn questions(&self, per: Per) -> Vec<&Question> {
-        let events = std::iter::once(&self.event.event).chain(&self.bundles);
-        let mut all: Vec<&Question> = Vec::new();
-        for asked in events.flat_map(|event| event.questions()) {
-            if asked.per == per && !all.iter().any(|known| known.is_same_as(asked)) {
+        let is_wanted = |asked: &&Question| asked.per == per;
+        let mut all = Vec::from_iter(self.event.event.questions().iter().filter(is_wanted));
+        for asked in self.bundles.iter().flat_map(|bundle| bundle.questions()).filter(is_wanted) {
+            if !all.iter().any(|known| known.asks_same_as(asked)) {
                 all.push(asked);
             }
         }
@@ -106,40 +113,43 @@ impl SaleAnswers {
         self.bundles.iter().map(Arc::as_ref).find(|bundle| bundle.id == origin.event)
     }
 
-    /// The answer to a question that is asked once for an order.
-    pub fn of_order(&self, order: OrderId, question: &Question) -> Option<&str> {
-        self.text(self.sale.order_ref(order)?, None, question)
+    /// The sets that can have the answers for a ticket. See [`AnswersKey::of_ticket`].
+    pub fn keys_of(&self, order: &Order, ticket: TicketId) -> impl Iterator<Item = AnswersKey> {
+        AnswersKey::of_ticket(self.event.id, order, ticket, self.sale.holder_of(order, ticket))
     }
 
-    /// The answer for a ticket. A transferred one has only a name: that of its holder in `people`.
-    pub fn of_ticket<'a>(
-        &'a self,
-        ticket: TicketId,
-        question: &Question,
-        people: &'a People,
-    ) -> Option<&'a str> {
-        let (id, ordinal) = order_of(ticket);
-        let order = self.sale.order_ref(id)?;
-        let holder = self.sale.holder_of(order, ticket);
-        if holder == order.user {
-            return self.text(order, Some(ordinal), question);
-        }
-        let name = people.get(&holder)?.name.as_str();
-        (question.kind == QuestionKind::Name && !name.is_empty()).then_some(name)
+    /// The answer to a question that is asked once for an order.
+    pub fn of_order(&self, order: OrderId, question: &Question) -> Option<&str> {
+        let order = self.sale.order_ref(order)?;
+        let question = question.counterpart_in(self.asking_event(order)?.questions())?.id;
+        self.text([AnswersKey::of_order(self.event.id, order)], Field { ticket: None, question })
+    }
+
+    /// The answer to a question that is asked for each ticket.
+    pub fn of_ticket(&self, ticket: TicketId, question: &Question) -> Option<&str> {
+        let (order, ordinal) = order_of(ticket);
+        let order = self.sale.order_ref(order)?;
+        let question = question.counterpart_in(self.asking_event(order)?.questions())?.id;
+        self.text(self.keys_of(order, ticket), Field { ticket: Some(ordinal), question })
     }
 
     /// The name on a ticket.
-    pub fn name<'a>(&'a self, ticket: TicketId, people: &'a People) -> Option<&'a str> {
-        let event = self.asking_event(self.sale.order_ref(order_of(ticket).0)?)?;
-        self.of_ticket(ticket, event.questions().get(usize::from(event.name_question()?))?, people)
+    pub fn name(&self, ticket: TicketId) -> Option<&str> {
+        let (order, ordinal) = order_of(ticket);
+        let order = self.sale.order_ref(order)?;
+        let question = self.asking_event(order)?.name_question()?;
+        self.text(self.keys_of(order, ticket), Field { ticket: Some(ordinal), question })
     }
 
-    fn text(&self, order: &Order, ticket: Option<u16>, wanted: &Question) -> Option<&str> {
-        let mut asked = (0_u8..).zip(self.asking_event(order)?.questions());
-        let (question, _) = asked.find(|(_, asked)| asked.is_same_as(wanted))?;
-        if self.unreachable.contains(&order.user) {
-            return Some("?");
+    fn text(&self, keys: impl IntoIterator<Item = AnswersKey>, field: Field) -> Option<&str> {
+        for key in keys {
+            if self.unreachable.contains(&key.user) {
+                return Some("?");
+            }
+            if let Some(answers) = self.known.get(&key) {
+                return field.text_in(answers);
+            }
         }
-        Field { ticket, question }.text_in(self.known.get(&(order.user, order.hold))?)
+        None
     }
 }

@@ -104,8 +104,8 @@ pub struct EventBody {
     /// publishing, types that are left out are switched off.
     #[schemars(length(max = TYPES_MAX))]
     ticket_types: Option<Vec<TicketTypeBody>>,
-    /// What the checkout asks. A question is identified by its label, and the `name` by its kind.
-    /// After publishing, questions that are left out are switched off.
+    /// What the checkout asks, in this order. After publishing, questions that are left out are
+    /// switched off.
     #[schemars(length(max = QUESTIONS_MAX))]
     questions: Option<Vec<questions::QuestionBody>>,
     /// The rate of the tax that the prices include, in parts per million: 190000 is 19 %. 0 = no

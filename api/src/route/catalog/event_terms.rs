@@ -147,6 +147,8 @@ pub fn type_name(terms: &SaleTerms, number: Option<TypeNumber>) -> Option<&str> 
 /// A question at the checkout, with the fields with which it was created.
 #[derive(Serialize, JsonSchema)]
 pub struct QuestionOut<'a> {
+    /// Identifies it within the event. Answers and corrections refer to it.
+    id: u8,
     label: &'a str,
     kind: Named<QuestionKind>,
     per: Named<Per>,
@@ -160,6 +162,7 @@ pub struct QuestionOut<'a> {
 impl<'a> QuestionOut<'a> {
     pub fn new(asked: &'a Question) -> Self {
         Self {
+            id: asked.id.0,
             label: &asked.label,
             kind: Named(asked.kind),
             per: Named(asked.per),

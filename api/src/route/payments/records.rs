@@ -194,7 +194,7 @@ static ORDERS: Table<OrderId> = Table {
     row,
     per: Per::Order,
     order: |id| id,
-    answer: |answers, id, question, _| answers.of_order(id, question),
+    answer: |answers, id, question| answers.of_order(id, question),
 };
 
 fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Row> {

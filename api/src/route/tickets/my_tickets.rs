@@ -246,8 +246,7 @@ pub struct TicketOut<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     area: Option<AreaOut<'a>>,
     level: u16,
-    /// The name on the ticket, if its event asks for names. After a transfer, that of the new
-    /// holder's account.
+    /// The name on the ticket, if its event asks for names.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<&'a str>,
     /// The name of its type. Absent for the full price.
@@ -298,6 +297,8 @@ struct TicketBundleOut<'a> {
     order: Option<Text<OrderId>>,
     /// The tickets of one seat have the same on all dates.
     group: String,
+    /// Whether the bundle has questions. They apply to this ticket in place of those of its date.
+    has_questions: bool,
 }
 
 impl<'a> TicketBundleOut<'a> {
@@ -307,6 +308,7 @@ impl<'a> TicketBundleOut<'a> {
             name: bundle.map_or("", |bundle| &bundle.name),
             order: shows_order.then_some(Text(origin.order)),
             group: group_of(TicketId::of_order(origin.order, order_of(ticket.id).1)),
+            has_questions: bundle.is_some_and(|bundle| !bundle.questions().is_empty()),
         })
     }
 }

@@ -201,7 +201,7 @@ impl StaffTickets {
             let orders = tickets.iter().map(|ticket| ticket.record.order).collect();
             let answers = found.answers(&*app.backend, cx, orders).await?;
             for ticket in &mut tickets {
-                ticket.name = answers.name(ticket.record.id, &people).map(String::from);
+                ticket.name = answers.name(ticket.record.id).map(String::from);
             }
         }
         Ok(Self { tickets, people })
@@ -275,7 +275,7 @@ static TICKETS: Table<TicketId> = Table {
     row,
     per: Per::Ticket,
     order: |id| order_of(id).0,
-    answer: |answers, id, question, people| answers.of_ticket(id, question, people),
+    answer: |answers, id, question| answers.of_ticket(id, question),
 };
 
 fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) -> Option<Row> {

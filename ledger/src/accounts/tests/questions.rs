@@ -2,20 +2,23 @@
 
 use super::identity::Bench;
 use super::*;
-use crate::ids::HoldId;
-use crate::model::questions::{Answer, AnswersKey, Field};
+use crate::ids::{HoldId, TicketId};
+use crate::model::questions::{Answer, AnswersKey, Field, Occasion, QuestionId};
 
 /// Parses the commands of this module; `None` for others.
 pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
     let key = || AnswersKey {
         user: UserId(line.number("user", 0).into()),
         event: EventId(900),
-        hold: HoldId(line.number("hold", 1).into()),
+        occasion: match line.text("received") {
+            Some(ticket) => Occasion::Transfer(TicketId(ticket.parse().unwrap())),
+            None => Occasion::Checkout(HoldId(line.number("hold", 1).into())),
+        },
     };
     let order = || line.text("order").map(|number| order_id(number.parse().unwrap()));
     Some(match line.verb {
         "answer" => {
-            let question = line.number("question", 0) as u8;
+            let question = QuestionId(line.number("question", 0) as u8);
             let answers = (0..line.number("tickets", 1) as u16).map(|ticket| Answer {
                 field: Field { ticket: Some(ticket), question },
                 text: line.repeated("text", ""),
@@ -49,7 +52,7 @@ fn the_table_of_answers() {
     assert!(tables::run("answers.txt", table, Bench::new, run) > 30);
 }
 
-const ANSWERING: [&str; 13] = [
+const ANSWERING: [&str; 15] = [
     "guest user=1",
     "answer user=1 text=Ada",
     "answer user=1 hold=2 text=Max tickets=2",
@@ -58,6 +61,8 @@ const ANSWERING: [&str; 13] = [
     "drop-answers user=1",
     "answer user=1",
     "answer user=2 text=Eve",
+    "answer user=1 received=7 order=8 text=Ada",
+    "answer user=1 received=7 order=8",
     "order user=1 id=5",
     "review unneeded=1,2",
     "close user=1",

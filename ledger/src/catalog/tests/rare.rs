@@ -6,7 +6,7 @@ use super::*;
 use crate::command::{Organiser, Palette};
 use crate::model::orders::ExchangeTerms;
 use crate::model::promos::Presale;
-use crate::model::questions::{Per, Question, QuestionKind};
+use crate::model::questions::{Per, Question, QuestionId, QuestionKind};
 use crate::testing::checks::restore;
 
 fn request(number: u128) -> Request {
@@ -25,6 +25,7 @@ fn after(command: &CatalogCommand) -> CatalogLedger {
 fn an_event_keeps_its_optional_fields() {
     let old = full().event(EventId(1)).cloned().unwrap();
     let name = Question {
+        id: QuestionId(0),
         label: "Name".into(),
         kind: QuestionKind::Name,
         per: Per::Ticket,

@@ -5,7 +5,8 @@ use alloc::vec;
 use super::*;
 
 fn questions() -> Vec<Question> {
-    let question = |label: &str, kind, per, is_required| Question {
+    let question = |id, label: &str, kind, per, is_required| Question {
+        id: QuestionId(id),
         label: label.into(),
         kind,
         per,
@@ -15,17 +16,17 @@ fn questions() -> Vec<Question> {
     };
     let choices = vec!["Fish".into(), "Vegan".into()];
     vec![
-        question("Name", QuestionKind::Name, Per::Ticket, true),
-        Question { choices, ..question("Meal", QuestionKind::Choice, Per::Ticket, false) },
-        question("18/over", QuestionKind::Checkbox, Per::Order, true),
-        Question { is_active: false, ..question("Fax", QuestionKind::Text, Per::Order, true) },
+        question(0, "Name", QuestionKind::Name, Per::Ticket, true),
+        Question { choices, ..question(1, "Meal", QuestionKind::Choice, Per::Ticket, false) },
+        question(2, "18/over", QuestionKind::Checkbox, Per::Order, true),
+        Question { is_active: false, ..question(3, "Fax", QuestionKind::Text, Per::Order, true) },
     ]
 }
 
 /// Two tickets. The first is Ada's, with a meal that is no longer offered.
 fn form() -> Form {
     let answer = |question, text: &str| Answer {
-        field: Field { ticket: Some(0), question },
+        field: Field { ticket: Some(0), question: QuestionId(question) },
         text: text.into(),
     };
     Form {
@@ -33,7 +34,7 @@ fn form() -> Form {
         tickets: 2,
         locked_tickets: Vec::new(),
         answers: vec![answer(0, "Ada"), answer(1, "Beef")],
-        may_change_names: true,
+        locked_names: Vec::new(),
         may_skip: false,
     }
 }
@@ -48,7 +49,9 @@ fn submit(form: &Form, entries: &str) -> String {
         let (ticket, rest) = entry.split_once('.').unwrap();
         let (label, text) = rest.split_once('=').unwrap();
         let value = text.parse().map_or(EntryValue::Text(text.into()), EntryValue::Checkbox);
-        Entry { ticket: ticket.parse().ok(), label: label.into(), value }
+        let asked = form.questions.iter().find(|asked| asked.label == label);
+        let question = asked.map_or(label.into(), |asked| format!("{}", asked.id.0));
+        Entry { ticket: ticket.parse().ok(), question, value }
     });
     match form.submit(&Submission { tickets: 2, entries: entries.collect() }) {
         Ok(answers) => Vec::from_iter(answers.into_iter().map(|answer| answer.text)).join(","),
@@ -58,17 +61,17 @@ fn submit(form: &Form, entries: &str) -> String {
 
 #[test]
 fn a_buyer_must_answer_what_is_required() {
-    assert_eq!(words(&form().missing()), "missing /order/18~1over missing /tickets/1/Name");
+    assert_eq!(words(&form().missing()), "missing /order/2 missing /tickets/1/0");
     for (first, expected) in [
         ("", "yes,Ada,,Max,"),
         ("0.Meal=Beef 1.Meal=Fish .Fax=1", "yes,Ada,Beef,Max,Fish"),
-        ("1.Meal=Beef", "invalid /tickets/1/Meal"),
-        ("0.Name=\u{200b}\u{3164} 1.Name=-", "invalid /tickets/0/Name invalid /tickets/1/Name"),
+        ("1.Meal=Beef", "invalid /tickets/1/1"),
+        ("0.Name=\u{200b}\u{3164} 1.Name=-", "invalid /tickets/0/0 invalid /tickets/1/0"),
         ("1.Name=王", "yes,Ada,,王,"),
-        ("1.Name=", "missing /tickets/1/Name"),
-        (".18/over=false", "missing /order/18~1over"),
-        (".18/over=no 0.Name=true", "invalid /order/18~1over invalid /tickets/0/Name"),
-        (".Meal=Fish 0.Age=3", "unknown /order/Meal unknown /tickets/0/Age"),
+        ("1.Name=", "missing /tickets/1/0"),
+        (".18/over=false", "missing /order/2"),
+        (".18/over=no 0.Name=true", "invalid /order/2 invalid /tickets/0/0"),
+        (".Meal=Fish 0.Age=3", "unknown /order/1 unknown /tickets/0/Age"),
     ] {
         let entries = format!("{first} .18/over=true 0.Name=Ada 1.Name=Max");
         assert_eq!(submit(&form(), &entries), expected, "{first}");
@@ -79,18 +82,48 @@ fn a_buyer_must_answer_what_is_required() {
 
 #[test]
 fn fixed_names_and_locked_tickets_are_never_written() {
-    let fixed = Form { may_change_names: false, ..form() };
+    let fixed = Form { locked_names: vec![0, 1], ..form() };
     for (names, expected) in [
         ("0.Name=Ada", "yes,,"),
         ("0.Name=", "yes,,"),
         ("", "yes,,"),
-        ("0.Name=Eve 1.Name=Max", "frozen /tickets/0/Name frozen /tickets/1/Name"),
+        ("0.Name=Eve 1.Name=Max", "frozen /tickets/0/0 frozen /tickets/1/0"),
     ] {
         assert_eq!(submit(&fixed, &format!(".18/over=true {names}")), expected, "{names}");
     }
     let locked = Form { locked_tickets: vec![0], ..form() };
     assert_eq!(submit(&locked, ".18/over=true 0.Name=Ada 1.Name=Max"), "yes,Max,");
-    assert_eq!(submit(&locked, ".18/over=true 0.Name=Eve 1.Name=Max"), "frozen /tickets/0/Name");
+    assert_eq!(submit(&locked, ".18/over=true 0.Name=Eve 1.Name=Max"), "frozen /tickets/0/0");
+}
+
+#[test]
+fn an_exchange_inherits_by_label_and_kind_and_keeps_a_name_locked() {
+    let mut old = Form { locked_names: vec![0, 1], ..form() };
+    old.answers[1].text = "Fish".into();
+    let other_ids = |all: &mut Vec<Question>| all.iter_mut().for_each(|asked| asked.id.0 += 4);
+    let other_words = |all: &mut Vec<Question>| {
+        all[0].label = "Full name".into();
+        all[1].label = "Dish".into();
+    };
+    for (questions, replaced, expected) in [
+        (questions(), [0, 1], "0.0=Ada 0.1=Fish, locked [0]"),
+        (questions(), [1, 0], "1.0=Ada 1.1=Fish, locked [1]"),
+        (changed(other_ids), [0, 1], "0.4=Ada 0.5=Fish, locked [0]"),
+        (changed(other_words), [0, 1], "0.0=Ada, locked [0]"),
+        (changed(|all| all[1].choices[0] = "Eel".into()), [0, 1], "0.0=Ada, locked [0]"),
+        (changed(|all| all[0].is_active = false), [0, 1], "0.1=Fish, locked []"),
+    ] {
+        let mut new = Form { questions, answers: Vec::new(), ..form() };
+        let inherited = new.inherit(&old, &replaced).into_iter().map(|Answer { field, text }| {
+            format!("{}.{}={text}", field.ticket.unwrap(), field.question.0)
+        });
+        let inherited = Vec::from_iter(inherited).join(" ");
+        assert_eq!(format!("{inherited}, locked {:?}", new.locked_names), expected);
+    }
+
+    let mut new = form();
+    new.inherit(&form(), &[0, 1]);
+    assert!(new.locked_names.is_empty(), "the old name could still change");
 }
 
 fn changed(change: fn(&mut Vec<Question>)) -> Vec<Question> {
@@ -105,7 +138,9 @@ fn invalid_questions_are_named() {
     for (all, pointer) in [
         (changed(|all| all[0].per = Per::Order), "/questions/0/per"),
         (changed(|all| all[3].kind = QuestionKind::Name), "/questions/3/kind"),
-        (changed(|all| all[3].label = "Meal".into()), "/questions/3/label"),
+        (changed(|all| all[1].label = "Name".into()), "/questions/1/label"),
+        (changed(|all| all[3].id = QuestionId(0)), "/questions/3/id"),
+        (changed(|all| all[3].id = QuestionId(10)), "/questions/3/id"),
         (changed(|all| all[1].choices[1] = "Fish".into()), "/questions/1/choices"),
         (changed(|all| all[1].kind = QuestionKind::Text), "/questions/1/choices"),
         ([questions(), questions(), questions()].concat(), "/questions"),
@@ -115,12 +150,14 @@ fn invalid_questions_are_named() {
 }
 
 #[test]
-fn a_change_must_keep_the_meaning_of_answers() {
+fn a_change_must_keep_the_field_of_every_answer() {
     let keeps = |new: Vec<Question>| keeps_questions(&questions()[..3], &new);
     assert!(keeps(changed(|all| all[0].label = "Full name".into())));
     assert!(keeps(changed(|all| all[1].is_active = false)));
-    assert!(!keeps(changed(|all| all[2].label = "Newsletter".into())));
+    assert!(keeps(changed(|all| all[2].label = "I am over 18".into())));
+    assert!(keeps(changed(|all| all.swap(0, 1))));
+    assert!(!keeps(changed(|all| all[2].id = QuestionId(7))));
+    assert!(!keeps(changed(|all| all[2].kind = QuestionKind::Text)));
     assert!(!keeps(changed(|all| all[2].per = Per::Ticket)));
-    assert!(!keeps(changed(|all| all.swap(0, 1))));
     assert!(!keeps(changed(|all| all.truncate(2))));
 }

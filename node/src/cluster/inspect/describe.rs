@@ -15,6 +15,7 @@ use boxoffice_ledger::command::{
 };
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::questions::Occasion;
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::model::webhooks::WebhookCommand;
 use boxoffice_ledger::seats::SeatLedger;
@@ -371,10 +372,13 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
         AccountCommand::Rename { user, .. } | AccountCommand::SetLanguage { user, .. } => {
             named(command, vec![("user", user.to_string())])
         }
-        AccountCommand::SetAnswers { set, .. } => named(
-            command,
-            vec![("user", set.key.user.to_string()), ("hold", set.key.hold.to_string())],
-        ),
+        AccountCommand::SetAnswers { set, .. } => {
+            let occasion = match set.key.occasion {
+                Occasion::Checkout(hold) => ("hold", hold.to_string()),
+                Occasion::Transfer(ticket) => ("ticket", ticket.to_string()),
+            };
+            named(command, vec![("user", set.key.user.to_string()), occasion])
+        }
         AccountCommand::ReviewAnswers { ordered, unneeded } => named(
             command,
             vec![("ordered", ordered.len().to_string()), ("unneeded", unneeded.len().to_string())],

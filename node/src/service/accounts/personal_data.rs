@@ -10,6 +10,7 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
 use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::model::questions::Occasion;
 use boxoffice_macros::async_trait;
 
 use crate::mail::Compose;
@@ -127,11 +128,16 @@ impl Service {
         let mut all = Vec::new();
         for set in sets {
             let questions = catalog.event(set.key.event).map_or(&[][..], |event| event.questions());
+            let (hold, received_ticket) = match set.key.occasion {
+                Occasion::Checkout(hold) => (Some(Text(hold)), None),
+                Occasion::Transfer(ticket) => (None, Some(Text(ticket))),
+            };
             for answer in set.answers {
-                let asked = questions.get(usize::from(answer.field.question));
+                let asked = questions.iter().find(|asked| asked.id == answer.field.question);
                 all.push(ExportedAnswer {
                     event: Text(set.key.event),
-                    hold: Text(set.key.hold),
+                    hold,
+                    received_ticket,
                     ticket: answer.field.ticket,
                     question: asked.map(|asked| asked.label.clone()).unwrap_or_default(),
                     answer: answer.text,

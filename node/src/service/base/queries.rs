@@ -182,10 +182,11 @@ queries! {
     39 fn count_recipients(event: EventId) -> Read<u64>;
     /// Whether a guest or account is an earlier customer.
     95 fn paid_earlier(user: UserId) -> Read<bool>;
-    /// The answers of those of these checkouts that have any. Needs feature level 2.
+    /// Those of these sets that are stored. Needs feature level 2.
     101 fn stored_answers(keys: Vec<AnswersKey>) -> Read<Vec<AnswerSet>>;
-    /// The answers that are known to belong to an order. Needs feature level 2.
-    102 fn answers_of_order(user: UserId, order: OrderId) -> Read<Option<AnswerSet>>;
+    /// The set of a transfer, or else the buyer's set if it is known to belong to this order. Needs
+    /// feature level 2.
+    102 fn answers_of_ticket(transfer: AnswersKey, order: OrderId) -> Read<Option<AnswerSet>>;
     /// Needs feature level 2.
     103 fn account_is_erased(user: UserId) -> Read<bool>;
 

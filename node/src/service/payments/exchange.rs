@@ -72,7 +72,6 @@ impl Service {
         hold: HoldId,
     ) -> BackendResult<()> {
         // Other events need not wait until this replica has the hold.
-        let may_replace = |event: &Event| event.series.is_some() || event.terms.exchange.is_some();
         if !self.replicas.catalog.read().event(event).is_none_or(may_replace) {
             return Ok(());
         }
@@ -145,4 +144,9 @@ impl Service {
         .await?;
         Ok(StepOutcome::Moved)
     }
+}
+
+/// Whether a hold of this event can be part of an exchange.
+pub(super) fn may_replace(event: &Event) -> bool {
+    event.series.is_some() || event.terms.exchange.is_some()
 }

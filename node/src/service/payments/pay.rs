@@ -131,8 +131,8 @@ impl Payments for Service {
             self.check_free(cx, caller, event, hold, refusal).await?;
         }
 
-        if self.may_require_answers(event) {
-            Box::pin(self.check_answered(write, event, hold)).await?;
+        if self.may_need_answers(event) {
+            Box::pin(self.complete_answers(write, event, hold)).await?;
         }
         self.check_replaced(write, event, hold).await?;
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());

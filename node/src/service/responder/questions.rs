@@ -1,10 +1,10 @@
-//! The queries about what buyers answered at the checkout.
+//! The queries about the answers to events' questions.
 
 use std::collections::BTreeMap;
 
 use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};
-use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
+use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey, Occasion};
 use boxoffice_ledger::states::HoldState;
 
 use super::Local;
@@ -21,13 +21,17 @@ impl Local<'_> {
         .await
     }
 
-    pub async fn answers_of_order(
+    pub async fn answers_of_ticket(
         self,
-        user: UserId,
+        transfer: AnswersKey,
         order: OrderId,
     ) -> BackendResult<Read<Option<AnswerSet>>> {
         self.accounts(|ledger| {
-            ledger.answer_sets_of(user).find(|set| set.order == Some(order)).cloned()
+            let is_checkout = |set: &&AnswerSet| {
+                set.order == Some(order) && matches!(set.key.occasion, Occasion::Checkout(_))
+            };
+            let checkout = || ledger.answer_sets_of(transfer.user).find(is_checkout);
+            ledger.answer_set(transfer).or_else(checkout).cloned()
         })
         .await
     }
@@ -50,8 +54,9 @@ impl Local<'_> {
                 confirmed.map(|order| ((order.user, order.hold), order.id)).collect();
             let mut ended = EndedHolds::default();
             for key in keys {
-                let state = sale.hold(key.hold, now).map(|hold| hold.state);
-                if let Some(&order) = orders.get(&(key.user, key.hold)) {
+                let Occasion::Checkout(hold) = key.occasion else { continue };
+                let state = sale.hold(hold, now).map(|hold| hold.state);
+                if let Some(&order) = orders.get(&(key.user, hold)) {
                     ended.ordered.push((key, order));
                 } else if !matches!(state, Some(HoldState::Active | HoldState::Paying)) {
                     ended.lapsed.push(key);

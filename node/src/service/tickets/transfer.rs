@@ -81,7 +81,7 @@ impl Transfers for Service {
     }
 
     async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
-        let email = self.confirmed_email(cx, caller).await?;
+        let email = self.confirmed_account(cx, caller).await?.email.to_string();
         let Read { revision, age_ms, .. } = self.ask_user(cx, caller.user).position().await?;
         let asked = self
             .counts
@@ -108,8 +108,8 @@ impl Transfers for Service {
         write: WriteContext,
         target: TicketTarget,
     ) -> BackendResult<Written<Changed<TicketView>>> {
-        let email = self.confirmed_email(write.cx, write.caller).await?;
-        match self.on_tickets(write, target, |step| self.accept(step, &email)).await {
+        let account = self.confirmed_account(write.cx, write.caller).await?;
+        match self.on_tickets(write, target, |step| self.accept(step, &account)).await {
             Err(Failure::NotFound(_)) => Err(Failure::NotFound("offer")),
             other => other,
         }
@@ -152,7 +152,12 @@ impl Service {
         Ok(self.ticket_write(cx, ticket.event, request, action).await?.written(()))
     }
 
-    async fn accept(&self, step: TicketStep, email: &str) -> BackendResult<Written<TicketView>> {
+    async fn accept(
+        &self,
+        step: TicketStep,
+        recipient: &Account,
+    ) -> BackendResult<Written<TicketView>> {
+        let email = &*recipient.email;
         let TicketStep { write: WriteContext { cx, caller, request }, ticket, named, all_dates } =
             step;
         // During a retry, the caller may have either ticket already.
@@ -160,6 +165,11 @@ impl Service {
             return Err(Failure::NotFound("offer"));
         }
         self.check_offer_valid(cx, &ticket).await?;
+        if ticket.user != caller.user
+            && ticket.offer.as_ref().is_some_and(|offer| offer.to == email)
+        {
+            self.begin_answers(step.write, recipient, &ticket).await?;
+        }
         let TicketRecord { id, event, .. } = ticket;
         let action =
             TicketAction::Claim { ticket: id, user: caller.user, email: email.into(), all_dates };
@@ -173,8 +183,9 @@ impl Service {
         let record = found.value.map(|found| found.ticket).filter(|now| now.user == caller.user);
         let record = record.ok_or(Failure::NotFound("offer"))?;
         // The write has happened, so nothing may fail any more.
-        let cx = Context { freshness: Freshness::Local, ..cx };
-        Ok(applied.written(self.ticket_view(cx, record, true).await?))
+        let views = self.ticket_views(cx, vec![record], true).await;
+        let view = self.with_names(linearizable(cx), views).await.pop();
+        Ok(applied.written(view.ok_or(Failure::NotFound("ticket"))?))
     }
 
     async fn reissue(&self, step: TicketStep) -> BackendResult<Written<()>> {
@@ -235,13 +246,9 @@ impl Service {
         self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))
     }
 
-    /// The caller's address, if they have confirmed it.
-    async fn confirmed_email(&self, cx: Context, caller: Caller) -> BackendResult<String> {
+    /// The caller's account, if they have confirmed its address.
+    async fn confirmed_account(&self, cx: Context, caller: Caller) -> BackendResult<Account> {
         let account = self.own_account_now(cx, caller).await?;
-        if account.email_confirmed {
-            Ok(account.email.to_string())
-        } else {
-            Err(Failure::EmailUnconfirmed)
-        }
+        if account.email_confirmed { Ok(account) } else { Err(Failure::EmailUnconfirmed) }
     }
 }

@@ -9,7 +9,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::bundles::BundleTerms;
-use boxoffice_ledger::model::questions::{Question, QuestionKind};
+use boxoffice_ledger::model::questions::Question;
 use boxoffice_ledger::model::ticket_types::TicketType;
 use strum::VariantArray;
 
@@ -88,7 +88,7 @@ fn escapes(term: Term, bundle: &Side, date: &Side) -> bool {
         Term::TaxPpm => own.tax != other.tax,
         Term::MinAge => bundle.event.min_age < date.event.min_age,
         Term::Questions => required(&date.event)
-            .any(|asked| !required(&bundle.event).any(|own| is_same_question(own, asked))),
+            .any(|asked| !required(&bundle.event).any(|own| own.asks_same_as(asked))),
         Term::TicketTypes => {
             let is_known = |own: &TicketType| {
                 let mut types = other.ticket_types.iter();
@@ -106,10 +106,4 @@ fn escapes(term: Term, bundle: &Side, date: &Side) -> bool {
 
 fn required(event: &Event) -> impl Iterator<Item = &Question> {
     event.questions().iter().filter(|asked| asked.is_active && asked.is_required)
-}
-
-/// An event has one question for the name on a ticket, whatever its label is.
-fn is_same_question(left: &Question, right: &Question) -> bool {
-    (left.kind, left.per) == (right.kind, right.per)
-        && (left.kind == QuestionKind::Name || left.label == right.label)
 }

@@ -1,4 +1,4 @@
-//! Joins tickets and orders with the answers in their buyers' user groups. Doors, tills and tickets
+//! Joins tickets and orders with the answers in their holders' user groups. Doors, tills and tickets
 //! must work while a shard is down, so nothing here fails.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,7 +9,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::model::orders::{Order, order_of};
-use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey, Field};
+use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey, Field, Occasion};
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::seats::EventSale;
 use futures::future::join_all;
@@ -18,7 +18,7 @@ use crate::service::Service;
 use crate::service::base::context::{linearizable, with_half_the_time};
 use crate::service::base::groups::by_group;
 
-/// Orders per query. Their answers take at most about 2 MB.
+/// Sets per query. Their answers take at most about 2 MB.
 const ANSWERS_BATCH: usize = 100;
 
 impl Service {
@@ -39,9 +39,8 @@ impl Service {
         views
     }
 
-    /// The buyer's answer, or after a transfer the name of the new holder. `None` if the event asks
-    /// for no names, none was given, or a group does not respond. A ticket from a bundle has the
-    /// name that was given for the bundle.
+    /// `None` if the event asks for no names, none was given, or a group does not respond. A ticket
+    /// from a bundle has the questions of the bundle.
     pub async fn name_on_ticket(
         &self,
         cx: Context,
@@ -55,21 +54,19 @@ impl Service {
         };
         let question = event.name_question().filter(|_| !ticket.moved)?;
         let user = ticket.user;
-        let local = Context { freshness: Freshness::Local, ..cx };
-        // This read also brings the replica up to date for the next ones.
-        let reviewed =
-            self.ask_user(with_half_the_time(cx), user).answers_of_order(user, answered).await;
-        let set = match reviewed.ok().and_then(|read| read.value) {
+        let transfer =
+            AnswersKey { user, event: event.id, occasion: Occasion::Transfer(ticket.id) };
+        // This read also brings the replica up to date for the next one.
+        let known =
+            self.ask_user(with_half_the_time(cx), user).answers_of_ticket(transfer, answered).await;
+        let set = match known.ok().and_then(|read| read.value) {
             Some(set) => set,
             None => {
+                let local = Context { freshness: Freshness::Local, ..cx };
                 let order = self.order_of_ticket(local, ticket).await?;
-                let holder = self.ask_user(local, user);
-                if order.user != user {
-                    let name = holder.people(vec![user]).await.ok()?.value.pop()?.name;
-                    return (!name.is_empty()).then_some(name);
-                }
-                let key = AnswersKey { user, event: event.id, hold: order.hold };
-                holder.stored_answers(vec![key]).await.ok()?.value.pop()?
+                let keys = AnswersKey::of_ticket(ticket.event, &order, ticket.id, user).collect();
+                let stored = self.ask_user(local, user).stored_answers(keys).await.ok()?;
+                stored.value.into_iter().next()?
             }
         };
         let field = Field { ticket: Some(order_of(ticket.id).1), question };
@@ -95,7 +92,7 @@ impl Service {
         sale.loans().filter_map(|loan| catalog.shared_event(loan.bundle)).collect()
     }
 
-    /// The answers for these orders of a sale, with one series of queries for each user group.
+    /// The answers for these orders and their tickets, with one series of queries for each user group.
     pub async fn find_answers(
         &self,
         cx: Context,
@@ -111,19 +108,21 @@ impl Service {
             unreachable: BTreeSet::new(),
         };
         orders.dedup();
-        let keys = orders.into_iter().filter_map(|id| {
-            let order = found.sale.order_ref(id)?;
-            let event = found.asking_event(order).filter(|event| !event.questions().is_empty())?;
-            Some(AnswersKey { user: order.user, event: event.id, hold: order.hold })
-        });
+        let mut keys = BTreeSet::new();
+        for order in orders.into_iter().filter_map(|id| found.sale.order_ref(id)) {
+            if found.asking_event(order).is_some_and(|event| !event.questions().is_empty()) {
+                keys.insert(AnswersKey::of_order(found.event.id, order));
+                keys.extend(order.tickets().flat_map(|(id, _)| found.keys_of(order, id)));
+            }
+        }
         let groups = by_group(keys, |key| self.user_group(key.user));
         let read =
             join_all(groups.iter().map(|(group, keys)| self.answers_in(cx, *group, keys))).await;
         for (keys, sets) in groups.values().zip(read) {
             match sets {
-                Some(sets) => found.known.extend(
-                    sets.into_iter().map(|set| ((set.key.user, set.key.hold), set.answers)),
-                ),
+                Some(sets) => {
+                    found.known.extend(sets.into_iter().map(|set| (set.key, set.answers)))
+                }
                 None => found.unreachable.extend(keys.iter().map(|key| key.user)),
             }
         }

@@ -307,7 +307,8 @@ impl<'a> Stranger<'a> {
 
 /// The body with an answer of this length to every question, for the largest hold.
 pub fn answers(length: usize) -> Value {
-    let of_ticket = Value::from_iter(LABELS.map(|label| (label, "x".repeat(length))));
+    let of_ticket =
+        Value::from_iter((0..QUESTIONS_MAX).map(|id| (id.to_string(), "x".repeat(length))));
     json!({"tickets": vec![of_ticket; HOLD_ITEMS_MAX as usize]})
 }
 

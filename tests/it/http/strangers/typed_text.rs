@@ -142,7 +142,7 @@ async fn no_e_mail_to_a_stranger_has_what_a_buyer_typed() {
 
 async fn order_with_answers(buyer: &Client, event: &str, seat: u32) -> Value {
     let hold = shop::id(&shop::hold(buyer, event, &[seat]).await.expect(201));
-    let answers = json!({"order": {"Wish": DEMAND}, "tickets": [{"Name": DEMAND}]});
+    let answers = json!({"order": {"1": DEMAND}, "tickets": [{"0": DEMAND}]});
     buyer.put(&format!("/event/{event}/hold/{hold}/answers"), &answers).await.expect(200);
     shop::pay(buyer, event, &hold).await.expect(200)
 }

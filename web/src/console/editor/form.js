@@ -115,17 +115,18 @@ export const blankForm = (zone, palette = "petrol") => ({
 });
 
 /**
- * `choices` has one in each line.
+ * `choices` has one in each line. A question has no `id` until it is saved.
  * @param {Partial<Schema<"Question">>} question
  */
 export const questionForm = ({
+  id,
   label = "",
   kind = "text",
   per = "order",
   choices = [],
   required = false,
   active = true,
-}) => ({ label, kind, per, choices: choices.join("\n"), required, active });
+}) => ({ id, label, kind, per, choices: choices.join("\n"), required, active });
 
 /** @param {string} text */
 const distinctLines = (text) =>
@@ -139,7 +140,10 @@ export const questionsBody = (questions, parse = new Parser()) =>
   questions.map((question, at) => {
     const path = `questions/${at}`;
     const label = parse.text(`${path}/label`, question.label) ?? "";
-    if (label && questions.some((other) => other !== question && other.label.trim() === label))
+    const alike = questions.filter(
+      (other) => other.active && other.per === question.per && other.label.trim() === label,
+    );
+    if (label && question.active && alike.length > 1)
       parse.errors[`${path}/label`] = t("c-invalid-duplicate");
     const choices = question.kind === "choice" ? distinctLines(question.choices) : undefined;
     if (choices && (choices.length < 2 || choices.length > 20))

@@ -8,6 +8,7 @@ import { questionForm } from "./form.js";
 /** @import { EventForm, QuestionForm } from "./form.js" */
 
 const QUESTIONS_MAX = 10;
+const LABEL_LENGTH_MAX = 500;
 
 /** @param {QuestionForm[]} questions */
 export function questionsText(questions) {
@@ -18,26 +19,43 @@ export function questionsText(questions) {
 }
 
 /**
- * @param {{binding: import("./binding.js").Binding<EventForm>, fixed: number}} props the first
- *   `fixed` questions are published, so they keep their label and kind
+ * @param {{binding: import("./binding.js").Binding<EventForm>, published: QuestionForm[]}} props
+ *   published questions can have answers, so they stay, and keep their kind
  */
-export function Questions({ binding: { form, field, set }, fixed }) {
+export function Questions({ binding: { form, field, set }, published }) {
   const { questions } = form;
   const isFull = questions.length >= QUESTIONS_MAX;
-  const add = (/** @type {QuestionForm} */ question) => set("questions", [...questions, question]);
+  const publishedAt = (/** @type {number} */ at) =>
+    published.find(({ id }) => id === questions[at].id);
+  const add = () => set("questions", [...questions, questionForm({})]);
   const remove = (/** @type {number} */ at) => set("questions", questions.toSpliced(at, 1));
 
   const nameAt = questions.findIndex(({ kind }) => kind === "name");
   const hasNames = questions[nameAt]?.active ?? false;
   const switchNames = () => {
-    if (nameAt < 0)
-      add(questionForm({ label: t("field-name"), kind: "name", per: "ticket", required: true }));
-    else if (nameAt >= fixed && hasNames) remove(nameAt);
+    const name = questionForm({ label: t("field-name"), kind: "name", per: "ticket" });
+    if (nameAt < 0) set("questions", [{ ...name, required: true }, ...questions]);
+    else if (!publishedAt(nameAt) && hasNames) remove(nameAt);
     else set(`questions/${nameAt}/active`, !hasNames);
   };
 
+  const listed = [...questions.keys()].filter((at) => at !== nameAt);
+  const swap = (/** @type {number} */ from, /** @type {number} */ to) => {
+    const swapped = [...questions];
+    swapped[from] = questions[to];
+    swapped[to] = questions[from];
+    set("questions", swapped);
+    document.getElementsByName(`questions/${to}/label`)[0]?.focus();
+  };
+  const link = (/** @type {string} */ text, /** @type {() => void} */ onClick) => html`
+    <button type="button" class="link" onClick=${onClick}>${t(text)}</button>
+  `;
+
   const one = (/** @type {QuestionForm} */ { label, kind, active }, /** @type {number} */ at) => {
-    const isFixed = at < fixed;
+    const old = publishedAt(at);
+    const isFixed = Boolean(old);
+    const above = listed[listed.indexOf(at) - 1];
+    const below = listed[listed.indexOf(at) + 1];
     const own = (/** @type {string} */ name, /** @type {Record<string, unknown>} */ input) =>
       field(`questions/${at}/${name}`, `c-question-${name}`, input);
     const select = (/** @type {string} */ name, /** @type {string[]} */ values) =>
@@ -49,18 +67,18 @@ export function Questions({ binding: { form, field, set }, fixed }) {
       <div class="fields question" role="group" aria-label=${label || t("c-question")}>
         ${field(`questions/${at}/label`, "c-question", {
           wide: true,
-          maxlength: 120,
-          readonly: isFixed,
+          maxlength: LABEL_LENGTH_MAX,
+          hint: old && old.label !== label ? t("c-question-reworded") : undefined,
         })}
         ${select("kind", ["text", "choice", "checkbox"])} ${select("per", ["order", "ticket"])}
         ${kind === "choice" && own("choices", { rows: 3, wide: true })}
         ${own("required", { type: "checkbox" })}
         ${(isFixed || !active) && own("active", { type: "checkbox" })}
-        ${!isFixed && html`
-          <p>
-            <button type="button" class="link" onClick=${() => remove(at)}>${t("c-remove")}</button>
-          </p>
-        `}
+        <p class="actions is-wide">
+          ${above !== undefined && link("c-question-up", () => swap(at, above))}
+          ${below !== undefined && link("c-question-down", () => swap(at, below))}
+          ${!isFixed && link("c-remove", () => remove(at))}
+        </p>
       </div>
     `;
   };
@@ -74,10 +92,10 @@ export function Questions({ binding: { form, field, set }, fixed }) {
       disabled=${isFull && nameAt < 0}
       onChange=${switchNames}
     />
-    ${questions.map((question, at) => at !== nameAt && one(question, at))}
+    ${listed.map((at) => one(questions[at], at))}
     ${!isFull && html`
       <p class="actions">
-        <button type="button" class="button outline" onClick=${() => add(questionForm({}))}>
+        <button type="button" class="button outline" onClick=${add}>
           ${t("c-add-question")}
         </button>
       </p>

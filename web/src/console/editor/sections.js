@@ -212,7 +212,7 @@ export function Terms({ binding, published, hasOpened = false, hasStopped = fals
       <${Types} binding=${binding} fixed=${published?.types.length ?? 0} />
     <//>
     <${Fold} name="questions" text=${questionsText(form.questions)}>
-      <${Questions} binding=${binding} fixed=${published?.questions.length ?? 0} />
+      <${Questions} binding=${binding} published=${published?.questions ?? []} />
     <//>
     <${Fold}
       name="tax"

@@ -15,7 +15,7 @@ import { placeOf } from "./print.js";
  * @param {{event: FullEvent, order: Schema<"Order">, isBrief?: boolean}} props `isBrief` shows
  *   only the names and the button
  */
-export function Answers({ event: { id, questions = [] }, order, isBrief }) {
+export function Answers({ event: { id }, order, isBrief }) {
   /** @type {import("../data.js").Read<Schema<"Answers">>} */
   const { data, error, reload } = useRead(`/order/${order.id}/answers`);
   /** @type {ReturnType<typeof useList<Schema<"Ticket">>>} */
@@ -25,27 +25,26 @@ export function Answers({ event: { id, questions = [] }, order, isBrief }) {
   const tickets = list.data?.data ?? [];
   const place = (/** @type {string} */ ticket) =>
     placeOf(tickets.find((one) => one.id === ticket) ?? {});
-  const button =
-    data.may_change &&
-    html`
-      <${CorrectAnswers}
-        look="button outline"
-        ...${{ order, questions }}
-        placeOf=${place}
-        done=${refresh}
-      />
-    `;
+  const button = html`
+    <${CorrectAnswers}
+      look="button outline"
+      order=${order.id}
+      answers=${data}
+      placeOf=${place}
+      done=${refresh}
+    />
+  `;
   const names = tickets.flatMap(({ name }) => name ?? []).join(", ");
   if (isBrief) return html`${names && html`<p>${names}</p>`} ${button}`;
 
   // The table of tickets has the names.
   const rowsOf = (/** @type {string} */ subject, /** @type {Record<string, unknown>} */ answers) =>
-    questions
-      .filter(({ kind, label }) => kind !== "name" && Object.keys(answers).includes(label))
-      .map(({ kind, label }) => [
+    data.questions
+      .filter(({ id, kind }) => kind !== "name" && id in answers)
+      .map(({ id, kind, label }) => [
         subject,
         label,
-        html`<b>${kind === "checkbox" ? t("c-answer-yes") : answers[label]}</b>`,
+        html`<b>${kind === "checkbox" ? t("c-answer-yes") : answers[id]}</b>`,
       ]);
   const rows = [
     ...data.tickets.flatMap((one, at) => rowsOf(`${at + 1}. ${place(order.tickets[at])}`, one)),

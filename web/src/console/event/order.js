@@ -107,7 +107,9 @@ export function Order({ event, id }) {
         : html`<${Figures} items=${figures} />`}
       <${Tickets} event=${event} order=${order} tickets=${tickets.data.data} />
       ${(order.in_person || session.hasRole("coordinator")) && html`<${RefundAmount} order=${order} />`}
-      ${event.questions && !order.bundle && html`<${Answers} event=${event} order=${order} />`}
+      ${(order.bundle ? tickets.data.data[0]?.bundle?.has_questions : event.questions) && html`
+        <${Answers} event=${event} order=${order} />
+      `}
       ${event.bundle && at && html`<${Dates} order=${order} dates=${event.bundle.dates} />`}
       <${Movements} order=${order} event=${event} />
     </div>

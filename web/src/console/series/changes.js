@@ -1,8 +1,9 @@
 // Carries a change from one date of a series to another. Pure.
 
-import { bodyOf, changesOf, questionForm, questionsBody, usedLevels } from "../editor/form.js";
+import { bodyOf, changesOf, usedLevels } from "../editor/form.js";
 import { blankPolicy, movedTiers } from "../editor/policy.js";
 import { distance, shifted } from "../values.js";
+import { changeOfOwnQuestion, newOrder, questionsFrom, sharedQuestions } from "./questions.js";
 
 /** @import { EventForm } from "../editor/form.js" */
 /** @import { PolicyForm } from "../editor/policy.js" */
@@ -64,10 +65,6 @@ function sharedOf(form) {
     `${form.currency} ${name}`,
     priceOf(form.prices[at], form.pricing[at], form.start),
   ]);
-  const questions = questionsBody(form.questions).map((question) => [
-    question.kind === "name" ? "name" : `label ${question.label}`,
-    questionForm(question),
-  ]);
   return structuredClone({
     about: {
       name,
@@ -83,7 +80,8 @@ function sharedOf(form) {
     },
     times: { end: offset(form.end), ends: offset(ends) },
     types: Object.fromEntries(form.types.map((type) => [type.name.trim(), type])),
-    questions: Object.fromEntries(questions),
+    questions: sharedQuestions(form.questions),
+    order: { questions: null },
     prices: Object.fromEntries(prices),
     ...{ sale, refunds, exchange, entry },
   });
@@ -112,6 +110,8 @@ export function isSame(a, b) {
 export function sharedChanges(before, after) {
   const from = sharedOf(before);
   const to = sharedOf(after);
+  to.questions = sharedQuestions(after.questions, before.questions);
+  to.order.questions = newOrder(before.questions, after.questions);
   // A new start alone also changes the distance to these times.
   if (before.end === after.end) to.times.end = from.times.end;
   if (before.sale.ends === after.sale.ends) to.times.ends = from.times.ends;
@@ -139,7 +139,9 @@ export function sharedChanges(before, after) {
 export function applied(own, changes, mustReplace = false) {
   const shared = sharedOf(own);
   const valueAt = (/** @type {string[]} */ [group, name]) => shared[group][name];
-  const open = changes.filter(({ path, to }) => !isSame(valueAt(path), to));
+  const open = changes
+    .map((change) => changeOfOwnQuestion(change, shared.questions))
+    .filter(({ path, to }) => !isSame(valueAt(path), to));
   // No date gets the deprecated type `demand` unless it already has it.
   const mayReplace = (/** @type {Change} */ { path, to }) =>
     path[0] !== "prices" ||
@@ -161,7 +163,7 @@ export function applied(own, changes, mustReplace = false) {
     sale: { ...sale, ends },
   });
   form.types = Object.values(types).filter(Boolean);
-  form.questions = Object.values(shared.questions).filter(Boolean);
+  form.questions = questionsFrom(shared.questions, own.questions, shared.order.questions);
   const levels = usedLevels(own.plan).filter(({ name }) =>
     taken.some(({ path }) => path.join() === `prices,${own.currency} ${name}`),
   );

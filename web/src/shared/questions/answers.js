@@ -3,32 +3,29 @@
 /** @import { Schema } from "../../types.js" */
 /**
  * @typedef {Record<string, string | boolean>} Values by the JSON pointer with which the API names
- *   an answer, such as `/tickets/1/Name`
+ *   an answer, such as `/tickets/1/0`
  * @typedef {{pointer: string, code: string}} Problem
  * @typedef {Schema<"Question"> & {pointer: string, ticket?: number, isFrozen: boolean}} Field
  *   `ticket` is a position in the order, and absent if the question is about the whole order
  */
 
 /**
- * @param {string} label
+ * @param {number | string} question its id
  * @param {number} [ticket]
  */
-const pointerOf = (label, ticket) =>
-  (ticket === undefined ? "/order/" : `/tickets/${ticket}/`) +
-  label.replaceAll("~", "~0").replaceAll("/", "~1");
+const pointerOf = (question, ticket) =>
+  ticket === undefined ? `/order/${question}` : `/tickets/${ticket}/${question}`;
 
 /**
- * The fields of each ticket, with its name first, and then those of the order.
+ * The fields of each ticket, and then those of the order.
  * @param {Schema<"Question">[]} questions
  * @param {number} count of tickets
  * @param {Partial<Schema<"Answers">>} [rights] what the user may change; by default, everything
  * @returns {Field[]}
  */
 export function fieldsOf(questions, count, rights = {}) {
-  const { locked_tickets: locked = [], may_change_names: mayRename = true } = rights;
-  const asked = questions
-    .filter(({ active }) => active)
-    .sort((a, b) => Number(b.kind === "name") - Number(a.kind === "name"));
+  const { locked_tickets: locked = [], locked_names: lockedNames = [] } = rights;
+  const asked = questions.filter(({ active }) => active);
   const open = [...Array(count).keys()].filter((ticket) => !locked.includes(ticket));
   return [...open, undefined].flatMap((ticket) =>
     asked
@@ -36,8 +33,8 @@ export function fieldsOf(questions, count, rights = {}) {
       .map((question) => ({
         ...question,
         ticket,
-        pointer: pointerOf(question.label, ticket),
-        isFrozen: question.kind === "name" && !mayRename,
+        pointer: pointerOf(question.id, ticket),
+        isFrozen: question.kind === "name" && lockedNames.some((at) => at === ticket),
       })),
   );
 }
@@ -48,7 +45,7 @@ export function fieldsOf(questions, count, rights = {}) {
  */
 export function valuesOf({ order, tickets }) {
   const entries = (/** @type {object} */ answers, /** @type {number | undefined} */ ticket) =>
-    Object.entries(answers).map(([label, value]) => [pointerOf(label, ticket), value]);
+    Object.entries(answers).map(([id, value]) => [pointerOf(id, ticket), value]);
   return Object.fromEntries([...entries(order, undefined), ...tickets.flatMap(entries)]);
 }
 
@@ -76,7 +73,7 @@ export function answersBody(fields, values, count) {
     Object.fromEntries(
       fields
         .filter(({ ticket, isFrozen }) => ticket === position && !isFrozen)
-        .map(({ label, pointer }) => [label, trimmed(values[pointer])])
+        .map(({ id, pointer }) => [id, trimmed(values[pointer])])
         .filter(([, value]) => value),
     );
   return { order: answersOf(undefined), tickets: [...Array(count).keys()].map(answersOf) };

@@ -1,4 +1,4 @@
-// The dialog in which a buyer or staff correct the names and answers of an order.
+// The dialog in which holders or staff enter and correct the names and answers of an order.
 
 import { html, useState } from "../../vendor/preact.js";
 import { ApiError, newKey } from "../api.js";
@@ -12,31 +12,36 @@ import { AnswerFields } from "./form.js";
 /** @import { Problem } from "./answers.js" */
 /**
  * @typedef {object} Props
- * @property {Schema<"Order">} order
+ * @property {string} order
  * @property {(ticket: string) => string} placeOf the seat or area, by a ticket's id
  * @property {(saved: Schema<"Answers">) => void} done
+ * @property {unknown} [children] more fields. The value of `dates` is the query of the request
  */
 
+/** @param {Schema<"Answers">} answers */
+export const fieldsIn = (answers) => fieldsOf(answers.questions, answers.tickets.length, answers);
+
 /**
- * The button that opens the dialog; nothing if there are no questions to answer.
- * @param {Props & {questions: Schema<"Question">[], look: string}} props
+ * The button that opens the dialog; nothing if there is nothing to change.
+ * @param {Props & {answers: Schema<"Answers">, look: string, title?: string, opens?: boolean}} props
+ *   `opens` shows the dialog at once
  */
-export function CorrectAnswers({ questions, look, done, ...props }) {
-  const [isOpen, setOpen] = useState(false);
-  const asked = questions.filter(({ active }) => active);
-  if (asked.length === 0) return null;
-  const hasNames = asked.some(({ kind }) => kind === "name");
-  const subject = !hasNames ? "answers" : asked.length === 1 ? "names" : "both";
-  const title = t(`answers-edit-${subject}`);
+export function CorrectAnswers({ answers, look, title, opens = false, done, ...props }) {
+  const [isOpen, setOpen] = useState(opens);
+  const open = fieldsIn(answers).filter(({ isFrozen }) => !isFrozen);
+  if (!answers.may_change || open.length === 0) return null;
+  const names = open.filter(({ kind }) => kind === "name").length;
+  const subject = names === 0 ? "answers" : names === open.length ? "names" : "both";
+  const text = title ?? t(`answers-edit-${subject}`);
   const saved = (/** @type {Schema<"Answers">} */ answers) => {
     setOpen(false);
     announce(t("answers-saved"));
     done(answers);
   };
   return html`
-    <button type="button" class=${look} onClick=${() => setOpen(true)}>${title}</button>
+    <button type="button" class=${look} onClick=${() => setOpen(true)}>${text}</button>
     ${isOpen && html`
-      <${Dialog} title=${title} close=${() => setOpen(false)}>
+      <${Dialog} title=${text} close=${() => setOpen(false)}>
         <${Correction} ...${props} done=${saved} />
       <//>
     `}
@@ -47,26 +52,24 @@ export function CorrectAnswers({ questions, look, done, ...props }) {
  * Saving replaces all answers, so this reads the newest questions and answers first.
  * @param {Props} props
  */
-function Correction({ order, placeOf, done }) {
-  const path = `/order/${order.id}/answers`;
+function Correction({ order, placeOf, done, children }) {
+  const path = `/order/${order}/answers`;
   /** @type {ReturnType<typeof useGet<Schema<"Answers">>>} */
-  const answers = useGet(path);
-  /** @type {ReturnType<typeof useGet<Schema<"Event">>>} */
-  const event = useGet(`/event/${order.event}?consistency=linearizable`);
+  const { data: answers, error, reload } = useGet(path);
   const [typed, setTyped] = useState({});
   const [problems, setProblems] = useState(/** @type {Problem[]} */ ([]));
-  const reload = () => (answers.reload(), event.reload());
-  if (!answers.data || !event.data)
-    return html`<${Failure} error=${answers.error ?? event.error} retry=${reload} />`;
-  if (!answers.data.may_change) return html`<p role="alert">${t("answers-closed")}</p>`;
+  if (!answers) return html`<${Failure} error=${error} retry=${reload} />`;
+  if (!answers.may_change) return html`<p role="alert">${t("answers-closed")}</p>`;
 
-  const places = order.tickets.map((id, at) => `${at + 1}. ${placeOf(id)}`);
-  const fields = fieldsOf(event.data.questions ?? [], places.length, answers.data);
-  const values = { ...valuesOf(answers.data), ...typed };
-  const send = async () => {
+  const { ticket_ids: tickets = [], locked_tickets: locked } = answers;
+  const isNumbered = tickets.length - locked.length > 1;
+  const places = tickets.map((id, at) => (isNumbered ? `${at + 1}. ` : "") + placeOf(id));
+  const fields = fieldsIn(answers);
+  const values = { ...valuesOf(answers), ...typed };
+  const send = async (/** @type {{dates?: string}} */ { dates = "" }) => {
     const body = answersBody(fields, values, places.length);
     try {
-      done(await api.request("PUT", path, { body, key: newKey() }));
+      done(await api.request("PUT", path + dates, { body, key: newKey() }));
     } catch (error) {
       reload();
       if (!(error instanceof ApiError && error.code === "validation_failed")) throw error;
@@ -77,6 +80,7 @@ function Correction({ order, placeOf, done }) {
   return html`
     <${Form} submit=${t("answers-save")} send=${send}>
       <${AnswerFields} ...${{ fields, places, values, problems }} set=${setTyped} />
+      ${children}
       ${fields.some(({ kind, isFrozen }) => kind === "name" && !isFrozen) && html`
         <p class="hint">${t("answers-codes-stay")}</p>
       `}

@@ -1,7 +1,8 @@
-// The inputs for an event's questions: at the checkout, and when a buyer or staff correct answers.
+// The inputs for an event's questions: at the checkout, and when a holder or staff correct answers.
 
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { Input } from "../input.js";
+import { Linked } from "../prose.js";
 import { hasText, t } from "../texts.js";
 import { Failure } from "../ui.js";
 
@@ -57,11 +58,13 @@ export function AnswerFields({ fields, places, values, set, problems, isOff = fa
       checkbox: { type: "checkbox", checked: Boolean(value) },
       choice: { value, options },
     };
+    // A link opens in another tab, so that the form stays as it is.
+    const label = html`<${Linked} text=${field.label} target="_blank" />`;
     return html`
       <${Input}
         key=${pointer}
         name=${pointer}
-        label=${field.label}
+        label=${label}
         unit=${!required && t("answer-optional")}
         hint=${isFrozen && t("answer-frozen")}
         error=${problem && !corrected.has(problem) && errorText(problem.code, field)}

@@ -3,6 +3,7 @@
 import { answersBody, fieldsOf, missingIn, valuesOf } from "../../shared/questions/answers.js";
 import { AnswerFields, QUESTION_ASSETS } from "../../shared/questions/form.js";
 import { session, useGet } from "../../shared/shop.js";
+import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect } from "../../vendor/preact.js";
 import { labelsOf } from "./types.js";
 
@@ -25,14 +26,15 @@ export const assets = QUESTION_ASSETS;
  * }} props
  */
 export function Questions({ questions, hold, checkout, onReady }) {
-  // The buyer may have answered on another device, or in a browser that stores nothing.
+  // The buyer may have answered on another device, or in a browser that stores nothing. An exchange
+  // starts with the old tickets' answers, and may have to keep their names.
+  const path = `/event/${checkout.event.id}/hold/${hold.id}/answers`;
   /** @type {ReturnType<typeof useGet<Schema<"Answers">>>} */
-  const { data: saved } = useGet(
-    checkout.answers ? null : `/event/${checkout.event.id}/hold/${hold.id}/answers`,
-  );
+  const { data: saved, error, reload } = useGet(checkout.answers && !hold.replaces ? null : path);
+  const isLoading = Boolean(hold.replaces) && !saved;
   const types = checkout.typesOf(hold);
   const places = labelsOf(hold).map((place, at) => (types[at] ? `${place} (${types[at]})` : place));
-  const fields = fieldsOf(questions, places.length);
+  const fields = fieldsOf(questions, places.length, saved);
   const first = fields.find(({ kind }) => kind === "name");
   /** @returns {Values} */
   const values = () => ({
@@ -44,7 +46,8 @@ export function Questions({ questions, hold, checkout, onReady }) {
     checkout.markAnswers(missing);
     return missing.length > 0 ? null : answersBody(fields, values(), places.length);
   };
-  useLayoutEffect(() => onReady({ read }), [questions, saved]);
+  useLayoutEffect(() => void (isLoading || onReady({ read })), [questions, saved]);
+  if (isLoading) return html`<${Failure} error=${error} retry=${reload} />`;
   return html`
     <${AnswerFields}
       fields=${fields}

@@ -1,47 +1,68 @@
-// Lets a buyer correct the names and answers of an order. Only an event with questions loads this.
+// Lets a ticket's holder enter and correct names and answers. Only an event with questions loads
+// this.
 
-import { CorrectAnswers } from "../../shared/questions/correct.js";
+import { missingIn, valuesOf } from "../../shared/questions/answers.js";
+import { CorrectAnswers, fieldsIn } from "../../shared/questions/correct.js";
 import { QUESTION_ASSETS } from "../../shared/questions/form.js";
-import { useGet } from "../../shared/shop.js";
+import { api, useGet } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { html, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
+import { ALL_DATES, WhichDates } from "./all-dates.js";
+import { comingOfSeat } from "./stored.js";
 
 /** @import { Schema } from "../../types.js" */
+/**
+ * @typedef {object} Props
+ * @property {import("./stored.js").Ticket} ticket
+ * @property {import("./load.js").MyTickets} mine
+ * @property {boolean} [isNew] whether the ticket was accepted just now, so that it asks at once
+ */
 
 export const assets = QUESTION_ASSETS;
 
 /**
- * Nothing for a ticket from a friend, without a network, or once the doors are open.
- * @param {{ticket: import("./stored.js").Ticket, mine: import("./load.js").MyTickets}} props
+ * A link, or a reminder while a required answer is missing. Nothing without a network, or once the
+ * doors are open.
+ * @param {Props} props
  */
-export function OwnAnswers({ ticket, mine }) {
-  const { questions = [] } = ticket.event;
+export function OwnAnswers({ ticket, mine, isNew = false }) {
   /** @type {ReturnType<typeof useGet<Schema<"Answers">>>} */
-  const { data: answers } = useGet(`/order/${ticket.order}/answers`);
-  /** @type {ReturnType<typeof useGet<Schema<"Order">>>} */
-  const { data: order } = useGet(answers?.may_change ? `/order/${ticket.order}` : null);
-  const [isSaved, setSaved] = useState(false);
-  if (!order) return null;
+  const { data: read } = useGet(`/order/${ticket.order}/answers`);
+  const [saved, setSaved] = useState(/** @type {Schema<"Answers"> | null} */ (null));
+  const answers = saved ?? read;
+  if (!answers?.may_change) return null;
 
-  const label = questions.find(({ kind }) => kind === "name")?.label ?? "";
-  const done = (/** @type {Schema<"Answers">} */ { tickets }) => {
-    const savedName = (/** @type {string} */ id) => tickets[order.tickets.indexOf(id)]?.[label];
+  const fields = fieldsIn(answers);
+  const isMissing = missingIn(fields, valuesOf(answers)).length > 0;
+  const isAsking = isMissing || (isNew && !saved);
+  if (isNew && !isMissing && fields.every(({ kind }) => kind === "name")) return null;
+
+  const done = (/** @type {Schema<"Answers">} */ now) => {
+    const question = now.questions.find(({ kind }) => kind === "name")?.id ?? "";
+    const savedName = (/** @type {string} */ id) =>
+      now.tickets[now.ticket_ids?.indexOf(id) ?? -1]?.[question];
     mine.expect((all) => all.every(({ id, name }) => name === (savedName(id) ?? name)));
-    setSaved(true);
+    setSaved(now);
   };
   const place = (/** @type {string} */ id) =>
     placeOf(mine.tickets?.find((one) => one.id === id) ?? {});
+  const dates = comingOfSeat(ticket, mine.tickets ?? [], api.now()).length;
   return html`
-    <div>
+    <div class=${isAsking ? "notice answers-asked" : undefined}>
+      ${isAsking && html`<p>${t("answers-asked", { event: ticket.event.name })}</p>`}
       <${CorrectAnswers}
-        look="link"
-        order=${order}
-        questions=${questions.filter(({ kind }) => kind !== "name" || answers?.may_change_names)}
+        look=${isAsking ? "button outline" : "link"}
+        title=${isAsking ? t("answers-give") : undefined}
+        opens=${isNew}
+        order=${ticket.order}
+        answers=${answers}
         placeOf=${place}
         done=${done}
-      />
-      ${isSaved && ` ${t("answers-saved")}`}
+      >
+        <${WhichDates} ticket=${ticket} count=${dates > 1 ? dates : 0} chosen=${ALL_DATES} />
+      <//>
+      ${saved && ` ${t("answers-saved")}`}
     </div>
   `;
 }

@@ -8,9 +8,9 @@ import { deviceStore, holdPlace, stored, tabStore } from "../../shared/storage.j
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
-import { placeOf } from "../tickets.js";
+import { EditAnswers, placeOf } from "../tickets.js";
 import { ALL_DATES, Skipped } from "./all-dates.js";
-import { bySeat } from "./stored.js";
+import { bySeat, isOwned } from "./stored.js";
 
 /** @import { List, Schema } from "../../types.js" */
 /** @import { AllDates } from "./all-dates.js" */
@@ -85,9 +85,14 @@ export function Inbox({ user, token, mine }) {
       deviceStore.removeItem(holdPlace(event));
     waits.reload();
   };
+  // One form serves all dates of a bundle. The doors of the first may be open already.
+  const received = accepted.tickets
+    .flatMap(({ id }) => mine.tickets?.find((one) => one.id === id && isOwned(one)) ?? [])
+    .at(-1);
   return html`
     <${Failure} error=${error} />
     <${Skipped} ...${accepted} />
+    ${received && html`<${EditAnswers} key=${received.id} ticket=${received} mine=${mine} isNew />`}
     ${bySeat(offers.data?.data ?? []).map((one) => html`
       <${Offer} key=${one.key} tickets=${one.tickets} accept=${() => run(() => accept(one))} />
     `)}

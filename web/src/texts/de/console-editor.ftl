@@ -154,7 +154,10 @@ c-questions-count = { $count ->
     [one] 1 Frage.
    *[other] { $count } Fragen.
   }
-c-questions-text = Bis zu { $most } Fragen, den Namen mitgezählt. Eine veröffentlichte Frage kannst du ausschalten, aber nicht umformulieren.
+c-questions-text = Bis zu { $most } Fragen, den Namen mitgezählt. Den Wortlaut einer veröffentlichten Frage kannst du korrigieren. Für eine neue Bedeutung brauchst du eine neue Frage.
+c-question-reworded = Bisherige Antworten bleiben bei dieser Frage. Willst du etwas anderes fragen, schalte sie aus und füge eine neue hinzu.
+c-question-up = Nach oben
+c-question-down = Nach unten
 c-add-question = Frage hinzufügen
 c-question = Frage
 c-question-kind = Antwort

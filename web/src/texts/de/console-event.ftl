@@ -540,7 +540,7 @@ c-exchanging = { $count ->
         [one] Umtausch: Dieser Verkauf erstattet ein Ticket der Bestellung { $receipt }.
        *[other] Umtausch: Dieser Verkauf erstattet { $count } Tickets der Bestellung { $receipt }.
     }
-c-order-from-bundle = Diese Tickets gehören zu { $name }. Zahlung und Antworten stehen dort:
+c-order-from-bundle = Diese Tickets gehören zu { $name }. Die Zahlung und die Antworten vom Kauf stehen dort:
 c-exchange-order = Alte Bestellung öffnen
 c-exchange-stop = Umtausch beenden
 c-exchange-refund = Erstattung: { $refund } ({ $by })

@@ -154,7 +154,10 @@ c-questions-count = { $count ->
     [one] 1 question.
    *[other] { $count } questions.
   }
-c-questions-text = Up to { $most } questions, including the name. Once a question is published, you can switch it off, but not reword it.
+c-questions-text = Up to { $most } questions, including the name. You can correct the wording of a published question. A new meaning needs a new question.
+c-question-reworded = Earlier answers stay with this question. To ask something else, switch it off and add a new one.
+c-question-up = Move up
+c-question-down = Move down
 c-add-question = Add a question
 c-question = Question
 c-question-kind = Answer

@@ -539,7 +539,7 @@ c-exchanging = { $count ->
         [one] Exchange: this sale refunds a ticket of order { $receipt }.
        *[other] Exchange: this sale refunds { $count } tickets of order { $receipt }.
     }
-c-order-from-bundle = These tickets are part of { $name }. Its order has the payment and the answers:
+c-order-from-bundle = These tickets are part of { $name }. Its order has the payment and the buyer’s answers:
 c-exchange-order = Open the old order
 c-exchange-stop = End the exchange
 c-exchange-refund = Refund: { $refund } ({ $by })

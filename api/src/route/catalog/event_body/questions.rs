@@ -2,8 +2,8 @@
 
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::model::questions::{
-    CHOICE_CHARS_MAX, CHOICES_MAX, Per, QUESTION_CHARS_MAX, QUESTIONS_MAX, Question, QuestionKind,
-    invalid_questions_field,
+    CHOICE_CHARS_MAX, CHOICES_MAX, Per, QUESTION_CHARS_MAX, QUESTIONS_MAX, Question, QuestionId,
+    QuestionKind, invalid_questions_field,
 };
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -15,6 +15,10 @@ use crate::http::json::LINE;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct QuestionBody {
+    /// Send it back to reword or move a question. Without it, the question is new, unless the event
+    /// has one with the same `label`, `kind` and `per`.
+    #[schemars(range(max = QUESTIONS_MAX - 1))]
+    id: Option<u8>,
     #[schemars(length(max = QUESTION_CHARS_MAX), pattern(LINE))]
     label: String,
     /// One question can be the `name`, which the ticket and the gates show.
@@ -30,36 +34,47 @@ pub struct QuestionBody {
     active: Option<bool>,
 }
 
-/// Sets the questions of a draft. Those of a published event keep their positions, to which answers
-/// refer, and are switched off if the body leaves them out.
+/// Sets an event's questions. Those of a published event have answers, so they keep their ids, and
+/// are switched off if the body leaves them out.
 pub fn apply(bodies: &[QuestionBody], check: &mut Check, event: &mut Event) {
-    let bodies = bodies.iter().take(QUESTIONS_MAX + 1).enumerate();
-    let sent: Vec<Question> = bodies.map(|(at, body)| body.question(check, at)).collect();
-    if let Some(invalid) = invalid_questions_field(&sent) {
-        if !check.has_problem(&invalid.pointer) {
-            check.add_problem(invalid.pointer, "invalid", invalid.detail);
-        }
-        return;
-    }
+    let published = if event.status == EventStatus::Draft { &[][..] } else { event.questions() };
+    let bodies = &bodies[..bodies.len().min(QUESTIONS_MAX + 1)];
+    let mut all =
+        Vec::from_iter(bodies.iter().enumerate().map(|(at, body)| body.question(check, at)));
+    give_ids(&mut all, bodies, published);
 
-    let kept = if event.status == EventStatus::Draft { &[][..] } else { event.questions() };
-    let mut all: Vec<Question> =
-        kept.iter().map(|old| Question { is_active: false, ..old.clone() }).collect();
-    for (at, new) in sent.into_iter().enumerate() {
-        match all.iter_mut().find(|old| old.is_same_as(&new)) {
-            Some(old) if old.kind == new.kind && old.per == new.per => *old = new,
-            Some(old) => check.add_problem(
+    for (at, new) in all.iter().enumerate() {
+        let Some(old) = published.iter().find(|old| old.id == new.id) else { continue };
+        if (old.kind, old.per) != (new.kind, new.per) {
+            check.add_problem(
                 format!("/questions/{at}/{}", if old.kind == new.kind { "per" } else { "kind" }),
                 "frozen",
-                "cannot change after publishing: add a question with another label",
-            ),
-            None => all.push(new),
+                "cannot change after publishing: send a new question, without an id",
+            );
         }
     }
-    if let Some(invalid) = invalid_questions_field(&all) {
-        check.add_problem("/questions", "invalid", invalid.detail);
+
+    let left_out = published.iter().filter(|old| all.iter().all(|new| new.id != old.id));
+    all.extend(Vec::from_iter(left_out.map(|old| Question { is_active: false, ..old.clone() })));
+    let problem = invalid_questions_field(&all);
+    if let Some(invalid) = problem.filter(|invalid| !check.has_problem(&invalid.pointer)) {
+        check.add_problem(invalid.pointer, "invalid", invalid.detail);
     }
     event.questions = (!all.is_empty()).then_some(all);
+}
+
+/// Gives each question that was sent without an id that of the same published question, so that a
+/// body can be sent twice. Otherwise it gets the lowest free one.
+fn give_ids(sent: &mut [Question], bodies: &[QuestionBody], published: &[Question]) {
+    let mut taken = Vec::from_iter(bodies.iter().filter_map(|body| body.id.map(QuestionId)));
+    for (new, _) in sent.iter_mut().zip(bodies).filter(|(_, body)| body.id.is_none()) {
+        let same = published.iter().filter(|old| old.asks_same_as(new) && !taken.contains(&old.id));
+        let is_free =
+            |id: &QuestionId| !taken.contains(id) && published.iter().all(|old| old.id != *id);
+        let free = (0..=u8::MAX).map(QuestionId).find(is_free);
+        new.id = same.min_by_key(|old| !old.is_active).map(|old| old.id).or(free).unwrap_or(new.id);
+        taken.push(new.id);
+    }
 }
 
 impl QuestionBody {
@@ -69,6 +84,7 @@ impl QuestionBody {
         let usual = if kind == QuestionKind::Name { Per::Ticket } else { Per::Order };
         let choices = self.choices.iter().flatten().take(CHOICES_MAX + 1);
         Question {
+            id: QuestionId(self.id.unwrap_or_default()),
             label: check.line(&field("label"), &self.label, QUESTION_CHARS_MAX),
             kind,
             per: check.variant(&field("per"), self.per).unwrap_or(usual),

@@ -56,9 +56,9 @@ impl Matcher {
         let mut tickets: HashSet<TicketId> = TicketId::parse(text).into_iter().collect();
         if !answers.known.is_empty() {
             let all = sale.orders().flat_map(|order| order.tickets().map(|(id, _)| id));
-            tickets.extend(all.filter(|id| {
-                answers.name(*id, &people).is_some_and(|name| query.matches(&[name]))
-            }));
+            tickets.extend(
+                all.filter(|id| answers.name(*id).is_some_and(|name| query.matches(&[name]))),
+            );
         }
         let named = people
             .into_iter()
