@@ -183,6 +183,9 @@ impl Assets {
             let file = self.files.get(PROGRAMME)?;
             let mut script = with_media_type(file.media_type, file.bytes.clone());
             headers::allow_embedding(script.headers_mut());
+            // Browsers load it with CORS if its tag has `type="module"` or `crossorigin`.
+            let any = HeaderValue::from_static("*");
+            script.headers_mut().insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, any);
             (script, HeaderValue::from_static("public, max-age=600"))
         } else {
             let (build, path) = path.strip_prefix("/static/")?.split_once('/')?;

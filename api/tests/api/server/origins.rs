@@ -64,6 +64,16 @@ async fn no_other_origin_reads_a_draft() {
 }
 
 #[tokio::test]
+async fn any_origin_loads_the_programme_as_a_module() {
+    let app = TestApp::new();
+    // The second request meets the cache.
+    for _ in 0..2 {
+        assert_eq!(app.send("GET", "/programme.js", &[ORIGIN], "").await.header(ALLOWED), "*");
+    }
+    assert_eq!(app.send("GET", "/sw.js", &[ORIGIN], "").await.header(ALLOWED), "");
+}
+
+#[tokio::test]
 async fn a_configured_origin_embeds_the_programme_but_not_the_checkout() {
     let allowed_origins = vec!["https://club.example".into()];
     let app = TestApp::with(ApiConfig { allowed_origins, ..config() });
