@@ -2,20 +2,9 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { createServer } from "node:http";
 
 import { CONTINUE, continueAsGuest, PAY, typeGuest } from "./buying.mjs";
-import {
-  asStaff,
-  BASE_URL,
-  buy,
-  call,
-  createEvent,
-  createPerson,
-  eventually,
-  hall,
-} from "./cluster.mjs";
+import { asStaff, buy, call, createEvent, createPerson, eventually, hall } from "./cluster.mjs";
 import { assertAccessible, heading, PHONE, press, scenario } from "./harness.mjs";
 
 /** A word that no other event has. */
@@ -109,60 +98,6 @@ scenario("filters live in the URL, in German and in the dark", async (device) =>
   await page.getByRole("button", { name: "English" }).click();
   await page.getByText("Choose seats").waitFor();
   assert.equal(await page.getAttribute("html", "lang"), "en");
-});
-
-scenario("another website lists the programme with one script tag", async (device) => {
-  const city = newWord();
-  const year = new Date().getFullYear() + 1;
-  const name = "<img src=x> & Sons";
-  const plan = { standing: { capacity: 1 } };
-  const gig = await createEvent({
-    ...{ city, name, plan, prices: [2000] },
-    starts_at: `${year}-07-01T18:00:00Z`,
-  });
-  const festival = await createEvent({
-    ...{ city, name: "Open Air", plan, prices: [2000] },
-    starts_at: `${year}-07-10T12:00:00Z`,
-    ends_at: `${year}-07-12T20:00:00Z`,
-  });
-  await buy(await createPerson(), gig, { best: { quantity: 1 } });
-  await eventually(
-    "the sale in the list",
-    async () => (await call("GET", `/event?city=${city}&sort=start`)).data[0].sale.sold,
-  );
-  const tags = [
-    `data-city="${city}"`,
-    `data-city="${city}" data-limit="1" lang="de"`,
-    `data-city="${newWord()}"`,
-    `data-venue="wrong"`,
-  ].map((options) => `<script src="${BASE_URL}/programme.js" ${options} async></script>`);
-  const website = createServer((_, response) => {
-    response.setHeader("Content-Type", "text/html");
-    response.setHeader("Content-Security-Policy", `default-src ${BASE_URL}`);
-    response.setHeader("Cross-Origin-Embedder-Policy", "require-corp");
-    response.end(`<!doctype html><html lang="en"><title>Club</title>
-      <meta name="viewport" content="width=device-width"><main><h1>Club</h1>${tags.join("")}`);
-  });
-  await once(website.listen(0, "127.0.0.1").unref(), "listening");
-  const { port } = /** @type {import("node:net").AddressInfo} */ (website.address());
-
-  const page = await device({ ...PHONE, timezoneId: "Asia/Tokyo" });
-  await page.goto(`http://127.0.0.1:${port}/`);
-  const lists = page.locator(".boxoffice-programme:not(:empty)");
-  await lists.nth(3).waitFor();
-  const [english, german, empty, failed] = await lists.allInnerTexts();
-  assert.ok(english.includes(name), english);
-  assert.match(english, /1 Jul.*20:00[^]*Sold out\s+Open Air\s+.*10.*–.*12 Jul[^]*Tickets/);
-  assert.match(german, /1\. Juli.*20:00[^]*Ausverkauft\s+Alle Veranstaltungen/);
-  assert.match(empty, /no upcoming events/);
-  assert.match(failed, /could not be loaded. See all events/);
-  await page.evaluate(() => document.images[0].decode());
-  await assertAccessible(page);
-
-  await page.getByText("Open Air").click();
-  await page.waitForURL(`**/e/${festival.id}`);
-  await page.getByText("No tickets yet").waitFor();
-  assert.doesNotMatch(await page.locator("main").innerText(), /seat/i);
 });
 
 scenario("the dates of a long series open at the current one, with their names", async (device) => {

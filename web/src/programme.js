@@ -1,9 +1,12 @@
-// Lists the programme on another website, in place of its script tag. docs/organisers/website.md
-// has the options. It has its own texts and imports nothing, because other origins cannot read the
-// shop's files.
+// Lists the programme on another website, in place of each link with the class
+// `boxoffice-programme`. docs/organisers/website.md has the options.
+//
+// Websites copy this file, inline it, and join it with others. So it imports nothing, is ASCII, and
+// starts with a keyword, which cannot continue the last statement of another script.
 
-(() => {
+void (() => {
   /** @typedef {import("./types.js").FullEvent} Listed */
+  /** @typedef {ReturnType<typeof settingsOf>} Settings */
 
   const TEXTS = {
     en: {
@@ -20,7 +23,7 @@
     de: {
       tickets: "Tickets",
       soldOut: "Ausverkauft",
-      kept: "Plätze zurückgehalten bis",
+      kept: "Pl\u00e4tze zur\u00fcckgehalten bis",
       cancelled: "Abgesagt",
       details: "Details",
       undated: "Neuer Termin folgt",
@@ -33,12 +36,16 @@
   const OPTIONS = ["limit", "category", "city", "venue", "series"];
   const TIMEOUT_MS = 10_000;
 
-  const script = /** @type {HTMLScriptElement} */ (document.currentScript);
-  const shop = new URL(script.src).origin;
-  const wanted = script.closest("[lang]")?.getAttribute("lang") || navigator.language;
-  const language = /^de/i.test(wanted) ? "de" : "en";
-  const locale = language === "de" ? "de" : /^en-us$/i.test(wanted) ? "en-US" : "en-GB";
-  const texts = TEXTS[language];
+  /** @param {HTMLAnchorElement} anchor */
+  function settingsOf(anchor) {
+    const wanted = anchor.closest("[lang]")?.getAttribute("lang") || navigator.language;
+    const language = /^de/i.test(wanted) ? "de" : "en";
+    const locale = language === "de" ? "de" : /^en-us$/i.test(wanted) ? "en-US" : "en-GB";
+    const query = new URLSearchParams({ sort: "start", expand: "venue" });
+    for (const name of OPTIONS) if (anchor.dataset[name]) query.set(name, anchor.dataset[name]);
+    // A shop is always at the root of its host.
+    return { shop: anchor.origin, query, language, locale, texts: TEXTS[language] };
+  }
 
   /**
    * Strings become text, never markup. Styles that are set like this pass any content policy.
@@ -57,8 +64,10 @@
   /**
    * The start at the venue, or the days of a festival.
    * @param {Listed} event
+   * @param {Settings} settings
    */
-  function when({ date_unknown: isUndated, starts_local: local, last_day: last }) {
+  function when(event, { locale, texts }) {
+    const { date_unknown: isUndated, starts_local: local, last_day: last } = event;
     if (isUndated) return texts.undated;
     // The venue's clock is read as UTC, so that the visitor's time zone cannot move it.
     const start = new Date(`${local.slice(0, 16)}Z`);
@@ -84,16 +93,21 @@
   /**
    * The day until which the free places are kept for a bundle.
    * @param {Listed} event
+   * @param {Settings} settings
    */
-  const keptUntil = ({ sale, time_zone: timeZone }) =>
+  const keptUntil = ({ sale, time_zone: timeZone }, { locale }) =>
     new Date(sale?.lent?.until ?? 0).toLocaleDateString(locale, {
       timeZone,
       day: "numeric",
       month: "short",
     });
 
-  /** @param {Listed} event */
-  function row(event) {
+  /**
+   * @param {Listed} event
+   * @param {Settings} settings
+   */
+  function row(event, settings) {
+    const { shop, texts } = settings;
     const picture = element("img", "flex:none;width:4em;height:5em;margin:0;object-fit:cover");
     const [image] = event.images;
     picture.alt = "";
@@ -103,40 +117,43 @@
       "div",
       "flex:1 1 16em;min-width:0;overflow-wrap:break-word",
       element("strong", "font-size:1.15em", event.name),
-      element("div", "", when(event)),
+      element("div", "", when(event, settings)),
       element("div", "font-size:.9em", event.venue.name),
     );
     const state = stateOf(event);
     const emphasis = state === "tickets" ? "font-weight:bold;text-decoration:underline" : "";
+    const until = state === "kept" ? ` ${keptUntil(event, settings)}` : "";
     const text = element(
       "div",
       "flex:1;min-width:0;display:flex;flex-wrap:wrap;align-items:center;gap:.25em 1em",
       facts,
-      element("span", emphasis, texts[state], state === "kept" ? ` ${keptUntil(event)}` : ""),
+      element("span", emphasis, texts[state], until),
     );
     const style = "display:flex;gap:1em;padding:1em 0;color:inherit;text-decoration:none";
     const item = element("li", "margin:0;padding:0;border-top:1px solid #8886");
-    item.append(link(`/e/${event.id}`, style, picture, text));
+    item.append(link(`${shop}/e/${event.id}`, style, picture, text));
     return item;
   }
 
   /**
    * Leaves the frame in which site builders put a script, because the shop refuses frames.
-   * @param {string} path
+   * @param {string} href
    * @param {string} style
    * @param {(Node | string)[]} children
    */
-  const link = (path, style, ...children) =>
+  const link = (href, style, ...children) =>
     Object.assign(element("a", style, ...children), {
-      href: shop + path,
+      href,
       target: window.top === window ? "" : "_blank",
     });
 
-  const shopLink = () => link("/", "color:inherit;text-decoration:underline", texts.shop);
+  /** @param {Settings} settings */
+  const shopLink = ({ shop, texts }) =>
+    link(`${shop}/`, "color:inherit;text-decoration:underline", texts.shop);
 
-  async function programme() {
-    const query = new URLSearchParams({ sort: "start", expand: "venue" });
-    for (const name of OPTIONS) if (script.dataset[name]) query.set(name, script.dataset[name]);
+  /** @param {Settings} settings */
+  async function programme(settings) {
+    const { shop, query, texts } = settings;
     const timeout = new AbortController();
     setTimeout(() => timeout.abort(), TIMEOUT_MS);
     const response = await fetch(`${shop}/event?${query}`, {
@@ -147,19 +164,34 @@
     /** @type {import("./types.js").List<Listed>} */
     const { data, next_cursor: more } = await response.json();
     if (data.length === 0) return [element("p", "", texts.empty)];
-    const list = element("ul", "margin:0;padding:0;list-style:none", ...data.map(row));
-    return more ? [list, element("p", "", shopLink())] : [list];
+    const rows = data.map((event) => row(event, settings));
+    const list = element("ul", "margin:0;padding:0;list-style:none", ...rows);
+    return more ? [list, element("p", "", shopLink(settings))] : [list];
   }
 
-  const root = element("div", "");
-  root.className = "boxoffice-programme";
-  root.lang = language;
-  script.after(root);
-  programme().then(
-    (parts) => root.append(...parts),
-    (error) => {
-      console.warn("boxoffice: cannot list the programme.", error);
-      root.append(element("p", "", `${texts.failed} `, shopLink()));
-    },
-  );
+  /** @param {HTMLAnchorElement} anchor */
+  function replace(anchor) {
+    const settings = settingsOf(anchor);
+    const root = element("div", "");
+    root.className = "boxoffice-programme";
+    root.lang = settings.language;
+    // The link goes at once, so that a second copy of this script does not find it.
+    anchor.replaceWith(root);
+    programme(settings).then(
+      (parts) => root.append(...parts),
+      (error) => {
+        console.warn("boxoffice: cannot list the programme.", error);
+        root.append(element("p", "", `${settings.texts.failed} `, shopLink(settings)));
+      },
+    );
+  }
+
+  function replaceAll() {
+    for (const anchor of document.querySelectorAll("a.boxoffice-programme[href]"))
+      replace(/** @type {HTMLAnchorElement} */ (anchor));
+  }
+
+  replaceAll();
+  // The page may still be loading, or add links later.
+  new MutationObserver(replaceAll).observe(document, { childList: true, subtree: true });
 })();

@@ -225,6 +225,7 @@ c-website = Deine Website
 c-website-text = Zeige dein Programm auf deiner eigenen Website. Die Liste bleibt von selbst aktuell und führt zum Shop.
 c-website-tag = HTML-Code
 c-website-tag-text = Füge ihn dort ein, wo die Liste erscheinen soll. Sie übernimmt Schrift und Sprache der Seite.
+c-website-link = Programm und Tickets
 c-website-copy = Code kopieren
 c-website-copied = Code kopiert.
 

@@ -225,6 +225,7 @@ c-website = Your website
 c-website-text = List your programme on your own website. The list keeps itself up to date, and links to the shop.
 c-website-tag = HTML code
 c-website-tag-text = Paste it where the list should appear. It takes the font and language of that page.
+c-website-link = Programme and tickets
 c-website-copy = Copy the code
 c-website-copied = Code copied.
 
