@@ -130,9 +130,7 @@ scenario(
 
     // She changes seats before the sale opens, without her code.
     await page.tap(".band-action .button");
-    await press(page, "Exchange");
-    await press(page, "Choose a date");
-    await press(page, "Choose seats");
+    await press(page, "Change seats");
     await page.locator(".offers .offer", { hasText: "No charge" }).first().tap();
     await page.tap(CONTINUE);
     await press(page, "Change seats");
@@ -203,6 +201,60 @@ scenario(
     assert.equal((await asStaff("GET", `/event/${first.id}/sale`)).sold, 0);
   },
 );
+
+scenario("phone: a change of seats takes four taps from the ticket", async (device) => {
+  const [event] = await dates({ ...TERMS, prices: { Front: 8500, Back: 5500 } });
+  const fan = await createPerson();
+  // Two sit together in the front, and one in the back.
+  const order = await buy(fan, event, [3, 4, 60]);
+  await queryFor(fan, order);
+  const seats = async () => {
+    const { data } = await call("GET", "/user/ticket?consistency=linearizable", fan);
+    return order.tickets.map((id) => data.find((ticket) => ticket.id === id).seat.index);
+  };
+  const page = await device(PHONE);
+  await logIn(page, fan, "/tickets");
+  for (const [at, label, moved] of /** @type {const} */ ([
+    [0, "Change seats", [true, true, false]],
+    [2, "Change seat", [false, false, true]],
+  ])) {
+    const before = await seats();
+    await page.goto(`/tickets/${order.tickets[at]}`);
+    await page.evaluate(() => {
+      let taps = 0;
+      addEventListener("pointerdown", () => (document.body.dataset.taps = `${++taps}`), true);
+    });
+    await sees(page, label);
+    await press(page, label);
+    await sees(page, /Choose (a seat|2 seats)/);
+    await page.locator(".offers .offer", { hasText: "No charge" }).first().tap();
+    await page.tap(CONTINUE);
+    await press(page, label);
+    await sees(page, /Your tickets? ha(s|ve) changed/);
+    assert.equal(await page.getAttribute("body", "data-taps"), "4");
+    assert.deepEqual(
+      (await seats()).map((seat, index) => seat !== before[index]),
+      moved,
+    );
+  }
+});
+
+scenario("a ticket offers no change of seats where none is possible", async (device) => {
+  const page = await device(PHONE);
+  for (const [fields, places] of [
+    [{}, [0]],
+    [{ ...TERMS, starts_at: inHours(1.5), entry: { doors_before_s: 3600 } }, [0]],
+    [{ ...TERMS, plan: { standing: { capacity: 9 } }, prices: 2000 }, { best: { quantity: 1 } }],
+  ]) {
+    const fan = await createPerson();
+    const order = await buy(fan, await createEvent(fields), places);
+    await queryFor(fan, order);
+    await logIn(page, fan, `/tickets/${order.tickets[0]}`);
+    // The same response decides about both buttons.
+    await page.getByRole("button", { name: "Transfer" }).waitFor();
+    assert.equal(await page.getByRole("link", { name: /^Change seat/ }).count(), 0);
+  }
+});
 
 scenario("phone: a fan at her limit changes seats, and the old code is refused", async (device) => {
   const event = await createEvent({ ...TERMS, per_user_limit: 2, starts_at: inHours(100) });

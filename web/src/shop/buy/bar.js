@@ -212,8 +212,9 @@ export function Bar({ sale, best = { quantity: sale.selection.replaces?.length ?
   const button = html`
     <button type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>
   `;
+  const choose = isMove && exchange.ownSeats.size > 0 ? "move-choose" : "exchange-choose";
   return draw(
-    count && isShort ? t("exchange-choose", { count }) : title,
+    count && isShort ? t(choose, { count }) : title,
     line,
     isEmpty && isOff && !best.accessible && sale.isSoldOut() ? null : button,
   );

@@ -17,7 +17,7 @@ import { announce, Dialog, download, Failure, Field, Form, useAction } from "../
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { EditAnswers, placeOf, Saved } from "../tickets.js";
 import { Skipped, WhichDates } from "./all-dates.js";
-import { Exchange } from "./exchange.js";
+import { ChangeSeats, Exchange } from "./exchange.js";
 import { comingOfSeat, isOwned } from "./stored.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -30,7 +30,7 @@ import { comingOfSeat, isOwned } from "./stored.js";
  * @param {Ticket} ticket
  * @param {MyTickets} mine
  */
-function useOptions({ id, order, event, state, price }, mine) {
+function useOptions({ id, order, event, state, price, seat }, mine) {
   const isOpen = state === "issued" && !isOver(event, api.now());
   /** @type {ReturnType<typeof useGet<Schema<"OrderOptions">>>} */
   const { data, error, reload } = useGet(isOpen ? `/order/${order}/options?tickets=${id}` : null);
@@ -55,7 +55,9 @@ function useOptions({ id, order, event, state, price }, mine) {
     data?.exchangeable || data?.seats_changeable || data?.exchange_refusal === "accompanies";
   const isRefused = data && !exchangeable && exchangeText(event, api.now());
   const sentences = new Set([terms, isRefused && exchangeRefusalText(data.exchange_refusal)]);
-  return { refund, transferable, exchangeable, terms: [...sentences].filter(Boolean).join(" ") };
+  const said = [...sentences].filter(Boolean).join(" ");
+  const isMovable = Boolean(seat && data?.seats_changeable);
+  return { refund, transferable, isMovable, exchangeable, terms: said };
 }
 
 /**
@@ -82,7 +84,7 @@ export function Actions({ ticket, mine }) {
   const { id, state, code, event } = ticket;
   const path = `/user/ticket/${id}`;
   const close = () => setOpen(null);
-  const { refund, transferable, exchangeable, terms } = useOptions(ticket, mine);
+  const { refund, transferable, isMovable, exchangeable, terms } = useOptions(ticket, mine);
 
   const show = (/** @type {string} */ name) =>
     setOpen({ name, key: newKey(), refund, count: countDates(ticket, mine) });
@@ -231,6 +233,7 @@ export function Actions({ ticket, mine }) {
       <div>
         ${transferable && opener("transfer")}${" "}
         ${state === "offered" && button(t("action-withdraw"), withdraw)}
+        ${isMovable && html`<${ChangeSeats} ticket=${ticket} mine=${mine} />`}
         ${exchangeable && opener("exchange")}${" "}
         ${refund && opener("refund")}${" "}
         ${isComing && html`

@@ -1,4 +1,4 @@
-// The dialog in which a buyer picks the tickets to exchange.
+// The link to a change of seats, and the dialog in which a buyer picks the tickets to exchange.
 
 import { withExchange } from "../../shared/exchange.js";
 import { exchangeRefusalText, exchangeText } from "../../shared/format.js";
@@ -9,9 +9,33 @@ import { Form } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
 
-/** @param {{ticket: import("./stored.js").Ticket, mine: import("./load.js").MyTickets}} props */
+/** @import { MyTickets } from "./load.js" */
+/** @import { Ticket } from "./stored.js" */
+
+/**
+ * The user's tickets of an order that are neither used nor offered.
+ * @param {string} order
+ * @param {MyTickets} mine
+ */
+const unusedOf = (order, { tickets = [] }) =>
+  tickets.filter((one) => one.order === order && one.state === "issued");
+
+/**
+ * Opens the map for the order's seats at this ticket's price level, so that a party stays together.
+ * @param {{ticket: Ticket, mine: MyTickets}} props
+ */
+export function ChangeSeats({ ticket: { order, event, level }, mine }) {
+  const party = unusedOf(order, mine).filter((one) => one.seat && one.level === level);
+  const href = withExchange(
+    `/e/${event.id}/seats`,
+    party.map(({ id }) => id),
+  );
+  return html`<a class="link" href=${href}>${t("action-move", { count: party.length })}</a>`;
+}
+
+/** @param {{ticket: Ticket, mine: MyTickets}} props */
 export function Exchange({ ticket: { order, event }, mine }) {
-  const own = mine.tickets?.filter((one) => one.order === order && one.state === "issued") ?? [];
+  const own = unusedOf(order, mine);
   own.sort((a, b) => (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id));
   const [unticked, setUnticked] = useState(/** @type {string[]} */ ([]));
   const toggle = (/** @type {string} */ id) =>

@@ -302,6 +302,10 @@ exchange-needs-code = Gib deinen Code ein, um diese Plätze in einer anderen Pre
 exchange-other-hold = Andere Tickets reserviert
 exchange-release = Freigeben
 exchange-waitlist = Die Warteliste gilt nur für neue Käufe. Ein Umtausch ist darüber nicht möglich.
+move-choose = { $count ->
+        [one] Wähle einen Platz
+       *[other] Wähle { $count } Plätze
+    }
 move-no-offers = Wir können keine anderen Plätze vorschlagen. Suche im Plan nach freien.
 move-current = Bisheriger Platz
 move-free = Ohne Aufpreis

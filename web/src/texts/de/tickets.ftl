@@ -153,6 +153,10 @@ wait-release = Tickets freigeben
 wait-leave = Warteliste verlassen
 
 paid-paypal = { $total } mit PayPal bezahlt
+action-move = { $count ->
+    [one] Platz wechseln
+   *[other] Plätze wechseln
+}
 action-exchange = Umtauschen
 about-exchange = Für einen anderen Termin oder eine andere Kategorie zahlst du den heutigen Preis, und wir erstatten die alten Tickets. Sind die neuen günstiger, erstatten wir die Differenz nicht.
 exchange-which = Wähle die Tickets für den Umtausch.

@@ -305,6 +305,10 @@ exchange-needs-code = To take these tickets in another price category, add your 
 exchange-other-hold = You hold other tickets
 exchange-release = Release them
 exchange-waitlist = The waiting list is only for new purchases. You cannot exchange tickets through it.
+move-choose = { $count ->
+        [one] Choose a seat
+       *[other] Choose { $count } seats
+    }
 move-no-offers = We have no other seats to suggest. Look for free ones on the map.
 move-current = Current seat
 move-free = No charge

@@ -153,6 +153,10 @@ wait-release = Release tickets
 wait-leave = Leave the list
 
 paid-paypal = Paid { $total } with PayPal
+action-move = { $count ->
+    [one] Change seat
+   *[other] Change seats
+}
 action-exchange = Exchange
 about-exchange = For another date or category, you pay today’s price, and we refund the old tickets. If the new ones are cheaper, we do not return the difference.
 exchange-which = Choose the tickets to exchange.
