@@ -4,7 +4,7 @@ import { ApiError } from "../shared/api.js";
 import { venueText } from "../shared/format.js";
 import { navigate } from "../shared/router.js";
 import { t } from "../shared/texts.js";
-import { Failure, useAction } from "../shared/ui.js";
+import { bottomBar, Failure, useAction } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useState } from "../vendor/preact.js";
 import { useList, write } from "./data.js";
 import { Duplicate } from "./duplicate.js";
@@ -201,7 +201,7 @@ export function Editor({ event, layout }) {
           <${Terms} binding=${binding} />
           <${Pricing} binding=${binding} event=${draft.event} />
         </div>
-        <div class="save-bar">
+        <div class="save-bar" ref=${bottomBar}>
           <${Failure} error=${binding.unplaced.join(" ")} />
           <button
             type="button"

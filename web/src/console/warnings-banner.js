@@ -2,6 +2,7 @@
 
 import { startText } from "../shared/format.js";
 import { hasText, t } from "../shared/texts.js";
+import { topBar } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
 import { Differences } from "./bundles/differences.js";
 import { MoveUntil } from "./bundles/until.js";
@@ -24,7 +25,7 @@ export function WarningsBanner() {
   );
   if (lines.length === 0) return null;
   return html`
-    <section class="warnings" aria-label=${t("c-warnings")}>
+    <section class="warnings" ref=${topBar} aria-label=${t("c-warnings")}>
       <div class="notice" role="alert">${lines}</div>
       <button type="button" class="link" onClick=${dismiss}>${t("c-warnings-dismiss")}</button>
     </section>

@@ -5,6 +5,7 @@ import { loginUrl, navigate } from "./router.js";
 import { logo, sellerText, session, site, useGet, useNow, useUser } from "./shop.js";
 import { deviceStore, stored } from "./storage.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
+import { topBar } from "./ui.js";
 import {
   html,
   useEffect,
@@ -215,7 +216,7 @@ function RunningHolds() {
       </a>
     `;
   });
-  return html`<aside class="running" aria-label=${t("held-label")}>${lines}</aside>`;
+  return html`<aside class="running" ref=${topBar} aria-label=${t("held-label")}>${lines}</aside>`;
 }
 
 function Footer() {

@@ -39,6 +39,32 @@ export function download(file, name) {
 export const prefersStillness = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 /**
+ * The `ref` of a bar that sticks to the top or the bottom of the window. The browser then scrolls
+ * the focused control clear of it (WCAG 2.4.11). Its height is measured, because its texts vary.
+ * @param {"top" | "bottom"} edge
+ */
+const barAt = (edge) => (/** @type {HTMLElement | null} */ bar) => {
+  if (!bar) return;
+  const { style } = document.documentElement;
+  const observer = new ResizeObserver(() => {
+    const { top, bottom, height } = bar.getBoundingClientRect();
+    style.setProperty(`--${edge}-bar`, `${height}px`);
+    // A bar can also appear or grow over the control that already has the focus.
+    const focused = document.querySelector(":focus:not([tabindex='-1'])");
+    if (!focused || bar.contains(focused)) return;
+    const box = focused.getBoundingClientRect();
+    if (box.bottom > top && box.top < bottom) focused.scrollIntoView({ block: "nearest" });
+  });
+  observer.observe(bar);
+  return () => {
+    observer.disconnect();
+    style.removeProperty(`--${edge}-bar`);
+  };
+};
+export const topBar = barAt("top");
+export const bottomBar = barAt("bottom");
+
+/**
  * A labelled input, required unless `required=${false}`. Other properties go to the input.
  * @param {{label: string, hint?: string} & Record<string, unknown>} props
  */

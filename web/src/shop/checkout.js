@@ -35,7 +35,16 @@ import {
 } from "../shared/shop.js";
 import { deviceStore, selectionPlace, tabStore } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
-import { announce, Dialog, Failure, Field, Form, Lazy, useAction } from "../shared/ui.js";
+import {
+  announce,
+  bottomBar,
+  Dialog,
+  Failure,
+  Field,
+  Form,
+  Lazy,
+  useAction,
+} from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
 import { StripeCard, TestCards } from "./buy/methods.js";
 import { Message, placesText, rowsOf, useRedraw } from "../shared/sale/parts.js";
@@ -353,7 +362,7 @@ function Payment({ event, hold, checkout, provider }) {
         ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
         ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}
       </div>
-      <div class="pay-action">
+      <div class="pay-action" ref=${bottomBar}>
         ${checkout.ended
           ? html`<${Ended} event=${event} checkout=${checkout} hold=${checkout.ended} />`
           : html`

@@ -152,6 +152,9 @@ function Picker({ sale, isList }) {
     max_price: maxPrice < Infinity ? Math.max(maxPrice, ...affordable) : undefined,
   };
   const onKeyDown = (/** @type {KeyboardEvent} */ { key }) => key === "Escape" && setIsOpen(false);
+  // The open panel lies over the map and the list.
+  const onFocusOut = (/** @type {{relatedTarget: Element | null}} */ { relatedTarget }) =>
+    relatedTarget?.closest(".plan, .seat-list, .buy-top") && setIsOpen(false);
   return html`
     <div class="plan" hidden=${isList}>
       <div class="map-box" onPointerDown=${() => setIsOpen(false)}>
@@ -162,7 +165,7 @@ function Picker({ sale, isList }) {
     ${isList && html`
       <${Lazy} load=${() => import("./buy/list.js")} name="SeatList" sale=${sale} look=${look} />
     `}
-    <div class="side">
+    <div class="side" onFocusOut=${onFocusOut}>
       <section class=${isOpen ? "panel is-open" : "panel"} onKeyDown=${onKeyDown}>
         <div class="panel-head">
           <h2>${isSoldOut ? none : t("together", { count: quantity })}</h2>

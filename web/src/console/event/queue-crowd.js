@@ -1,7 +1,7 @@
 // The people who are inside a queue's sale, by network. Staff select some, and void their places.
 
 import { t } from "../../shared/texts.js";
-import { announce, Dialog, Failure } from "../../shared/ui.js";
+import { announce, bottomBar, Dialog, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { useRead, write } from "../data.js";
 import { Fields, Input, reasonField, Section } from "../parts.js";
@@ -74,6 +74,7 @@ export function Crowd({ id }) {
       `}
       <div
         class=${chosen.length > 0 ? "save-bar" : "actions"}
+        ref=${chosen.length > 0 ? bottomBar : null}
         hidden=${inside.length === 0 && !said}
       >
         <button

@@ -3,7 +3,7 @@
 import { ApiError } from "../../shared/api.js";
 import { longDate, startText } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
-import { announce, Dialog, Failure, useAction } from "../../shared/ui.js";
+import { announce, bottomBar, Dialog, Failure, useAction } from "../../shared/ui.js";
 import { html, useLayoutEffect, useState } from "../../vendor/preact.js";
 import { hasStopped } from "../bundles/loans.js";
 import { read, useList, useRead, write } from "../data.js";
@@ -172,7 +172,7 @@ function Details({ event, layout, hasOpened }) {
           hasStopped=${hasStopped(event)}
         />
       </div>
-      <div class=${isChanged ? "save-bar" : "actions"}>
+      <div class=${isChanged ? "save-bar" : "actions"} ref=${isChanged ? bottomBar : null}>
         <${Failure} error=${binding.unplaced.join(" ")} />
         <button
           type="button"
