@@ -120,7 +120,11 @@ for (const [name, options] of Object.entries({ phone: NARROW, desktop: DESKTOP }
   scenario(`${name}: the console's bars leave the focus visible`, async (device) => {
     const page = await office(device, /** @type {any} */ (options));
     await visit(page, "/console/new", ".save-bar");
-    await assertFocusShows(page);
+    await page.getByLabel(/^(Rows|Reihen)$/).check();
+    for (const fold of await page.locator(".fold > summary").all()) await fold.click();
+    await assertFits(page, ".lines");
+    await page.focus("[name=name]");
+    await assertFocusShows(page, 90);
 
     // The first change brings up the bar, just where the field is.
     const event = await createEvent();
