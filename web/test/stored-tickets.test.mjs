@@ -169,11 +169,22 @@ test("the next date may be pending, but not cancelled or given away", () => {
   assert.equal(withBundles([{ ...own, state: "void" }, second], 0)[0].next, undefined);
 });
 
-test("of two dates with open doors, the later one is next", () => {
-  const dates = ["09", "11", "19"].map((hour) =>
-    eventOn(MAY[0], { id: hour, entry: { doors_open_at: `${MAY[0]}T${hour}:00:00Z` } }),
+test("of the dates with open doors, the one whose start is nearest is next", () => {
+  const time = (clock) => Date.parse(`${MAY[0]}T${clock}:00Z`);
+  const dates = ["14:00", "14:45", "19:00"].map((id) =>
+    eventOn(MAY[0], {
+      id,
+      starts_at: new Date(time(id)).toISOString(),
+      entry: { doors_open_at: new Date(time(id) - 3_600_000).toISOString() },
+    }),
   );
-  assert.equal(withBundles(season(dates), noonOf(MAY[0]))[0].next.event.id, "11");
+  const nextAt = (clock) => withBundles(season(dates), time(clock))[0].next.event.id;
+  assert.deepEqual(["12:00", "13:50", "14:30", "18:00"].map(nextAt), [
+    "14:00",
+    "14:00",
+    "14:45",
+    "19:00",
+  ]);
 });
 
 test("the tickets of a bundle share their stored events", () => {

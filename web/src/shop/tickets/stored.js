@@ -253,11 +253,14 @@ function withDates(group, parts, now) {
     return { event, tickets, isPast, isPending };
   });
   const coming = dates.filter((one) => one.isPending || (!one.isPast && one.tickets.some(isValid)));
-  // The doors of a matinee may still be open in the evening.
+  // The doors of several dates can be open, and a series' gate may admit the tickets of each.
   const open = coming.filter(
     ({ tickets }) => Date.parse(tickets[0]?.event.entry.doors_open_at ?? "") <= now,
   );
-  const next = owned.length > 0 ? (open.at(-1) ?? coming[0]) : undefined;
+  const distance = (/** @type {BundleDate} */ { event }) =>
+    Math.abs(Date.parse(event.starts_at) - now);
+  const [nearest] = open.sort((a, b) => distance(a) - distance(b));
+  const next = owned.length > 0 ? (nearest ?? coming[0]) : undefined;
   return { ...group, dates, next, isPast: dates.every(({ isPast }) => isPast) };
 }
 
