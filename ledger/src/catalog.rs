@@ -44,6 +44,7 @@ use crate::time::{Now, Steady, Timestamp};
 use popularity::{DailyVisitors, Popularity};
 
 pub use check::{SUMMARIES_MAX, VIEWED_MAX, series_problem};
+pub use series::SeriesDate;
 pub use signing_keys::KeyEpoch;
 
 const MACHINE: &str = "catalog";

@@ -10,6 +10,7 @@ import { isCharacter, readings } from "../src/gate/keyboard.js";
 import { search } from "../src/gate/names.js";
 import { decide } from "../src/gate/rules.js";
 import { Scanner } from "../src/gate/scanner.js";
+import { currentDates } from "../src/gate/schedule.js";
 import "./english.mjs";
 import "./seeded.mjs";
 
@@ -538,23 +539,33 @@ const HOUR = 3_600_000;
 const WEEK = 168;
 const SERIES_LINK = { series: "league", gate: "North", token: "league" };
 
-/** A phone at a series whose doors open after so many hours, for 12. `at` sets the hour. */
+/**
+ * A phone at a series whose doors open after so many hours, for 12. A date can also be
+ * `[opens, admitsUntil, closes]`. Only the list of date n has ticket 10 + n. `at` sets the hour.
+ */
 async function seriesPhone(context, hours) {
   const start = Date.now();
   const time = (hour) => new Date(start + hour * HOUR).toISOString();
-  const dates = hours.map((hour, at) => ({
-    event: id("evt", at + 1),
-    name: `Match ${at + 1}`,
-    doors_open_at: time(hour),
-    doors_close_at: time(hour + 12),
-  }));
+  const dates = hours.map((hour, at) => {
+    const [opens, until = opens + 12, closes = until] = [hour].flat();
+    return {
+      event: id("evt", at + 1),
+      name: `Match ${at + 1}`,
+      starts_at: time(opens + 1),
+      doors_open_at: time(opens),
+      admits_until: time(until),
+      doors_close_at: time(closes),
+    };
+  });
   const paths = [];
   const online = (path, body) => {
     paths.push(path);
     if (body) return working()(path, body);
     const date = dates.find(({ event }) => path.includes(event));
     if (!date) return [200, { dates }];
-    return serving({ ...TERMS, event: date.event, entry: { reentry: "none", ...date } })(path);
+    if (path.endsWith("/ticket"))
+      return [200, { data: [...LIST, listed(11 + dates.indexOf(date))] }];
+    return [200, { ...TERMS, event: date.event, entry: { reentry: "none", ...date } }];
   };
   const { mock } = context.mock.method(Date, "now", () => start);
   const at = (hour) => mock.mockImplementation(() => start + hour * HOUR);
@@ -586,17 +597,73 @@ test("offline, a series' gate moves on, and uploads each scan to its date", asyn
   assert.deepEqual([asked("/offline"), reloaded.log.unsent()], [[2, 3], []]);
 });
 
-test("a chosen date outlasts a reload, but not the next opening of doors", async (context) => {
-  const { scanner, open, at } = await seriesPhone(context, [-3, -1, 2, WEEK]);
-  const shownAt = async (hour) => (at(hour), Number((await open()).date.event.slice(4)));
-  assert.equal(await shownAt(0), 2);
-  await scanner.choose(id("evt", 1));
-  assert.equal(await verdict(scanner, code(1)), "admitted");
-  assert.deepEqual([await shownAt(1), await shownAt(2)], [1, 3]);
-  await scanner.choose(id("evt", 1));
-  assert.deepEqual([await shownAt(8), await shownAt(9), await shownAt(20)], [1, 3, 4]);
-  await scanner.choose(id("evt", 3));
-  assert.deepEqual([await shownAt(21), await shownAt(WEEK)], [3, 4]);
+test("the current dates of a series are those of the ledger", () => {
+  const table = new URL("../../ledger/tests/tables/series_dates.txt", import.meta.url);
+  const time = (text) => text.split(":").reduce((hour, minute) => (hour * 60 + +minute) * 60_000);
+  const iso = (text) => new Date(time(text)).toISOString();
+  for (const text of readFileSync(table, "utf8").split("\ncase: ").slice(1)) {
+    const rows = (word) =>
+      text.match(new RegExp(`(?<=^${word} ).*`, "gm")).map((line) => line.split(" | "));
+    const dates = rows("date").map(([name, opens, start, , , until]) => ({
+      name,
+      doors_open_at: iso(opens),
+      starts_at: iso(start),
+      admits_until: iso(until),
+    }));
+    for (const [at, names] of rows("at")) {
+      const current = currentDates(dates, time(at)).map(({ name }) => name);
+      assert.equal(current.join(" "), names, `at ${at} in ${text}`);
+    }
+  }
+});
+
+test("offline, a series' gate admits every date whose doors are open", async (context) => {
+  const slots = [-4, -3, -2, -1, 0, 1].map((quarter) => [quarter / 4, quarter / 4 + 1.25]);
+  const { scanner, node, online, at, asked } = await seriesPhone(context, slots);
+  assert.deepEqual(asked("/ticket").sort(), [1, 2, 3, 4, 5, 6]);
+  for (const event of [1, 2, 3, 4, 5])
+    assert.equal(await verdict(scanner, code(20 + event, { event })), "admitted");
+  assert.equal(await verdict(scanner, code(26, { event: 6 })), "wrong_event");
+  assert.equal((await scanner.scan({ ticket: id("tkt", 12) }, "in")).line.event, id("evt", 2));
+  assert.equal(scanner.admitted(), 6);
+  at(0.25);
+  assert.equal(await verdict(scanner, code(3)), "wrong_event");
+  assert.equal(await verdict(scanner, code(26, { event: 6 })), "admitted");
+  node.answer = online;
+  await scanner.sync();
+  assert.deepEqual([asked("/offline"), scanner.log.unsent()], [[1, 2, 3, 4, 5, 6], []]);
+});
+
+test("online, a scan names the ticket's date only if the gate admits it", async (context) => {
+  const { scanner, node, online, writes } = await seriesPhone(context, [[-5, -1, 8], -2, -1]);
+  node.answer = online;
+  for (const event of [1, 2, 3, 9]) await verdict(scanner, code(event, { event }));
+  assert.deepEqual(
+    writes.map(({ event }) => Number(event.slice(4))),
+    [3, 2, 3, 3],
+  );
+});
+
+test("offline, the audience of a date that has just ended can leave", async (context) => {
+  const { scanner, node, online, at } = await seriesPhone(context, [[-1, 1], 0.5]);
+  await verdict(scanner, code(1));
+  at(1.1);
+  node.answer = online;
+  await scanner.sync(true);
+  node.answer = () => {};
+  assert.equal((await scanner.scan({ code: code(1) }, "out")).line?.event, LINK.event);
+});
+
+test("chosen latecomers are admitted too, until the next doors open", async (context) => {
+  const { scanner, open, at } = await seriesPhone(context, [[-1, 1, 12], [1, 4, 14], 4]);
+  at(2);
+  assert.equal(await verdict(scanner, code(1)), "wrong_event");
+  await scanner.choose(LINK.event);
+  const reloaded = await open();
+  for (const event of [1, 2])
+    assert.equal(await verdict(reloaded, code(event, { event })), "admitted");
+  at(4);
+  assert.equal(await verdict(reloaded, code(3)), "wrong_event");
 });
 
 test("a date that is gone neither ends a series' link nor stops its uploads", async (context) => {
@@ -604,8 +671,6 @@ test("a date that is gone neither ends a series' link nor stops its uploads", as
   await verdict(scanner, code(1));
   at(2);
   await verdict(scanner, code(2, { event: 2 }));
-  await scanner.choose(LINK.event);
-  await scanner.syncing;
   const gone = [404, { code: "not_found" }];
   node.answer = (path, body) => (path.includes(LINK.event) ? gone : online(path, body));
   await scanner.sync(true);

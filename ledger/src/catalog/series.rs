@@ -16,7 +16,56 @@ use crate::ids::EventId;
 use crate::model::gates::{GATES_MAX, Gate, GateChange, sections_problem};
 use crate::model::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX};
 use crate::outcome::{CatalogOutcome, Rejection};
-use crate::time::Timestamp;
+use crate::time::{Millis, Timestamp};
+
+/// How long after its start a date without an end is admitted in any case.
+const LATE_ENTRY: Millis = Millis::from_mins(30);
+
+/// A date, as the gates of its series see it.
+#[derive(Clone, Copy, Debug)]
+pub struct SeriesDate<'a> {
+    pub event: &'a Event,
+    /// The gates admit its tickets from when its doors open until this time.
+    pub admits_until: Timestamp,
+}
+
+impl<'a> SeriesDate<'a> {
+    /// A date is admitted until its doors close. Without an end or a chosen time, they stay open
+    /// for many hours. So such a date also drops out when [`LATE_ENTRY`] has passed and the doors
+    /// of a later date have opened. Otherwise a matinee's ticket would admit in the evening.
+    pub(super) fn all(mut events: Vec<&'a Event>) -> Vec<Self> {
+        events.sort_by_key(|event| event.starts_at);
+        let mut dates = Vec::with_capacity(events.len());
+        let mut later_doors = Timestamp(u64::MAX);
+        for same_start in events.chunk_by(|one, other| one.starts_at == other.starts_at).rev() {
+            for &event in same_start {
+                let mut admits_until = event.doors().close;
+                if event.ends_at().is_none() && event.chosen_doors_close().is_none() {
+                    let drops_out = later_doors.max(event.starts_at.plus(LATE_ENTRY));
+                    admits_until = admits_until.min(drops_out);
+                }
+                dates.push(Self { event, admits_until });
+            }
+            let doors = same_start.iter().map(|event| event.doors().open);
+            later_doors = doors.fold(later_doors, Timestamp::min);
+        }
+        dates.sort_by_key(|date| (date.event.doors().open, date.event.starts_at));
+        dates
+    }
+
+    /// The dates that the gates admit now. If there is none, they wait for the next one, or stay
+    /// at the one that started last. Its own doors then refuse its tickets.
+    pub fn current(dates: &[Self], now: Timestamp) -> Vec<EventId> {
+        let has_opened = |date: &Self| date.event.doors().open <= now;
+        let admitted = dates.iter().filter(|date| has_opened(date) && now < date.admits_until);
+        let mut current: Vec<&Self> = admitted.collect();
+        if current.is_empty() {
+            let next = dates.iter().find(|date| !has_opened(date));
+            current.extend(next.or_else(|| dates.iter().max_by_key(|date| date.event.starts_at)));
+        }
+        current.iter().map(|date| date.event.id).collect()
+    }
+}
 
 impl CatalogLedger {
     /// All events of a series, including drafts and cancelled ones, ascending by id.
@@ -28,20 +77,10 @@ impl CatalogLedger {
     }
 
     /// The published events of a series that have a date, in the order in which their doors open.
-    pub fn series_dates(&self, series: &str) -> Vec<&Event> {
-        let mut dates = self.series_events(series);
-        dates.retain(|event| event.status == EventStatus::Published && !event.is_undated);
-        dates.sort_by_key(|event| event.doors().open);
-        dates
-    }
-
-    /// The date that the gates of a series admit: the one whose doors opened last. Once they have
-    /// closed, and before the first date, the gates wait for the next one.
-    pub fn current_date(&self, series: &str, now: Timestamp) -> Option<EventId> {
-        let dates = self.series_dates(series);
-        let last = dates.iter().rfind(|event| event.doors().open <= now);
-        let next = dates.iter().find(|event| event.doors().open > now);
-        last.filter(|event| event.doors().close > now).or(next).or(last).map(|event| event.id)
+    pub fn series_dates(&self, series: &str) -> Vec<SeriesDate<'_>> {
+        let mut events = self.series_events(series);
+        events.retain(|event| event.status == EventStatus::Published && !event.is_undated);
+        SeriesDate::all(events)
     }
 
     /// The gates of a series, including closed ones; none for an event without a series.

@@ -280,7 +280,9 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
         "show-gates" => return series_gates::show(ledger),
         "show-date" => {
             let now = Timestamp(line.number("hour", 0) * 3_600_000_000);
-            return ledger.current_date("league", now).map_or("none".into(), |id| id.0.to_string());
+            let current = SeriesDate::current(&ledger.series_dates("league"), now);
+            let ids: Vec<_> = current.iter().map(|id| id.0.to_string()).collect();
+            return if ids.is_empty() { "none".into() } else { ids.join(" ") };
         }
         "show-announcement" => return ledger.event(EventId(id)).unwrap().announcement.clone(),
         "show-first-start" => {

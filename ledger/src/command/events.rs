@@ -324,6 +324,12 @@ impl Event {
         self.terms.entry.doors_after.map(|_| self.doors().close)
     }
 
+    /// Whether its tickets admit for more than a day.
+    pub fn has_several_entry_days(&self) -> bool {
+        let Doors { open, close } = self.doors();
+        self.terms.entry.reentry == Reentry::Daily || close.since(open) > Millis::from_mins(24 * 60)
+    }
+
     /// The doors for an uploaded scan. It may be from before a short delay, when they opened
     /// earlier.
     pub fn doors_before_delay(&self) -> Doors {

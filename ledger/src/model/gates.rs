@@ -270,6 +270,13 @@ impl DateGate {
         found.iter().map(|gate| String::from(&*gate.own.name)).collect()
     }
 
+    /// The gates that a ticket names: those of [`DateGate::admitting`], or none if every open gate
+    /// admits it.
+    pub fn named_on_ticket(gates: &[Self], section: &str) -> Vec<String> {
+        let refuses = |gate: &Self| gate.is_open() && !is_admitted(gate.sections(), section);
+        if gates.iter().any(refuses) { Self::admitting(gates, section) } else { Vec::new() }
+    }
+
     /// Whether anybody can scan there.
     pub fn is_open(&self) -> bool {
         let series = self.series.as_ref().map(|gate| gate.access(None));

@@ -176,12 +176,7 @@ scenario("a football club has a presale for members, and gates for its season", 
   await present(away, walt, new RegExp(`Wrong date.*${SECOND}`));
   await assertAccessible(away);
 
-  // The steward chooses today's match by hand, and forgets that.
-  await press(away, "Next");
-  await press(away, "Change date");
-  await assertAccessible(away);
-  await away.getByRole("button", { name: FIRST }).tap();
-  await see(away, "You chose this date by hand.");
+  // A week later, the phone has moved on without a network.
   await setOffline(away, true);
   await away.clock.setSystemTime(Date.now() + (WEEK_MINUTES + 1) * 60_000);
   await reopen(away, SECOND);
@@ -197,7 +192,7 @@ scenario("a football club has a presale for members, and gates for its season", 
   await press(club, "Sell both anyway");
   await see(club, "Saved");
   await reopen(home, SECOND);
-  await present(home, mia, new RegExp(`Wrong date.*${FIRST}`));
+  await present(home, mia, new RegExp(`Already in.*${FIRST}`));
   await present(home, walt, /Go to gate Away/);
 
   // Few Wanderers have come, so one gate serves all blocks today.

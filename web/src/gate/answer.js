@@ -45,6 +45,16 @@ export function whenText({ date, api }, at) {
 }
 
 /**
+ * `14:00 · Hamlet`, if the gate admits several dates, so that a steward can tell them apart.
+ * @param {Scanner} scanner
+ * @param {string | undefined} event
+ */
+export function dateText(scanner, event) {
+  const date = scanner.current.length > 1 && scanner.scheduled(event);
+  return date ? `${whenText(scanner, date.starts_at)} · ${date.name}` : "";
+}
+
+/**
  * Why the doors are not open; null if they are.
  * @param {Scanner} scanner
  */
@@ -61,10 +71,10 @@ export function doorsText(scanner) {
 /**
  * What is wrong, and what the steward can do.
  * @param {Scanner} scanner
- * @param {Refusal} refusal
+ * @param {Refusal & {event?: string}} refusal
  * @returns {string[]}
  */
-export function refusalTexts(scanner, { reason, used, gates = [], date }) {
+export function refusalTexts(scanner, { reason, used, gates = [], date, event = "" }) {
   if (gates.length > 0) {
     const [gate, ...others] = gates.slice(0, GATES_NAMED_MAX).map(gateName);
     const also = others.length > 0 ? t("gate-also", { gates: others.join(", ") }) : "";
@@ -74,7 +84,7 @@ export function refusalTexts(scanner, { reason, used, gates = [], date }) {
     const zone = date.time_zone ?? scanner.date.terms?.time_zone;
     return [t("gate-for-date", { date: shortDate(date.starts_at, zone) }), date.name ?? ""];
   }
-  const times = scanner.date.terms?.entry.times;
+  const times = scanner.dates.get(event)?.terms?.entry.times;
   const last = used && { time: whenText(scanner, used.at), gate: gateName(used.gate) };
   if (reason === "already_used" && last) {
     const isJustNow = used.gate === scanner.access?.gate && scanner.api.now() - used.at < JUST_NOW;
@@ -107,6 +117,7 @@ export function Verdict({ scanner, answer, close, undo }) {
     ? refusalTexts(scanner, refusal)
     : [seatText(place), place?.seat && place.section];
   const facts = refusal ? [name, place ? placeText(place) : refusal.section, type] : [];
+  const date = dateText(scanner, answer.event);
   const look = refusal?.reason === "wrong_gate" ? "is-elsewhere" : line ? "is-yes" : "is-no";
   return html`
     <section class="gate-answer ${look}">
@@ -115,6 +126,7 @@ export function Verdict({ scanner, answer, close, undo }) {
         <p class="gate-word">${wordOf(answer)}</p>
         <h2>${title}${line && type && html`<br />${type}`}</h2>
         ${advice && html`<p class="gate-advice">${advice}</p>`}
+        ${date && html`<p class="gate-advice">${date}</p>`}
         ${line && name && html`<p class="gate-holder">${name}</p>`}
         ${line?.kind === "in" && note && html`<p class="gate-note">${note}</p>`}
         <p>${facts.filter(Boolean).join(" · ")}</p>

@@ -7,7 +7,7 @@ import { session, useInterval, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { announce } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
-import { doorsText, gateName, placeText, Verdict } from "./answer.js";
+import { doorsText, gateName, placeText, Verdict, whenText } from "./answer.js";
 import { Camera } from "./camera.js";
 import { findCode } from "./code.js";
 import { signal, useHandScanner, useListener, useOfflineFiles, useWakefulness } from "./device.js";
@@ -109,10 +109,8 @@ function useScans(scanner, direction) {
     queue.last = queue.last.then(async () => {
       setAnswer(null);
       setChecking(true);
-      const shown =
-        "ticket" in input
-          ? input
-          : { code: await findCode(input.readings, scanner.date.terms?.keys ?? []) };
+      const keys = scanner.current.flatMap(({ terms }) => terms?.keys ?? []);
+      const shown = "ticket" in input ? input : { code: await findCode(input.readings, keys) };
       const next = await scanner
         .scan(shown, direction)
         .catch(() => /** @type {Answer} */ ({ reason: "failed" }));
@@ -139,7 +137,7 @@ function useScans(scanner, direction) {
 /** @param {{scanner: Scanner, gate: string}} props */
 function Door({ scanner, gate }) {
   const { terms } = scanner.date;
-  const hasExit = Boolean(terms) && terms?.entry.reentry !== "none";
+  const hasExit = scanner.current.some((date) => date.terms && date.terms.entry.reentry !== "none");
   const [chosen, setDirection] = useState(/** @type {"in" | "out"} */ ("in"));
   const direction = hasExit ? chosen : "in";
   const [open, setOpen] = useState("");
@@ -181,7 +179,7 @@ function Door({ scanner, gate }) {
         ${terms && !terms.isCancelled && html`
           <p class="gate-count figures">
             <b class="headline">${count(scanner.admitted())}</b>${" "}
-            ${t("gate-of", { count: terms.issued })}
+            ${t("gate-of", { count: scanner.issued() })}
           </p>
         `}
       </header>
@@ -232,6 +230,7 @@ function Status({ scanner, isStored, isChecking }) {
   const { isOffline, mayVerify, schedule } = scanner;
   const { terms } = scanner.date;
   const doors = doorsText(scanner);
+  const chosen = scanner.chosen();
   const isReady = isStored && scanner.isPrepared();
   const state = isOffline
     ? terms
@@ -243,7 +242,9 @@ function Status({ scanner, isStored, isChecking }) {
         ? "ready"
         : "online";
   return html`
-    ${scanner.chosen() && html`<p class="notice">${t("gate-chosen")}</p>`}
+    ${chosen && html`
+      <p class="notice">${t("gate-chosen", { time: whenText(scanner, chosen.starts_at) })}</p>
+    `}
     ${doors && html`<p class="notice ${terms?.isCancelled ? "error" : ""}">${doors}</p>`}
     ${!mayVerify && html`<p class="notice error">${t("gate-cannot-verify")}</p>`}
     <p class="gate-state ${isOffline ? "signal" : terms ? "good" : "soft"}" role="status">

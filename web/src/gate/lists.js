@@ -4,7 +4,7 @@
 import { t } from "../shared/texts.js";
 import { Dialog, Field } from "../shared/ui.js";
 import { html, useMemo, useState } from "../vendor/preact.js";
-import { placeText, refusalTexts, whenText } from "./answer.js";
+import { dateText, placeText, refusalTexts, whenText } from "./answer.js";
 import { search } from "./names.js";
 import { decide } from "./rules.js";
 
@@ -24,30 +24,43 @@ const SHOWN_MAX = 30;
  */
 export function DoorList({ scanner, direction, admit, close }) {
   const [query, setQuery] = useState("");
-  const { tickets, terms, readAt } = scanner.date;
+  const { current } = scanner;
+  const lists = current.map(({ tickets }) => tickets);
+  // A phone that lacks one date's list can still search the others.
+  const readAt = current.map((date) => date.readAt.list).filter(Boolean);
   const found = useMemo(
-    () => search(tickets.values(), query, t("gate-search-labels")),
-    [tickets, query],
+    () =>
+      search(
+        lists.flatMap((list) => [...list.values()]),
+        query,
+        t("gate-search-labels"),
+      ),
+    [current, readAt.join(), query],
   );
   const onInput = (/** @type {Event & {currentTarget: HTMLInputElement}} */ event) =>
     setQuery(event.currentTarget.value);
   // The list may be outdated, so every ticket can be tried.
   const item = (/** @type {Listed} */ listed) => {
     const { id, name, ticket_type: type, receipt } = listed;
+    const date = scanner.dateToScan(id, null, direction);
+    const { event, terms } = date;
+    const when = dateText(scanner, event);
     const result =
       terms &&
-      decide(terms, listed, scanner.useOf(id), {
+      decide(terms, listed, scanner.useOf(id, date), {
         ticket: id,
         direction,
         at: scanner.api.now(),
         gate: scanner.access?.gate ?? "",
       });
-    const refusal = result && "reason" in result ? refusalTexts(scanner, result)[0] : null;
+    const refusal =
+      result && "reason" in result ? refusalTexts(scanner, { ...result, event })[0] : null;
     return html`
       <li key=${id}>
         <div id="about-${id}">
           <b>${name || t("gate-no-name")}</b>
           <p>${[placeText(listed), type].filter(Boolean).join(" · ")}</p>
+          ${when && html`<p>${when}</p>`}
           <p class="soft">${t("gate-receipt", { number: receipt })}</p>
           ${refusal && html`<p class="signal">${refusal}</p>`}
         </div>
@@ -62,22 +75,19 @@ export function DoorList({ scanner, direction, admit, close }) {
       </li>
     `;
   };
-  let status = t("gate-list-age", {
-    count: tickets.size,
-    time: whenText(scanner, readAt.list + scanner.api.clockAhead),
-  });
-  if (!readAt.list)
-    status = t(
-      scanner.hasClosed()
-        ? "gate-list-deleted"
-        : scanner.isOffline
-          ? "gate-list-missing"
-          : "gate-list-loading",
-    );
-  else if (query.trim())
-    status = t(found.length > SHOWN_MAX ? "gate-found-many" : "gate-found", {
-      count: found.length,
+  const statusText = () => {
+    if (query.trim() && (found.length > 0 || readAt.length === current.length))
+      return t(found.length > SHOWN_MAX ? "gate-found-many" : "gate-found", {
+        count: found.length,
+      });
+    if (scanner.hasClosed()) return t("gate-list-deleted");
+    if (readAt.length < current.length)
+      return t(scanner.isOffline ? "gate-list-missing" : "gate-list-loading");
+    return t("gate-list-age", {
+      count: lists.reduce((sum, { size }) => sum + size, 0),
+      time: whenText(scanner, Math.min(...readAt) + scanner.api.clockAhead),
     });
+  };
   return html`
     <${Dialog} title=${t("gate-find")} close=${close}>
       <${Field}
@@ -89,7 +99,7 @@ export function DoorList({ scanner, direction, admit, close }) {
         value=${query}
         onInput=${onInput}
       />
-      <p class="hint" role="status">${status}</p>
+      <p class="hint" role="status">${statusText()}</p>
       <ul class="gate-list">${found.slice(0, SHOWN_MAX).map(item)}</ul>
     <//>
   `;
@@ -113,16 +123,20 @@ function stateOf({ log }, line) {
 /** @param {{scanner: Scanner, undo: (line: Line) => void, close: () => void}} props */
 export function Recent({ scanner, undo, close }) {
   const { log, access } = scanner;
-  const { event, tickets } = scanner.date;
   const lines = log.lines.filter(
     (line) =>
-      line.event === event && line.gate === access?.gate && ["in", "out"].includes(line.kind),
+      scanner.current.some(({ event }) => event === line.event) &&
+      line.gate === access?.gate &&
+      ["in", "out"].includes(line.kind),
   );
+  const nameOf = (/** @type {Line} */ { event, ticket }) =>
+    scanner.dateOf(event).tickets.get(ticket)?.name;
   const item = (/** @type {Line} */ line) => html`
     <li key=${line.nonce}>
       <div id="about-${line.nonce}">
-        <b>${tickets.get(line.ticket)?.name || placeText(line.place)}</b>
-        ${tickets.get(line.ticket)?.name && html`<p>${placeText(line.place)}</p>`}
+        <b>${nameOf(line) || placeText(line.place)}</b>
+        ${nameOf(line) && html`<p>${placeText(line.place)}</p>`}
+        ${dateText(scanner, line.event) && html`<p>${dateText(scanner, line.event)}</p>`}
         <p class="soft">${t(`gate-went-${line.kind}`, { time: whenText(scanner, line.at) })}</p>
         ${stateOf(scanner, line)}
       </div>

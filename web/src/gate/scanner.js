@@ -6,7 +6,7 @@ import { isSigned, mayVerify, readCode } from "./code.js";
 import { StoredDate } from "./date.js";
 import { isRefusal, isSamePost, Log, shownIn } from "./log.js";
 import { decide, isForOldDate, listedUse, undone, wrongGate } from "./rules.js";
-import { chosenDate, currentDate, datesToPrepare } from "./schedule.js";
+import { chosenDate, currentDates, datesToKeep, datesToPrepare } from "./schedule.js";
 
 /** @import { Schema } from "../types.js" */
 /** @import { Pass } from "./code.js" */
@@ -20,12 +20,13 @@ import { chosenDate, currentDate, datesToPrepare } from "./schedule.js";
  *   ended?: "expired" | "closed" | "logged_out",
  * }} Access by a token, or by a user's session
  * @typedef {{
+ *   event?: string,
  *   name?: string,
  *   place?: Line["place"],
  *   type?: string,
  *   note?: string,
  *   isOffline?: boolean,
- * }} Details
+ * }} Details `event` is the ticket's date, if the gate has checked it for that
  * @typedef {{scan: Schema<"Scan">} | {error: import("../shared/api.js").ApiError}} Reply
  * @typedef {Details & ({line: Line} | Refusal)} Answer
  */
@@ -89,8 +90,13 @@ export class Scanner {
     this.send = send;
     this.log = new Log(store);
     this.api = this.client();
-    /** The date that the gate admits now. */
-    this.date = new StoredDate(store, "");
+    /** The dates that the gate admits now, in the order of their doors. There is at least one. */
+    this.current = [new StoredDate(store, "")];
+  }
+
+  /** The current date whose doors opened last. It refuses the tickets of all other events. */
+  get date() {
+    return this.current[this.current.length - 1];
   }
 
   /** @returns {Access | undefined} */
@@ -168,7 +174,7 @@ export class Scanner {
     return event === this.access?.event || Boolean(this.scheduled(event));
   }
 
-  /** The date that the steward chose, while that choice lasts. */
+  /** The date whose latecomers the steward admits, while that choice lasts. */
   chosen() {
     return chosenDate(this.schedule?.dates ?? [], this.choice, this.api.now());
   }
@@ -180,13 +186,17 @@ export class Scanner {
     await this.store.set("choice", this.choice).catch(() => {});
   }
 
-  /** Moves on to the date that the gate admits now. */
+  /** Moves on to the dates that the gate admits now. */
   followClock() {
-    const due = this.chosen() ?? currentDate(this.schedule?.dates ?? [], this.api.now());
-    const date = this.dateOf(due?.event ?? this.access?.event ?? "");
-    if (date === this.date) return;
-    this.date = date;
-    this.askedAt = date.readAt.terms;
+    const dates = this.schedule?.dates ?? [];
+    const due = [...currentDates(dates, this.api.now()), this.chosen()];
+    const events = dates.filter((date) => due.includes(date)).map(({ event }) => event);
+    if (events.length === 0) events.push(this.access?.event ?? "");
+    const current = events.map((event) => this.dateOf(event));
+    const isSame = current.every((date, at) => date === this.current[at]);
+    if (isSame && current.length === this.current.length) return;
+    this.current = current;
+    this.askedAt = Math.min(...current.map(({ readAt }) => readAt.terms));
     this.changed();
   }
 
@@ -197,10 +207,10 @@ export class Scanner {
     return date;
   }
 
-  /** The dates that must work offline, the gate's own first. */
+  /** The dates that must work offline, the current ones first. */
   wantedDates() {
     const others = datesToPrepare(this.schedule?.dates ?? [], this.api.now());
-    return [...new Set([this.date, ...others.map(({ event }) => this.dateOf(event))])];
+    return [...new Set([...this.current, ...others.map(({ event }) => this.dateOf(event))])];
   }
 
   /**
@@ -209,7 +219,7 @@ export class Scanner {
    */
   async keepOnly(isKept) {
     const old = [...this.dates.values()].filter(
-      (date) => date !== this.date && !isKept(date.event),
+      (date) => !this.current.includes(date) && !isKept(date.event),
     );
     for (const { event } of old) this.dates.delete(event);
     await Promise.all([
@@ -226,12 +236,13 @@ export class Scanner {
    */
   async scan(shown, direction) {
     this.followClock();
-    const { access, date } = this;
+    const { access } = this;
     if (!access || access.ended) return { reason: access?.ended ?? "expired" };
-    if (!date.event) return { reason: this.schedule ? "no_date" : "no_data" };
+    if (!this.date.event) return { reason: this.schedule ? "no_date" : "no_data" };
     const pass = "code" in shown ? readCode(shown.code) : null;
     const ticket = "code" in shown ? pass?.ticket : shown.ticket;
     if (!ticket) return { reason: "bad_code" };
+    const date = this.dateToScan(ticket, pass, direction);
     /** @type {Line} */
     const line = {
       kind: direction,
@@ -256,7 +267,22 @@ export class Scanner {
       asked?.then((late) => this.takeBack(line, late)).catch(() => {});
     if (!reply) this.sync();
     const isGenuine = !("reason" in answer && ["bad_code", "unverified"].includes(answer.reason));
-    return { ...(isGenuine && this.detailsOf(ticket, date)), ...answer, isOffline: !reply };
+    const details = isGenuine && this.detailsOf(ticket, date);
+    const event = isGenuine && (!pass || pass.event === date.event) ? date.event : undefined;
+    return { event, ...details, ...answer, isOffline: !reply };
+  }
+
+  /**
+   * The ticket's own date, if the gate admits it. People of any date of the series can leave.
+   * @param {string} ticket
+   * @param {Pass | null} pass
+   * @param {"in" | "out"} direction
+   */
+  dateToScan(ticket, pass, direction) {
+    if (pass && direction === "out" && this.covers(pass.event)) return this.dateOf(pass.event);
+    const isOwn = (/** @type {StoredDate} */ date) =>
+      pass ? date.event === pass.event : date.tickets.has(ticket);
+    return this.current.find(isOwn) ?? this.date;
   }
 
   /**
@@ -437,9 +463,18 @@ export class Scanner {
     };
   }
 
-  /** How many tickets have admitted, at all gates. */
+  /** How many tickets of the current dates have admitted, at all gates. */
   admitted() {
-    const { terms, readAt } = this.date;
+    return this.current.reduce((sum, date) => sum + this.admittedOn(date), 0);
+  }
+
+  /** How many tickets the current dates have. */
+  issued() {
+    return this.current.reduce((sum, { terms }) => sum + (terms?.issued ?? 0), 0);
+  }
+
+  /** @param {StoredDate} date */
+  admittedOn({ terms, readAt }) {
     const isNew = (/** @type {Line} */ line) =>
       line.event === terms?.event && !line.conflict && (line.sentAt ?? Infinity) > readAt.terms;
     const step = (/** @type {Line} */ { kind, after }) =>
@@ -496,18 +531,20 @@ export class Scanner {
     return before.some(({ sentAt }) => sentAt);
   }
 
-  /** Reads the terms of the gate's date, and learns whether the link still works. */
+  /** Reads the terms of the current dates, and learns whether the link still works. */
   async readTerms() {
     const { access, api } = this;
     if (!access) return;
-    let { date } = this;
+    let { current } = this;
     try {
       if (access.series) await this.readSchedule(access.series);
       if (api !== this.api) return;
-      date = this.date;
-      await this.readDate(date).catch((error) => {
-        if (!access.series || !isRefusal(error)) throw error;
-      });
+      current = this.current;
+      const read = (/** @type {StoredDate} */ date) =>
+        this.readDate(date).catch((error) => {
+          if (!access.series || !isRefusal(error)) throw error;
+        });
+      await Promise.all(current.map(read));
       if (api !== this.api) return;
       // Staff can read the terms also while their gate is closed.
       if (access.token || (access.ended === "logged_out" && this.sessionOf(access)))
@@ -516,7 +553,7 @@ export class Scanner {
       if (!isRefusal(error)) throw error;
       if (api === this.api) await this.end(error);
     }
-    if (date === this.date) this.askedAt = Date.now();
+    if (current === this.current) this.askedAt = Date.now();
   }
 
   /** @param {string} series */
@@ -527,10 +564,10 @@ export class Scanner {
     if (api !== this.api) return;
     this.schedule = { series, dates, clockAhead: api.clockAhead };
     this.followClock();
-    const wanted = this.wantedDates().map(({ event }) => event);
+    const kept = [...this.wantedDates(), ...datesToKeep(dates, api.now())];
     await Promise.allSettled([
       this.store.set("schedule", this.schedule),
-      this.keepOnly((event) => wanted.includes(event)),
+      this.keepOnly((event) => kept.some((date) => date.event === event)),
     ]);
   }
 
@@ -549,16 +586,17 @@ export class Scanner {
   async prepare() {
     if (this.isPreparing) return;
     this.isPreparing = true;
-    const { access, api, date: own } = this;
+    const { access, api, current } = this;
     for (const date of this.wantedDates()) {
-      const slower = this.spread * (date === own ? 1 : OTHER_DATES_SLOWER);
+      const isCurrent = current.includes(date);
+      const slower = this.spread * (isCurrent ? 1 : OTHER_DATES_SLOWER);
       const isDue = (/** @type {number} */ at, /** @type {number} */ every) =>
         Date.now() - at >= every * slower;
-      const isWanted = () => api === this.api && own === this.date && !access?.ended;
+      const isWanted = () => api === this.api && current === this.current && !access?.ended;
       const needsList = () => isWanted() && Boolean(date.terms) && !date.hasClosed(api.now());
       const listEvery = Math.max(LIST_EVERY, (date.tickets.size / 1000) * LIST_EVERY_PER_PAGE);
       try {
-        if (date !== own && isWanted() && isDue(date.readAt.terms, TERMS_EVERY))
+        if (!isCurrent && isWanted() && isDue(date.readAt.terms, TERMS_EVERY))
           await this.readDate(date);
         if (needsList() && isDue(date.readAt.list, listEvery)) await date.readList(api, needsList);
       } catch {

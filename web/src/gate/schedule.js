@@ -1,31 +1,39 @@
-// Which date of a series a gate admits, and for which dates a phone prepares. Pure functions. Dates
-// are in the order in which their doors open, and times in milliseconds by the server's clock.
+// Which dates of a series a gate admits, and for which dates a phone prepares. Pure functions.
+// Dates are in the order in which their doors open, and times in milliseconds by the server's
+// clock. ledger/src/catalog/series.rs decides until when a date is admitted, and
+// ledger/tests/tables/series_dates.txt tests both.
 
 /**
  * @typedef {import("../types.js").Schema<"GateDate">} GateDate
- * @typedef {{event: string, at: number}} Choice the date that a steward chose, and when
+ * @typedef {{event: string, at: number}} Choice the date whose latecomers a steward admits, and
+ *   since when
  */
 
-const DAY = 86_400_000;
-/** A phone prepares for at most this many open dates, and as many later ones. */
-const PREPARED_MAX = 3;
+const HOUR = 3_600_000;
+const DAY = 24 * HOUR;
+/** A phone prepares for at most this many dates whose doors have not opened yet. */
+const LATER_DATES_MAX = 3;
 
 const opens = (/** @type {GateDate} */ date) => Date.parse(date.doors_open_at);
+const starts = (/** @type {GateDate} */ date) => Date.parse(date.starts_at);
+const dropsOut = (/** @type {GateDate} */ date) => Date.parse(date.admits_until);
 const closes = (/** @type {GateDate} */ date) => Date.parse(date.doors_close_at);
 
 /**
- * The date whose doors opened last. Once they have closed, the next one, if there is any.
+ * The dates that the gate admits now. If there is none, the next one, or else the last.
  * @param {GateDate[]} dates
  * @param {number} now
  */
-export function currentDate(dates, now) {
-  const last = dates.findLast((date) => opens(date) <= now);
-  return last && now < closes(last) ? last : (dates.find((date) => opens(date) > now) ?? last);
+export function currentDates(dates, now) {
+  const admitted = dates.filter((date) => opens(date) <= now && now < dropsOut(date));
+  if (admitted.length > 0) return admitted;
+  const next = dates.find((date) => now < opens(date));
+  return next ? [next] : [...dates].sort((a, b) => starts(a) - starts(b)).slice(-1);
 }
 
 /**
  * The steward's date, until its doors close or those of any date open. So a choice that nobody
- * takes back does not send the next audience away.
+ * takes back does not admit a matinee's tickets in the evening.
  * @param {GateDate[]} dates
  * @param {Choice | undefined} choice
  * @param {number} now
@@ -38,24 +46,28 @@ export function chosenDate(dates, choice, now) {
 }
 
 /**
- * The dates whose doors have not closed, and the last one before them, which people may be leaving.
+ * The dates that have given way to a later one, although their doors are still open.
  * @param {GateDate[]} dates
  * @param {number} now
  */
-export function datesToChoose(dates, now) {
-  const past = dates.findLast((date) => closes(date) <= now);
-  return dates.filter((date) => date === past || now < closes(date));
-}
+export const datesToChoose = (dates, now) =>
+  dates.filter((date) => dropsOut(date) <= now && now < closes(date));
 
 /**
- * The dates that must work offline: those with open doors, the next one, and others within a day.
+ * The later dates that must work offline: the next one, and others within a day.
  * @param {GateDate[]} dates
  * @param {number} now
  */
-export function datesToPrepare(dates, now) {
-  const open = dates.filter((date) => opens(date) <= now && now < closes(date));
-  const later = dates
+export const datesToPrepare = (dates, now) =>
+  dates
     .filter((date) => now < opens(date))
-    .filter((date, at) => at === 0 || opens(date) < now + DAY);
-  return [...open.slice(-PREPARED_MAX), ...later.slice(0, PREPARED_MAX)];
-}
+    .filter((date, at) => at === 0 || opens(date) < now + DAY)
+    .slice(0, LATER_DATES_MAX);
+
+/**
+ * The dates that a phone keeps once it has them, because people may come late or be leaving.
+ * @param {GateDate[]} dates
+ * @param {number} now
+ */
+export const datesToKeep = (dates, now) =>
+  dates.filter((date) => opens(date) <= now && now < closes(date) + HOUR);

@@ -1,9 +1,10 @@
-// What a gate admits: its date, which the steward of a series can choose, and its sections.
+// What a gate admits: its dates, to which the steward of a series can add one, and its sections.
 
 import { shortDate } from "../shared/format.js";
 import { t } from "../shared/texts.js";
 import { Dialog } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
+import { whenText } from "./answer.js";
 import { sectionsOf } from "./rules.js";
 import { datesToChoose } from "./schedule.js";
 
@@ -14,30 +15,41 @@ const SECTIONS_SHOWN_MAX = 4;
 
 /** @param {{scanner: Scanner, choose: () => void}} props */
 export function Scope({ scanner, choose }) {
-  const { terms, event } = scanner.date;
-  const date = scanner.scheduled(event) ?? terms;
-  const sections = terms && sectionsOf(terms, scanner.access?.gate ?? "");
+  const { current, schedule, access, api } = scanner;
+  const dates = current.flatMap(({ event, terms }) => scanner.scheduled(event) ?? terms ?? []);
+  const startOf = (/** @type {(typeof dates)[number]} */ { starts_at: at, time_zone: zone }) =>
+    at && (dates.length > 1 ? whenText(scanner, at) : shortDate(at, zone));
+  const lists = current.flatMap(({ terms }) =>
+    terms ? [{ start: startOf(terms), names: sectionsOf(terms, access?.gate ?? "") }] : [],
+  );
+  // A date can have its own list of sections.
+  const isSame = lists.every(({ names }) => String(names) === String(lists[0].names));
+  const shown = isSame ? [{ start: "", names: lists[0]?.names }] : lists;
   return html`
     <div class="gate-scope">
-      <p class="soft">${date?.name}</p>
+      <p class="soft">${distinct(dates.map(({ name }) => name))}</p>
       <p class="gate-date">
-        ${date?.starts_at && html`<b>${shortDate(date.starts_at, date.time_zone)}</b>`}
-        ${(scanner.schedule?.dates.length ?? 0) > 1 && html`
-          <button type="button" class="link" onClick=${choose}>${t("gate-change-date")}</button>
+        ${dates.some(startOf) && html`<b>${distinct(dates.map(startOf))}</b>`}
+        ${datesToChoose(schedule?.dates ?? [], api.now()).length > 0 && html`
+          <button type="button" class="link" onClick=${choose}>${t("gate-latecomers")}</button>
         `}
       </p>
-      ${sections && html`<${Sections} names=${sections} />`}
+      ${shown.map((list) => list.names && html`<${Sections} ...${list} />`)}
     </div>
   `;
 }
 
-/** @param {{names: string[]}} props */
-function Sections({ names }) {
+const distinct = (/** @type {(string | undefined)[]} */ texts) => [...new Set(texts)].join(" · ");
+
+/** @param {{start?: string, names: string[]}} props `start` names the date, if that is needed */
+function Sections({ start, names }) {
   const sections = names.join(", ");
-  if (names.length <= SECTIONS_SHOWN_MAX) return html`<p>${t("gate-only", { sections })}</p>`;
+  const prefix = start && `${start}: `;
+  if (names.length <= SECTIONS_SHOWN_MAX)
+    return html`<p>${prefix}${t("gate-only", { sections })}</p>`;
   return html`
     <details>
-      <summary>${t("gate-only-many", { count: names.length })}</summary>
+      <summary>${prefix}${t("gate-only-many", { count: names.length })}</summary>
       <p>${sections}</p>
     </details>
   `;
@@ -63,11 +75,11 @@ export function Dates({ scanner, close }) {
     </li>
   `;
   return html`
-    <${Dialog} title=${t("gate-change-date")} close=${close}>
+    <${Dialog} title=${t("gate-latecomers")} close=${close}>
       <p class="hint">${t("gate-choice-text")}</p>
       <ul class="gate-list gate-dates">
         ${item(undefined, t("gate-automatic"), t("gate-automatic-text"))}
-        ${datesToChoose(scanner.schedule?.dates ?? [], scanner.api.now()).map((date) =>
+        ${datesToChoose(scanner.schedule?.dates ?? [], scanner.api.now()).reverse().map((date) =>
           item(date.event, shortDate(date.starts_at, date.time_zone), date.name),
         )}
       </ul>

@@ -76,8 +76,8 @@ pub struct SeriesGateView {
     pub gates: Arc<[Gate]>,
     /// In the order in which their doors open.
     pub dates: Vec<GateDate>,
-    /// The date that they admit now; `None` if there are no dates.
-    pub current: Option<EventId>,
+    /// The dates that they admit now, or the one that they wait for.
+    pub current: Vec<EventId>,
 }
 
 /// A date that the gates of a series can admit.
@@ -90,6 +90,9 @@ pub struct GateDate {
     pub time_zone: String,
     pub doors_open_at: Rfc3339,
     pub doors_close_at: Rfc3339,
+    /// The gates admit its tickets from `doors_open_at` until this time. It is before
+    /// `doors_close_at` if the date has no end, and gives way to a later one.
+    pub admits_until: Rfc3339,
 }
 
 /// A section or standing area, with the places that the codes of its tickets have.
@@ -119,8 +122,8 @@ pub struct ScanInput {
     /// A random number from the device that identifies this scan.
     pub nonce: String,
     pub direction: Direction,
-    /// The event that the gate admits to; `None` = the current date at the gate of a series, and
-    /// otherwise the one that the code names.
+    /// The event that the gate admits to; `None` = the one that the code names. At the gate of a
+    /// series, that must be a current date.
     pub event: Option<EventId>,
 }
 

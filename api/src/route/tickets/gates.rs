@@ -86,7 +86,7 @@ fn series_routes(routes: &mut Routes) {
     routes
         .get("/series/{key}/gate", GATE, SCAN, show_series)
         .summary("getSeriesGate", "Retrieve the dates that the gates of a series admit")
-        .response(200, "The dates, and the current one.")
+        .response(200, "The dates, and the current ones.")
         .read()
         .etag();
     routes
@@ -159,7 +159,8 @@ async fn show_series(
 ) -> JsonResult<SeriesGateOut<'static>> {
     let found = app.backend.series_gate(cx, caller, &series).await?;
     let SeriesGateView { dates, current, .. } = &found.value;
-    let out = SeriesGateOut { object: "series_gate", series, current: current.map(Text), dates };
+    let current = current.iter().copied().map(Text).collect();
+    let out = SeriesGateOut { object: "series_gate", series, current, dates };
     let version = headers::content_version(&serde_json::to_vec(&out).unwrap_or_default());
     Ok(JsonResponse::read(&found, out).etag(version))
 }
@@ -330,16 +331,14 @@ struct GateBody {
     clear_sections: Option<bool>,
 }
 
-/// The dates that the gates of a series admit, one at a time.
+/// The dates that the gates of a series admit.
 #[derive(Serialize, JsonSchema)]
 struct SeriesGateOut<'a> {
     #[schemars(extend("const" = "series_gate"))]
     object: &'static str,
     series: String,
-    /// The date whose doors opened last. Once they have closed, and before the first date, it is
-    /// the next one. Absent if there are no dates.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    current: Option<Text<EventId>>,
+    /// The dates that the gates admit now. If there is none, the next date, or else the last.
+    current: Vec<Text<EventId>>,
     /// The published events that have a date, in the order in which their doors open.
     dates: &'a [GateDate],
 }

@@ -204,8 +204,8 @@ struct ScanBody {
     nonce: String,
     /// `in` (the default) or `out`.
     direction: Option<Variant<Direction>>,
-    /// The event that the gate admits to. By default, the gate of a series admits its current date,
-    /// and any other gate the ticket's event.
+    /// The event that the gate admits to. By default, it is the ticket's event. At the gate of a
+    /// series, that must be one of the current dates.
     #[schemars(with = "Option<Text<EventId>>")]
     event: Option<String>,
 }

@@ -29,7 +29,7 @@ impl Gates for Fake {
     ) -> BackendResult<Read<SeriesGateView>> {
         self.enter("series_gate")?;
         let gates = [Gate { users: vec![UserId(8)], ..Gate::new("North") }].into();
-        self.read(cx, SeriesGateView { gates, dates: Vec::new(), current: None })
+        self.read(cx, SeriesGateView { gates, dates: Vec::new(), current: Vec::new() })
     }
 
     async fn scan(

@@ -60,3 +60,60 @@ fn people_are_sent_to_an_open_gate_of_their_section_or_else_to_one_for_everybody
     assert_eq!(DateGate::admitting(&gates, "Stalls"), ["East"]);
     assert_eq!(DateGate::admitting(&gates, "Circle"), ["Main"]);
 }
+
+#[test]
+fn a_ticket_names_its_gates_only_if_an_open_gate_would_refuse_it() {
+    let only =
+        |name, section: &str| Gate { sections: Some(vec![section.into()]), ..Gate::new(name) };
+    let named = |own: &[Gate], series: &[Gate]| {
+        DateGate::named_on_ticket(&DateGate::all(own, series), "Floor").join(",")
+    };
+    let main = || Gate::new("Main");
+    let away = || only("Away", "Floor");
+    let east = || only("East", "Stalls");
+    assert_eq!(named(&[], &[]), "");
+    assert_eq!(named(&[main()], &[away()]), "", "every gate admits it");
+    assert_eq!(named(&[east()], &[]), "", "no gate admits it");
+    assert_eq!(named(&[main(), Gate { is_closed: true, ..east() }], &[]), "");
+    assert_eq!(named(&[main()], &[east()]), "Main");
+    assert_eq!(named(&[main(), east()], &[away(), only("West", "Floor")]), "Away,West");
+    assert_eq!(named(&[only("East", "Floor")], &[east(), away()]), "", "the date's list counts");
+}
+
+/// `14:05` on the first day; `None` for `-`.
+fn time(text: &str) -> Option<Timestamp> {
+    let (hour, minute) = text.split_once(':')?;
+    let minutes = hour.parse::<u64>().unwrap() * 60 + minute.parse::<u64>().unwrap();
+    Some(Timestamp(0).plus(Millis::from_mins(minutes)))
+}
+
+#[test]
+fn the_table_of_admitted_dates() {
+    let table = include_str!("../../../tests/tables/series_dates.txt");
+    let model = full().event(EventId(1)).cloned().unwrap();
+    for case in table.split("\ncase: ").skip(1) {
+        let rows = |prefix: &str| -> Vec<Vec<&str>> {
+            let lines = case.lines().filter_map(|line| line.strip_prefix(prefix));
+            lines.map(|line| line.split(" | ").collect()).collect()
+        };
+        let listed = rows("date ");
+        let event = |(row, id): (&Vec<&str>, u128)| {
+            let starts_at = time(row[2]).unwrap();
+            let duration = time(row[3]).map(|end| end.since(starts_at));
+            let mut event = Event { id: EventId(id), starts_at, duration, ..model.clone() };
+            event.terms.entry.doors_before = starts_at.since(time(row[1]).unwrap());
+            event.terms.entry.doors_after = time(row[4]).map(|close| close.since(starts_at));
+            event
+        };
+        let events: Vec<Event> = listed.iter().zip(0..).map(event).collect();
+        let dates = SeriesDate::all(events.iter().collect());
+        for (date, row) in dates.iter().zip(&listed) {
+            assert_eq!(Some(date.admits_until), time(row[5]), "{row:?} in {case}");
+        }
+        for row in rows("at ") {
+            let current = SeriesDate::current(&dates, time(row[0]).unwrap());
+            let names: Vec<_> = current.iter().map(|id| listed[id.0 as usize][0]).collect();
+            assert_eq!(names.join(" "), row[1], "at {} in {case}", row[0]);
+        }
+    }
+}

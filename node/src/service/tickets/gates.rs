@@ -10,7 +10,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::catalog::{CatalogLedger, SeriesDate};
 use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::model::gates::{Gate, GateAccess, GateChange, SeriesGrant};
@@ -135,11 +135,11 @@ impl Service {
     ) -> BackendResult<Read<SeriesGateView>> {
         let now = self.clock();
         let select = |catalog: &CatalogLedger| {
-            let dates = catalog.series_dates(series).into_iter();
+            let dates = catalog.series_dates(series);
             (!catalog.series_events(series).is_empty()).then(|| SeriesGateView {
                 gates: catalog.series_gates(Some(series)),
-                dates: dates.filter_map(|event| gate_date(catalog, event)).collect(),
-                current: catalog.current_date(series, now),
+                dates: dates.iter().filter_map(|date| gate_date(catalog, *date)).collect(),
+                current: SeriesDate::current(&dates, now),
             })
         };
         for cx in [cx, linearizable(cx)] {
@@ -214,7 +214,8 @@ fn action_of(gate: String, change: GateChange) -> TicketAction {
     }
 }
 
-fn gate_date(catalog: &CatalogLedger, event: &Event) -> Option<GateDate> {
+fn gate_date(catalog: &CatalogLedger, date: SeriesDate<'_>) -> Option<GateDate> {
+    let SeriesDate { event, admits_until } = date;
     let doors = event.doors();
     Some(GateDate {
         event: Text(event.id),
@@ -223,5 +224,6 @@ fn gate_date(catalog: &CatalogLedger, event: &Event) -> Option<GateDate> {
         time_zone: catalog.venue(event.venue)?.time_zone.clone(),
         doors_open_at: Rfc3339(doors.open),
         doors_close_at: Rfc3339(doors.close),
+        admits_until: Rfc3339(admits_until),
     })
 }

@@ -10,14 +10,15 @@ use boxoffice_api::backend::{
 use boxoffice_api::days::DAY_BEGINS;
 use boxoffice_api::wire::{Named, Text};
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_ledger::command::{Event, SeatCommand};
+use boxoffice_ledger::catalog::SeriesDate;
+use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::gates::{DateGate, GateAccess, GateChange};
 use boxoffice_ledger::model::tickets::{
-    Claim, Direction, Doors, Reentry, Scan, ScanReason, Scanned, TicketAction, TicketOutcome,
+    Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome,
 };
 use boxoffice_ledger::outcome::{Rejection, StateReason};
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 
 use super::gates::{DoorEvent, in_a_hurry};
@@ -259,7 +260,7 @@ impl Gates for Service {
         let series_gates = self.replicas.catalog.read().series_gates(series.as_deref());
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         // People leave a festival for the night without a scan.
-        let festival = self.event_view(event).filter(|view| has_several_days(&view.event));
+        let festival = self.event_view(event).filter(|view| view.event.has_several_entry_days());
         let since = festival
             .and_then(|view| day_began(self.clock(), &view.venue.time_zone))
             .unwrap_or(Timestamp(0));
@@ -313,7 +314,7 @@ impl Service {
     }
 
     /// A scan that names no event counts for the ticket's event, if the caller may scan there. The
-    /// gate of a series admits only its current date, but lets everybody leave.
+    /// gate of a series admits only its current dates, but lets everybody leave.
     async fn door_of_ticket(
         &self,
         cx: Context,
@@ -330,8 +331,9 @@ impl Service {
             && door.may_scan_series(&input.gate)
         {
             let now = self.clock();
-            let current = self.replicas.catalog.read().current_date(series, now);
-            if current != Some(event) {
+            let current =
+                SeriesDate::current(&self.replicas.catalog.read().series_dates(series), now);
+            if !current.contains(&event) {
                 return Err(self.wrong_event(&door, event));
             }
         }
@@ -343,8 +345,8 @@ impl Service {
         let catalog = self.replicas.catalog.read();
         let series = door.view.event.series.as_deref();
         let dates = series.map(|key| catalog.series_dates(key)).unwrap_or_default();
-        match dates.iter().find(|date| date.id == event) {
-            Some(date) => Failure::WrongDate { event, starts_at: date.starts_at },
+        match dates.iter().find(|date| date.event.id == event) {
+            Some(date) => Failure::WrongDate { event, starts_at: date.event.starts_at },
             None => Failure::NotAdmitted(ScanReason::WrongEvent),
         }
     }
@@ -471,11 +473,6 @@ impl GateScan<'_> {
         id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
         u128::from_le_bytes(id)
     }
-}
-
-fn has_several_days(event: &Event) -> bool {
-    let Doors { open, close } = event.doors();
-    event.terms.entry.reentry == Reentry::Daily || close.since(open) > Millis::from_mins(24 * 60)
 }
 
 /// The last time at or before `at` when it was [`DAY_BEGINS`] in the zone.
