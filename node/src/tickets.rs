@@ -42,6 +42,8 @@ pub struct Printed<'a> {
     pub name: Option<&'a str>,
     /// The name of the bundle for which it was issued.
     pub bundle: Option<&'a str>,
+    /// The gates to go to, if only some admit it.
+    pub gates: &'a [String],
     pub event: &'a Event,
     pub venue: &'a Venue,
     /// The seating plan.
@@ -64,6 +66,7 @@ impl<'a> Printed<'a> {
             ticket: &view.ticket,
             name: view.name.as_deref(),
             bundle: view.bundle.as_ref().map(|bundle| bundle.name.as_str()),
+            gates: &view.gates,
             event,
             venue,
             plan,
@@ -82,6 +85,12 @@ impl<'a> Printed<'a> {
         } else {
             self.texts.format("ticket-standing", &args!(area = self.texts.section(&ticket.section)))
         }
+    }
+
+    /// The label for the gates, and their names; `None` if every gate admits the ticket.
+    fn entrance(&self) -> Option<(&'static str, String)> {
+        let label = if self.gates.len() > 1 { "ticket-gates" } else { "ticket-gate" };
+        (!self.gates.is_empty()).then(|| (label, self.gates.join(", ")))
     }
 
     /// The start in the venue's local time, and the last day if there are several.

@@ -444,6 +444,8 @@ pub struct TicketView {
     pub name: Option<String>,
     /// Whether it has a code, and this node can sign a wallet file for it.
     pub has_wallet_file: bool,
+    /// The names of the gates to go to, if only some admit it.
+    pub gates: Vec<String>,
     /// The bundle for which its date has issued it.
     pub bundle: Option<Arc<Event>>,
     /// Whether the reader may know the order of that bundle: its buyer and staff may.

@@ -394,6 +394,7 @@ impl Fake {
             code: None,
             name: None,
             has_wallet_file: false,
+            gates: Vec::new(),
             bundle: None,
             shows_bundle_order: false,
         }]

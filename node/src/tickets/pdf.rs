@@ -98,7 +98,7 @@ pub(super) fn doors(printed: &Printed<'_>) -> Vec<String> {
     lines
 }
 
-/// Section, row and seat, side by side. Returns the position below them.
+/// Section, row and seat, side by side, and then the gates. Returns the position below them.
 fn place(canvas: &mut Canvas, y: f32, printed: &Printed<'_>) -> f32 {
     const GAP: f32 = 22.0;
     let Printed { texts, ticket, .. } = *printed;
@@ -126,7 +126,14 @@ fn place(canvas: &mut Canvas, y: f32, printed: &Printed<'_>) -> f32 {
         canvas.text(&mut column, Style { size, ..PLACE }, value);
         x += width + GAP;
     }
-    y + 44.0
+
+    let mut column = Column { y: y + 44.0, ..MAIN };
+    if let Some((label, names)) = printed.entrance() {
+        column.y += 6.0;
+        canvas.text(&mut column, LABEL, &texts.get(label));
+        canvas.text(&mut column, HEADING, &names);
+    }
+    column.y
 }
 
 /// What a steward checks: the code, the name, the type and the price. Returns the position below.

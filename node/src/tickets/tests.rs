@@ -283,6 +283,7 @@ fn an_independent_reader_reads_the_drawing() {
         venue: &venue,
         plan: &plan,
         symbol: &Symbol::of(&code).unwrap(),
+        gates: &[],
     };
     let svg = svg::draw(&printed).unwrap();
     assert!(
@@ -353,6 +354,7 @@ fn any_name_and_any_place_give_a_small_page() {
                 venue,
                 plan,
                 symbol,
+                gates: &vec!["North stand".into(); 200],
             }],
             &boxoffice_cluster_config::site::Site::default(),
             &crate::brand::Brand::default(),
@@ -381,6 +383,7 @@ fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
             venue: &venue,
             plan: &plan,
             symbol: &Symbol::of("code").unwrap(),
+            gates: &[],
         };
         [vec![printed.starts()], pdf::type_and_price(&printed), pdf::doors(&printed)]
             .concat()
@@ -421,6 +424,7 @@ fn a_ticket_from_a_bundle_names_it_instead_of_a_price() {
         venue: &venue(),
         plan: &plan(),
         symbol: &Symbol::of("code").unwrap(),
+        gates: &[],
     };
     assert_eq!(pdf::type_and_price(&printed), ["Part of The Season"]);
 }

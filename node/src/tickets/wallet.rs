@@ -7,6 +7,7 @@ use std::io::Write;
 use boxoffice_api::color::Color;
 use boxoffice_api::zones;
 use boxoffice_cluster_config::site::Site;
+use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::Hex;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_tls::wallet::Signer;
@@ -85,18 +86,29 @@ fn content(
         "semantics": {"eventName": event.name, "venueName": printed.venue.name},
         "eventTicket": fields(printed, site),
     });
-    if !event.is_undated {
-        let date = |at: Timestamp| {
-            let local = zones::local(at, &printed.venue.time_zone);
-            Value::from(local.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())
-        };
-        content["relevantDate"] = date(event.starts_at);
-        content["semantics"]["eventStartDate"] = date(event.starts_at);
-        if let Some(end) = event.ends_at() {
-            content["semantics"]["eventEndDate"] = date(end);
-        }
-    }
+    add_dates(&mut content, event, &printed.venue.time_zone);
     content
+}
+
+/// iPhones file a ticket under expired passes soon after its `relevantDate` or its end. So one for
+/// several days has no `relevantDate`, and does not end while its doors are open.
+fn add_dates(content: &mut Value, event: &Event, zone: &str) {
+    if event.is_undated {
+        return;
+    }
+    let date = |at: Timestamp| {
+        Value::from(zones::local(at, zone).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())
+    };
+    let mut end = event.ends_at();
+    if event.has_several_entry_days() {
+        end = end.max(event.chosen_doors_close());
+    } else {
+        content["relevantDate"] = date(event.starts_at);
+    }
+    content["semantics"]["eventStartDate"] = date(event.starts_at);
+    if let Some(end) = end {
+        content["semantics"]["eventEndDate"] = date(end);
+    }
 }
 
 /// What people read. Phones cut long texts on the front, so the back repeats them.
@@ -112,7 +124,10 @@ fn fields(printed: &Printed<'_>, site: &Site) -> Value {
     let starts = printed.starts();
     let address = venue.address.as_deref().unwrap_or(&venue.city);
     let section_label = if ticket.seat.is_some() { "ticket-section" } else { "ticket-area" };
+    let (gate_label, gates) = printed.entrance().unwrap_or_default();
     let header = list(&[("type", "wallet-type", type_name(ticket, event).unwrap_or_default())]);
+    let secondary =
+        list(&[("date", "wallet-date", starts.as_str()), ("gate", gate_label, gates.as_str())]);
     let auxiliary = list(&[
         ("section", section_label, texts.section(&ticket.section).as_str()),
         ("row", "ticket-row", ticket.row.as_str()),
@@ -123,6 +138,7 @@ fn fields(printed: &Printed<'_>, site: &Site) -> Value {
         ("details", "wallet-event", format!("{}\n{starts}", event.name).as_str()),
         ("venue", "wallet-venue", format!("{}\n{address}", venue.name).trim_end()),
         ("ticket", "wallet-ticket", format!("{}\n{}", printed.place(), ticket.id).as_str()),
+        ("gates", gate_label, gates.as_str()),
         ("bundle", "wallet-bundle", printed.bundle.unwrap_or_default()),
         ("changes", "wallet-changes", texts.get("wallet-changes.text").as_str()),
         ("seller", "wallet-seller", texts.seller_lines(site).join("\n").as_str()),
@@ -130,7 +146,7 @@ fn fields(printed: &Printed<'_>, site: &Site) -> Value {
     json!({
         "headerFields": header,
         "primaryFields": [{"key": "event", "label": venue.name, "value": event.name}],
-        "secondaryFields": list(&[("date", "wallet-date", starts.as_str())]),
+        "secondaryFields": secondary,
         "auxiliaryFields": auxiliary,
         "backFields": back,
     })
@@ -152,4 +168,35 @@ fn zip(files: &BTreeMap<String, Bytes>, now_s: u64) -> anyhow::Result<Vec<u8>> {
         entry.finish(descriptor)?;
     }
     Ok(archive.finish()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use boxoffice_ledger::time::Millis;
+
+    use super::*;
+    use crate::tickets::tests::child_ticket;
+
+    #[test]
+    fn a_ticket_for_several_days_lasts_to_its_last_day() {
+        let start = Some("2027-07-01T19:30:00+00:00");
+        let fourth_day = Some("2027-07-04T19:30:00+00:00");
+        // The duration and the time until the doors close are in hours.
+        for (duration, doors, relevant, end) in [
+            (None, None, start, None),
+            (Some(8), None, start, Some("2027-07-02T03:30:00+00:00")),
+            (Some(72), None, None, fourth_day),
+            (None, Some(72), None, fourth_day),
+            (Some(2), Some(72), None, fourth_day),
+        ] {
+            let hours = |count: u64| Millis::from_mins(60 * count);
+            let (_, mut event) = child_ticket();
+            event.set_duration(duration.map(hours));
+            event.terms.entry.doors_after = doors.map(hours);
+            let mut content = json!({});
+            add_dates(&mut content, &event, "UTC");
+            let dates = [&content["relevantDate"], &content["semantics"]["eventEndDate"]];
+            assert_eq!(dates.map(Value::as_str), [relevant, end], "{duration:?}, {doors:?}");
+        }
+    }
 }

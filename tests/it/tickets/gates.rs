@@ -1,7 +1,7 @@
-//! A gate admits only its sections, and that of a series works on each date in turn.
+//! A gate admits only its sections, and that of a series every date whose doors are open.
 
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::http::{Client, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
@@ -14,6 +14,7 @@ struct Match {
     event: String,
     ticket: String,
     code: String,
+    fan: Client,
 }
 
 async fn new_match(series: &str, starts_in_s: i64) -> Match {
@@ -27,7 +28,7 @@ async fn new_match(series: &str, starts_in_s: i64) -> Match {
     let fan = buyer(1);
     let order = shop::buy(&fan, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket").to_owned();
-    Match { event, code: code(&fan, &ticket).await, ticket }
+    Match { event, code: code(&fan, &ticket).await, ticket, fan }
 }
 
 /// Limits a gate to one section. Returns a phone with its link, at another node.
@@ -46,7 +47,9 @@ async fn scan(phone: &Client, gate: &str, mut body: Value) -> Reply {
 #[tokio::test]
 async fn a_ticket_at_the_wrong_gate_stays_valid_and_is_sent_to_the_right_one() {
     let staff = coordinator();
-    let Match { event, code, .. } = new_match("gates-cup", SOON).await;
+    let Match { event, ticket, code, fan } = new_match("gates-cup", SOON).await;
+    let ticket = format!("/user/ticket/{ticket}");
+    assert_eq!(fan.get(&ticket).await.expect(200).get("gates"), None);
     let own = format!("/event/{event}/gate");
     let of_series = "/series/gates-cup/gate";
     for gates in [own.as_str(), of_series] {
@@ -57,6 +60,10 @@ async fn a_ticket_at_the_wrong_gate_stays_valid_and_is_sent_to_the_right_one() {
     }
     let away = steward(&staff, of_series, "Away", "Terrace").await;
     let north = steward(&staff, &own, "North", "Home").await;
+    shop::eventually("the gate on the ticket", TIMEOUT, async || {
+        (fan.get(&ticket).await.expect(200)["gates"] == json!(["North"])).then_some(())
+    })
+    .await;
     // This creates a gate without sections. Nobody is sent there.
     let leaving = json!({"code": code, "direction": "out"});
     assert_eq!(scan(&staff, "Box office", leaving).await.status, 409);
@@ -82,20 +89,22 @@ async fn a_ticket_at_the_wrong_gate_stays_valid_and_is_sent_to_the_right_one() {
 }
 
 #[tokio::test]
-async fn the_link_of_a_series_admits_one_date_at_a_time_until_it_ends() {
+async fn the_link_of_a_series_admits_every_open_date_until_it_ends() {
     let (olga, person) = people::with_role(cluster(), 1, "coordinator").await;
     let gates = "/series/gates-league/gate";
     let early = new_match("gates-league", SOON).await;
     let north = steward(&olga, gates, "North", "Home").await;
     let south = steward(&olga, gates, "South", "Home").await;
     let late = new_match("gates-league", SOON + 600).await;
+    let tomorrow = new_match("gates-league", SOON + 86_400).await;
     let dates = north.get(&format!("{gates}?consistency=linearizable")).await.expect(200);
-    assert_eq!(dates["current"], late.event);
+    assert_eq!(dates["current"], json!([early.event, late.event]));
 
-    let problem = refused(scan(&north, "North", json!({"code": early.code})).await, "wrong_event");
-    assert_eq!(problem["ticket_event"], early.event);
-    for body in [json!({"code": late.code}), json!({"code": early.code, "event": early.event})] {
-        assert_eq!(scan(&north, "North", body).await.expect(200)["entries"], 1);
+    let too_early = scan(&north, "North", json!({"code": tomorrow.code})).await;
+    assert_eq!(refused(too_early, "wrong_event")["ticket_event"], tomorrow.event);
+    for date in [&early, &late] {
+        let admitted = scan(&north, "North", json!({"code": date.code})).await.expect(200);
+        assert_eq!(admitted["event"], date.event);
     }
     let scans = format!("/event/{}/scan", late.event);
     let undo = json!({"ticket": late.ticket, "gate": "North"});

@@ -263,6 +263,10 @@ pub struct TicketOut<'a> {
     /// Whether its holder can get it as a `.pkpass` file, for a phone's wallet.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     has_wallet_file: bool,
+    /// The names of the gates to go to, if only some admit it. Only for its holder, and for staff
+    /// who print it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gates: Option<&'a [String]>,
     /// Only for staff.
     #[serde(skip_serializing_if = "Option::is_none")]
     holder: Option<PersonOut>,
@@ -364,6 +368,7 @@ impl<'a> TicketOut<'a> {
             code: view.code.as_deref(),
             name: view.name.as_deref(),
             has_wallet_file: view.has_wallet_file,
+            gates: (!view.gates.is_empty()).then_some(&view.gates),
             bundle: TicketBundleOut::of(
                 &view.ticket,
                 view.bundle.as_deref(),
@@ -434,6 +439,7 @@ impl<'a> TicketOut<'a> {
             offer: None,
             code: None,
             has_wallet_file: false,
+            gates: None,
             holder: None,
             last_scan: None,
         }

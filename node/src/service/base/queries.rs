@@ -200,6 +200,8 @@ queries! {
     45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<TypedTicket>>;
     /// The gates of an event in memory. Fails if it is archived or unknown.
     46 fn gates(event: EventId) -> Read<Vec<Gate>>;
+    /// The gates that tickets in these sections name. Needs feature level 2.
+    146 fn ticket_gates(sections: Vec<(EventId, String)>) -> Read<Vec<Vec<String>>>;
     /// The active promo codes and the gates of an event; none unless it is in memory.
     47 fn grants(event: EventId) -> Read<Grants>;
     /// An order, from memory or from the archive.

@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
 use boxoffice_ledger::model::bundles::Subscription;
-use boxoffice_ledger::model::gates::Gate;
+use boxoffice_ledger::model::gates::{DateGate, Gate};
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::model::orders::{Exchange, Order, ShareTotals, order_of};
 use boxoffice_ledger::model::plan::LevelIndex;
@@ -199,6 +199,25 @@ impl Local<'_> {
             .find_in_memory(self.cx, event, |ledger| Some(ledger.event(event)?.gates().to_vec()))
             .await?;
         found.ok_or(Failure::NotFound("event"))
+    }
+
+    pub async fn ticket_gates(
+        self,
+        sections: Vec<(EventId, String)>,
+    ) -> BackendResult<Read<Vec<Vec<String>>>> {
+        let of_series: Vec<_> = {
+            let catalog = self.service.replicas.catalog.read();
+            let series = |event| catalog.event(event)?.series.as_deref();
+            sections.iter().map(|(event, _)| catalog.series_gates(series(*event))).collect()
+        };
+        self.seats(|ledger| {
+            let named = sections.iter().zip(&of_series).map(|((event, section), series)| {
+                let gates = ledger.event(*event).map(|sale| DateGate::all(sale.gates(), series));
+                DateGate::named_on_ticket(&gates.unwrap_or_default(), section)
+            });
+            named.collect()
+        })
+        .await
     }
 
     pub async fn loan(

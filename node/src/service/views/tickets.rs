@@ -1,15 +1,17 @@
 //! Tickets as their holders get them: with their states and codes, and drawn for pages and e-mails.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
     BackendResult, Context, EventView, Failure, Freshness, TicketFormat, TicketView,
 };
 use boxoffice_api::bugs;
+use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::Event;
-use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::feature_level::FeatureLevel;
+use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -68,6 +70,11 @@ impl Service {
                 Err(error) => failure = Some(error),
             }
         }
+        // A group that did not respond has given no states, and is not waited for again.
+        let admitting = tickets
+            .iter()
+            .filter(|ticket| states.get(&ticket.id).is_some_and(|state| state.is_none_or(admits)));
+        let gates = self.gates_of_sections(cx, admitting.map(section_of).collect()).await;
         let view = |ticket: TicketRecord| {
             let state =
                 states.get(&ticket.id).copied().flatten().unwrap_or_else(|| ticket.state(now));
@@ -75,6 +82,11 @@ impl Service {
                 event: self.event_view(ticket.event),
                 bundle: self.bundle_of_ticket(&ticket),
                 shows_bundle_order: false,
+                gates: gates
+                    .get(&section_of(&ticket))
+                    .filter(|_| admits(state))
+                    .cloned()
+                    .unwrap_or_default(),
                 ticket,
                 pending,
                 state,
@@ -84,6 +96,26 @@ impl Service {
             }
         };
         (tickets.into_iter().map(view).collect(), failure)
+    }
+
+    /// The gates that tickets in these sections name. A ticket is of use without them, so a group
+    /// that does not respond is left out.
+    async fn gates_of_sections(
+        &self,
+        cx: Context,
+        sections: BTreeSet<(EventId, String)>,
+    ) -> BTreeMap<(EventId, String), Vec<String>> {
+        if self.feature_level_of(CATALOG) < FeatureLevel::SECOND {
+            return BTreeMap::new();
+        }
+        let cx = Context { freshness: Freshness::Local, ..cx };
+        let asked = by_group(sections, |(event, _)| self.event_group(*event)).into_iter().map(
+            |(group, sections)| async move {
+                let read = self.ask(cx, group).ticket_gates(sections.clone()).await;
+                sections.into_iter().zip(read.map(|read| read.value).unwrap_or_default())
+            },
+        );
+        futures::future::join_all(asked).await.into_iter().flatten().collect()
     }
 
     /// The bundle for which a date has issued this ticket.
@@ -201,6 +233,10 @@ impl Service {
         let views = tickets.into_iter().map(|view| self.with_code(view));
         views.filter(|view| view.code.is_some()).take(MAILED_TICKETS_MAX).map(with_plan).collect()
     }
+}
+
+fn section_of(ticket: &TicketRecord) -> (EventId, String) {
+    (ticket.event, ticket.section.clone())
 }
 
 pub fn admits(state: TicketState) -> bool {

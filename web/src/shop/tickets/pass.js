@@ -111,6 +111,14 @@ function Pass({ ticket, isShown }) {
           <div><dt>${t(`place-label-${name}`)}</dt><dd class="headline">${value}</dd></div>
         `)}
       </dl>
+      ${admits && ticket.gates && html`
+        <dl class="pass-gates">
+          <div>
+            <dt>${t("place-label-gates", { count: ticket.gates.length })}</dt>
+            <dd class="headline">${ticket.gates.join(", ")}</dd>
+          </div>
+        </dl>
+      `}
       ${ticket.name && html`<p class="headline pass-name">${ticket.name}</p>`}
       ${ticket.ticket_type && html`<p class="headline pass-type">${ticket.ticket_type}</p>`}
       <p>

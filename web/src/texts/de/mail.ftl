@@ -99,6 +99,8 @@ ticket-section = Block
 ticket-row = Reihe
 ticket-seat = Platz
 ticket-area = Bereich
+ticket-gate = Eingang
+ticket-gates = Eingänge
 ticket-map = Dein Platz
 # At most 45 characters.
 ticket-map-arrow = Der Pfeil zeigt zu Bühne oder Spielfeld.

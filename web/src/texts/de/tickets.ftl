@@ -35,6 +35,10 @@ place-label-section = Block
 place-label-row = Reihe
 place-label-seat = Platz
 place-label-area = Bereich
+place-label-gates = { $count ->
+    [one] Eingang
+   *[other] Eingänge
+}
 code-of = Einlasscode für { $place }
 date-and-doors = { $date }, Einlass { $doors }
 ticket-number = { $number } von { $count }

@@ -85,6 +85,8 @@ ticket-section = Section
 ticket-row = Row
 ticket-seat = Seat
 ticket-area = Area
+ticket-gate = Gate
+ticket-gates = Gates
 ticket-map = Your place
 # At most 45 characters.
 ticket-map-arrow = The arrow points to the stage or pitch.

@@ -35,6 +35,10 @@ place-label-section = Section
 place-label-row = Row
 place-label-seat = Seat
 place-label-area = Area
+place-label-gates = { $count ->
+    [one] Gate
+   *[other] Gates
+}
 code-of = Entry code for { $place }
 date-and-doors = { $date }, doors { $doors }
 ticket-number = { $number } of { $count }
