@@ -118,7 +118,7 @@ fn collect() -> Routes {
     );
     routes.tag(
         "Images",
-        "Images and posters of events, and the logo and colour of the house.",
+        "Images and posters of events, and the name, logo and colour of the house.",
         &[media::routes, brand::routes],
     );
     routes.tag(

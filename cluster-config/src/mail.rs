@@ -29,7 +29,7 @@ pub struct Mail {
     /// `data_dir`.
     pub dir: Option<PathBuf>,
     /// The sender, such as `tickets@example.net` or `Arena Tickets <tickets@example.net>`. Required
-    /// with `mail.smtp`.
+    /// with `mail.smtp`. An address without a name gets that of the house.
     pub from: Option<String>,
     /// The address that gets replies, with or without a name. Default: `mail.from`.
     pub reply_to: Option<String>,

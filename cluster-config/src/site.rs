@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::mail::is_site;
 use crate::media::is_plain_site;
 
+/// What a house is called until somebody names it.
+const DEFAULT_NAME: &str = "boxoffice";
 /// The longest name of a site, in characters.
 const NAME_CHARS_MAX: usize = 60;
 /// The longest fact about the seller, in characters.
@@ -14,7 +16,8 @@ const FACT_CHARS_MAX: usize = 200;
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Site {
-    /// The shop's name in the header of pages and e-mails, at most 60 characters.
+    /// The house's name on pages, e-mails and tickets, at most 60 characters. A name that an admin
+    /// saves in the console, under "Brand", takes its place.
     pub name: String,
     /// The legal name of the company or person that sells the tickets, at most 200 characters.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -55,7 +58,7 @@ pub struct Site {
 impl Default for Site {
     fn default() -> Self {
         Self {
-            name: "boxoffice".into(),
+            name: DEFAULT_NAME.into(),
             seller_name: None,
             seller_address: None,
             tax_id: None,
@@ -71,6 +74,11 @@ impl Default for Site {
 }
 
 impl Site {
+    /// Whether the house has a name of its own.
+    pub fn is_named(&self) -> bool {
+        self.name != DEFAULT_NAME
+    }
+
     /// Whether buyers learn who sells to them, and how to reach them. Not every seller has a tax
     /// id.
     pub fn has_seller(&self) -> bool {

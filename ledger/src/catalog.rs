@@ -314,9 +314,9 @@ impl CatalogLedger {
                 series::check_change(gate, change),
                 |ledger| ledger.change_gate(series, gate, change),
             ),
-            CatalogCommand::ChangeBrand { request, brand, sets_color, sets_logo } => {
+            CatalogCommand::ChangeBrand { request, brand, sets_color, sets_logo, sets_name } => {
                 self.run_once(request.creates(Slot::new(0)), brand::check_size(brand), |ledger| {
-                    Ok(ledger.change_brand(brand, *sets_color, *sets_logo))
+                    Ok(ledger.change_brand(brand, *sets_color, *sets_logo, *sets_name))
                 })
             }
             CatalogCommand::MarkNotified { event, news } => {

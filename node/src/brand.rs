@@ -1,5 +1,5 @@
-//! The logo and the colour of the house, and the images that are derived from them. Each image is
-//! drawn once, at its first use. That is CPU-bound, so ask for it on a blocking thread.
+//! The name, the logo and the colour of the house, and the images that are derived from them. Each
+//! image is drawn once, at its first use. That is CPU-bound, so ask for it on a blocking thread.
 
 mod icon;
 pub mod logo;
@@ -19,7 +19,7 @@ use flate2::write::ZlibEncoder;
 use image::{DynamicImage, RgbaImage};
 use parking_lot::Mutex;
 
-/// One version of the brand. The default has neither a logo nor a colour.
+/// One version of the brand. The default has no name, logo or colour.
 #[derive(Default)]
 pub struct Brand {
     record: Option<Arc<BrandRecord>>,
@@ -46,11 +46,13 @@ impl Brand {
     pub fn new(record: Arc<BrandRecord>) -> Self {
         // Another release may draw the same brand differently.
         let mut hasher = blake3::Hasher::new();
-        hasher.update(format!("{} {:?}", env!("CARGO_PKG_VERSION"), record.color).as_bytes());
+        let release = env!("CARGO_PKG_VERSION");
+        hasher.update(format!("{release} {:?} {:?}", record.color, record.name).as_bytes());
         let mut version = [0; 8];
         hasher.update(&record.logo).finalize_xof().fill(&mut version);
         let view = BrandView {
             version: u64::from_le_bytes(version),
+            name: record.name.as_deref().map(Arc::from),
             color: record.color.map(Color),
             has_logo: !record.logo.is_empty(),
         };
@@ -61,8 +63,8 @@ impl Brand {
         self.record.as_ref()
     }
 
-    pub fn view(&self) -> BrandView {
-        self.view
+    pub fn view(&self) -> &BrandView {
+        &self.view
     }
 
     /// The colour of a ticket: that of the house, or else that of its event.

@@ -17,7 +17,7 @@ pub mod strangers;
 use std::sync::Arc;
 
 use boxoffice_api::backend::Failure;
-use boxoffice_api::color::Color;
+use boxoffice_api::backend::BrandView;
 use boxoffice_api::pages::palette::Colors;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::language::Language;
@@ -50,10 +50,10 @@ pub struct Email {
     pub letterhead: Letterhead,
 }
 
-/// The brand in the HTML form of an e-mail.
+/// The brand in an e-mail: in its HTML form, and as the name of its sender.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Letterhead {
-    pub color: Option<Color>,
+    pub brand: BrandView,
     pub logo: Option<PaperLogo>,
 }
 

@@ -60,7 +60,8 @@ pub struct Service {
     /// The items of workers that have failed.
     pub items: Items,
     pub links: LinkQueue,
-    pub site: Arc<Site>,
+    /// The section `[site]`. For the house's name, use [`Service::site`].
+    pub site_settings: Site,
     /// The start of links in e-mails, without a slash at its end.
     pub base_url: String,
     pub languages: Languages,

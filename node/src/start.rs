@@ -249,7 +249,7 @@ pub(crate) fn assemble(
         credentials: Credentials::new(secret),
         items: Default::default(),
         links: Default::default(),
-        site: Arc::new(config.site.clone()),
+        site_settings: config.site.clone(),
         base_url: config.public_url_base(),
         languages,
         keyring: outside.keyring,

@@ -188,6 +188,27 @@ async fn the_brand_reaches_the_cached_pages_of_other_nodes_and_e_mails() {
     let change = async |body: Value| {
         admin.send(admin.request("PATCH", "/brand").json(&body)).await.expect("a response")
     };
+    for name in [" ", "two\nlines", &"x".repeat(61)] {
+        change(json!({"name": name})).await.problem(422, "validation_failed");
+    }
+    let documents = ["/", &pages[0], &pages[1]];
+    let wait_for_titles = async |name: &str| {
+        for path in documents {
+            shop::eventually(&format!("{path} is called {name}"), TIMEOUT, async || {
+                let page = get(&cluster, 2, path).await.text().await.expect("text");
+                page.contains(&format!("{name}</title>")).then_some(())
+            })
+            .await;
+        }
+    };
+    wait_for_titles("boxoffice").await;
+    for name in ["Rose", "Globe"] {
+        assert_eq!(change(json!({"name": format!(" {name} ")})).await.expect(200)["name"], name);
+        wait_for_titles(name).await;
+    }
+    let manifest = get(&cluster, 2, "/static/brand-0/manifest.json").await;
+    assert!(manifest.text().await.expect("text").contains(r#""name":"Globe""#));
+
     change(json!({"color": "red"})).await.problem(422, "validation_failed");
     change(json!({"color": "#FFE600"})).await.expect(200);
     let brand = change(json!({"logo": image["id"]})).await.expect(200);
@@ -203,7 +224,9 @@ async fn the_brand_reaches_the_cached_pages_of_other_nodes_and_e_mails() {
     shop::buy(&guest, &event, 0).await;
     let message = cluster.email_to("fan@example.org").await.expect("the ticket");
     assert_eq!(message.matches("Content-Type: image/png").count(), 2, "the code and the logo");
+    assert!(message.contains("From: Globe <"), "{message}");
 
-    change(json!({"color": null, "logo": null})).await.expect(200);
+    change(json!({"name": null, "color": null, "logo": null})).await.expect(200);
+    wait_for_titles("boxoffice").await;
     wait_for_pages("/static/brand-", false).await;
 }

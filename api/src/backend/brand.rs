@@ -1,5 +1,8 @@
-//! The logo and the colour of the house.
+//! The name, the logo and the colour of the house.
 
+use std::sync::Arc;
+
+use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::ids::MediaHash;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
@@ -7,18 +10,31 @@ use bytes::Bytes;
 use super::{BackendResult, Context, Read, WriteContext, Written};
 use crate::color::Color;
 
-/// What pages need to know of the brand. The default has neither a logo nor a colour.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// What pages need to know of the brand. The default has no name, logo or colour.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct BrandView {
-    /// A hash of the logo and the colour; 0 without both.
+    /// A hash of the name, the logo and the colour; 0 without all three.
     pub version: u64,
+    /// The name that an admin has saved. To show the house's name, use [`BrandView::site`].
+    pub name: Option<Arc<str>>,
     pub color: Option<Color>,
     pub has_logo: bool,
 }
 
+impl BrandView {
+    /// The site as people see it. The house is called by the brand's name, and without one by the
+    /// setting `site.name`.
+    pub fn site(&self, settings: &Site) -> Site {
+        let name = self.name.as_deref().unwrap_or(&settings.name);
+        Site { name: name.into(), ..settings.clone() }
+    }
+}
+
 /// A change of the brand. `None` keeps a part, and `Some(None)` removes it.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct BrandInput {
+    /// One trimmed line.
+    pub name: Option<Option<String>>,
     pub color: Option<Option<Color>>,
     /// An uploaded image.
     pub logo: Option<Option<MediaHash>>,

@@ -126,7 +126,7 @@ impl Assets {
     }
 
     /// Changes with the files, and with the brand.
-    pub fn version(&self, brand: BrandView) -> String {
+    pub fn version(&self, brand: &BrandView) -> String {
         if brand.is_set() {
             format!("{}.{:x}", self.build, brand.version)
         } else {
@@ -163,7 +163,7 @@ impl Assets {
     }
 
     /// The key of this path in the page cache, if a file is there. All other builds share one.
-    pub fn key(&self, path: &str, brand: BrandView) -> Option<Key> {
+    pub fn key(&self, path: &str, brand: &BrandView) -> Option<Key> {
         let (folder, file) = match path.strip_prefix('/')? {
             file @ (WORKER | PROGRAMME) => ("root", file),
             path => {
@@ -176,7 +176,7 @@ impl Assets {
     }
 
     /// The response to a GET of this path, if a file is there.
-    pub fn response(&self, path: &str, brand: BrandView) -> Option<Response> {
+    pub fn response(&self, path: &str, brand: &BrandView) -> Option<Response> {
         let (mut response, caching) = if path.strip_prefix('/') == Some(WORKER) {
             (self.worker(brand)?, headers::REVALIDATE)
         } else if path.strip_prefix('/') == Some(PROGRAMME) {
@@ -204,7 +204,7 @@ impl Assets {
 
     /// The service worker, after a line with the files that it caches. So it changes with every
     /// build and brand, and browsers install it again.
-    fn worker(&self, brand: BrandView) -> Option<Response> {
+    fn worker(&self, brand: &BrandView) -> Option<Response> {
         let script = self.files.get(WORKER)?;
         let mut files: Vec<String> =
             self.files.keys().filter(|path| *path != WORKER).map(|path| self.url(path)).collect();

@@ -26,7 +26,7 @@ pub struct LogoUrls {
 
 impl BrandView {
     pub(crate) fn is_set(&self) -> bool {
-        self.has_logo || self.color.is_some()
+        self.name.is_some() || self.has_logo || self.color.is_some()
     }
 
     pub(crate) fn url(&self, file: &str) -> String {
@@ -57,7 +57,7 @@ pub async fn respond(app: &AppState, path: &str) -> HttpResult<Response> {
             with_media_type("text/css; charset=utf-8", brand.color.map(styles).unwrap_or_default())
         }
         "manifest.json" => {
-            with_media_type("application/manifest+json", manifest(brand, &app.config.site))
+            with_media_type("application/manifest+json", manifest(&brand, &app.config.site))
         }
         _ => {
             let image = image(file).ok_or_else(|| HttpProblem::not_found("file"))?;
@@ -68,7 +68,7 @@ pub async fn respond(app: &AppState, path: &str) -> HttpResult<Response> {
     let caching = if path != brand.url(file) || brand != app.backend.local_brand() {
         HeaderValue::from_static("no-store")
     } else if file == "manifest.json" {
-        // It has the site's name, which the version does not cover.
+        // It may have the name from the settings, which the version does not cover.
         HeaderValue::from_static("public, max-age=86400")
     } else {
         headers::CACHE_FOREVER
@@ -97,7 +97,7 @@ fn styles(color: Color) -> String {
     format!("{light}\n@media screen and (prefers-color-scheme: dark) {{ {dark} }}\n")
 }
 
-fn manifest(brand: BrandView, site: &Site) -> String {
+fn manifest(brand: &BrandView, settings: &Site) -> String {
     let icons = [192, 512].map(|side| {
         let src = brand.url(&format!("icon-{side}.png"));
         json!({"src": src, "sizes": format!("{side}x{side}"), "type": "image/png"})
@@ -105,7 +105,7 @@ fn manifest(brand: BrandView, site: &Site) -> String {
     let color = brand.color.unwrap_or(Color::WHITE).to_string();
     // On iOS, a standalone app would have its own storage, without the saved tickets.
     json!({
-        "name": site.name,
+        "name": brand.site(settings).name,
         "start_url": "/",
         "display": "browser",
         "theme_color": color,

@@ -78,7 +78,7 @@ impl<'a> Page<'a> {
         event: EventId,
         pages: &PageReader,
     ) -> HttpResult {
-        let brand = app.backend.local_brand();
+        let brand = &app.backend.local_brand();
         let kind = PageKind::Shop(self.view, brand.version);
         let render = async |cx| {
             let found = app.backend.event(cx, None, event).await?;
@@ -88,7 +88,7 @@ impl<'a> Page<'a> {
     }
 
     async fn without_event(self, app: &AppState, pages: &PageReader) -> HttpResult {
-        let brand = app.backend.local_brand();
+        let brand = &app.backend.local_brand();
         let render = async {
             let html = self.html(app, brand, None);
             let version = headers::content_version(html.as_bytes());
@@ -102,27 +102,28 @@ impl<'a> Page<'a> {
     }
 
     fn with_problem(self, app: &AppState, problem: &HttpProblem) -> Response {
-        let mut response = with_media_type(HTML, self.html(app, app.backend.local_brand(), None));
+        let mut response = with_media_type(HTML, self.html(app, &app.backend.local_brand(), None));
         *response.status_mut() = StatusCode::from_u16(problem.code.entry().status)
             .unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         response
     }
 
-    fn html(self, app: &AppState, brand: BrandView, event: Option<&EventView>) -> String {
+    fn html(self, app: &AppState, brand: &BrandView, event: Option<&EventView>) -> String {
         let assets = Assets::current();
         let config = &app.config;
+        let site = &brand.site(&config.site);
         let expand = Expand { venue: true, performers: true, event: false };
         let folder = if matches!(self.view, "console" | "gate") { self.view } else { "shop" };
         let document = Document {
-            site: &config.site.name,
+            site: &site.name,
             brand,
             texts: &app.texts,
             assets: &assets,
             modules: assets.modules(&["app.js", &format!("{folder}/{}.js", self.view)]),
             data: script_json(&FirstData {
-                site: &config.site,
+                site,
                 version: assets.version(brand),
-                logo: brand.logo(&config.site),
+                logo: brand.logo(site),
                 event: event.map(|event| EventOut::new(event, expand)),
             }),
             event: event.map(|event| Preview::new(event, &config.public_url, &app.texts)),
@@ -135,7 +136,7 @@ impl<'a> Page<'a> {
 #[template(path = "page.html")]
 struct Document<'a> {
     site: &'a str,
-    brand: BrandView,
+    brand: &'a BrandView,
     texts: &'a Texts,
     assets: &'a Assets,
     modules: Vec<String>,

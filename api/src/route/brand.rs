@@ -1,6 +1,7 @@
-//! The logo and the colour of the house.
+//! The name, the logo and the colour of the house.
 
 use axum::extract::State;
+use boxoffice_ledger::model::brand::BRAND_NAME_CHARS_MAX;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -19,17 +20,17 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/brand", PUBLIC, NO_SCOPE, show)
-        .summary("getBrand", "Retrieve the logo and the colour")
+        .summary("getBrand", "Retrieve the name, the logo and the colour")
         .response(200, "The brand.")
         .read();
     routes
         .patch("/brand", ADMIN, NO_SCOPE, change)
-        .summary("changeBrand", "Update the logo and the colour")
+        .summary("changeBrand", "Update the name, the logo and the colour")
         .description(
             "They appear in the shop, on its icon and the waiting page, in e-mails and on \
              tickets. A field that is left out stays as it is, and `null` removes it.",
         )
-        .request(json!({"color": "#c8102e"}))
+        .request(json!({"name": "Arena", "color": "#c8102e"}))
         .response(200, "The brand.")
         .written();
 }
@@ -37,7 +38,7 @@ pub fn routes(routes: &mut Routes) {
 async fn show(State(app): State<App>, pages: PageReader, cx: Context) -> JsonResult<BrandOut> {
     let render = async {
         let found = app.backend.read_brand(cx).await?;
-        Ok(JsonResponse::read(&found, BrandOut::new(found.value)))
+        Ok(JsonResponse::read(&found, BrandOut::new(&found.value)))
     };
     pages.json(Source::Catalog, Key::file("brand"), render).await
 }
@@ -48,19 +49,24 @@ async fn change(
     Json(body): Json<BrandBody>,
 ) -> JsonResult<BrandOut> {
     let mut check = Check::default();
+    let name = body.name.map(|text| Some(check.line("/name", &text?, BRAND_NAME_CHARS_MAX)));
     let color = body.color.map(|text| {
         text?.parse::<Color>().map_err(|why| check.add_problem("/color", "invalid", why)).ok()
     });
     let logo = body.logo.map(|text| check.id("/logo", &text?));
     check.done()?;
-    let done = app.backend.change_brand(write, BrandInput { color, logo }).await?;
-    Ok(JsonResponse::written(&done, BrandOut::new(done.value)))
+    let done = app.backend.change_brand(write, BrandInput { name, color, logo }).await?;
+    Ok(JsonResponse::written(&done, BrandOut::new(&done.value)))
 }
 
-/// A change of the logo or the colour.
+/// A change of the name, the logo or the colour.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct BrandBody {
+    /// What the house is called. It takes the place of the setting `site.name`.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(transform = clearable, length(min = 1, max = BRAND_NAME_CHARS_MAX))]
+    name: Option<Option<String>>,
     /// Any colour, as `#rrggbb`. Text on it is black or white, whichever is easier to read.
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, pattern("^#[0-9A-Fa-f]{6}$"))]
@@ -72,11 +78,14 @@ struct BrandBody {
     logo: Option<Option<String>>,
 }
 
-/// The logo and the colour of the house.
+/// The name, the logo and the colour of the house.
 #[derive(Serialize, JsonSchema)]
 struct BrandOut {
     #[schemars(extend("const" = "brand"))]
     object: &'static str,
+    /// What the house is called. If absent, the setting `site.name` applies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<String>,
     /// As `#rrggbb`.
     #[serde(skip_serializing_if = "Option::is_none")]
     color: Option<String>,
@@ -89,9 +98,10 @@ struct BrandOut {
 }
 
 impl BrandOut {
-    fn new(brand: BrandView) -> Self {
+    fn new(brand: &BrandView) -> Self {
         Self {
             object: "brand",
+            name: brand.name.as_deref().map(str::to_owned),
             color: brand.color.map(|color| color.to_string()),
             logo_url: brand.has_logo.then(|| brand.url("logo.png")),
             dark_logo_url: brand.has_logo.then(|| brand.url("logo-dark.png")),

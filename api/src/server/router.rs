@@ -140,7 +140,7 @@ async fn file(
 
 async fn asset(app: &App, uri: &Uri, headers: &HeaderMap) -> HttpResult {
     let assets = Assets::current();
-    let brand = app.backend.local_brand();
+    let brand = &app.backend.local_brand();
     let key = assets.key(uri.path(), brand).ok_or_else(unknown_path)?;
     let render = async {
         let mut file = assets.response(uri.path(), brand).ok_or_else(unknown_path)?;

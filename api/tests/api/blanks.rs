@@ -15,7 +15,7 @@ const CLEARED: [(&str, &str); 3] = [
          /min_age /entry/doors_after_s /entry/transfer_until /refunds/until \
          /refunds/until_hours_before /exchange /exchange/until /exchange/until_hours_before",
     ),
-    ("changeBrand", "/color /logo"),
+    ("changeBrand", "/name /color /logo"),
     ("changePromo", "/uses_max /tickets_max /per_user_max /budget /from /until"),
 ];
 

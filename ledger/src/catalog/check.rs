@@ -133,10 +133,14 @@ pub fn views(lines: &[EventViews]) -> Check {
 }
 
 fn name(name: &str) -> Check {
+    name_within(name, NAME_CHARS_MAX)
+}
+
+pub fn name_within(name: &str, most: usize) -> Check {
     if name.is_empty() {
         return Err(malformed("/name", "must not be empty"));
     }
-    at_most("/name", name, NAME_CHARS_MAX)
+    at_most("/name", name, most)
 }
 
 fn at_most(pointer: &str, text: &str, most: usize) -> Check {

@@ -197,9 +197,11 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             brand: BrandRecord {
                 color: Some([line.number("grey", 0) as u8; 3]).filter(|color| color[0] > 0),
                 logo: vec![7; line.number("logo", 0) as usize],
+                name: Some(line.repeated("name", "0")).filter(|name| name != "0"),
             },
             sets_color: line.text("grey").is_some(),
             sets_logo: line.text("logo").is_some(),
+            sets_name: line.text("name").is_some(),
         },
         "rotate-key" => CatalogCommand::RotateKey {
             request,
@@ -245,7 +247,9 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
         "show-brand" => {
             let loaded = crate::testing::checks::restore(&*ledger);
             return loaded.brand().map_or("none".into(), |brand| {
-                format!("grey {} logo {}", brand.color.unwrap_or_default()[0], brand.logo.len())
+                let grey = brand.color.unwrap_or_default()[0];
+                let name = brand.name.as_deref().unwrap_or("0");
+                format!("grey {grey} logo {} name {name}", brand.logo.len())
             });
         }
         "epochs" => {

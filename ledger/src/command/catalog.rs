@@ -138,7 +138,7 @@ pub enum CatalogCommand {
         #[n(3)]
         change: GateChange,
     },
-    /// Set or remove the house's colour, its logo, or both.
+    /// Set or remove any of the house's name, colour and logo.
     #[n(18)]
     ChangeBrand {
         #[n(0)]
@@ -151,6 +151,9 @@ pub enum CatalogCommand {
         /// False = the logo stays as it is.
         #[n(3)]
         sets_logo: bool,
+        /// False = the name stays as it is.
+        #[n(4)]
+        sets_name: bool,
     },
     /// A privileged command, with the account and address that sent it.
     #[n(99)]

@@ -1,11 +1,15 @@
-//! The logo and the colour of the house.
+//! The name, the logo and the colour of the house.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
 /// The largest stored logo. It must fit into one command.
 pub const LOGO_BYTES_MAX: usize = 44 * 1024;
+
+/// The longest name of the house, in characters.
+pub const BRAND_NAME_CHARS_MAX: usize = 60;
 
 /// The brand as the catalog stores it. The logo is state, and not a file as other images are, so
 /// that every node can draw tickets and pages without asking another.
@@ -17,4 +21,7 @@ pub struct BrandRecord {
     /// A PNG file of at most [`LOGO_BYTES_MAX`]; empty = no logo.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub logo: Vec<u8>,
+    /// What the house is called; `None` = what the nodes' settings say.
+    #[n(2)]
+    pub name: Option<String>,
 }

@@ -1,5 +1,6 @@
 //! Any logo fits into the catalog, and can be seen on any background.
 
+use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::model::brand::LOGO_BYTES_MAX;
 use image::Rgba;
 
@@ -35,7 +36,8 @@ fn black_white_and_mixed_logos_are_visible_on_every_background() {
         for mark in [word, RED] {
             for ground in [Color::WHITE, Color::DARK_PAPER, Color([128; 3]), YELLOW, RED] {
                 let logo = logo::normalize(&upload(mark, word)).unwrap();
-                let brand = Brand::new(Arc::new(BrandRecord { color: Some(ground.0), logo }));
+                let record = BrandRecord { color: Some(ground.0), logo, name: None };
+                let brand = Brand::new(Arc::new(record));
                 for png in [brand.logo_png(ground, 60, 20), brand.icon_png(40)] {
                     assert!(contrast(&png.unwrap(), ground) >= 2.0, "{mark} {word} on {ground}");
                 }
@@ -63,4 +65,15 @@ fn noise_fits_into_the_catalog_and_a_blank_image_is_no_logo() {
         let file = logo::encode(&RgbaImage::from_pixel(9, 9, Rgba([blank; 4]))).unwrap();
         assert_eq!(logo::normalize(&file), None);
     }
+}
+
+#[test]
+fn the_name_replaces_the_setting_and_outdates_cached_pages() {
+    let settings = Site { name: "Arena".into(), ..Site::default() };
+    let views = [None, Some("Globe"), Some("Rose")].map(|name| {
+        let record = BrandRecord { name: name.map(str::to_owned), ..BrandRecord::default() };
+        Brand::new(Arc::new(record)).view().clone()
+    });
+    assert_eq!(views.each_ref().map(|view| view.site(&settings).name), ["Arena", "Globe", "Rose"]);
+    assert!(views[0].version != views[1].version && views[1].version != views[2].version);
 }

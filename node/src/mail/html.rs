@@ -36,7 +36,8 @@ impl Layout<'_> {
 }
 
 /// `images` has the content id of each ticket's code, and then that of the logo.
-pub fn render(texts: &Texts, site: &Site, email: &Email, images: &[String]) -> String {
+pub fn render(texts: &Texts, settings: &Site, email: &Email, images: &[String]) -> String {
+    let site = &email.letterhead.brand.site(settings);
     let (before, after) = match email
         .button
         .as_ref()
@@ -56,7 +57,7 @@ pub fn render(texts: &Texts, site: &Site, email: &Email, images: &[String]) -> S
     Layout {
         site,
         email,
-        shades: email.letterhead.color.unwrap_or(Color::TEXT).on(Color::WHITE),
+        shades: email.letterhead.brand.color.unwrap_or(Color::TEXT).on(Color::WHITE),
         logo_id: images.last().map_or("", String::as_str),
         language: texts.language(),
         seller,

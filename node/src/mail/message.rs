@@ -54,7 +54,7 @@ impl Sender {
                 Envelope::new(Some(self.address().clone()), vec![to.clone()])
                     .map_err(undeliverable)?,
             )
-            .from(self.from.clone())
+            .from(self.named_for(email))
             .to(to.clone().into())
             .subject(email.subject.replace(char::is_control, " "))
             .message_id(Some(format!("<{:032x}@{}>", new_id::entropy(), self.address().domain())))
@@ -74,6 +74,13 @@ impl Sender {
             .multipart(with_attachments(self.languages.of(email.language), forms, email)?)
             .map_err(undeliverable)?
             .formatted())
+    }
+
+    /// The sender, with the house's name unless `mail.from` has one.
+    fn named_for(&self, email: &Email) -> Mailbox {
+        let site = email.letterhead.brand.site(&self.site);
+        let name = self.from.name.clone().or(site.is_named().then_some(site.name));
+        Mailbox::new(name, self.address().clone())
     }
 
     /// The plain text and the names on its tickets. The signature has the seller and legal pages.
@@ -264,6 +271,27 @@ mod tests {
             )
             .is_err()
         );
+    }
+
+    #[test]
+    fn a_sender_without_a_name_gets_that_of_the_house() {
+        for (from, setting, brand, expected) in [
+            ("a@b", "boxoffice", None, "a@b"),
+            ("a@b", "Arena", None, "Arena <a@b>"),
+            ("a@b", "Arena", Some("Globe"), "Globe <a@b>"),
+            ("a@b", "Arena", Some("B\u{fc}hne"), "=?utf-8?b?QsO8aG5l?= <a@b>"),
+            ("a@b", "Arena", Some("x\" <c@d>, \"y"), r#""x\" <c@d>, \"y" <a@b>"#),
+            ("Tickets <a@b>", "Arena", Some("Globe"), "Tickets <a@b>"),
+        ] {
+            let config = Mail { from: Some(from.into()), ..Mail::default() };
+            let site = Site { name: setting.into(), ..Site::default() };
+            let mut email = Email::new("e@f".into(), "x", String::new());
+            email.letterhead.brand.name = brand.map(Into::into);
+            let sender = Sender::new(&config, &site).unwrap();
+            let message = sender.message(&recipient(&email).unwrap(), &email, false).unwrap();
+            let message = String::from_utf8(message).unwrap();
+            assert!(message.contains(&format!("From: {expected}\r\n")), "{message}");
+        }
     }
 
     #[test]

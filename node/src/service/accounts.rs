@@ -38,8 +38,6 @@ pub struct State {
     guests_kept_for: Millis,
     standby: Standby,
     requires_second_factor: bool,
-    /// The name of the house in authenticator apps.
-    issuer: String,
 }
 
 impl State {
@@ -47,14 +45,12 @@ impl State {
         let guests_kept_for =
             Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60);
         let requires_second_factor = config.accounts.require_second_factor;
-        let issuer = config.site.name.replace(':', " ");
         Self {
             passwords,
             address_locks: AddressLocks::default(),
             guests_kept_for,
             standby,
             requires_second_factor,
-            issuer,
         }
     }
 }

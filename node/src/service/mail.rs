@@ -118,12 +118,11 @@ impl Service {
         }
     }
 
-    /// Like [`Self::send_email`], with the logo and the colour of the house. Returns whether there
-    /// was an e-mail.
+    /// Like [`Self::send_email`], with the brand of the house. Returns whether there was an e-mail.
     async fn send_with_letterhead(&self, email: Option<Email>) -> Result<bool, SendError> {
         let Some(email) = email else { return Ok(false) };
         let brand = self.brand();
-        let mut letterhead = Letterhead { color: brand.view().color, logo: None };
+        let mut letterhead = Letterhead { brand: brand.view().clone(), logo: None };
         if brand.view().has_logo {
             letterhead.logo = compute(move || brand.paper_logo().cloned()).await?;
         }

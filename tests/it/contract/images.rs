@@ -22,9 +22,11 @@ impl Script<'_, '_> {
         }
 
         let admin = self.cluster.client(1, Role::Admin);
-        self.call(&admin, "changeBrand", &[], json!({"color": "#c8102e", "logo": image})).await;
+        let brand = json!({"name": "Globe", "color": "#c8102e", "logo": image});
+        self.call(&admin, "changeBrand", &[], brand).await;
         self.call(&visitor, "getBrand", &[], Value::Null).await;
-        self.call(&admin, "changeBrand", &[], json!({"color": null, "logo": null})).await;
+        let none = json!({"name": null, "color": null, "logo": null});
+        self.call(&admin, "changeBrand", &[], none).await;
 
         let terms = Terms { more: json!({"images": [image]}), ..Terms::free(40) };
         let event =

@@ -91,7 +91,7 @@ pub fn routes(routes: &mut Routes) {
 #[template(path = "wait/page.html")]
 struct Document<'a> {
     site: &'a Site,
-    brand: BrandView,
+    brand: &'a BrandView,
     logo: Option<LogoUrls>,
     texts: &'a Texts,
     assets: &'a Assets,
@@ -102,7 +102,7 @@ struct Document<'a> {
 #[template(path = "wait/plain.html")]
 struct PlainDocument<'a> {
     site: &'a Site,
-    brand: BrandView,
+    brand: &'a BrandView,
     logo: Option<LogoUrls>,
     texts: &'a Texts,
     assets: &'a Assets,
@@ -119,10 +119,10 @@ fn html_response(app: &AppState, html: Bytes) -> Response {
 
 async fn show(State(app): State<App>, pages: PageReader, _: Path<EventId>) -> HttpResult {
     let assets = &Assets::current();
-    let brand = app.backend.local_brand();
+    let brand = &app.backend.local_brand();
     let render = async {
         let modules = assets.modules(&["wait/wait.js"]);
-        let site = &app.config.site;
+        let site = &brand.site(&app.config.site);
         let logo = brand.logo(site);
         let document = Document { site, brand, logo, texts: &app.texts, assets, modules };
         let html = document.to_string();
@@ -329,8 +329,8 @@ async fn page_response(
     let name =
         found.map_or_else(|_| texts.get("wait-queue"), |found| found.value.event.name.clone());
     let assets = &Assets::current();
-    let site = &app.config.site;
-    let brand = app.backend.local_brand();
+    let brand = &app.backend.local_brand();
+    let site = &brand.site(&app.config.site);
     let logo = brand.logo(site);
     let document = PlainDocument { site, brand, logo, texts, assets, event, name, page };
     Ok(html_response(app, document.to_string().into()))

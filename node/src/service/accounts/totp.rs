@@ -139,7 +139,7 @@ impl Service {
         let builder = totp_rs::Builder::new()
             .with_secret(totp_rs::Secret::new_stack(self.credentials.totp_key(account.id, seed)));
         let named = builder
-            .with_issuer(Some(&*self.accounts.issuer))
+            .with_issuer(Some(&*self.site().name.replace(':', " ")))
             .with_account_name(account.email.replace(':', " "));
         named
             .with_skew(1)

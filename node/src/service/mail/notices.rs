@@ -106,7 +106,7 @@ impl Service {
 
     /// Who gets e-mails about money: `site.contact_email`, or else somebody who is an admin now.
     pub(super) async fn house_address(&self) -> BackendResult<Option<String>> {
-        if let Some(address) = &self.site.contact_email {
+        if let Some(address) = &self.site_settings.contact_email {
             return Ok(Some(address.clone()));
         }
         for group in self.counts.user_groups() {

@@ -1,4 +1,4 @@
-//! Reads and changes the logo and the colour of the house.
+//! Reads and changes the name, the logo and the colour of the house.
 
 use boxoffice_api::backend::{
     BackendResult, BrandImage, BrandInput, BrandView, Branding, Context, Failure, Read,
@@ -22,7 +22,7 @@ use crate::service::base::writes::audited;
 #[async_trait]
 impl Branding for Service {
     fn local_brand(&self) -> BrandView {
-        self.brand().view()
+        self.brand().view().clone()
     }
 
     async fn read_brand(&self, cx: Context) -> BackendResult<Read<BrandView>> {
@@ -43,9 +43,14 @@ impl Branding for Service {
         let WriteContext { cx, caller, request } = write.renewed();
         let change = CatalogCommand::ChangeBrand {
             request,
-            brand: BrandRecord { color: input.color.flatten().map(|color| color.0), logo },
+            brand: BrandRecord {
+                color: input.color.flatten().map(|color| color.0),
+                logo,
+                name: input.name.clone().flatten(),
+            },
             sets_color: input.color.is_some(),
             sets_logo: input.logo.is_some(),
+            sets_name: input.name.is_some(),
         };
         let command = CatalogCommand::Audited(audited(cx, caller, change));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use boxoffice_cluster_config::site::Site;
+
 use crate::brand::Brand;
 use crate::service::Service;
 
@@ -13,6 +15,11 @@ pub(super) struct CachedBrand {
 }
 
 impl Service {
+    /// The site with the house's current name. The caller must not hold the catalog's lock.
+    pub fn site(&self) -> Site {
+        self.brand().view().site(&self.site_settings)
+    }
+
     /// This may take the catalog's lock, so the caller must not hold it.
     pub fn brand(&self) -> Arc<Brand> {
         let replica = &self.replicas.catalog;

@@ -153,7 +153,7 @@ impl Service {
         let event = &event.ok_or(Failure::NotFound("ticket"))?.event;
         let id = event.id;
         let plan = Arc::clone(self.find_layout(cx, event.plan).await?.plan());
-        let site = Arc::clone(&self.site);
+        let site = self.site();
         let brand = self.brand();
         let texts = texts.clone();
         let signer = self.wallet_signer();
@@ -201,7 +201,7 @@ impl Service {
     ) -> BackendResult<Vec<MailedTicket>> {
         let accounts = self.account_ledger(self.user_group(holder.id))?;
         let is_stranger = strangers::is_stranger(&accounts.read(), holder);
-        let site = Arc::clone(&self.site);
+        let site = self.site();
         let brand = self.brand();
         let texts = self.languages.of(holder.language).clone();
         let views = self.ticket_views(cx, tickets, false).await;
