@@ -68,8 +68,13 @@ fn collect() -> Routes {
     );
     routes.tag(
         "Sales records",
-        "The orders, tickets and takings of an event, for those who manage it.",
-        &[payments::records::routes, tickets::records::routes, payments::report::routes],
+        "The orders, tickets and takings of events, for staff.",
+        &[
+            payments::order_search::routes,
+            payments::records::routes,
+            tickets::records::routes,
+            payments::report::routes,
+        ],
     );
     routes.tag(
         "Queues",

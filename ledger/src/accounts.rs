@@ -15,6 +15,7 @@ mod holdings;
 mod keys;
 mod notice_queues;
 mod notices;
+mod order_search;
 mod passwords;
 mod purchase;
 mod questions;

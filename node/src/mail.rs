@@ -16,8 +16,8 @@ pub mod strangers;
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::Failure;
 use boxoffice_api::backend::BrandView;
+use boxoffice_api::backend::Failure;
 use boxoffice_api::pages::palette::Colors;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::language::Language;

@@ -20,6 +20,7 @@ use serde_json::{Value, json};
 use crate::backup::{
     config_of, configs, flip, json_of, other, refusal_of, reopened, shipped, write_config,
 };
+use crate::payments::order_search::search;
 use crate::tickets::scan::at_second;
 
 const PRICE: u64 = 2_500;
@@ -188,6 +189,8 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
         (in_memory, 0.0)
     );
     assert_eq!(shop::tickets(&buyer).await.0[0]["state"], "past");
+    assert_eq!(search(&staff, &ada.email).await, [id(&of_guest), id(&paid)]);
+    assert_eq!(search(&staff, &unpaid).await, [unpaid.as_str()]);
     assert_eq!(
         visitor.get(&format!("/event/{event}")).await.expect(200)["sale"]["state"],
         "closed"

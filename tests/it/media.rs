@@ -169,7 +169,9 @@ async fn an_image_survives_the_loss_of_its_first_node() {
 #[tokio::test]
 #[ignore = "long campaign"]
 async fn the_brand_reaches_the_cached_pages_of_other_nodes_and_e_mails() {
-    let cluster = Cluster::start(Options::default()).expect("the cluster starts");
+    let environment = vec![("BOXOFFICE_MAIL__FROM", "tickets@example.net".into())];
+    let options = Options { environment, ..Options::default() };
+    let cluster = Cluster::start(options).expect("the cluster starts");
     let admin = cluster.client(1, Role::Admin);
     let event = shop::put_on_sale(&admin, &Terms::free(2)).await;
     let pages = [format!("/e/{event}"), format!("/event/{event}/wait"), "/sw.js".into()];

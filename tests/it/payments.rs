@@ -3,6 +3,7 @@
 mod costs;
 mod declines;
 pub mod exchange;
+pub mod order_search;
 mod provider;
 pub mod questions;
 mod reconcile;

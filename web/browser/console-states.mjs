@@ -31,6 +31,11 @@ export async function consoleStates(page, shoot, admin, { seated, queue }) {
   await tab("orders", "tbody tr");
   await page.locator(".row-link").first().click();
   await settle("order", ".key-figures");
+  const order = page.url().split("/").at(-1);
+  await page.goto("/console/orders");
+  await page.fill("[name=q]", order);
+  await page.keyboard.press("Enter");
+  await settle("order-search", "tbody tr");
   await tab("sell", "canvas");
   await page.locator(".stepper button").nth(1).click({ clickCount: 2 });
   await page.locator(".side-panel .button").click();

@@ -682,12 +682,35 @@ scenario("one click replaces the old price rule, in an event and in its copy", a
   }
 });
 
-scenario("a logo and a colour reach a device that has already stored the shop", async (device) => {
+scenario("a caller's address finds her orders of two events", async (device) => {
+  const ada = await createPerson();
+  for (const name of ["Tosca", "Carmen"]) await buy(ada, await createEvent({ name }), [0]);
+  const page = await open(device, "/console", PHONE);
+  await tab(page, "Order search");
+  const search = async (text) => (await fill(page, "q", text), press(page, "Search"));
+  await search(`x${ada.email}`);
+  await see(page, "No order has this address.");
+  const found = () => asStaff("GET", `/order?q=${ada.email}`);
+  await eventually("both orders", async () => (await found()).data.length === 2);
+  await search(` ${ada.email.toUpperCase()} `);
+  await see(page, "Carmen");
+  await assertAccessible(page);
+  await press(page, "Tosca");
+  await see(page, "Send the e-mail again");
+  await page.goBack();
+  await see(page, "Carmen");
+  assert.equal(new URL(page.url()).search, "");
+});
+
+scenario("a name, logo and colour reach a device that has stored the shop", async (device) => {
   const page = await open(device, "/console/brand", { ...DESKTOP, serviceWorkers: "allow" });
   await page.evaluate(async () => {
     await navigator.serviceWorker.register("/sw.js");
     await navigator.serviceWorker.ready;
   });
+  await fill(page, "name", "Globe");
+  await press(page, "Save the name");
+  await page.locator(".console-top .brand", { hasText: "Globe" }).waitFor();
   const svg = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9"><circle r="3"/></svg>';
   const file = { name: "logo.svg", mimeType: "image/svg+xml", buffer: Buffer.from(svg) };
   await page.setInputFiles("[type=file]", file);
@@ -697,7 +720,7 @@ scenario("a logo and a colour reach a device that has already stored the shop", 
   await see(page, "Remove the colour");
   await assertAccessible(page);
   await page.goto("/");
-  await page.locator(".top .logo img").waitFor();
+  await page.locator(".top .logo img[alt=Globe]").waitFor();
   await eventually("the colour is stored", () =>
     page.evaluate(async () => {
       await (await navigator.serviceWorker.ready).update();

@@ -170,6 +170,17 @@ fn view(ledger: &AccountLedger, line: &Line<'_>) -> Option<String> {
                 .map(|order| order.id.0 >> 16)
                 .collect(),
         ),
+        "orders-at" => list(
+            ledger
+                .orders_at(
+                    line.text("email")?,
+                    line.text("user").map(|_| user),
+                    after.map(order_id),
+                )
+                .take(limit)
+                .map(|order| order.id.0 >> 16)
+                .collect(),
+        ),
         _ => return None,
     })
 }

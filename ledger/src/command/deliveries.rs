@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 
 use crate::ids::{EventId, HoldId, OrderId, UserId};
 use crate::model::bundles::BundleOrigin;
-use crate::model::orders::{DisputeState, Receipt, TaxRate};
+use crate::model::orders::{DisputeState, Order, Receipt, TaxRate};
 use crate::model::tickets::TicketRecord;
 use crate::money::Currency;
 use crate::states::OrderState;
@@ -47,6 +47,28 @@ pub struct OrderRecord {
     /// Set on a date's order from a bundle.
     #[cbor(n(13), with = "crate::codec::shared", has_nil)]
     pub bundle: Option<Arc<BundleOrigin>>,
+}
+
+impl OrderRecord {
+    /// The record of an order of this event.
+    pub fn new(event: EventId, currency: Currency, order: &Order) -> Self {
+        Self {
+            id: order.id,
+            revision: order.revision,
+            user: order.user,
+            event,
+            total: order.total,
+            discount: order.discount(),
+            refunded: order.refunded,
+            currency,
+            receipt: order.receipt,
+            tax: order.tax,
+            tickets: order.tickets.len() as u32,
+            confirmed_at: order.confirmed_at,
+            state: order.state,
+            bundle: order.bundle.clone(),
+        }
+    }
 }
 
 /// A record that an event group sends to a user group. The receiver upserts by id and epoch (or

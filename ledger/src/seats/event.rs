@@ -379,22 +379,7 @@ impl EventSale {
 
     /// An order's record, as it is sent to the buyer's group.
     pub(crate) fn order_delivery(&self, order: &Order) -> Delivery {
-        Delivery::Order(OrderRecord {
-            id: order.id,
-            revision: order.revision,
-            user: order.user,
-            event: self.id,
-            total: order.total,
-            discount: order.discount(),
-            refunded: order.refunded,
-            currency: self.terms.currency,
-            receipt: order.receipt,
-            tax: order.tax,
-            tickets: order.tickets.len() as u32,
-            confirmed_at: order.confirmed_at,
-            state: order.state,
-            bundle: order.bundle.clone(),
-        })
+        Delivery::Order(OrderRecord::new(self.id, self.terms.currency, order))
     }
 
     pub(crate) fn ticket_record(

@@ -280,7 +280,7 @@ mod tests {
             ("a@b", "Arena", None, "Arena <a@b>"),
             ("a@b", "Arena", Some("Globe"), "Globe <a@b>"),
             ("a@b", "Arena", Some("B\u{fc}hne"), "=?utf-8?b?QsO8aG5l?= <a@b>"),
-            ("a@b", "Arena", Some("x\" <c@d>, \"y"), r#""x\" <c@d>, \"y" <a@b>"#),
+            ("a@b", "Arena", Some("x\" <c@d>, \"y"), "=?utf-8?b?eCIgPGNAZD4sICJ5?= <a@b>"),
             ("Tickets <a@b>", "Arena", Some("Globe"), "Tickets <a@b>"),
         ] {
             let config = Mail { from: Some(from.into()), ..Mail::default() };

@@ -10,6 +10,7 @@ use boxoffice_tests::shop::{self, CARD_THAT_PAYS, eventually, id};
 use serde_json::{Value, json};
 
 use super::{SEATS, Season, date, reason, text};
+use crate::payments::order_search::search;
 use crate::payments::questions::{csv, hold};
 use crate::shared::{buyer, cluster, coordinator};
 use crate::tickets::scan::{SOON, at_second};
@@ -100,6 +101,9 @@ async fn a_buyer_has_one_order_and_gives_one_date_to_a_friend() {
     let listed = ada.get("/user/order").await.expect(200);
     let lists = [&listed["data"], &export["orders"], &export["tickets"]];
     assert_eq!(lists.map(|list| list.as_array().map_or(0, Vec::len)), [1, 1, 4]);
+    let email = ada.get("/user").await.expect(200)["email"].take();
+    let found = search(&coordinator(), email.as_str().expect("an address")).await;
+    assert_eq!(found, [id(&listed["data"][0])]);
 }
 
 #[tokio::test]

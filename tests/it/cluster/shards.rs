@@ -5,12 +5,15 @@ use std::time::Instant;
 
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::TicketId;
+use boxoffice_ledger::model::orders::order_of;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, Terms, eventually};
 use futures::future::join_all;
 use serde_json::json;
+
+use crate::payments::order_search::search;
 
 /// The nodes of [`Options::with_catalog_apart`].
 const CATALOG: u64 = 1;
@@ -71,7 +74,14 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
     })
     .await;
 
+    let staff = cluster.client(CATALOG, Role::Seller);
+    let email = ada.get("/user").await.expect(200)["email"].take();
+    let email = email.as_str().expect("an address");
+    let order = order_of(id).0.to_string();
+    assert_eq!(search(&staff, &order).await, [order.as_str()]);
+
     cluster.kill(EVENTS);
+    assert_eq!(search(&staff, email).await, [order.as_str()], "the user groups know it");
     let page = eventually("a page from the catalog", TIMEOUT, async || {
         Some(visitor.get(&format!("/event/{event}")).await.expect(200))
             .filter(|page| page["sale"]["sale_round"].is_null())
@@ -90,24 +100,35 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
     let unknown = format!("/user/ticket/{}", TicketId(id.0 + 1));
     let map = format!("/event/{event}/seat");
     let operator = cluster.client(CATALOG, Role::Operator);
+    let by_id = format!("/order?q={order}");
     let statuses = tokio::join!(
+        status(&staff, &by_id),
         status(&visitor, &map),
         hold_status(&ada, &event),
         status(&ada, &unknown),
         status(&ada, &ticket),
         status(&operator, "/changes")
     );
-    assert_eq!(statuses, (503, 503, 503, 503, 503), "what is elsewhere is not missing or unused");
+    assert_eq!(
+        statuses,
+        (503, 503, 503, 503, 503, 503),
+        "what is elsewhere is not missing or unused"
+    );
     assert_eq!(status(&ada, &format!("{ticket}?consistency=local")).await, 200);
 
     cluster.spawn(EVENTS).expect("the node starts");
     cluster.wait_ready().expect("the node gets ready");
     cluster.kill(USERS);
     let at_event = ada.moved_to(&cluster.url(EVENTS));
+    let by_email = format!("/order?q={email}");
     assert_eq!(
-        tokio::join!(status(&ada, "/user"), hold_status(&at_event, &event)),
-        (503, 503),
-        "a session needs its shard"
+        tokio::join!(
+            status(&ada, "/user"),
+            hold_status(&at_event, &event),
+            status(&staff, &by_email)
+        ),
+        (503, 503, 503),
+        "a session needs its shard, and so do the orders of an address"
     );
     assert_eq!(shop::seat_states(&visitor, &event, 5).await, [2, 0, 0, 0, 0]);
     // The signing keys are in the catalog.

@@ -61,6 +61,7 @@ impl Script<'_, '_> {
             .await;
         let ticket = order["tickets"][1].clone();
         let order = id(&order);
+        self.call(&staff, "searchOrders", &[("q", &order)], Value::Null).await;
         self.call(&staff, "printOrder", &[("id", &order)], Value::Null).await;
         let resend = async || {
             (staff.post(&format!("/order/{order}/resend"), &json!({})).await.status == 202)

@@ -184,6 +184,10 @@ async fn other_programs_accept_a_wallet_file_and_its_code_admits() {
         let _ = reply.expect("a response").expect(status);
     }
 
+    let _ = cluster.client(1, Role::Admin).patch("/brand", &json!({"name": "Globe"})).await;
+    let named = chain.download(&ada, &ticket).await;
+    assert_eq!([&named["organizationName"], &named["logoText"]], ["Globe"; 2]);
+
     assert_eq!(staff.get(&format!("{ticket}.pkpass")).await.status, 404, "somebody else's");
     check_offered_and_void(&staff, &ada, &event).await;
     check_bundle(&staff, &chain, &ada).await;

@@ -1,11 +1,11 @@
-// The logo and the colour of the house.
+// The name, the logo and the colour of the house.
 
 import { ApiError } from "../shared/api.js";
-import { api, useGet } from "../shared/shop.js";
+import { api, site, useGet } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
-import { Drop, Head, Input, Section } from "./parts.js";
+import { Drop, Fields, Head, Input, Section } from "./parts.js";
 import { Website } from "./website.js";
 
 /** @import { Schema } from "../types.js" */
@@ -20,18 +20,40 @@ export function Brand() {
   return html`
     <${Head} title=${t("c-nav-brand")} />
     <${Failure} error=${error} retry=${reload} />
-    ${data && html`<${LogoForm} brand=${data} /><${ColorForm} saved=${data.color} />`}
+    ${data && html`
+      <${NameForm} saved=${data.name} />
+      <${LogoForm} brand=${data} />
+      <${ColorForm} saved=${data.color} />
+    `}
     <${Website} />
   `;
 }
 
 /**
  * The brand is a part of the document, so only a reload shows it on all pages.
- * @param {{color?: string | null, logo?: string | null}} body
+ * @param {{name?: string | null, color?: string | null, logo?: string | null}} body
  */
 async function change(body) {
   await api.request("PATCH", "/brand", { body });
   location.reload();
+}
+
+/** @param {{saved?: string}} props */
+function NameForm({ saved }) {
+  const field = {
+    name: "name",
+    label: t("c-house-name"),
+    hint: saved ? t("c-house-name-remove") : t("c-house-name-now", { name: site.name }),
+    defaultValue: saved,
+    maxlength: 60,
+    wide: true,
+  };
+  const send = (/** @type {Record<string, string>} */ { name }) => change({ name: name || null });
+  return html`
+    <${Section} title=${t("field-name")} text=${t("c-house-name-text")}>
+      <${Fields} fields=${[field]} submit=${t("c-house-name-save")} look="button" send=${send} />
+    <//>
+  `;
 }
 
 /** @param {{brand: Schema<"Brand">}} props */

@@ -13,6 +13,7 @@ import { Cluster } from "./cluster.js";
 import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
 import { Events } from "./events.js";
+import { OrderSearch } from "./order-search.js";
 import { OverlapQuestion } from "./overlap.js";
 import { Head, Section } from "./parts.js";
 import { ProblemsBanner } from "./problems.js";
@@ -39,6 +40,7 @@ export const isBare = () => true;
 /** The pages in the header, and the lowest role for each. */
 const PAGES = /** @type {const} */ ({
   events: "seller",
+  orders: "seller",
   takings: "coordinator",
   venues: "coordinator",
   team: "coordinator",
@@ -63,6 +65,7 @@ export default function Console({ params }) {
     if (!session.isStaff) return html`<${StaffOnly} />`;
     if (needsFactor) return html`<${FactorFirst} />`;
     if (current === "brand") return html`<${Brand} />`;
+    if (current === "orders") return html`<${OrderSearch} />`;
     if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
     if (!session.hasRole("coordinator")) return html`<${Events} />`;
     if (page === "bundle") return html`<${NewBundle} id=${id} />`;

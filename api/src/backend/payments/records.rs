@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use boxoffice_ledger::command::Event;
+use boxoffice_ledger::command::{Event, OrderRecord};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{ShareTotals, Takings, TaxRate, Tender};
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -17,7 +17,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::backend::{
-    BackendResult, Caller, Context, EventView, Read, TicketView, WriteContext, Written,
+    BackendResult, Caller, Context, EventView, Page, Read, TicketView, WriteContext, Written,
 };
 use crate::wire::Text;
 
@@ -58,6 +58,23 @@ impl<I: ToString> Found<I> {
     pub fn next_cursor(&self) -> Option<String> {
         self.ids.last().filter(|_| self.has_more).map(I::to_string)
     }
+}
+
+/// What staff know of the orders that they look for in the whole house.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum OrderSearch {
+    /// The buyer's normalised address.
+    Email(String),
+    /// The id of one order.
+    Id(OrderId),
+}
+
+/// An order that an [`OrderSearch`] found.
+#[derive(Clone, Debug)]
+pub struct OrderMatch {
+    pub order: OrderRecord,
+    /// Without its sale.
+    pub event: EventView,
 }
 
 /// An account, as staff see it. Each text may be empty.
@@ -133,6 +150,15 @@ pub trait Records: Send + Sync + 'static {
         event: EventId,
         query: RecordQuery<OrderId, OrderState>,
     ) -> BackendResult<Read<Found<OrderId>>>;
+    /// Orders of any event, newest first, from the one after `after`. It scans no sale, and fails
+    /// if a group that could have a match does not respond.
+    async fn search_orders(
+        &self,
+        cx: Context,
+        search: OrderSearch,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Page<OrderMatch>>>;
     /// Tickets, oldest first.
     async fn find_tickets(
         &self,

@@ -4,7 +4,7 @@ use axum::extract::State;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::{OrderRecord, Role};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId};
-use boxoffice_ledger::model::bundles::BundleTerms;
+use boxoffice_ledger::model::bundles::{BundleOrigin, BundleTerms};
 use boxoffice_ledger::model::orders::{Confirmation, DisputeState, Order, Receipt, Tender};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::OrderState;
@@ -140,6 +140,12 @@ struct OrderBundleOut {
     receipt: Text<Receipt>,
 }
 
+impl OrderBundleOut {
+    fn new(origin: &BundleOrigin) -> Self {
+        Self { event: Text(origin.event), order: Text(origin.order), receipt: Text(origin.receipt) }
+    }
+}
+
 /// Those for which [`Tender::is_in_person`] holds.
 pub struct InPersonTenders;
 
@@ -171,7 +177,7 @@ impl OrderOut {
             in_person: None,
             payment_method: None,
             replaces: None,
-            bundle: None,
+            bundle: order.bundle.as_deref().map(OrderBundleOut::new),
             refunded: money(order.refunded),
             charged_back: None,
             owed: None,
@@ -183,6 +189,11 @@ impl OrderOut {
             attempts: Vec::new(),
             revision: None,
         }
+    }
+
+    /// The same with the buyer's name and address, for staff.
+    pub fn with_buyer(order: &OrderRecord, people: &People) -> Self {
+        Self { buyer: PersonOut::new(order.user, people), ..Self::new(order) }
     }
 
     /// Staff also see the buyer's name and address, the attempts and the disputes.
@@ -213,11 +224,7 @@ impl OrderOut {
         Self {
             state: Named(order.state),
             confirmed_at: order.was_confirmed().then_some(Rfc3339(order.confirmed_at)),
-            bundle: order.bundle.as_ref().map(|origin| OrderBundleOut {
-                event: Text(origin.event),
-                order: Text(origin.order),
-                receipt: Text(origin.receipt),
-            }),
+            bundle: order.bundle.as_deref().map(OrderBundleOut::new),
             payment: Progress::of(order),
             refunded: money(order.refunded, currency),
             charged_back: unless_zero(order.disputed(DisputeState::Lost)),

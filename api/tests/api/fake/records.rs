@@ -26,6 +26,16 @@ impl Records for Fake {
         self.stub()
     }
 
+    async fn search_orders(
+        &self,
+        _: Context,
+        _: OrderSearch,
+        _: Option<OrderId>,
+        _: usize,
+    ) -> BackendResult<Read<Page<OrderMatch>>> {
+        self.stub()
+    }
+
     async fn find_tickets(
         &self,
         _: Context,

@@ -1,4 +1,4 @@
-//! Accounts: registration, look-up by address, passwords and roles.
+//! Accounts: registration, passwords and roles.
 
 use boxoffice_api::auth::password;
 use boxoffice_api::backend;
@@ -15,7 +15,6 @@ use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::linearizable;
-use crate::service::base::replies::AddressOwner;
 use crate::service::base::writes::{Applied, audited, refused};
 
 impl Service {
@@ -81,21 +80,6 @@ impl Service {
             }
             _ => Err(applied.failure()),
         }
-    }
-
-    /// The account that has an address now, confirmed by a quorum. Its group is that of the
-    /// address, or another one if it changed to the address later.
-    pub(super) async fn account_at(
-        &self,
-        cx: Context,
-        email: &str,
-    ) -> BackendResult<Option<Account>> {
-        let group = self.user_slot_group(new_id::slot_of_email(email));
-        let AddressOwner { account, pointer } =
-            self.ask(linearizable(cx), group).address(email.into()).await?.value;
-        let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
-        let account = self.account_now(cx, pointer.user).await?;
-        Ok(account.filter(|account| *account.email == *email))
     }
 
     /// The caller's own account, if the password is right. An attacker with a stolen session may be

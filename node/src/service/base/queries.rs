@@ -7,7 +7,7 @@ use boxoffice_api::backend::{BackendResult, MailKeys, Read};
 use boxoffice_api::limits::proofs::OpenedKeys;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity};
-use boxoffice_ledger::command::Delivery;
+use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, MediaHash, OrderId, PersonId, PlanHash, RefundId, Request,
@@ -168,6 +168,10 @@ queries! {
     /// The newest tickets of an account.
     30 fn tickets_of(user: UserId, limit: usize) -> Read<Vec<TicketRecord>>;
     31 fn orders_of(user: UserId) -> Read<Vec<(EventId, OrderId)>>;
+    /// A page of the orders of the guests with an address, and of its account. Needs feature
+    /// level 2.
+    135 fn orders_at(email: String, account: Option<UserId>, after: Option<OrderId>, limit: usize)
+        -> Read<Vec<OrderRecord>>;
     /// The event of an order that this account has bought.
     32 fn event_of_order(user: UserId, order: OrderId) -> Read<Option<EventId>>;
     /// Checks that the accounts see these records.
@@ -206,6 +210,8 @@ queries! {
     47 fn grants(event: EventId) -> Read<Grants>;
     /// An order, from memory or from the archive.
     48 fn order(event: EventId, order: OrderId) -> Read<Option<FoundOrder>>;
+    /// An order of any event of the group, from memory or from the archive. Needs feature level 2.
+    136 fn order_record(order: OrderId) -> Read<Option<OrderRecord>>;
     /// Those of these orders whose events are in memory.
     49 fn orders_in_memory(orders: Vec<(EventId, OrderId)>) -> Read<Vec<(EventId, Order)>>;
     /// The events that may have orders, from this one on.

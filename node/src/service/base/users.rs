@@ -12,8 +12,9 @@ use futures::future::join_all;
 use super::context::{linearizable, with_half_the_time};
 use super::groups::by_group;
 use super::reads::some;
-use super::replies::AccountState;
+use super::replies::{AccountState, AddressOwner};
 use super::writes::Applied;
+use crate::new_id;
 use crate::service::Service;
 
 /// Accounts per query.
@@ -33,6 +34,17 @@ impl Service {
     /// An account, confirmed by a quorum.
     pub async fn account_now(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
         Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.account)
+    }
+
+    /// The account that has an address now, confirmed by a quorum. Its group is that of the
+    /// address, or another one if it changed to the address later.
+    pub async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        let AddressOwner { account, pointer } =
+            self.ask(linearizable(cx), group).address(email.into()).await?.value;
+        let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
+        let account = self.account_now(cx, pointer.user).await?;
+        Ok(account.filter(|account| *account.email == *email))
     }
 
     /// Like [`Service::find`], for a part of an account in any shard. `select` also gets the times

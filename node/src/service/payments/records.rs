@@ -3,6 +3,7 @@
 //! from the user groups.
 
 mod matcher;
+mod order_search;
 pub mod report;
 mod shares;
 
@@ -10,9 +11,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, MonthTakings, People,
-    Read, RecordQuery, Records, Report, ShareQuote, TicketFormat, TicketView, WriteContext,
-    Written,
+    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, MonthTakings, OrderMatch,
+    OrderSearch, Page, People, Read, RecordQuery, Records, Report, ShareQuote, TicketFormat,
+    TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -60,6 +61,16 @@ impl Records for Service {
                 .collect()
         })
         .await
+    }
+
+    async fn search_orders(
+        &self,
+        cx: Context,
+        search: OrderSearch,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Page<OrderMatch>>> {
+        self.orders_in_house(cx, search, after, limit).await
     }
 
     async fn find_tickets(

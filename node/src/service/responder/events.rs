@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Failure, Read};
 use boxoffice_cluster_config::ids::NodeId;
-use boxoffice_ledger::command::Delivery;
+use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::ids::{
     AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId,
 };
@@ -250,6 +250,11 @@ impl Local<'_> {
             order: found.order,
             now: self.service.steady(self.group),
         }))
+    }
+
+    pub async fn order_record(self, order: OrderId) -> BackendResult<Read<Option<OrderRecord>>> {
+        let found = self.service.find_order(self.cx, order, None).await?.map(|read| read.value);
+        self.done(found.map(|found| OrderRecord::new(found.event, found.currency, &found.order)))
     }
 
     pub async fn exchange_quote(

@@ -2,7 +2,7 @@
 
 use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity};
-use boxoffice_ledger::command::Role;
+use boxoffice_ledger::command::{OrderRecord, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
@@ -162,6 +162,16 @@ impl Local<'_> {
             ledger.orders_of(user, None).map(|order| (order.event, order.id)).collect()
         })
         .await
+    }
+
+    pub async fn orders_at(
+        self,
+        email: String,
+        account: Option<UserId>,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<OrderRecord>>> {
+        self.accounts(|ledger| ledger.orders_at(&email, account, after).take(limit).collect()).await
     }
 
     pub async fn paid_earlier(self, user: UserId) -> BackendResult<Read<bool>> {

@@ -3,6 +3,7 @@
 ## Header and words that many pages use
 
 c-nav-events = Veranstaltungen
+c-nav-orders = Bestellsuche
 c-nav-venues = Spielstätten
 c-nav-team = Team
 c-nav-brand = Marke
@@ -229,8 +230,23 @@ c-website-link = Programm und Tickets
 c-website-copy = Code kopieren
 c-website-copied = Code kopiert.
 
+## The search for orders in all events
+
+c-order-search-text = Findet die Bestellungen einer Person in allen Veranstaltungen, auch vergangene und solche als Gast oder an der Kasse.
+c-order-search-field = E-Mail-Adresse oder Bestellnummer (ord_…)
+c-order-search = Suchen
+c-order-search-invalid = Gib die ganze E-Mail-Adresse oder die ganze Bestellnummer ein. Nach Name, Platz oder Belegnummer suchst du in den Bestellungen der Veranstaltung.
+c-newest-orders = Das sind die neuesten { $count } Bestellungen.
+c-no-order-at = Keine Bestellung hat diese Adresse. Prüfe die Schreibweise oder frage nach einer anderen Adresse. Ein übertragenes Ticket steht in der Bestellung der Person, die es gekauft hat.
+c-no-order-with = Keine Bestellung hat diese Nummer. Prüfe sie oder suche nach der E-Mail-Adresse.
+
 ## The brand
 
+c-house-name = Name deines Hauses
+c-house-name-text = Fans sehen ihn im Shop und im Tab des Browsers, in E-Mails, auf Tickets und in ihrer Wallet.
+c-house-name-now = Bis du einen Namen speicherst, heißt dein Haus „{ $name }“.
+c-house-name-remove = Lass das Feld leer, damit der Name aus den Einstellungen des Betreibers gilt.
+c-house-name-save = Namen speichern
 c-logo = Logo
 c-logo-text = Fans sehen es sofort im Shop und als dessen Symbol, auf der Warteseite, in E-Mails und auf Tickets. Am besten wirkt ein transparenter Hintergrund.
 c-logo-drop = Ziehe ein SVG, PNG, JPEG oder WebP hierher.

@@ -3,6 +3,7 @@
 ## Header and words that many pages use
 
 c-nav-events = Events
+c-nav-orders = Order search
 c-nav-venues = Venues
 c-nav-team = Team
 c-nav-brand = Brand
@@ -229,8 +230,23 @@ c-website-link = Programme and tickets
 c-website-copy = Copy the code
 c-website-copied = Code copied.
 
+## The search for orders in all events
+
+c-order-search-text = Finds a buyer’s orders in all events, also past ones, and those placed as a guest or at the box office.
+c-order-search-field = E-mail address or order number (ord_…)
+c-order-search = Search
+c-order-search-invalid = Enter the whole e-mail address, or the whole order number. To search by name, seat or receipt number, open the event’s Orders.
+c-newest-orders = These are the newest { $count } orders.
+c-no-order-at = No order has this address. Check the spelling, or ask for another address. A ticket from a friend is in the friend’s order.
+c-no-order-with = No order has this number. Check it, or search by e-mail address.
+
 ## The brand
 
+c-house-name = Name of your house
+c-house-name-text = Fans see it in the shop and the browser’s tab, in e-mails, on tickets and in their wallet.
+c-house-name-now = Until you save a name, your house is called “{ $name }”.
+c-house-name-remove = Leave it empty to use the name from the operator’s settings.
+c-house-name-save = Save the name
 c-logo = Logo
 c-logo-text = Fans see it at once in the shop and as its icon, on the waiting page, in e-mails and on tickets. A transparent background looks best.
 c-logo-drop = Drop an SVG, PNG, JPEG or WebP here.

@@ -1,0 +1,57 @@
+//! The search for a buyer's orders in all events. It scans no sale: user groups have the orders of
+//! an address, and an id names the group of its order.
+
+use std::cmp::Reverse;
+
+use boxoffice_api::backend::{BackendResult, Context, OrderMatch, OrderSearch, Page, Read};
+use boxoffice_ledger::command::OrderRecord;
+use boxoffice_ledger::feature_level::FeatureLevel;
+use boxoffice_ledger::ids::OrderId;
+
+use crate::new_id;
+use crate::service::Service;
+use crate::service::base::pages::page_of;
+
+impl Service {
+    pub(super) async fn orders_in_house(
+        &self,
+        cx: Context,
+        search: OrderSearch,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Page<OrderMatch>>> {
+        self.check_supported(cx, FeatureLevel::SECOND).await?;
+        let Read { value: orders, revision, age_ms } = match search {
+            OrderSearch::Email(email) => self.orders_at(cx, email, after, limit + 1).await?,
+            OrderSearch::Id(order) => {
+                let group = self.counts.of_event_slot(order.slot().number());
+                self.ask(cx, group).order_record(order).await?.map(Vec::from_iter)
+            }
+        };
+        let with_event =
+            |order: OrderRecord| Ok(OrderMatch { event: self.view_of_sale(order.event)?, order });
+        let matches = orders.into_iter().map(with_event).collect::<BackendResult<_>>()?;
+        let value = page_of(matches, limit, |one: &OrderMatch| one.order.id.to_string());
+        Ok(Read { value, revision, age_ms })
+    }
+
+    /// At least the `limit` newest orders of an address. Its guests are in the group of the
+    /// address. So is its account, unless that began with another address.
+    async fn orders_at(
+        &self,
+        cx: Context,
+        email: String,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<OrderRecord>>> {
+        let account = self.account_at(cx, &email).await?.map(|account| account.id);
+        let ask = |group| self.ask(cx, group).orders_at(email.clone(), account, after, limit);
+        let home = self.user_slot_group(new_id::slot_of_email(&email));
+        let mut found = ask(home).await?;
+        if let Some(other) = account.map(|user| self.user_group(user)).filter(|own| *own != home) {
+            found.value.extend(ask(other).await?.value);
+            found.value.sort_by_key(|order| Reverse(order.id));
+        }
+        Ok(found)
+    }
+}
