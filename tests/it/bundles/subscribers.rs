@@ -98,8 +98,17 @@ async fn a_seat_is_given_away_for_the_season_with_one_e_mail_to_each_side() {
     assert_ne!(given[0]["bundle"]["group"], kept[0]["bundle"]["group"]);
     let last_first = Value::from_iter(given.iter().rev().map(id));
     let changed = |reply: &Value| each(&reply["all_dates"]["changed"], "ticket");
-    wait_for_emails(&staff, &ada, &sender).await;
-    let [sent, received] = [&sender, &friend].map(|address| count_emails(address, ""));
+    email(&sender, "Your tickets for The Season").await;
+    let count = || [&sender, &friend].map(|address| count_emails(address, ""));
+    let [sent, received] = count();
+    // An offer that has ended before its turn in the queue gets no e-mail, so each step waits.
+    let mailed = async |steps: usize| {
+        eventually("an e-mail to each side", TIMEOUT, async || {
+            let [to_sender, to_friend] = count();
+            (to_sender >= sent + steps && to_friend >= received + steps).then_some(())
+        })
+        .await;
+    };
 
     let transfer = format!("/user/ticket/{}/transfer?all_dates=true", id(&given[1]));
     let (key, to) = (new_key(), json!({"to": friend}));
@@ -107,8 +116,11 @@ async fn a_seat_is_given_away_for_the_season_with_one_e_mail_to_each_side() {
         assert_eq!(changed(&ada.post_with(&transfer, &key, &to).await.expect(201)), last_first);
     }
     email(&friend, "Tickets for The Season are waiting").await;
+    mailed(1).await;
     assert_eq!(changed(&ada.delete(&transfer).await.expect(200)), last_first);
+    mailed(2).await;
     assert_eq!(changed(&ada.post(&transfer, &to).await.expect(201)), last_first);
+    mailed(3).await;
     let accept = format!("/user/transfer/{}/accept?all_dates=true", id(&given[0]));
     let key = new_key();
     for _ in 0..2 {
@@ -117,6 +129,7 @@ async fn a_seat_is_given_away_for_the_season_with_one_e_mail_to_each_side() {
             last_first
         );
     }
+    mailed(4).await;
     let taken = tickets_for_seat(&season, &bob, 1).await;
     let reissue = format!("/user/ticket/{}/reissue?all_dates=true", id(&taken[2]));
     assert_eq!(changed(&bob.post(&reissue, &Value::Null).await.expect(200)), last_first);
