@@ -63,6 +63,7 @@ async fn a_buyer_has_one_order_and_gives_one_date_to_a_friend() {
     let tickets = season.tickets(&ada).await;
     let mut bundle = json!({"event": season.bundle, "name": "The Season", "order": order["id"]});
     bundle["group"] = text(&tickets[0]["bundle"]["group"]).into();
+    bundle["has_questions"] = false.into();
     assert!(tickets.iter().all(|one| one["bundle"] == bundle && one["code"].is_string()));
 
     let path = format!("/user/ticket/{}", text(&order["tickets"][0]));

@@ -93,8 +93,8 @@ impl Form {
     }
 
     /// The answers with which the hold of an exchange starts. `old` is the form of the order that
-    /// it replaces, and `replaced` has the position there for each new ticket. A name that could not
-    /// change stays locked.
+    /// it replaces, and `replaced` has the position there for each new ticket. A name that could
+    /// not change stays locked.
     pub fn inherit(&mut self, old: &Self, replaced: &[u16]) -> Vec<Answer> {
         let mut inherited = Vec::new();
         let mut locked_names = Vec::new();

@@ -1,5 +1,5 @@
-//! Joins tickets and orders with the answers in their holders' user groups. Doors, tills and tickets
-//! must work while a shard is down, so nothing here fails.
+//! Joins tickets and orders with the answers in their holders' user groups. Doors, tills and
+//! tickets must work while a shard is down, so nothing here fails.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -92,7 +92,7 @@ impl Service {
         sale.loans().filter_map(|loan| catalog.shared_event(loan.bundle)).collect()
     }
 
-    /// The answers for these orders and their tickets, with one series of queries for each user group.
+    /// The answers for these orders and their tickets. Each user group gets one series of queries.
     pub async fn find_answers(
         &self,
         cx: Context,

@@ -225,7 +225,7 @@ impl Service {
         let answers = keys.iter().flat_map(|(position, key)| {
             stored.get(key).into_iter().flatten().filter(|one| one.field.ticket == *position)
         });
-        // The buyer's set for a bundle holds on all dates, so it changes only on the bundle's order.
+        // A buyer's set for a bundle holds on all dates, so only its own order changes it.
         let is_locked = |position| {
             keys.get(&position).is_none_or(|key: &AnswersKey| {
                 erased.contains(&key.user) || (order.bundle.is_some() && *key == checkout)
