@@ -460,8 +460,15 @@ scenario("answers survive a reload, a decline and the bank, and are corrected", 
   await press(staff, "Edit names and answers");
   await nameOn(staff, 1).fill("Mary Somerville");
   await assertAccessible(staff);
+  // An open form undoes nothing that others change meanwhile.
+  const [order] = (await asStaff("GET", `/event/${event.id}/order`)).data;
+  const answers = `/order/${order.id}/answers`;
+  const before = await asStaff("GET", answers);
+  before.tickets[0][0] = "Augusta King";
+  await asStaff("PUT", answers, { order: before.order, tickets: before.tickets });
   await press(staff, "Save");
   await sees(staff, "Mary Somerville");
+  assert.equal((await asStaff("GET", answers)).tickets[0][0], "Augusta King");
   await staff.getByRole("row", { name: /^2\..*Meal \/ diet Vegan/ }).waitFor();
   await assertAccessible(staff);
 });

@@ -139,7 +139,7 @@ const distinctLines = (text) =>
 export const questionsBody = (questions, parse = new Parser()) =>
   questions.map((question, at) => {
     const path = `questions/${at}`;
-    const label = parse.text(`${path}/label`, question.label) ?? "";
+    const label = parse.text(`${path}/label`, question.label.replace(/\s*\n\s*/g, " ")) ?? "";
     const alike = questions.filter(
       (other) => other.active && other.per === question.per && other.label.trim() === label,
     );

@@ -9,6 +9,8 @@ import { questionForm } from "./form.js";
 
 const QUESTIONS_MAX = 10;
 const LABEL_LENGTH_MAX = 500;
+/** The field of a label grows by a row for this many characters. */
+const ROW_CHARS = 50;
 
 /** @param {QuestionForm[]} questions */
 export function questionsText(questions) {
@@ -67,6 +69,7 @@ export function Questions({ binding: { form, field, set }, published }) {
       <div class="fields question" role="group" aria-label=${label || t("c-question")}>
         ${field(`questions/${at}/label`, "c-question", {
           wide: true,
+          rows: Math.floor(label.length / ROW_CHARS) + 1,
           maxlength: LABEL_LENGTH_MAX,
           hint: old && old.label !== label ? t("c-question-reworded") : undefined,
         })}

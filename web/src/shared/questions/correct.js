@@ -9,7 +9,7 @@ import { answersBody, fieldsOf, valuesOf } from "./answers.js";
 import { AnswerFields } from "./form.js";
 
 /** @import { Schema } from "../../types.js" */
-/** @import { Problem } from "./answers.js" */
+/** @import { Problem, Values } from "./answers.js" */
 /**
  * @typedef {object} Props
  * @property {string} order
@@ -49,7 +49,8 @@ export function CorrectAnswers({ answers, look, title, opens = false, done, ...p
 }
 
 /**
- * Saving replaces all answers, so this reads the newest questions and answers first.
+ * Saving replaces all answers. So it reads them again, and changes only what was typed: meanwhile,
+ * a ticket may have got another holder, with answers of their own.
  * @param {Props} props
  */
 function Correction({ order, placeOf, done, children }) {
@@ -67,8 +68,10 @@ function Correction({ order, placeOf, done, children }) {
   const fields = fieldsIn(answers);
   const values = { ...valuesOf(answers), ...typed };
   const send = async (/** @type {{dates?: string}} */ { dates = "" }) => {
-    const body = answersBody(fields, values, places.length);
     try {
+      /** @type {Schema<"Answers">} */
+      const newest = await api.get(`${path}?consistency=linearizable`);
+      const body = answersBody(fieldsIn(newest), { ...valuesOf(newest), ...typed }, places.length);
       done(await api.request("PUT", path + dates, { body, key: newKey() }));
     } catch (error) {
       reload();
@@ -77,9 +80,10 @@ function Correction({ order, placeOf, done, children }) {
       throw new Error(t("answers-check"));
     }
   };
+  const set = (/** @type {Values} */ changed) => setTyped((last) => ({ ...last, ...changed }));
   return html`
     <${Form} submit=${t("answers-save")} send=${send}>
-      <${AnswerFields} ...${{ fields, places, values, problems }} set=${setTyped} />
+      <${AnswerFields} ...${{ fields, places, values, problems, set }} />
       ${children}
       ${fields.some(({ kind, isFrozen }) => kind === "name" && !isFrozen) && html`
         <p class="hint">${t("answers-codes-stay")}</p>

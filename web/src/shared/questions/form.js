@@ -25,7 +25,7 @@ const errorText = (code, { kind }) =>
  *   fields: Field[],
  *   places: string[],
  *   values: Values,
- *   set: (values: Values) => void,
+ *   set: (changed: Values) => void,
  *   problems: Problem[],
  *   isOff?: boolean,
  * }} props `places` has a title for each ticket
@@ -46,7 +46,7 @@ export function AnswerFields({ fields, places, values, set, problems, isOff = fa
     const problem = problems.find((one) => one.pointer === pointer);
     const onInput = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: node }) => {
       if (problem) corrected.add(problem);
-      set({ ...values, [pointer]: kind === "checkbox" ? node.checked : node.value });
+      set({ [pointer]: kind === "checkbox" ? node.checked : node.value });
     };
     // An earlier answer may no longer be among the choices.
     const options = [...new Set(["", ...choices, value])].map((one) => [

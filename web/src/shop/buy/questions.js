@@ -53,7 +53,7 @@ export function Questions({ questions, hold, checkout, onReady }) {
       fields=${fields}
       places=${places}
       values=${values()}
-      set=${(/** @type {Values} */ typed) => checkout.typeAnswers(typed)}
+      set=${(/** @type {Values} */ changed) => checkout.typeAnswers({ ...values(), ...changed })}
       problems=${checkout.wrongAnswers}
       isOff=${!checkout.mayAct() && !checkout.ended}
     />
