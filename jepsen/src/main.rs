@@ -14,7 +14,7 @@ use jepsen::net::Net;
 use jepsen::run::arguments::{RunArgs, name_and_value};
 use jepsen::run::{Outcome, Plan};
 use jepsen::store;
-use jepsen::suite::{Suite, WorstResult};
+use jepsen::suite::{Part, Suite, WorstResult};
 
 /// The exit code when a check finds a violation.
 const EXIT_VIOLATION: u8 = 8;
@@ -63,7 +63,7 @@ enum Command {
     /// Run a suite of workloads and faults, a minute each, and a long run with mixed faults.
     /// Continues an interrupted suite.
     #[command(after_help = "Examples:\n  jepsen suite --dir store/suite\n  jepsen suite --dir \
-                            store/suite --table > table.md")]
+                            store/suite --page > docs/fault-results.md")]
     Suite(SuiteArgs),
     /// Search for new bugs: each seed chooses a workload and its faults. Keeps the runs that fail.
     #[command(
@@ -161,9 +161,12 @@ struct SuiteArgs {
     /// Only runs whose name contains one of these words, such as ticket or sale-kill.
     #[arg(long, value_delimiter = ',')]
     only: Vec<String>,
-    /// Only print the tables of completed runs, in Markdown.
+    /// Only this part of the runs, such as 2/4. Parts can share a directory, and run at once.
+    #[arg(long, default_value = "1/1")]
+    part: Part,
+    /// Run nothing, and print the results of the stored runs as a page of Markdown.
     #[arg(long)]
-    table: bool,
+    page: bool,
 }
 
 #[derive(Args)]
@@ -213,21 +216,22 @@ fn run(args: RunArgs) -> anyhow::Result<ExitCode> {
 
 fn suite(args: SuiteArgs) -> anyhow::Result<ExitCode> {
     let suite = Suite {
-        // A table needs no binary.
-        binary: if args.table { PathBuf::new() } else { binary(args.binary)? },
+        // The page needs no binary.
+        binary: if args.page { PathBuf::new() } else { binary(args.binary)? },
         folder: args.dir,
         cell: Duration::from_secs(args.cell),
         long: Duration::from_secs(args.long),
         seed: args.seed,
         nodes: args.nodes,
         only: args.only,
+        part: args.part,
     };
-    if !args.table {
+    if !args.page {
         runtime()?.block_on(suite.run())?;
     }
 
-    let (table, worst) = suite.table();
-    print!("{table}");
+    let (page, worst) = suite.page()?;
+    print!("{page}");
     Ok(exit_code(worst))
 }
 
@@ -241,6 +245,7 @@ fn explore(args: ExploreArgs) -> anyhow::Result<ExitCode> {
         seed: args.from,
         nodes: 3,
         only: Vec::new(),
+        part: Part::WHOLE,
     };
     Ok(exit_code(runtime()?.block_on(suite.explore(Duration::from_secs(args.time)))?))
 }

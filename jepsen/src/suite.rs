@@ -2,13 +2,12 @@
 //! faults. Completed runs are skipped, so an interrupted suite can be continued.
 
 mod explore;
+mod origin;
+mod page;
 
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::Context;
 use clap::ValueEnum as _;
 
 use crate::goal::Goal;
@@ -16,10 +15,11 @@ use crate::namespaces;
 use crate::nemesis::Fault;
 use crate::nemesis::size::Fixed;
 use crate::net::Net;
-use crate::run::{Outcome, Plan, run};
+use crate::run::{Plan, run};
 use crate::shard::Groups;
 use crate::store;
 use crate::workload::Workload;
+use origin::Origin;
 
 /// The parameters of the suite.
 #[derive(Clone, Debug)]
@@ -36,6 +36,36 @@ pub struct Suite {
     pub nodes: u64,
     /// Only runs whose name contains one of these words; empty = all.
     pub only: Vec<String>,
+    pub part: Part,
+}
+
+/// A share of the runs, so that several processes can work on one suite.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Part {
+    /// From 1 to `count`.
+    number: usize,
+    count: usize,
+}
+
+impl Part {
+    pub const WHOLE: Self = Self { number: 1, count: 1 };
+
+    fn select(self, cells: Vec<Cell>) -> impl Iterator<Item = Cell> {
+        cells.into_iter().skip(self.number - 1).step_by(self.count)
+    }
+}
+
+impl std::str::FromStr for Part {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let parse = |(number, count): (&str, &str)| {
+            Some(Self { number: number.parse().ok()?, count: count.parse().ok()? })
+        };
+        let part = text.split_once('/').and_then(parse);
+        part.filter(|part| (1..=part.count).contains(&part.number))
+            .ok_or("expected the number of a part and their count, such as 2/4")
+    }
 }
 
 /// The worst result of any run.
@@ -101,8 +131,14 @@ impl Suite {
             .flat_map(single)
             .chain(Fault::all_lasting().map(|fault| one(Workload::Liveness, fault)))
             .collect();
-        for workload in [Workload::Idempotency, Workload::Ticket, Workload::Search, Workload::Live]
-        {
+        for workload in [
+            Workload::Idempotency,
+            Workload::Exchange,
+            Workload::Bundle,
+            Workload::Ticket,
+            Workload::Search,
+            Workload::Live,
+        ] {
             cells.push(mixed(&format!("{}-mixed", workload.name()), workload, self.cell * 2));
         }
 
@@ -212,68 +248,22 @@ impl Suite {
         let is_meant = |cell: &Cell| {
             self.only.is_empty() || self.only.iter().any(|part| cell.name.contains(part))
         };
-        for cell in self.cells().into_iter().filter(is_meant) {
+        for cell in self.part.select(self.cells()).filter(is_meant) {
             let folder = self.folder.join(&cell.name);
             if store::outcome(&folder).is_some() {
                 continue;
             }
-            match run_and_explain(&self.plan(&cell, &folder)?).await {
-                Ok(outcome) => eprintln!("{}", row(&cell.name, &outcome)),
-                Err(error) => std::fs::write(folder.join(FAILED), format!("{error:#}"))
-                    .map(|()| eprintln!("| {} | failed: {error:#}", cell.name))?,
+            let plan = self.plan(&cell, &folder)?;
+            let origin = Origin::now(&self.binary)?;
+            let outcome = run(&plan).await;
+            origin.end(&folder)?;
+            if let Err(error) = outcome {
+                let why = format!("{error:#}\nrepeat with: {}\n", plan.repeat_command());
+                std::fs::write(folder.join(FAILED), why)?;
             }
-            std::fs::write(self.folder.join("table.md"), self.table().0)?;
+            eprintln!("{}", page::progress(&cell, &folder));
         }
         Ok(())
-    }
-
-    /// The tables of completed runs in Markdown: one line per run, and one line per fault. Also
-    /// returns the worst of their results.
-    pub fn table(&self) -> (String, WorstResult) {
-        let head = "| run | operations | faults | no writes for, p50 | max | reads: all, failed, \
-                    over 1 s | valid |\n";
-        let mut text = format!("{head}|---|---|---|---|---|---|---|\n");
-        let mut worst = WorstResult::Valid;
-        let mut by_fault: BTreeMap<String, Vec<f64>> = BTreeMap::new();
-        for cell in self.cells() {
-            let folder = self.folder.join(&cell.name);
-            let failed = std::fs::read_to_string(folder.join(FAILED)).ok();
-            let line = match (store::outcome(&folder), failed) {
-                (Some(outcome), _) => {
-                    // A fault that this machine or binary does not support is listed as skipped.
-                    if outcome.skipped.is_empty() || outcome.valid == "false" {
-                        worst = worst.max(WorstResult::of(&outcome.valid));
-                    }
-                    for fault in &outcome.faults {
-                        let name = fault["fault"].as_str().unwrap_or_default().to_owned();
-                        by_fault
-                            .entry(name)
-                            .or_default()
-                            .extend(fault["without_service_s"].as_f64());
-                    }
-                    row(&cell.name, &outcome)
-                }
-                (None, Some(why)) => {
-                    worst = worst.max(WorstResult::Failed);
-                    let why = why.lines().next().unwrap_or_default().to_owned();
-                    format!("| {} | failed: {why} | | | | | |", cell.name)
-                }
-                (None, None) => continue,
-            };
-            let _ = writeln!(text, "{line}");
-        }
-        text.push_str("\n| fault | times | no writes for, p50 | max |\n|---|---|---|---|\n");
-        for (fault, mut seconds) in by_fault {
-            seconds.sort_by(f64::total_cmp);
-            let _ = writeln!(
-                text,
-                "| `{fault}` | {} | {} | {} |",
-                seconds.len(),
-                at(&seconds, 0.5),
-                at(&seconds, 1.0)
-            );
-        }
-        (text, worst)
     }
 
     /// Empties the folder, and plans a run in it. Of several faults, it requests those that are
@@ -336,34 +326,5 @@ fn combines_freely(fault: Fault) -> bool {
     !is_special(fault) && !fault.loses_a_node() && !fault.needs_a_restore()
 }
 
-async fn run_and_explain(plan: &Plan) -> anyhow::Result<Outcome> {
-    run(plan).await.with_context(|| format!("repeat with: {}", plan.repeat_command()))
-}
-
-fn row(name: &str, outcome: &Outcome) -> String {
-    let mut without: Vec<f64> =
-        outcome.faults.iter().filter_map(|fault| fault["without_service_s"].as_f64()).collect();
-    without.sort_by(f64::total_cmp);
-    let valid = match outcome.skipped.as_slice() {
-        [] => outcome.valid.clone(),
-        skipped => format!("{} (skipped {})", outcome.valid, skipped.join("; ")),
-    };
-    let read_count = |name: &str| outcome.reads[name].as_u64().unwrap_or(0);
-    let reads = match read_count("all") {
-        0 => "-".to_owned(),
-        all => format!("{all}, {}, {}", read_count("failed"), read_count("slow")),
-    };
-    let half = at(&without, 0.5);
-    let most = at(&without, 1.0);
-    format!(
-        "| {name} | {} | {} | {half} | {most} | {reads} | {valid} |",
-        outcome.operations,
-        outcome.faults.len()
-    )
-}
-
-/// The value that this share of the sorted values does not exceed.
-fn at(sorted: &[f64], share: f64) -> String {
-    let place = ((sorted.len() as f64 * share).ceil() as usize).max(1) - 1;
-    sorted.get(place).map_or("-".to_owned(), |seconds| format!("{seconds:.2} s"))
-}
+#[cfg(test)]
+mod tests;
