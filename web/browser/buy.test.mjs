@@ -18,6 +18,7 @@ import {
   asStaff,
   buy,
   call,
+  confirmEmail,
   createEvent,
   createPerson,
   eventually,
@@ -555,6 +556,38 @@ scenario("a friend is asked for the meal after a transfer, and reminded", async 
   await button(page, "Edit names and answers").waitFor();
   const saved = await asStaff("GET", `/order/${order}/answers`);
   assert.deepEqual(saved.tickets, [{ 0: "Ben Okri", 1: "Vegan" }]);
+});
+
+scenario("an exchange at the counter keeps the holder and their answers", async (device) => {
+  const series = `run-${Date.now()}`;
+  const event = await createEvent({ series, questions: [NAME, MEAL] });
+  const later = await createEvent({ series, questions: [MEAL, { ...NAME, label: "Guest" }] });
+  const ada = await createPerson();
+  const ben = await createPerson({ name: "Ben Okri" });
+  await confirmEmail(ben);
+  const { id: order, tickets } = await buyNamed(ada, event);
+  const offer = { body: { to: ben.email }, token: ada.token };
+  await call("POST", `/user/ticket/${tickets[0]}/transfer`, offer);
+  await call("POST", `/user/transfer/${tickets[0]}/accept`, { body: {}, token: ben.token });
+  await asStaff("PUT", `/order/${order}/answers`, { tickets: [{ 0: "Ben Jr", 1: "Vegan" }] });
+
+  const staff = await device();
+  await logInAsStaff(staff, `/console/e/${event.id}/orders/${order}`);
+  await press(staff, "Exchange");
+  await staff.selectOption("[name=date]", later.id);
+  await press(staff, "Choose seats");
+  await staff.locator(".stepper button").last().click();
+  await staff.getByRole("button", { name: /^Continue/ }).click();
+  assert.equal(await staff.inputValue("[name=email]"), ben.email);
+  await sees(staff, "The refund goes to the buyer");
+  await assertAccessible(staff);
+  await press(staff, "Exchange");
+  await sees(staff, "is refunded");
+  await sees(staff, "Ben Jr");
+  await assertAccessible(staff);
+  const [sold] = (await asStaff("GET", `/event/${later.id}/order`)).data;
+  const saved = await asStaff("GET", `/order/${sold.id}/answers`);
+  assert.deepEqual(saved.tickets, [{ 0: "Vegan", 1: "Ben Jr" }]);
 });
 
 scenario("an exchange shows the old answers, and keeps a fixed name", async (device) => {

@@ -186,6 +186,16 @@ async fn a_friends_name_is_fixed_when_transfers_end_and_a_missing_meal_admits() 
 }
 
 #[tokio::test]
+async fn the_door_list_says_if_it_has_only_the_name_of_an_account() {
+    let staff = shared::coordinator();
+    let Gift { event, answers, .. } = Gift::new(shared::cluster(), &staff, json!({})).await;
+    let _ = staff.put(&answers, &json!({"tickets": [{NAME: "Grace"}, {}]})).await.expect(200);
+    let door = staff.get(&format!("/event/{event}/gate/ticket")).await.expect(200);
+    let names = [0, 1].map(|at| json!([door["data"][at]["name"], door["data"][at]["lacks_name"]]));
+    assert_eq!(names, [json!(["Grace", null]), json!(["bob", true])]);
+}
+
+#[tokio::test]
 async fn an_exchange_keeps_a_fixed_name_and_starts_with_the_other_answers() {
     let buyer = shared::buyer(1);
     let more = json!({"entry": {"transfer": false}, "exchange": {}});

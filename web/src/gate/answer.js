@@ -15,6 +15,13 @@ const JUST_NOW = 10_000;
 const GATES_NAMED_MAX = 4;
 
 /**
+ * The name in the door list. It says so if that is only the name of an account.
+ * @param {{name?: string, lacks_name?: boolean}} [listed]
+ */
+export const listedName = ({ name = "", lacks_name: lacksName } = {}) =>
+  name && lacksName ? t("gate-account-name", { name }) : name;
+
+/**
  * A name without the word that the texts put before it, so that none says "gate Gate 2".
  * @param {string} name
  */
@@ -110,7 +117,8 @@ function wordOf(answer) {
  * @param {{scanner: Scanner, answer: Answer, close: () => void, undo: (line: Line) => void}} props
  */
 export function Verdict({ scanner, answer, close, undo }) {
-  const { name, place, type, note } = answer;
+  const { place, type, note } = answer;
+  const name = listedName(answer);
   const line = "line" in answer ? answer.line : null;
   const refusal = "reason" in answer ? answer : null;
   const [title, advice] = refusal

@@ -4,7 +4,7 @@
 import { t } from "../shared/texts.js";
 import { Dialog, Field } from "../shared/ui.js";
 import { html, useMemo, useState } from "../vendor/preact.js";
-import { dateText, placeText, refusalTexts, whenText } from "./answer.js";
+import { dateText, listedName, placeText, refusalTexts, whenText } from "./answer.js";
 import { search } from "./names.js";
 import { decide } from "./rules.js";
 
@@ -41,7 +41,7 @@ export function DoorList({ scanner, direction, admit, close }) {
     setQuery(event.currentTarget.value);
   // The list may be outdated, so every ticket can be tried.
   const item = (/** @type {Listed} */ listed) => {
-    const { id, name, ticket_type: type, receipt } = listed;
+    const { id, ticket_type: type, receipt } = listed;
     const date = scanner.dateToScan(id, null, direction);
     const { event, terms } = date;
     const when = dateText(scanner, event);
@@ -58,7 +58,7 @@ export function DoorList({ scanner, direction, admit, close }) {
     return html`
       <li key=${id}>
         <div id="about-${id}">
-          <b>${name || t("gate-no-name")}</b>
+          <b>${listedName(listed) || t("gate-no-name")}</b>
           <p>${[placeText(listed), type].filter(Boolean).join(" · ")}</p>
           ${when && html`<p>${when}</p>`}
           <p class="soft">${t("gate-receipt", { number: receipt })}</p>
@@ -130,7 +130,7 @@ export function Recent({ scanner, undo, close }) {
       ["in", "out"].includes(line.kind),
   );
   const nameOf = (/** @type {Line} */ { event, ticket }) =>
-    scanner.dateOf(event).tickets.get(ticket)?.name;
+    listedName(scanner.dateOf(event).tickets.get(ticket));
   const item = (/** @type {Line} */ line) => html`
     <li key=${line.nonce}>
       <div id="about-${line.nonce}">

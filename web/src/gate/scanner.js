@@ -22,6 +22,7 @@ import { chosenDate, currentDates, datesToKeep, datesToPrepare } from "./schedul
  * @typedef {{
  *   event?: string,
  *   name?: string,
+ *   lacks_name?: boolean,
  *   place?: Line["place"],
  *   type?: string,
  *   note?: string,
@@ -320,7 +321,7 @@ export class Scanner {
       const after = { isInside: line.kind === "in", entries, at: line.at, gate: line.gate };
       const sent = { ...line, code: undefined, place, after, sentAt: Date.now() };
       await this.log.add(sent);
-      return { line: sent, place, type, note, ...(name && { name }) };
+      return { line: sent, place, type, note, ...(name && { name, lacks_name: false }) };
     }
     const { code, problem } = reply.error;
     if (code === "event_archived") return { reason: "outside_doors" };
@@ -457,6 +458,7 @@ export class Scanner {
     const { section, row, seat, ticket_type: type } = listed;
     return {
       name: listed.name,
+      lacks_name: listed.lacks_name,
       place: { section, row, seat },
       type,
       note: terms?.ticket_types.find(({ name }) => name === type)?.gate_note,

@@ -133,6 +133,13 @@ impl SaleAnswers {
         self.text(self.keys_of(order, ticket), Field { ticket: Some(ordinal), question })
     }
 
+    /// Whether the question for the name on a ticket is active for an order.
+    pub fn asks_name(&self, order: OrderId) -> bool {
+        let event = self.sale.order_ref(order).and_then(|order| self.asking_event(order));
+        let questions = event.map(Event::questions).unwrap_or_default();
+        questions.iter().any(|asked| asked.kind == QuestionKind::Name && asked.is_active)
+    }
+
     /// The name on a ticket.
     pub fn name(&self, ticket: TicketId) -> Option<&str> {
         let (order, ordinal) = order_of(ticket);

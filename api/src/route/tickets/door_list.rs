@@ -60,8 +60,8 @@ async fn list(
     let read = app.backend.door_list(cx, caller, event, after, PAGE).await?;
     let sale = &*read.value.sale;
     let StaffTickets { tickets, people } = StaffTickets::load(&app, cx, &read.value).await?;
-    let data =
-        tickets.iter().map(|StaffTicket { record, state, last_scan, name }| DoorListEntryOut {
+    let data = tickets.iter().map(|StaffTicket { record, state, last_scan, name, lacks_name }| {
+        DoorListEntryOut {
             id: Text(record.id),
             epoch: record.epoch,
             state: Named(*state),
@@ -69,6 +69,7 @@ async fn list(
                 .as_ref()
                 .or(people.get(&record.user).map(|holder| &holder.name))
                 .map_or("", String::as_str),
+            lacks_name: *lacks_name,
             receipt: Text(
                 sale.order_ref(record.order).map(Order::buyers_receipt).unwrap_or_default(),
             ),
@@ -78,7 +79,8 @@ async fn list(
             ticket_type: type_name(sale.terms(), record.ticket_type),
             entries: sale.entries(record.id),
             last_scan: last_scan.as_ref().map(LastScanOut::new),
-        });
+        }
+    });
     Ok(JsonResponse::read(&read, json::list(data.collect(), read.value.next_cursor())))
 }
 
@@ -91,6 +93,10 @@ struct DoorListEntryOut<'a> {
     state: Named<TicketState>,
     /// The name on the ticket, or else that of its holder; empty if it is unknown.
     name: &'a str,
+    /// Whether the event asks for names, but this ticket has none. Holders can change the name of
+    /// their account at any time, so `name` then proves nothing.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    lacks_name: bool,
     /// The receipt number of its order, or of its bundle's order.
     receipt: Text<Receipt>,
     /// The section or area.

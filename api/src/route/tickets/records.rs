@@ -202,6 +202,7 @@ impl StaffTickets {
             let answers = found.answers(&*app.backend, cx, orders).await?;
             for ticket in &mut tickets {
                 ticket.name = answers.name(ticket.record.id).map(String::from);
+                ticket.lacks_name = ticket.name.is_none() && answers.asks_name(ticket.record.order);
             }
         }
         Ok(Self { tickets, people })
@@ -215,11 +216,13 @@ pub struct StaffTicket {
     pub last_scan: Option<LastScan>,
     /// The name on the ticket. Only [`StaffTickets::load`] sets it.
     pub name: Option<String>,
+    /// Whether it has no name, although one is asked for. Only [`StaffTickets::load`] sets it.
+    pub lacks_name: bool,
 }
 
 impl StaffTicket {
     fn out<'a>(&'a self, found: &'a Found<TicketId>, people: &People) -> TicketOut<'a> {
-        let Self { record, state, last_scan, name } = self;
+        let Self { record, state, last_scan, name, .. } = self;
         TicketOut::for_staff(record, *state, last_scan.as_ref(), found, people, name.as_deref())
     }
 
@@ -229,6 +232,7 @@ impl StaffTicket {
             state: sale.ticket_state(id, now)?,
             last_scan: sale.last_scan(id),
             name: None,
+            lacks_name: false,
         })
     }
 }

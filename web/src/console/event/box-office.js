@@ -212,6 +212,7 @@ function Choice({ sale, held, moved, exchange }) {
     if (picked + best === 0) throw new Error(t("c-choose-first"));
     if (subscribed) throw new Error(t("c-move-subscriber"));
     if (exchange.begun && !exchange.refund) throw new Error(t("c-exchange-impossible"));
+    if (exchange.begun?.holders?.[1]) throw new Error(t("c-exchange-holders"));
     if (old?.keepsSeat(selection)) throw new Error(t("exchange-keeps-seat"));
     const choice =
       picked > 0
@@ -345,7 +346,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
       label: t("field-name"),
       unit: t("c-optional"),
       maxlength: 120,
-      defaultValue: caller?.name ?? exchange.begun?.order.buyer.name,
+      defaultValue: caller?.name ?? exchange.holder?.name,
       wide: true,
     },
     {
@@ -354,7 +355,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
       label: t("field-email"),
       unit: t("c-optional"),
       hint: t(caller?.buyer ? "c-renewal-account" : "c-email-text"),
-      defaultValue: caller?.email ?? exchange.begun?.order.buyer.email,
+      defaultValue: caller?.email ?? exchange.holder?.email,
       wide: true,
     },
   ];

@@ -12,12 +12,17 @@ import { Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { read, readAll, useList, useLoad, useRead, write } from "../data.js";
 import { Action, Ask, reasonOf } from "../parts.js";
+import { carryAnswers } from "./exchanged-answers.js";
 import { placeOf } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /**
- * @typedef {{order: Schema<"Order">, tickets: string[], hold?: string, key?: string}} Begun `hold`
- *   has the new tickets, once their payment may have been sent; `key` is that of the refund
+ * @typedef {object} Begun
+ * @property {Schema<"Order">} order
+ * @property {string[]} tickets
+ * @property {Schema<"Person">[]} [holders] of these tickets, each once
+ * @property {string} [hold] has the new tickets, once their payment may have been sent
+ * @property {string} [key] of the refund
  * @typedef {ReturnType<typeof useExchange>} Exchange
  */
 
@@ -75,7 +80,9 @@ function useNamed() {
       const order = await read(`/order/${id}`);
       /** @type {Schema<"Ticket">[]} */
       const all = await readAll(`/event/${order.event}/ticket?q=${id}`);
-      return { order, tickets: all.filter((ticket) => ids.includes(ticket.id)) };
+      const tickets = all.filter((ticket) => ids.includes(ticket.id));
+      const byId = new Map(tickets.flatMap(({ holder }) => (holder ? [[holder.id, holder]] : [])));
+      return { order, tickets, holders: [...byId.values()] };
     },
   );
   return { ids, isNamed, data: isFresh ? data : undefined, error, reload };
@@ -93,8 +100,10 @@ export function useExchange(event) {
     /** @type {Begun | null} */ (stored(tabStore, key, null)),
   );
   /** @type {Begun | undefined} */
-  const begun = unfinished ?? (named.data && { order: named.data.order, tickets: named.ids });
-  const [result, setResult] = useState(/** @type {{said?: string, error?: unknown}} */ ({}));
+  const begun = unfinished ?? (named.data && { ...named.data, tickets: named.ids });
+  const [result, setResult] = useState(
+    /** @type {{said?: string, lacksAnswers?: boolean, error?: unknown}} */ ({}),
+  );
   const keep = (/** @type {Begun | null} */ next) => {
     if (next) tabStore.setItem(key, JSON.stringify(next));
     else tabStore.removeItem(key);
@@ -115,10 +124,25 @@ export function useExchange(event) {
       ? { event, tickets: named.data.tickets, options: options.data }
       : undefined;
 
+  const holder = begun?.holders?.[0] ?? begun?.order.buyer;
+  const isOfBuyer = holder?.id === begun?.order.buyer.id;
+
+  /** Whether the new tickets have the old answers. The refund must not depend on that. */
+  const keepAnswers = async (/** @type {Begun} */ { order, tickets, hold }) => {
+    if (!event.questions?.length) return true;
+    try {
+      const sold = await read(`/event/${event.id}/hold/${hold}`);
+      await carryAnswers({ order: order.id, tickets, hasOrderAnswers: isOfBuyer }, sold.order);
+      return true;
+    } catch {
+      return false;
+    }
+  };
   const finish = async () => {
     if (!begun) return;
     const sending = { key: newKey(), ...stored(tabStore, key) };
     keep(sending);
+    const lacksAnswers = !(await keepAnswers(sending));
     const body = { tickets: begun.tickets, reason: t("c-exchange-reason") };
     try {
       const { amount } = await write("POST", `/order/${begun.order.id}/refund`, body, {
@@ -126,7 +150,7 @@ export function useExchange(event) {
       });
       keep(null);
       const text = options.data?.refund_warning ? "c-exchanged-owed" : "c-exchanged";
-      setResult({ said: t(text, { refund: exact(amount) }) });
+      setResult({ said: t(text, { refund: exact(amount) }), lacksAnswers });
     } catch (error) {
       if (error instanceof ApiError && !error.unknown && !error.isTemporary)
         keep({ ...sending, key: undefined });
@@ -136,6 +160,9 @@ export function useExchange(event) {
   return {
     ...result,
     begun,
+    /** Who has the old tickets, and gets the new ones. */
+    holder,
+    isOfBuyer,
     refund,
     movable,
     options: options.data,
@@ -172,8 +199,15 @@ export function useExchange(event) {
 }
 
 /** @param {Exchange} props */
-export function ExchangeNotice({ begun, said, error, isSold, finish, end, movable, refund }) {
-  if (!begun) return said && html`<p class="notice good" role="status">${said}</p>`;
+export function ExchangeNotice(props) {
+  const { begun, said, lacksAnswers, error, isSold, finish, end, movable, refund } = props;
+  if (!begun)
+    return html`
+      ${said && html`<p class="notice good" role="status">${said}</p>`}
+      ${lacksAnswers && html`
+        <p class="notice error" role="alert">${t("c-exchange-answers-lost")}</p>
+      `}
+    `;
   const { order, tickets } = begun;
   const isOpen = Boolean(isSold || error);
   const args = { count: tickets.length, receipt: String(order.receipt ?? order.bundle?.receipt) };
@@ -204,12 +238,13 @@ export function ExchangeNotice({ begun, said, error, isSold, finish, end, movabl
  * Both amounts and numbers of tickets, and what changes hands if the buyer pays as before.
  * @param {{exchange: Exchange, total: Schema<"Money">, count: number, tender: string}} props
  */
-export function Difference({ exchange: { begun, refund, options }, total, count, tender }) {
+export function Difference({ exchange, total, count, tender }) {
+  const { begun, refund, options, isOfBuyer } = exchange;
   if (!begun || !refund) return null;
   const { in_person: before, payment_method: method = "online" } = begun.order;
   const difference = (tender === "free" ? 0 : total.amount) - refund.amount;
   const amount = exact({ ...total, amount: Math.abs(difference) });
-  const way = before !== tender ? "apart" : difference < 0 ? "give" : "take";
+  const way = before !== tender || !isOfBuyer ? "apart" : difference < 0 ? "give" : "take";
   return html`
     <p class="notice">
       <span class=${count === begun.tickets.length ? "" : "signal"}>
@@ -219,6 +254,7 @@ export function Difference({ exchange: { begun, refund, options }, total, count,
       ${t("c-exchange-refund", { refund: exact(refund), by: t(`c-payment-${before ?? method}`) })}
       <br />
       <b>${t(`c-difference-${way}`, { amount })}</b>
+      ${!isOfBuyer && html`<br />${t("c-exchange-transferred")}`}
     </p>
     <${RefundWarning} options=${options} />
   `;

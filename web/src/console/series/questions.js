@@ -6,8 +6,11 @@ import { questionForm, questionsBody } from "../editor/form.js";
 /** @import { QuestionForm } from "../editor/form.js" */
 /** @import { Change } from "./changes.js" */
 
-/** @param {QuestionForm} question */
-const keyOf = ({ kind, per, label }) =>
+/**
+ * Equal for the questions of two events that ask the same.
+ * @param {{kind: string, per: string, label: string}} question
+ */
+export const keyOf = ({ kind, per, label }) =>
   kind === "name" ? "name" : `${kind} ${per} ${label.trim()}`;
 
 /**

@@ -48,6 +48,8 @@ export function OwnAnswers({ ticket, mine, isNew = false }) {
   const place = (/** @type {string} */ id) =>
     placeOf(mine.tickets?.find((one) => one.id === id) ?? {});
   const dates = comingOfSeat(ticket, mine.tickets ?? [], api.now()).length;
+  // Later, each date may have answers of its own, which a correction must not replace unasked.
+  const usualDates = isAsking ? ALL_DATES : "";
   return html`
     <div class=${isAsking ? "notice answers-asked" : undefined}>
       ${isAsking && html`<p>${t("answers-asked", { event: ticket.event.name })}</p>`}
@@ -60,7 +62,7 @@ export function OwnAnswers({ ticket, mine, isNew = false }) {
         placeOf=${place}
         done=${done}
       >
-        <${WhichDates} ticket=${ticket} count=${dates > 1 ? dates : 0} chosen=${ALL_DATES} />
+        <${WhichDates} ticket=${ticket} count=${dates > 1 ? dates : 0} chosen=${usualDates} />
       <//>
       ${saved && ` ${t("answers-saved")}`}
     </div>

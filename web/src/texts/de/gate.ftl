@@ -129,6 +129,7 @@ gate-found = { $count ->
 }
 gate-found-many = { $count } Tickets. Tippe weiter, um die übrigen zu sehen.
 gate-no-name = Ohne Namen
+gate-account-name = Kein Name auf dem Ticket (Konto: { $name })
 gate-receipt = Beleg { $number }
 gate-let-in = Einlassen
 gate-let-out = Auschecken

@@ -129,6 +129,7 @@ gate-found = { $count ->
 }
 gate-found-many = { $count } tickets. Type more to see the rest.
 gate-no-name = No name
+gate-account-name = No name on the ticket (account: { $name })
 gate-receipt = Receipt { $number }
 gate-let-in = Admit
 gate-let-out = Check out
