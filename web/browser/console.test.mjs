@@ -419,6 +419,7 @@ async function workAsSeller(page) {
   await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
   assert.deepEqual(await page.locator("nav a").allInnerTexts(), [
     "Events",
+    "Order search",
     "Box office",
     "Orders",
     "Door",
