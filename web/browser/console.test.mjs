@@ -704,11 +704,13 @@ scenario("a caller's address finds her orders of two events", async (device) => 
 });
 
 scenario("a name, logo and colour reach a device that has stored the shop", async (device) => {
-  const page = await open(device, "/console/brand", { ...DESKTOP, serviceWorkers: "allow" });
-  await page.evaluate(async () => {
+  const fan = await device({ ...DESKTOP, serviceWorkers: "allow" });
+  await fan.goto("/");
+  await fan.evaluate(async () => {
     await navigator.serviceWorker.register("/sw.js");
     await navigator.serviceWorker.ready;
   });
+  const page = await open(device, "/console/brand");
   await fill(page, "name", "Globe");
   await press(page, "Save the name");
   await page.locator(".console-top .brand", { hasText: "Globe" }).waitFor();
@@ -720,10 +722,10 @@ scenario("a name, logo and colour reach a device that has stored the shop", asyn
   await press(page, "Save");
   await see(page, "Remove the colour");
   await assertAccessible(page);
-  await page.goto("/");
-  await page.locator(".top .logo img[alt=Globe]").waitFor();
+  await fan.goto("/");
+  await fan.locator(".top .logo img[alt=Globe]").waitFor();
   await eventually("the colour is stored", () =>
-    page.evaluate(async () => {
+    fan.evaluate(async () => {
       await (await navigator.serviceWorker.ready).update();
       const shell = await (await caches.match("/tickets", { ignoreVary: true }))?.text();
       const sheet = shell?.match(/[^"]+colors\.css/)?.[0];
