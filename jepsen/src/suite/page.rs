@@ -100,18 +100,19 @@ impl<'a> StoredRun<'a> {
         };
         let kinds = Vec::from_iter(BTreeSet::from_iter(self.faults().map(|(name, _)| name)));
         let gaps = self.faults().filter_map(|(_, seconds)| seconds).collect();
-        let reads = |name: &str| outcome.reads[name].as_u64().unwrap_or(0);
+        let reads = match outcome.reads["all"].as_u64().unwrap_or(0) {
+            0 => "-".to_owned(),
+            all => format!("{all}, {}", outcome.reads["failed"]),
+        };
         writeln!(
             out,
-            "| {} | {} | {verdict} | {}, {} | {} | {} | {}, {} | {} |",
+            "| {} | {} | {verdict} | {}, {} | {} | {} | {reads} | {} |",
             self.cell.name,
             kinds.join(", "),
             outcome.operations,
             outcome.ok,
             outcome.faults.len(),
             quantile(gaps, 1.0),
-            reads("all"),
-            reads("failed"),
             self.commit(),
         )
     }
