@@ -76,6 +76,11 @@ async fn a_cluster_with_sales_passes_its_checks_and_shows_its_log() {
         assert!(top[name].is_number() || top[name].is_null());
         top[name] = serde_json::Value::Null;
     }
+    for node in top["nodes"].as_array_mut().expect("a list") {
+        // The suffix of a candidate would change the snapshot.
+        assert_eq!(node["version"], env!("CARGO_PKG_VERSION"));
+        node["version"] = "0.0.0".into();
+    }
     same("top.json", &json(&top));
     assert_eq!(
         (top["nodes"].as_array().map(Vec::len), top["groups"].as_array().map(Vec::len)),
