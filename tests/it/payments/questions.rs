@@ -368,7 +368,13 @@ async fn a_friends_answers_are_deleted_after_the_event() {
     eventually("a review", TIMEOUT, is_reviewed).await;
     assert_eq!(stored().await[0]["answer"], "bob");
     shop::start_soon(&staff, &gift.event).await;
-    eventually("the deletion", TIMEOUT, async || (stored().await == json!([])).then_some(())).await;
+    // The export has a rate limit, so it cannot be polled.
+    eventually("the deletion", TIMEOUT, async || {
+        let shown = gift.bob.get(&gift.answers).await.expect(200);
+        (shown["tickets"] == json!([{}, {}])).then_some(())
+    })
+    .await;
+    assert_eq!(stored().await, json!([]));
 }
 
 /// How often the logs of all groups have a command with this name.
