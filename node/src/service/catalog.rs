@@ -9,6 +9,7 @@ mod search;
 pub mod search_worker;
 mod shifted_starts;
 pub mod summaries_worker;
+mod transitions;
 pub mod venues;
 pub mod views_worker;
 mod warnings;

@@ -316,6 +316,34 @@ async fn deadlines_follow_a_postponement_with_or_without_a_date() {
 }
 
 #[tokio::test]
+async fn a_request_that_names_no_version_is_not_refused_for_a_concurrent_change() {
+    let staff = coordinator();
+    let event = id(&staff.post("/event", &club(json!({"draft": true}))).await.expect(201));
+    let postponed = |days: i64| json!({"starts_at": in_hours(days * 24), "allow_overlap": true});
+    let version = async || {
+        let newest = staff.get(&format!("/event/{event}?consistency=linearizable")).await;
+        newest.expect(200)["version"].clone()
+    };
+    for (action, bodies) in [
+        ("publish", [1, 2, 3].map(|_| json!({"allow_overlap": true}))),
+        ("postpone", [1, 2, 3].map(postponed)),
+        ("cancel", ["Rain", "Snow", "Hail"].map(|reason| json!({"reason": reason}))),
+    ] {
+        let path = format!("/event/{event}/{action}");
+        let requests = bodies.map(|body| (new_key(), body));
+        let send_all = async || {
+            let sent = requests.iter().map(|(key, body)| staff.post_with(&path, key, body));
+            for reply in futures::future::join_all(sent).await {
+                let is_cancelled_already = action == "cancel" && reply.status == 409;
+                assert!(reply.status == 200 || is_cancelled_already, "{action}: {}", reply.text);
+            }
+            version().await
+        };
+        assert_eq!(send_all().await, send_all().await, "the retries of {action} changed the event");
+    }
+}
+
+#[tokio::test]
 async fn a_festival_admits_until_it_ends_and_its_doors_can_be_corrected() {
     let staff = coordinator();
     let created = staff

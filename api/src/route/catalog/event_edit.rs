@@ -107,7 +107,7 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event, with the state `postponed`.")
         .written()
         .etag()
-        .problems(&[VersionMismatch, FieldFrozen, VenueOccupied, WrongState]);
+        .problems(&[FieldFrozen, VenueOccupied, WrongState]);
     routes
         .post("/event/{id}/publish", COORDINATOR, EVENTS, publish)
         .summary("publishEvent", "Publish a draft")
@@ -115,13 +115,7 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event.")
         .written()
         .etag()
-        .problems(&[
-            VersionMismatch,
-            FieldFrozen,
-            VenueOccupied,
-            WrongState,
-            InvalidSaleTransition,
-        ]);
+        .problems(&[FieldFrozen, VenueOccupied, WrongState, InvalidSaleTransition]);
 }
 
 async fn create(

@@ -9,14 +9,13 @@ use boxoffice_api::backend::{
     Written,
 };
 use boxoffice_api::wire::Text;
-use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
     BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand,
 };
 use boxoffice_ledger::feature_level::FeatureLevel;
-use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId};
+use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -26,14 +25,15 @@ use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 use futures::future::try_join_all;
 
+use super::transitions::retry_if_changed;
 use crate::catalog::event_lists::Rank;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::linearizable;
-use crate::service::base::input::invalid;
+use crate::service::base::input::{invalid, part_of};
 use crate::service::base::pages::{bad_cursor, page_of};
 use crate::service::base::replies::CurrentTerms;
-use crate::service::base::writes::{audited, unconfirmed};
+use crate::service::base::writes::audited;
 
 #[async_trait]
 impl Events for Service {
@@ -223,28 +223,7 @@ impl Events for Service {
         open: Option<bool>,
         allow_overlap: bool,
     ) -> BackendResult<Written<SavedEvent>> {
-        let WriteContext { cx, caller, request } = write;
-        let mut event = self.event_to_manage(cx, caller, id).await?;
-        if event.starts_at <= self.clock() && event.bundle().is_none() {
-            let refusal = invalid(
-                "/starts_at",
-                "in_the_past",
-                "the event would already have started: change its start first",
-            );
-            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
-        }
-        if open == Some(false) && event.terms.opens_at.is_some() {
-            return Err(invalid(
-                "/open_sale",
-                "conflict",
-                "the event has an on_sale_at: its sale opens automatically",
-            ));
-        }
-        if event.status == EventStatus::Draft {
-            event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
-        }
-        event.status = EventStatus::Published;
-        self.put_event(write, event, allow_overlap).await
+        retry_if_changed(write, |write| self.publish(write, id, open, allow_overlap)).await
     }
 
     async fn postpone_event(
@@ -255,42 +234,9 @@ impl Events for Service {
         reason: Option<String>,
         allow_overlap: bool,
     ) -> BackendResult<Written<SavedEvent>> {
-        let WriteContext { cx, caller, request } = write;
-        let mut event = self.event_to_manage(cx, caller, id).await?;
-        event.announcement = reason.unwrap_or(event.announcement);
-        event.upgrade_deadlines(self.feature_level_of(CATALOG));
-        let refusal = match starts_at {
-            _ if event.status != EventStatus::Published => {
-                let detail = format!(
-                    "the event is {}: only a published event can be postponed",
-                    event.status.into_str()
-                );
-                Some(Failure::Rejected(
-                    Rejection::WrongState { detail },
-                    self.fresh(cx, CATALOG).await?.0,
-                ))
-            }
-            Some(start) if start == event.starts_at && !event.is_undated => Some(invalid(
-                "/starts_at",
-                "invalid",
-                "must differ from the current start of the event",
-            )),
-            Some(start) => {
-                let venue = self.replicas.catalog.read().venue(event.venue).cloned();
-                let zone = venue.ok_or(Failure::NotFound("venue"))?.time_zone;
-                zones::move_start(&mut event, start, &zone, &zone);
-                // The catalog refuses to postpone a bundle, and gives the better reason.
-                self.start_error(&event).filter(|_| event.bundle().is_none())
-            }
-            None => {
-                event.is_undated = true;
-                None
-            }
-        };
-        if let Some(refusal) = refusal {
-            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
-        }
-        self.put_event(write, event, allow_overlap).await
+        let reason = reason.as_deref();
+        retry_if_changed(write, |write| self.postpone(write, id, starts_at, reason, allow_overlap))
+            .await
     }
 
     /// The reason is stored first, because the e-mails start as soon as the sale is cancelled.
@@ -300,16 +246,8 @@ impl Events for Service {
         id: EventId,
         reason: String,
     ) -> BackendResult<Written<SaleState>> {
-        let event = self.event_to_manage(linearizable(write.cx), write.caller, id).await?;
-        if event.status == EventStatus::Published && event.cancel_reason != reason {
-            let request = Request { id: RequestId(write.request.id.0 ^ 1), ..write.request };
-            self.put_event(
-                WriteContext { request, ..write },
-                Event { cancel_reason: reason, ..event },
-                false,
-            )
-            .await?;
-        }
+        let store = |write| self.store_cancel_reason(write, id, &reason);
+        retry_if_changed(part_of(write, "reason"), store).await?;
         self.move_sale(write, id, SaleAction::Cancel).await
     }
 
@@ -371,7 +309,8 @@ impl Events for Service {
         };
         crash_point!("event.after_sale");
         if cancels {
-            self.mark_cancelled(write, event).await?;
+            let mark = |write| self.mark_cancelled(write, id);
+            retry_if_changed(part_of(write, "cancelled"), mark).await?;
         }
         Ok(applied.written(state))
     }
@@ -397,27 +336,6 @@ impl Events for Service {
 }
 
 impl Service {
-    /// Tells the catalog that the sale is cancelled. That cannot be undone, so a concurrent change
-    /// of the event is no reason to refuse.
-    async fn mark_cancelled(&self, write: WriteContext, mut event: Event) -> BackendResult<()> {
-        while event.status != EventStatus::Cancelled {
-            let Event { id, version, .. } = event;
-            let request = Request {
-                id: RequestId(write.request.id.0 ^ !u128::from(version)),
-                ..write.request
-            };
-            event.status = EventStatus::Cancelled;
-            let put = self.put_event(WriteContext { request, ..write }, event, false).await;
-            let Err(failure) = put else { break };
-            let newest = self.event_to_manage(linearizable(write.cx), write.caller, id).await;
-            event = newest.map_err(unconfirmed)?;
-            if event.version == version {
-                return Err(failure);
-            }
-        }
-        Ok(())
-    }
-
     /// The buyers with a valid ticket and without an address. Only the box office sells to those,
     /// but a date does not know where a bundle was sold.
     async fn unreachable_buyers(
@@ -463,23 +381,8 @@ impl Service {
         }
     }
 
-    /// Why an event cannot have its new start. The end of the sale has moved with it.
-    fn start_error(&self, event: &Event) -> Option<Failure> {
-        let end = event.sales_end();
-        if end <= self.clock() {
-            return Some(invalid(
-                "/sales_end_at",
-                "in_the_past",
-                "the sale would end in the past: change sales_end_at, too",
-            ));
-        }
-        let is_too_early = event.terms.opens_at.is_some_and(|opens_at| opens_at >= end);
-        is_too_early
-            .then(|| invalid("/starts_at", "too_early", "the sale would end before it opens"))
-    }
-
     /// Stores an event. If that gives its group something to do, waits for it.
-    async fn put_event(
+    pub(super) async fn put_event(
         &self,
         write: WriteContext,
         mut event: Event,
