@@ -32,8 +32,9 @@ use crate::service::base::workers::{PAUSE, Worker, leads};
 /// limits their rate.
 const RUNNING_MAX: usize = 512;
 
-/// Maximum number of queued attempts that one pass starts.
-const QUEUED_PER_PASS: usize = 12;
+/// How many queued attempts a pass starts, besides one for each that the provider has served since
+/// the last pass. So the number of calls grows until it meets the provider's limit or the demand.
+const QUEUED_GROWTH: usize = 12;
 
 /// How long before it is given up the provider is asked about an attempt at a bank, in
 /// milliseconds. At most a quarter of the buyer's time.
@@ -164,6 +165,8 @@ struct Schedule {
     running: [usize; 3],
     /// No queued attempt starts before this time, because the last one found no room.
     queue_resumes: Option<Instant>,
+    /// Queued attempts that the provider has served since the last pass.
+    queued_served: usize,
 }
 
 struct Entry {
@@ -176,6 +179,12 @@ struct Entry {
 }
 
 impl Schedule {
+    /// How many of the first queued attempts a new pass reads, including the running ones.
+    fn next_queued_window(&mut self) -> usize {
+        let served = std::mem::take(&mut self.queued_served);
+        self.running[Lane::Queued as usize] + served + QUEUED_GROWTH
+    }
+
     /// The jobs that are due and may run. Marks them as running.
     fn due(&mut self, jobs: Vec<Job>, now: Instant, steady: Steady) -> Vec<Job> {
         let mut due = Vec::new();
@@ -219,7 +228,10 @@ impl Schedule {
         entry.is_running = false;
         self.running[entry.lane as usize] -= 1;
         match step {
-            Ok(StepOutcome::Moved) => drop(self.entries.remove(&key)),
+            Ok(StepOutcome::Moved) => {
+                self.queued_served += usize::from(entry.lane == Lane::Queued);
+                self.entries.remove(&key);
+            }
             Err(retry) => entry.next = retry.at.into_std(),
             Ok(_) if entry.lane == Lane::Queued => self.queue_resumes = Some(now + pacer::PAUSE),
             Ok(_) if entry.stage.attempt == Some(AttemptState::RequiresAction) => {
@@ -282,7 +294,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             continue;
         }
         passes += 1;
-        let [_, queued, background] = schedule.running;
+        let queued = schedule.next_queued_window();
+        let background = schedule.running[Lane::Background as usize];
         let steady = service.steady(group);
         let owed =
             if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + background };
@@ -305,13 +318,12 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     }
 }
 
-/// The open jobs of a group, of which `queued` are running queued attempts. `owed` limits those
-/// that keep no seats pinned.
+/// The open jobs of a group. `queued` limits the queued attempts, and `owed` the jobs that keep no
+/// seats pinned.
 fn jobs(ledger: &SeatLedger, now: Steady, queued: usize, owed: usize) -> Vec<Job> {
     let urgent =
         ledger.attempts_ending_by(now.max(ledger.now().steady).plus(RESPONSE_TIME), OPEN_MAX);
-    let attempts =
-        [urgent, ledger.queued_attempts(queued + QUEUED_PER_PASS), ledger.open_attempts(0, owed)];
+    let attempts = [urgent, ledger.queued_attempts(queued), ledger.open_attempts(0, owed)];
     let attempts = attempts.into_iter().flatten().map(Job::Attempt);
     let refunds = ledger.open_refunds(owed).into_iter().map(Job::Refund);
     let exchanges = ledger.open_exchanges(owed).into_iter().map(Job::Exchange);
@@ -438,6 +450,30 @@ mod tests {
         schedule.record_result(first[0].key(), Ok(StepOutcome::Moved), now);
         assert_eq!(schedule.next(), Some(now));
         assert_eq!(schedule.due(captures().collect(), now, AT).len(), 1);
+    }
+
+    #[test]
+    fn queued_payments_are_sent_as_fast_as_the_provider_serves_them() {
+        for served_max in [0, 1, 30, 400] {
+            let mut schedule = Schedule::default();
+            let mut now = Instant::now();
+            let mut first = 0;
+            let mut sent = 0;
+            for _ in 0..50 {
+                let window = first..first + schedule.next_queued_window() as u128;
+                let jobs = window.map(|number| attempt(number, AttemptState::Queued, 0));
+                let due = schedule.due(jobs.collect(), now, AT);
+                for (place, job) in due.iter().enumerate() {
+                    let is_served = place < served_max;
+                    first += u128::from(is_served);
+                    let step = if is_served { StepOutcome::Moved } else { StepOutcome::Waits };
+                    schedule.record_result(job.key(), Ok(step), now);
+                }
+                sent = due.len();
+                now += pacer::PAUSE;
+            }
+            assert_eq!(sent, served_max + QUEUED_GROWTH);
+        }
     }
 
     #[test]
