@@ -23,32 +23,35 @@ struct Frame {
 }
 
 /// Flips one bit in some frames of each folder's log: at most `most` frames, and at most a quarter
-/// of them. No entry is damaged in two logs. The end of a log is left intact, because a crash may
-/// always tear it. Returns the number of damaged frames in each folder.
+/// of them, rounded up. No entry is damaged in two logs, so they take turns: otherwise the first
+/// would leave nothing for the last. The end of a log is left intact, because a crash may always
+/// tear it. Returns the number of damaged frames in each folder.
 ///
 /// # Errors
 /// When a file cannot be read or written.
 pub fn flip_apart(folders: &[PathBuf], most: usize, draw: &mut Draw) -> anyhow::Result<Vec<usize>> {
-    let mut taken = BTreeSet::new();
-    let mut counts = Vec::new();
+    let mut logs = Vec::new();
     for folder in folders {
         let mut found = Vec::new();
         for path in segments(folder)? {
             let frames = frames(&fs::read(&path)?);
             found.extend(frames.into_iter().map(|frame| (path.clone(), frame)));
         }
-        let most = most.min(found.len() / 4);
         draw.shuffle(&mut found);
-        let mut count = 0;
-        for (path, frame) in found {
-            if count == most || frame.entries.iter().any(|entry| taken.contains(entry)) {
-                continue;
-            }
+        logs.push((found.len().div_ceil(4), found.into_iter()));
+    }
+
+    let mut taken = BTreeSet::new();
+    let mut counts = vec![0; logs.len()];
+    for turn in 0..most {
+        for ((quarter, found), count) in logs.iter_mut().zip(&mut counts) {
+            let is_intact = |frame: &Frame| frame.entries.iter().all(|one| !taken.contains(one));
+            let next = found.find(|(_, frame)| is_intact(frame)).filter(|_| turn < *quarter);
+            let Some((path, frame)) = next else { continue };
             taken.extend(frame.entries);
             flip(&path, frame.last, draw.below(8))?;
-            count += 1;
+            *count += 1;
         }
-        counts.push(count);
     }
     Ok(counts)
 }
@@ -207,5 +210,19 @@ mod tests {
         let places: Vec<usize> = folders.iter().flat_map(differ).collect();
         assert_eq!((places.len(), places.iter().collect::<BTreeSet<_>>().len()), (24, 24));
         assert!(places.iter().all(|at| *at < log.len() - 2 * ALIGN));
+    }
+
+    #[test]
+    fn every_log_is_damaged_although_they_share_few_entries() {
+        let place = tempfile::tempdir().expect("a folder");
+        let entry = |index| frame(1, index, 2, &record(0, index, 1, b"an entry"));
+        let folders = [0, 1, 2, 3, 4, 5].map(|node| place.path().join(format!("n{node}")));
+        for folder in &folders {
+            fs::create_dir(folder).expect("a folder");
+            let log = Vec::from_iter((0..9).flat_map(entry));
+            fs::write(folder.join("1.log"), log).expect("it is written");
+        }
+        let damaged = flip_apart(&folders, 20, &mut Draw::new(1)).expect("they are there");
+        assert_eq!(damaged, [2, 2, 1, 1, 1, 1]);
     }
 }
