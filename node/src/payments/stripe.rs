@@ -343,7 +343,12 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {
-        self.step(reference, "cancel").await
+        let is_sent = !self.wire.standby.is_on();
+        Ok(match self.step(reference, "cancel").await? {
+            // A declined intent is still open, so it waits for the activation of the cluster.
+            ProviderStatus::Declined { .. } if !is_sent => ProviderStatus::Processing,
+            status => status,
+        })
     }
 
     async fn capture(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {

@@ -18,6 +18,7 @@ use boxoffice_node::payments::{
     Charge, NewRefund, NoResponse, Origin, PaymentProvider, ProviderAttempt, ProviderStatus,
     Refunding,
 };
+use boxoffice_node::standby::Standby;
 use boxoffice_sandbox::amounts as sandbox;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options};
@@ -312,6 +313,23 @@ async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
         assert!(matches!(&swept[payments..], [Subject::Refund(refund), Subject::Dispute(dispute)]
             if refund.amount == 700 && dispute.state == DisputeState::Open));
         assert_eq!(bench.follow(cursor, in_days).await, [], "only once");
+    }
+}
+
+#[tokio::test]
+async fn a_cancellation_that_standby_keeps_back_does_not_end_a_payment() {
+    let bench = bench(Vec::new());
+    let access = access(&bench.provider, bench.provider.key(), &bench.pacer);
+    let on_standby = StripeProvider::new(Access { standby: Standby::until(|| false), ..access })
+        .expect("an adapter");
+    for (number, method) in [(1, "pm_test_ok"), (2, "pm_test_3ds"), (3, "pm_test_declined")] {
+        let (_, reference) = bench.decided(&charge(number, method)).await;
+        let kept_back = on_standby.cancel(&reference).await.expect("a response");
+        let has_ended =
+            matches!(kept_back, ProviderStatus::Declined { .. } | ProviderStatus::Cancelled);
+        assert!(!has_ended, "{method}: {kept_back:?}");
+        assert_eq!(bench.stripe.cancel(&reference).await, Ok(ProviderStatus::Cancelled));
+        assert_eq!(on_standby.cancel(&reference).await, Ok(ProviderStatus::Cancelled));
     }
 }
 
