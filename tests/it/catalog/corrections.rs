@@ -333,13 +333,24 @@ async fn a_request_that_names_no_version_is_not_refused_for_a_concurrent_change(
         let requests = bodies.map(|body| (new_key(), body));
         let send_all = async || {
             let sent = requests.iter().map(|(key, body)| staff.post_with(&path, key, body));
-            for reply in futures::future::join_all(sent).await {
+            let replies = futures::future::join_all(sent).await;
+            for reply in &replies {
                 let is_cancelled_already = action == "cancel" && reply.status == 409;
                 assert!(reply.status == 200 || is_cancelled_already, "{action}: {}", reply.text);
             }
-            version().await
+            (Vec::from_iter(replies.iter().map(|reply| reply.status)), version().await)
         };
-        assert_eq!(send_all().await, send_all().await, "the retries of {action} changed the event");
+        assert_eq!(send_all().await, send_all().await, "the retries of {action} differ");
+    }
+}
+
+#[tokio::test]
+async fn staff_are_told_that_a_draft_has_no_sale() {
+    let staff = coordinator();
+    let event = id(&staff.post("/event", &club(json!({"draft": true}))).await.expect(201));
+    for action in ["open", "pause", "resume", "close", "cancel", "postpone"] {
+        let refused = staff.post(&format!("/event/{event}/{action}"), &json!({})).await;
+        let _ = refused.problem(409, "wrong_state");
     }
 }
 

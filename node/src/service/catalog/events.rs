@@ -33,7 +33,7 @@ use crate::service::base::context::linearizable;
 use crate::service::base::input::{invalid, part_of};
 use crate::service::base::pages::{bad_cursor, page_of};
 use crate::service::base::replies::CurrentTerms;
-use crate::service::base::writes::audited;
+use crate::service::base::writes::{audited, refused};
 
 #[async_trait]
 impl Events for Service {
@@ -277,7 +277,19 @@ impl Events for Service {
         action: SaleAction,
     ) -> BackendResult<Written<SaleState>> {
         let WriteContext { cx, caller, request } = write;
-        let event = self.event_to_manage(cx, caller, id).await?;
+        let mut event = self.event_to_manage(cx, caller, id).await?;
+        if event.status == EventStatus::Draft {
+            // Another node may have published it just now.
+            event = self.event_to_manage(linearizable(cx), caller, id).await?;
+        }
+        if event.status == EventStatus::Draft {
+            let detail = "a draft has no sale: publish it, or delete it".into();
+            return refused(
+                Rejection::WrongState { detail },
+                self.fresh(cx, CATALOG).await?.0,
+                false,
+            );
+        }
         if matches!(action, SaleAction::Open | SaleAction::Resume)
             && event.sales_end() <= self.clock()
         {
@@ -298,19 +310,21 @@ impl Events for Service {
             SeatCommand::SetSale { request, event: id, action, coming_dates },
         ));
         let applied = self.write::<SeatLedger>(cx, self.event_group(id), &command).await?;
-        let cancels = action == SaleAction::Cancel && event.status != EventStatus::Cancelled;
-        let state = match &applied.outcome {
-            SeatOutcome::Sale(state) => *state,
-            // An earlier request cancelled the sale, but failed before it changed the catalog.
+        let (state, is_refused) = match &applied.outcome {
+            SeatOutcome::Sale(state) => (*state, false),
+            // The request that cancelled the sale may have failed before it changed the catalog.
             SeatOutcome::Rejected(Rejection::InvalidSaleTransition {
                 state: SaleState::Cancelled,
-            }) if cancels => SaleState::Cancelled,
+            }) if action == SaleAction::Cancel => (SaleState::Cancelled, true),
             _ => return Err(applied.failure()),
         };
         crash_point!("event.after_sale");
-        if cancels {
+        if action == SaleAction::Cancel {
             let mark = |write| self.mark_cancelled(write, id);
-            retry_if_changed(part_of(write, "cancelled"), mark).await?;
+            let has_marked = retry_if_changed(part_of(write, "cancelled"), mark).await?;
+            if is_refused && !has_marked {
+                return Err(applied.failure());
+            }
         }
         Ok(applied.written(state))
     }

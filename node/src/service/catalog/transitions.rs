@@ -142,17 +142,21 @@ impl Service {
         Ok(())
     }
 
-    /// Tells the catalog that the sale is cancelled.
+    /// Tells the catalog that the sale is cancelled. Returns false if another request has done so.
     pub(super) async fn mark_cancelled(
         &self,
         write: WriteContext,
         id: EventId,
-    ) -> BackendResult<()> {
-        let newest = self.event_to_manage(linearizable(write.cx), write.caller, id).await;
-        let event = newest.map_err(unconfirmed)?;
-        if event.status != EventStatus::Cancelled {
-            self.put_event(write, Event { status: EventStatus::Cancelled, ..event }, false).await?;
+    ) -> BackendResult<bool> {
+        let cx = linearizable(write.cx);
+        let event = self.event_to_manage(cx, write.caller, id).await.map_err(unconfirmed)?;
+        if event.status == EventStatus::Cancelled {
+            let is_new = self.ask(cx, CATALOG).request_is_new(write.request).await;
+            if is_new.map_err(unconfirmed)?.value {
+                return Ok(false);
+            }
         }
-        Ok(())
+        self.put_event(write, Event { status: EventStatus::Cancelled, ..event }, false).await?;
+        Ok(true)
     }
 }
