@@ -17,8 +17,8 @@ use super::nemesis::Nemesis;
 use super::options::{Layout, Options};
 use super::queue::Queue;
 use super::scenario::growth::Growth;
-use super::scenario::late_copy;
 use super::scenario::past::Past;
+use super::scenario::{late_copy, lost_confirmation};
 use super::series::{Series, Successes};
 use super::trace::{Trace, Violation};
 use super::watch::Watch;
@@ -162,6 +162,7 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         )
         .await;
         if away.is_empty() && !world.trace.is_broken() {
+            lost_confirmation::run(world).await;
             late_copy::run(world).await;
         }
     };

@@ -6,6 +6,7 @@ pub mod growth;
 pub mod guest;
 pub mod late_copy;
 mod liveness;
+pub mod lost_confirmation;
 pub mod past;
 pub mod races;
 mod revert;

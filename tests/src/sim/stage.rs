@@ -21,9 +21,9 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_node::testing::sim::Node;
 use tokio::time::sleep;
 
-use super::client::{context, fresh_request};
+use super::client::{context, fresh_request, perform};
 use super::clock::BEGIN_US;
-use super::history::TTL_US;
+use super::history::{Done, Intent, TTL_US};
 use super::rng::Rng;
 use super::world::World;
 
@@ -94,6 +94,28 @@ pub async fn put_on_sale(
     price: u64,
 ) -> Vec<EventId> {
     put_on_sale_with(world, purpose, count, seats, price, |_| ()).await
+}
+
+/// Puts an event with one seat on sale. `None` if that takes more than two minutes.
+pub async fn try_one_seat(world: &World, purpose: &str, price: u64) -> Option<EventId> {
+    let staged = put_on_sale(world, purpose, 1, 1, price);
+    tokio::time::timeout(Duration::from_secs(120), staged).await.ok()?.pop()
+}
+
+/// Sends a buyer's request once, outside the history. `None` if the node is down.
+pub async fn send(
+    world: &World,
+    rng: &Rng,
+    node: u64,
+    intent: &Intent,
+) -> Option<BackendResult<Done>> {
+    let cx = context(rng, Freshness::Local);
+    let intent = intent.clone();
+    world
+        .ask(node, |backend| async move {
+            perform(backend.as_ref(), cx, intent).await.map(|(done, _)| done)
+        })
+        .await
 }
 
 /// Like [`put_on_sale`], with a change to each event before it is saved.

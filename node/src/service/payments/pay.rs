@@ -23,7 +23,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::{AttemptState, HoldState};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
-use tokio::time::{timeout, timeout_at};
+use tokio::time::{sleep, timeout, timeout_at};
 use tracing::Instrument;
 
 use super::calls::Call;
@@ -35,6 +35,8 @@ use crate::service::base::writes::{Applied, refused};
 
 /// The time for recording the provider's response.
 const WRITE_TIME: Duration = Duration::from_secs(5);
+/// The pause between two tries to record it.
+const WRITE_PAUSE: Duration = Duration::from_millis(100);
 /// A request stops waiting for the provider this long before its deadline.
 const RESPONSE_MARGIN: Duration = Duration::from_secs(1);
 /// After this time, the payment worker takes over from a call, while the attempt is still live.
@@ -308,7 +310,8 @@ impl Service {
     }
 
     /// Writes a command about a payment. It has its own deadline, so that the provider's response
-    /// is not lost when the buyer stops waiting.
+    /// is not lost when the buyer stops waiting. Such a command may be applied twice, so a failover
+    /// only delays it. If it fails, the buyer waits for the payment worker.
     async fn write_payment(
         &self,
         cx: Context,
@@ -317,7 +320,16 @@ impl Service {
     ) -> BackendResult<Applied<SeatOutcome>> {
         self.count_payment(AttemptState::Created, command);
         let cx = Context { deadline: Instant::now() + WRITE_TIME, ..cx };
-        self.write::<SeatLedger>(cx, self.event_group(event), command).await
+        loop {
+            match self.write::<SeatLedger>(cx, self.event_group(event), command).await {
+                Err(Failure::Unknown | Failure::NoQuorum(_) | Failure::Overloaded(_))
+                    if Instant::now() + WRITE_PAUSE < cx.deadline =>
+                {
+                    sleep(WRITE_PAUSE).await;
+                }
+                result => return result,
+            }
+        }
     }
 
     /// Handles a retry of a payment: returns the result of the attempt, or continues it.

@@ -2,28 +2,21 @@
 //! copy of the hold reaches a node that has seen none of this. It must be refused too. Random
 //! faults rarely produce this order, so it is staged after they are over.
 
-use std::time::Duration;
-
-use boxoffice_api::backend::{BackendResult, Failure, Freshness};
+use boxoffice_api::backend::{Failure, Freshness};
 use boxoffice_ledger::ids::{Slot, UserId};
 use boxoffice_ledger::model::plan::SeatIndex;
-use tokio::time::timeout;
 
-use crate::sim::client::{context, fresh_request, perform};
+use crate::sim::client::{context, fresh_request};
 use crate::sim::history::{Done, Intent, Op};
 use crate::sim::rng::Rng;
-use crate::sim::stage;
+use crate::sim::stage::{self, send};
 use crate::sim::world::World;
-
-/// How long it may take to put the event on sale.
-const STAGE_MAX: Duration = Duration::from_secs(120);
 
 /// Stages it. All nodes must be running. `None` if a step did not succeed, for example because the
 /// leader changed.
 pub async fn run(world: &World) -> Option<()> {
     let rng = Rng::new(world.options.seed, "late copy");
-    let event =
-        *timeout(STAGE_MAX, stage::put_on_sale(world, "sold out", 1, 1, 0)).await.ok()?.first()?;
+    let event = stage::try_one_seat(world, "sold out", 0).await?;
     let group = world.event_group(event);
     let leader = world.leader(group)?;
     let behind = world.up_with(group).into_iter().find(|node| *node != leader)?;
@@ -69,14 +62,4 @@ pub async fn run(world: &World) -> Option<()> {
         );
     }
     Some(())
-}
-
-async fn send(world: &World, rng: &Rng, node: u64, intent: &Intent) -> Option<BackendResult<Done>> {
-    let cx = context(rng, Freshness::Local);
-    let intent = intent.clone();
-    world
-        .ask(node, |backend| async move {
-            perform(backend.as_ref(), cx, intent).await.map(|(done, _)| done)
-        })
-        .await
 }
