@@ -80,10 +80,15 @@ impl Disk {
         self.mount()
     }
 
+    /// Uses a new loop device. A container that started meanwhile has a copy of the last mount, and
+    /// `mount -o loop` would return to that file system, which is shut down.
     fn mount(&mut self) -> anyhow::Result<()> {
-        run(Command::new("mount").args(["-o", "loop"]).arg(&self.image).arg(&self.mount))?;
-        self.mounted = true;
-        Ok(())
+        let device = run(Command::new("losetup").args(["--find", "--show"]).arg(&self.image))?;
+        let mounted = run(Command::new("mount").arg(device.trim()).arg(&self.mount));
+        self.mounted = mounted.is_ok();
+        // This takes effect when the device is no longer in use.
+        run(Command::new("losetup").args(["--detach", device.trim()]))?;
+        mounted.map(drop)
     }
 }
 
