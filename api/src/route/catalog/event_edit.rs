@@ -94,6 +94,7 @@ pub fn routes(routes: &mut Routes) {
     transitions(routes);
 }
 
+/// Only nodes of 0.1.0 respond to these with `version_mismatch`. It stays listed for their clients.
 fn transitions(routes: &mut Routes) {
     routes
         .post("/event/{id}/postpone", COORDINATOR, EVENTS, postpone)
@@ -107,7 +108,7 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event, with the state `postponed`.")
         .written()
         .etag()
-        .problems(&[FieldFrozen, VenueOccupied, WrongState]);
+        .problems(&[VersionMismatch, FieldFrozen, VenueOccupied, WrongState]);
     routes
         .post("/event/{id}/publish", COORDINATOR, EVENTS, publish)
         .summary("publishEvent", "Publish a draft")
@@ -115,7 +116,13 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event.")
         .written()
         .etag()
-        .problems(&[FieldFrozen, VenueOccupied, WrongState, InvalidSaleTransition]);
+        .problems(&[
+            VersionMismatch,
+            FieldFrozen,
+            VenueOccupied,
+            WrongState,
+            InvalidSaleTransition,
+        ]);
 }
 
 async fn create(
