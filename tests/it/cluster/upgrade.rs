@@ -11,7 +11,7 @@ use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
-use boxoffice_tests::{binary, check};
+use boxoffice_tests::{binary, check, people};
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
@@ -50,6 +50,25 @@ async fn the_nodes_raise_the_feature_level_of_a_new_cluster() {
         (status["feature_level"] == status["feature_level_supported"]).then_some(())
     })
     .await;
+}
+
+/// Only level 2 tells the owner of a new API key. That rule is one of a user group, while the
+/// upgrade is finalized in the catalog.
+#[tokio::test]
+#[ignore = "campaign"]
+async fn the_new_rules_apply_as_soon_as_the_upgrade_is_finalized() {
+    let cluster = Cluster::prepare(Options { nodes: 1, ..at_first_level() }).expect("a node");
+    cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
+    bootstrap_by_route(&cluster).await;
+    let (owner, olga) = people::organiser(&cluster, 1).await;
+    let admin = cluster.client(1, Role::Admin);
+    shop::eventually("the upgrade to be finalized", TIMEOUT, async || {
+        let reply = admin.post("/cluster/finalize", &json!({"dry_run": false})).await;
+        (reply.status == 200).then_some(())
+    })
+    .await;
+    let _ = owner.post("/key", &json!({"name": "Shop", "scopes": ["events"]})).await.expect(201);
+    cluster.email_with(&olga.email, "new API key").await.expect("an e-mail");
 }
 
 /// Checks that a node refuses presales, exchanges, changes of seats, prices by scarcity, named

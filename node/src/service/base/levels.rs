@@ -4,9 +4,12 @@
 use boxoffice_api::backend::{BackendResult, Context, Failure};
 use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::seats::SeatLedger;
 
+use super::writes::propose_failure;
 use crate::service::Service;
 
 impl Service {
@@ -24,6 +27,21 @@ impl Service {
             None => None,
         };
         level.unwrap_or_default()
+    }
+
+    /// Raises a group of this node to the catalog's level, unless it has that already. Every
+    /// command waits for this, so that none meets the old rules once its node has seen the upgrade.
+    pub async fn follow_catalog_level(&self, cx: Context, group: GroupId) -> BackendResult<()> {
+        let level = self.feature_level_of(CATALOG);
+        let raise = match self.counts.kind(group) {
+            _ if self.feature_level_of(group) >= level => return Ok(()),
+            Some(GroupKind::Events) => SeatLedger::encode_command(&SeatLedger::raise(level)),
+            Some(GroupKind::Users) => AccountLedger::encode_command(&AccountLedger::raise(level)),
+            Some(GroupKind::Catalog) | None => return Ok(()),
+        };
+        self.catch_up().await;
+        let proposed = self.group(group)?.propose(raise.into(), cx.deadline.into());
+        proposed.await.map(drop).map_err(propose_failure)
     }
 
     /// Refuses what needs a level that the operator has not finalized. Nothing has been sent then.

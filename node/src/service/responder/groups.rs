@@ -52,6 +52,7 @@ impl Local<'_> {
         command: ByteVec,
     ) -> BackendResult<Read<ByteVec>> {
         self.service.check_supported(self.cx, needed).await?;
+        self.service.follow_catalog_level(self.cx, self.group).await?;
         let proposed = self.service.group(self.group)?.propose_for(
             self.cx.request,
             Vec::from(command).into(),
