@@ -27,6 +27,8 @@ const SECTOR: usize = 512;
 #[derive(Clone, Default)]
 pub struct SimDisk {
     state: Arc<Mutex<State>>,
+    /// The only epoch in which calls succeed. `None`: any.
+    epoch: Option<u64>,
 }
 
 #[derive(Clone, Default)]
@@ -77,7 +79,17 @@ impl SimDisk {
 
     /// An independent copy of everything, pending operations and faults included.
     pub fn fork(&self) -> Self {
-        Self { state: Arc::new(Mutex::new(self.state.lock().clone())) }
+        Self { state: Arc::new(Mutex::new(self.state.lock().clone())), epoch: None }
+    }
+
+    /// The disk for a process that starts now. After the next `crash` or `kill`, its calls fail for
+    /// good. Threads outlive a simulated death, and must not touch the files of the next process.
+    pub fn for_process(&self) -> Self {
+        self.in_epoch(self.state.lock().epoch)
+    }
+
+    fn in_epoch(&self, epoch: u64) -> Self {
+        Self { state: Arc::clone(&self.state), epoch: Some(epoch) }
     }
 
     /// Replaces all files by those of another disk, as when a copy is restored. The disk is down
@@ -212,7 +224,7 @@ impl SimDisk {
 
     fn change<T>(&self, act: impl FnOnce(&mut State) -> io::Result<T>) -> io::Result<T> {
         let mut state = self.state.lock();
-        state.check_alive(None)?;
+        state.check_alive(self.epoch)?;
         state.operations += 1;
         let result = act(&mut state);
         state.crash_if_due()?;
@@ -274,13 +286,13 @@ impl Disk for SimDisk {
             state.rename_now(NameOp::Create { path: path.to_owned(), file });
             Ok((file, state.epoch))
         })?;
-        Ok(Box::new(SimFile { disk: self.clone(), file, epoch }))
+        Ok(Box::new(SimFile { disk: self.in_epoch(epoch), file }))
     }
 
     fn open(&self, path: &Path) -> io::Result<Box<dyn DiskFile>> {
         let state = self.state.lock();
-        state.check_alive(None)?;
-        Ok(Box::new(SimFile { disk: self.clone(), file: state.lookup(path)?, epoch: state.epoch }))
+        state.check_alive(self.epoch)?;
+        Ok(Box::new(SimFile { disk: self.in_epoch(state.epoch), file: state.lookup(path)? }))
     }
 
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
@@ -317,7 +329,7 @@ impl Disk for SimDisk {
 
     fn list(&self, dir: &Path) -> io::Result<Vec<String>> {
         let state = self.state.lock();
-        state.check_alive(None)?;
+        state.check_alive(self.epoch)?;
         let inside = state.names.keys().filter(|path| path.parent() == Some(dir));
         Ok(inside.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned())).collect())
     }
@@ -336,13 +348,13 @@ impl Disk for SimDisk {
 
     fn free_bytes(&self, _dir: &Path) -> io::Result<u64> {
         let state = self.state.lock();
-        state.check_alive(None)?;
+        state.check_alive(self.epoch)?;
         Ok(state.capacity.map_or(u64::MAX / 2, |capacity| capacity.saturating_sub(state.used())))
     }
 
     fn lock(&self, path: &Path) -> io::Result<Box<dyn Any + Send + Sync>> {
         let mut state = self.state.lock();
-        state.check_alive(None)?;
+        state.check_alive(self.epoch)?;
         if !state.locks.insert(path.to_owned()) {
             return Err(io::Error::from(ErrorKind::WouldBlock));
         }
@@ -368,17 +380,11 @@ impl Drop for Lock {
 struct SimFile {
     disk: SimDisk,
     file: u64,
-    epoch: u64,
 }
 
 impl SimFile {
-    fn change(&self, act: impl FnOnce(&mut State) -> io::Result<()>) -> io::Result<()> {
-        self.disk.state.lock().check_alive(Some(self.epoch))?;
-        self.disk.change(act)
-    }
-
     fn sync(&self) -> io::Result<()> {
-        self.change(|state| {
+        self.disk.change(|state| {
             if state.is_crash_due() {
                 return Ok(());
             }
@@ -398,7 +404,7 @@ impl SimFile {
 impl DiskFile for SimFile {
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
         let state = self.disk.state.lock();
-        state.check_alive(Some(self.epoch))?;
+        state.check_alive(self.disk.epoch)?;
         let live = state.files.get(&self.file).map_or(&[][..], |file| &file.live);
         let start = usize::try_from(offset).unwrap_or(usize::MAX).min(live.len());
         let count = buffer.len().min(live.len() - start);
@@ -407,7 +413,7 @@ impl DiskFile for SimFile {
     }
 
     fn write_at(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        self.change(|state| {
+        self.disk.change(|state| {
             if state.fail_writes {
                 return Err(io::Error::other("simulated EIO on write"));
             }
@@ -427,12 +433,12 @@ impl DiskFile for SimFile {
 
     fn size(&self) -> io::Result<u64> {
         let state = self.disk.state.lock();
-        state.check_alive(Some(self.epoch))?;
+        state.check_alive(self.disk.epoch)?;
         Ok(state.files.get(&self.file).map_or(0, |file| file.live.len() as u64))
     }
 
     fn set_len(&self, len: u64) -> io::Result<()> {
-        self.change(|state| {
+        self.disk.change(|state| {
             let file = state.files.entry(self.file).or_default();
             let op = FileOp::SetLen(usize::try_from(len).map_err(io::Error::other)?);
             op.apply(&mut file.live);

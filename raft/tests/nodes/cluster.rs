@@ -354,7 +354,7 @@ impl Cluster {
 
     fn parts_of(&mut self, node: u64) -> (Env, Machines) {
         let env = Env {
-            disk: Arc::new(self.disks[&node].clone()),
+            disk: Arc::new(self.disks[&node].for_process()),
             peers: Some(Arc::new(Wires(self.wires.0.clone(), node))),
             on_log_failure: Some(Arc::new(|_| {})),
             ..Env::real()

@@ -211,7 +211,7 @@ fn start_elsewhere(cluster: &Cluster, node: u64, disk: &SimDisk) -> RaftNode {
     disk.kill();
     disk.restart();
     let env = Env {
-        disk: Arc::new(disk.clone()),
+        disk: Arc::new(disk.for_process()),
         peers: Some(Arc::new(cluster.wires.clone())),
         on_log_failure: Some(Arc::new(|_| {})),
         ..Env::real()

@@ -29,6 +29,23 @@ fn synced_bytes_and_names_survive_every_crash() {
 }
 
 #[test]
+fn a_dead_process_cannot_touch_the_files_of_the_next() {
+    let (path, other) = (Path::new("/d/a"), Path::new("/d/b"));
+    let disk = SimDisk::new();
+    let dead = disk.for_process();
+    dead.create(path).unwrap();
+    disk.kill();
+    disk.restart();
+    let next = disk.for_process();
+    assert!(dead.remove(path).is_err());
+    assert!(dead.rename(path, other).is_err());
+    assert!(dead.create(other).is_err());
+    assert!(dead.open(path).is_err());
+    assert!(dead.lock(other).is_err());
+    assert_eq!(next.list(Path::new("/d")).unwrap(), ["a"]);
+}
+
+#[test]
 fn unsynced_writes_are_kept_lost_and_torn() {
     let mut seen = [false; 3];
     for seed in 0..64 {
