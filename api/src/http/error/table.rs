@@ -202,7 +202,7 @@ static TABLE: &[Entry] = &[
          for programs, such as used or waitlist_full."),
     entry(Code::TicketRefused, "ticket_refused", 409, "Ticket refused", false,
         "reason says why: bad_code, wrong_event, unknown_ticket, void, transferred, outside_doors, \
-         already_used, no_reentry, not_inside, gate_removed, future_time."),
+         already_used, no_reentry, not_inside, gate_removed, future_time, wrong_gate."),
     entry(Code::ErasureRefused, "erasure_refused", 409, "Account still needed", false,
         "reason says why: staff, email_change, tickets, hold, refund, events, changing. \
          detail says what to do."),
