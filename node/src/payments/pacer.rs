@@ -85,11 +85,15 @@ struct Endpoint {
     accepted: Option<(f64, Instant)>,
     /// The rate after the last 429, and its time.
     backoff: Option<(f64, Instant)>,
-    /// Requests wait here in order.
+    /// Requests wait here in order while the limit is reached. Each holds a clone.
     line: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl Endpoint {
+    fn has_line(&self) -> bool {
+        Arc::strong_count(&self.line) > 1
+    }
+
     fn count_accepted(&mut self, change: f64) -> f64 {
         let rate =
             (self.accepted.map_or(0.0, |(rate, at)| rate * (-at.elapsed().as_secs_f64()).exp())
@@ -145,22 +149,18 @@ impl Pacer {
     }
 
     /// Waits until a request may be sent, however long that takes.
+    ///
+    /// A line moves by one request per round trip to the [`GlobalLimiter`], so it forms only when a
+    /// request gets no reservation. Later requests then wait behind that one.
     pub async fn acquire(&self, endpoint: &str, is_urgent: bool) {
-        let first =
-            self.with_endpoint(endpoint, |endpoint| Arc::clone(&endpoint.line)).lock_owned().await;
-        loop {
-            if let Some(wait) = self
-                .reserve_everywhere(
-                    endpoint,
-                    if is_urgent { URGENT_AHEAD } else { BACKGROUND_AHEAD },
-                )
-                .await
-            {
-                drop(first);
-                return self.begin(endpoint, wait).await;
-            }
-            sleep(PAUSE).await;
-        }
+        let ahead = if is_urgent { URGENT_AHEAD } else { BACKGROUND_AHEAD };
+        let has_line = self.with_endpoint(endpoint, |endpoint| endpoint.has_line());
+        let wait = if !has_line && let Some(wait) = self.reserve_everywhere(endpoint, ahead).await {
+            wait
+        } else {
+            self.reserve_in_line(endpoint, ahead).await
+        };
+        self.begin(endpoint, wait).await;
     }
 
     /// Records a 429.
@@ -170,6 +170,17 @@ impl Pacer {
             endpoint.backoff =
                 Some(((endpoint.count_accepted(-1.0) * BACKOFF_SHARE).max(1.0), Instant::now()));
         });
+    }
+
+    async fn reserve_in_line(&self, endpoint: &str, ahead: Duration) -> Duration {
+        let line = self.with_endpoint(endpoint, |endpoint| Arc::clone(&endpoint.line));
+        let _first = line.lock().await;
+        loop {
+            if let Some(wait) = self.reserve_everywhere(endpoint, ahead).await {
+                return wait;
+            }
+            sleep(PAUSE).await;
+        }
     }
 
     async fn reserve_everywhere(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
@@ -220,6 +231,42 @@ mod tests {
             assert!(tokio::join!(captures, buyer).1);
             assert_eq!(begun.elapsed().as_secs(), seconds);
         }
+    }
+
+    /// A node that keeps the reservations, and takes this long to respond.
+    struct Distant(Pacer, Duration);
+
+    #[async_trait]
+    impl GlobalLimiter for Distant {
+        async fn reserve(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
+            sleep(self.1).await;
+            self.0.reserve(endpoint, ahead)
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn requests_below_the_limit_do_not_wait_for_each_other() {
+        let limits = RateLimits { account: Some(1_000), endpoint: Some(1_000) };
+        for round_trip in [1, 30, 80].map(Duration::from_millis) {
+            let limiter: Arc<dyn GlobalLimiter> = Arc::new(Distant(Pacer::new(limits), round_trip));
+            let pacer = Pacer::new(limits);
+            pacer.global_limiter.get_or_init(|| Arc::downgrade(&limiter));
+            let begun = Instant::now();
+            join_all((0..300).map(|_| pacer.acquire("read", true))).await;
+            let took = begun.elapsed();
+            assert!(took < round_trip + Duration::from_millis(320), "{took:?}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn requests_at_the_limit_are_served_in_order() {
+        let pacer = Pacer::new(RateLimits::STRIPE);
+        let served = join_all((0..200).map(async |number| {
+            sleep(Duration::from_millis(10 * number)).await;
+            pacer.acquire("read", true).await;
+            Instant::now()
+        }));
+        assert!(served.await.is_sorted());
     }
 
     #[tokio::test(start_paused = true)]
