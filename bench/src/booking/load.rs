@@ -287,12 +287,14 @@ impl Client {
         number: usize,
     ) -> Self {
         let token = &workload.buyers[number].token;
+        let mut sender = Sender::new(&workload.endpoints, number, BACK_OFF);
+        sender.repeats_pending = true;
         Self {
             fixed: format!(
                 "Host: boxoffice\r\nAuthorization: Bearer {token}\r\n\
                  Content-Type: application/json\r\n"
             ),
-            sender: Sender::new(&workload.endpoints, number, BACK_OFF),
+            sender,
             round: None,
             unsold: None,
             request: Vec::with_capacity(1024),

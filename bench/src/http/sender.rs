@@ -20,6 +20,8 @@ pub struct Sender {
     /// Whether a 503 to the first try is returned instead of retried. After other tries, the
     /// request may still have taken effect.
     pub gives_up: bool,
+    /// Whether a 202 is retried. The same request returns the result of a payment in progress.
+    pub repeats_pending: bool,
     /// How often a request was sent again.
     pub retries: u64,
 }
@@ -34,6 +36,7 @@ impl Sender {
             connections,
             back_off_max,
             gives_up: false,
+            repeats_pending: false,
             retries: 0,
         }
     }
@@ -60,6 +63,7 @@ impl Sender {
         loop {
             let is_unavailable =
                 match self.connections[self.current].exchange(request, TRY_TIMEOUT).await {
+                    Ok(reply) if reply.status == 202 && self.repeats_pending => false,
                     Ok(reply)
                         if !is_retryable(reply.status, reply.body)
                             || (gives_up && reply.status == 503) =>
@@ -87,11 +91,6 @@ impl Sender {
 /// the refusal is temporary.
 fn is_retryable(status: u16, body: &[u8]) -> bool {
     match status {
-        // The payment is in progress. The same request returns its result, unless the buyer must go
-        // to their bank first.
-        202 => {
-            text_field(body, "url").is_none() && text_field(body, "object") != Some("queue_code")
-        }
         429 | 502 | 504 => true,
         // This payment has failed for good. Another one needs a new key.
         503 => text_field(body, "code") != Some("payments_unavailable"),

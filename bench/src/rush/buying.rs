@@ -44,6 +44,8 @@ const SLOWEST: f64 = 3.0;
 /// divided by the speed: seats come back when others change their minds.
 const TRY_AGAIN_FOR: Duration = Duration::from_secs(10);
 pub const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
+/// The interval at which the page reads a hold whose payment is in progress.
+const READ_HOLD_AFTER: Duration = Duration::from_secs(1);
 /// The interval at which the threshold is compared with the positions of people who wait.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The sale ends if nothing happens for this long.
@@ -261,8 +263,9 @@ impl Buyer {
         order.is_some()
     }
 
-    /// Pays with a new card, and visits the bank if that asks. An inner error is an unexpected
-    /// response: every card is good. `None` without a definite response.
+    /// Pays with a new card, and visits the bank if that asks. Like the page, the buyer reads their
+    /// hold while the payment is in progress. An inner error is an unexpected response: every card
+    /// is good. `None` without a definite response.
     async fn try_card(&mut self, held: &Held) -> anyhow::Result<Option<Result<OrderId, String>>> {
         let sandbox = Sandbox::of(&self.crowd.cluster.config.payment)?;
         let card = self.crowd.rng.borrow_mut().u32(..);
@@ -270,30 +273,31 @@ impl Buyer {
             r#"{{"payment_method":"{}"}}"#,
             sandbox.token(card, card % 100 < AT_BANK).await?
         );
-        let path = format!("/event/{}/hold/{}/pay", self.crowd.event, held.id);
+        let hold = format!("/event/{}/hold/{}", self.crowd.event, held.id);
+        let begun = Instant::now();
+        let mut payment =
+            self.send(None, "POST", &format!("{hold}/pay"), "", &body, Payment::of).await;
         let mut has_accepted = false;
-        loop {
-            let mut bank = None;
-            let read = |reply: Reply<'_>| {
-                bank = text_field(reply.body, "url")
-                    .map(str::to_owned)
-                    .zip(text_field(reply.body, "order").map(str::to_owned));
-                let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
-                order.filter(|_| reply.status == 200).ok_or_else(|| summarize("pay", &reply))
-            };
-            let first = self.requests;
-            let paid = self
-                .send((!has_accepted).then_some(Kind::Pay), "POST", &path, "", &body, read)
-                .await;
-            let Some((url, order)) = bank else { return Ok(paid) };
-            match std::mem::replace(&mut has_accepted, true) {
-                false => sandbox.accept(&url).await?,
-                true => sleep(TRY_AGAIN_AFTER).await,
+        let paid = loop {
+            match payment {
+                None => break None,
+                Some(Payment::Paid(order)) => break Some(Ok(order)),
+                Some(Payment::Wrong(what)) => break Some(Err(what)),
+                Some(_) if begun.elapsed() > TIMEOUT => {
+                    self.crowd.tally.count_unexpected("pay: still in progress".into());
+                    break None;
+                }
+                Some(Payment::AtBank { url, order }) if !has_accepted => {
+                    has_accepted = true;
+                    sandbox.accept(&url).await?;
+                    self.send(None, "GET", &format!("/order/{order}"), "", "", |_| ()).await;
+                }
+                Some(Payment::AtBank { .. } | Payment::InProgress) => sleep(READ_HOLD_AFTER).await,
             }
-            self.send(None, "GET", &format!("/order/{order}"), "", "", |_| ()).await;
-            // With its first key, the payment returns its result.
-            self.requests = first;
-        }
+            payment = self.send(None, "GET", &hold, "", "", Payment::of).await;
+        };
+        self.crowd.tally.note(Kind::Pay, begun.elapsed());
+        Ok(paid)
     }
 
     /// Holds the best seats. If fewer are left than the buyer wants, they take what they can get.
@@ -409,6 +413,36 @@ impl Buyer {
             ));
         }
         response
+    }
+}
+
+/// What a buyer knows about their payment.
+enum Payment {
+    InProgress,
+    AtBank {
+        url: String,
+        order: OrderId,
+    },
+    Paid(OrderId),
+    /// It failed, or the response is not documented.
+    Wrong(String),
+}
+
+impl Payment {
+    /// Reads the response to a payment, or the hold afterwards.
+    fn of(reply: Reply<'_>) -> Self {
+        let field = |name| text_field(reply.body, name);
+        let order = |name| field(name).and_then(|id| id.parse::<OrderId>().ok());
+        let known = match (reply.status, field("object"), field("state")) {
+            (200 | 202, Some("hold"), Some("paying")) => match field("url") {
+                Some(url) => order("order").map(|order| Self::AtBank { url: url.into(), order }),
+                None => Some(Self::InProgress),
+            },
+            (200, Some("hold"), Some("converted")) => order("order").map(Self::Paid),
+            (200, Some("order"), _) => order("id").map(Self::Paid),
+            _ => None,
+        };
+        known.unwrap_or_else(|| Self::Wrong(summarize("pay", &reply)))
     }
 }
 
