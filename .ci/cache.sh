@@ -4,7 +4,7 @@
 #
 #   dependencies.tar   the compiled crates of the registry that the latest builds used, never our own
 #   tools/             what .ci/install and tests/deploy download
-#   previous-release/  what scripts/previous-release builds
+#   releases/          what scripts/previous-release builds
 
 cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/boxoffice
 if ! mkdir -p "$cache" 2>/dev/null || [ ! -w "$cache" ]; then

@@ -12,7 +12,7 @@
 //!
 //! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges, changes of seats,
 //! PayPal, prices by scarcity and tiers with names and times. It corrects what refunds pay and
-//! void, and which tickets use up a tier.
+//! void, and which tickets use up a tier. Levels 1 and 2 are frozen.
 
 use alloc::format;
 
@@ -27,7 +27,7 @@ pub struct FeatureLevel(#[n(0)] pub u32);
 
 /// The first version that supports each level, starting with level 1. Adding a line creates a new
 /// level.
-pub const HISTORY: &[&str] = &["0.1.0", "0.2.0"];
+pub const HISTORY: &[&str] = &["0.1.0", "0.2.0-rc.1", "0.2.0-rc.2"];
 
 /// Digest tag, unique within each machine.
 const TAG: u32 = 14;
@@ -38,6 +38,9 @@ impl FeatureLevel {
 
     /// The level of presales, exchanges and PayPal.
     pub const SECOND: Self = Self(2);
+
+    /// The open level: every new field or rule belongs to it.
+    pub const THIRD: Self = Self(3);
 
     /// The newest level that this build supports.
     pub fn newest() -> Self {
