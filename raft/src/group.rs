@@ -2,6 +2,7 @@
 
 pub(crate) mod adapter;
 pub(crate) mod batcher;
+pub(crate) mod checkpoint;
 mod commit_notices;
 pub(crate) mod core;
 pub(crate) mod digests;

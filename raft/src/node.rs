@@ -27,7 +27,7 @@ use tokio::net::TcpListener;
 use tokio::runtime::{Handle, Runtime};
 use tokio::sync::{Notify, Semaphore};
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use crate::disk::files::{Damaged, snapshot_dir};
 use crate::env::{Boot, Env, PeerService, Peers};
@@ -35,6 +35,7 @@ use crate::error::{ProposeError, StartError};
 use crate::group::Group;
 use crate::group::adapter::GroupContext;
 use crate::group::batcher;
+use crate::group::checkpoint;
 use crate::group::core::{GroupCore, Parts};
 use crate::group::halts;
 use crate::group::progress::{Progress, SnapshotEvery};
@@ -307,8 +308,18 @@ impl RaftNode {
     /// Shuts down in order: transfers leadership where that is quick and safe, refuses further
     /// commands, then closes the groups and the log.
     pub async fn shutdown(&self) {
+        self.stop(None).await;
+    }
+
+    /// Like [`Self::shutdown`], and leaves a snapshot of the final state of each group that can
+    /// write one by the deadline.
+    pub async fn shutdown_with_checkpoints(&self, deadline: Instant) {
+        self.stop(Some(deadline)).await;
+    }
+
+    async fn stop(&self, checkpoints_by: Option<Instant>) {
         let inner = self.inner.clone();
-        let stop = async move { inner.stop().await };
+        let stop = async move { inner.stop(checkpoints_by).await };
         let runtime = self.runtime.lock().take();
         match runtime {
             // The groups run on their own threads: wait for them here.
@@ -408,15 +419,14 @@ impl Inner {
                 snapshots,
                 log: log.clone(),
                 building: building.clone(),
+                handover: Arc::default(),
                 inline: env.inline_blocking,
             };
-            let tuning = options.tuning.clone();
-            let founders = founders[&id].clone();
             let parts = Parts {
                 id,
                 node: options.node,
-                tuning,
-                founders,
+                tuning: options.tuning.clone(),
+                founders: founders[&id].clone(),
                 context,
                 peers: peers.clone(),
                 runtime: Handle::current(),
@@ -517,7 +527,7 @@ impl Inner {
         self.running.tasks.lock().push(tokio::spawn(critical::task(task)).abort_handle());
     }
 
-    async fn stop(&self) {
+    async fn stop(&self, checkpoints_by: Option<Instant>) {
         self.running.stopping.store(true, Ordering::Relaxed);
         let _ = timeout(HAND_OVER_MAX, self.hand_over()).await;
         for core in self.groups.values() {
@@ -528,11 +538,16 @@ impl Inner {
             task.abort();
         }
         join_all(self.groups.values().map(|core| async move {
+            let mut checkpoint = None;
             if let Some(raft) = core.raft() {
+                checkpoint = checkpoints_by.map(|by| (core.context.handover.request(), by));
                 let _ = timeout(HAND_OVER_MAX, raft.shutdown()).await;
             }
             core.set_raft(None);
             core.forget_leader();
+            if let Some((state, deadline)) = checkpoint {
+                checkpoint::write(&core.context, state, deadline).await;
+            }
         }))
         .await;
         if let Err(error) = self.peers.records().save().await {

@@ -14,6 +14,7 @@ use openraft::{EntryPayload, OptionalSend};
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+use super::checkpoint::{FinalState, Handover};
 use super::progress::Progress;
 use crate::blocking::blocking;
 use crate::codec::{self, decode_batch};
@@ -49,6 +50,7 @@ pub struct GroupContext {
     pub log: Log,
     /// A single permit: a node builds one snapshot at a time.
     pub building: Arc<Semaphore>,
+    pub handover: Arc<Handover>,
     /// Runs file I/O in place, see `Env::inline_blocking`.
     pub inline: bool,
 }
@@ -212,6 +214,20 @@ impl Adapter {
             store.finish_receive(arriving)
         })
         .await
+    }
+}
+
+impl Drop for Adapter {
+    fn drop(&mut self) {
+        let Some(receiver) = self.context.handover.take() else { return };
+        // The state of a halted group may be wrong, or contain a part of an entry.
+        if self.last.is_some()
+            && self.context.progress.halted().is_none()
+            && let Some(head) = self.head()
+            && let Some(machine) = self.machine.get_mut()
+        {
+            let _ = receiver.send(FinalState { head, frozen: machine.freeze() });
+        }
     }
 }
 

@@ -404,12 +404,30 @@ impl Store {
 
     /// Writes a frozen state as a snapshot. It is durable when this returns.
     pub fn create(&self, head: SnapshotHead, frozen: &mut dyn Frozen) -> io::Result<Snapshot> {
+        self.write(head, frozen, "build")
+    }
+
+    /// Like [`Store::create`], which may still be writing the same state.
+    pub fn create_checkpoint(
+        &self,
+        head: SnapshotHead,
+        frozen: &mut dyn Frozen,
+    ) -> io::Result<Snapshot> {
+        self.write(head, frozen, "checkpoint")
+    }
+
+    fn write(
+        &self,
+        head: SnapshotHead,
+        frozen: &mut dyn Frozen,
+        what: &str,
+    ) -> io::Result<Snapshot> {
         let last: EntryId = head.last.unwrap_or_default().into();
         if let Some(same) = self.find(last) {
             return Ok(same);
         }
         self.make_room(self.next_bytes())?;
-        let path = self.temporary(last, "build");
+        let path = self.temporary(last, what);
         let file = self.disk.create(&path)?;
         let written = (|| {
             let mut writer = Writer::new(file.as_ref(), &head)?;

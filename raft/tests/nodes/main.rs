@@ -5,6 +5,7 @@
 
 mod blobs;
 mod bootstrap;
+mod checkpoints;
 mod cluster;
 mod costs;
 mod counter;

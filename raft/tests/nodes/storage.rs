@@ -63,6 +63,7 @@ impl StoreBuilder<Config, LogStore, Adapter> for Builder {
             snapshots: Arc::new(snapshots),
             log: self.log.clone(),
             building: Arc::new(Semaphore::new(1)),
+            handover: Arc::default(),
             inline: false,
         };
         let machine = Adapter::new(Box::new(Counter(Arc::default())), around);
