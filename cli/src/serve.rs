@@ -90,8 +90,11 @@ fn serve(config: Config, args: &ServeArgs) -> anyhow::Result<ExitCode> {
             joined = crate::cluster::join::accept_invitation(&args.config, &config) => joined?,
             () = &mut stop => return Ok(()),
         }
-        critical::task(boxoffice_node::start::run(config, args.accept_broken_invariants, stop))
-            .await
+        let options = boxoffice_node::start::Options {
+            version: crate::VERSION,
+            accepts_broken: args.accept_broken_invariants,
+        };
+        critical::task(boxoffice_node::start::run(config, options, stop)).await
     })?;
     Ok(ExitCode::SUCCESS)
 }

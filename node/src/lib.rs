@@ -28,6 +28,7 @@ pub mod start;
 pub mod testing;
 mod texts;
 mod tickets;
+mod upgrade;
 
 #[cfg(test)]
 #[path = "../../tests/deadline.rs"]

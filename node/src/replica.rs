@@ -13,7 +13,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::codec::CodecError;
-use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::machine::{Machine, Violation};
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Now, Steady, Timestamp};
@@ -171,6 +171,19 @@ pub fn now_of(stamp: Stamp) -> Now {
     }
 }
 
+/// Calls [`Machine::load_snapshot`] with the frames of a file.
+///
+/// # Errors
+/// The outer error says that the file is damaged, and the inner one that it cannot be decoded.
+pub fn load_snapshot<M: Machine>(
+    frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
+) -> io::Result<Result<(M, Vec<Violation>), CodecError>> {
+    let mut damage = None;
+    let mut whole = frames.map_while(|frame| frame.map_err(|error| damage = Some(error)).ok());
+    let loaded = M::load_snapshot(&mut whole);
+    damage.map_or(Ok(loaded), Err)
+}
+
 struct Applier<M> {
     group: GroupId,
     state: Arc<RwLock<M>>,
@@ -282,13 +295,7 @@ impl<M: Machine> StateMachine for Applier<M> {
         index: u64,
         frames: &mut dyn Iterator<Item = io::Result<Vec<u8>>>,
     ) -> io::Result<()> {
-        let mut broken = None;
-        let mut whole = frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok());
-        let built = M::load_snapshot(&mut whole);
-        if let Some(error) = broken {
-            return Err(error);
-        }
-        let (built, violations) = built.map_err(|error| match error {
+        let (built, violations) = load_snapshot::<M>(frames)?.map_err(|error| match error {
             CodecError::Unknown(_) => io::Error::new(io::ErrorKind::Unsupported, error.to_string()),
             CodecError::Broken(_) => io::Error::new(io::ErrorKind::InvalidData, error.to_string()),
         })?;

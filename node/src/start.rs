@@ -1,6 +1,7 @@
 //! Wires a node together, from its configuration to its shutdown. Read it from top to bottom.
 
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use boxoffice_api::backend::Backend;
@@ -25,13 +26,14 @@ use boxoffice_raft::state_machine::Machines;
 use boxoffice_raft::storage::data_dir::check_format;
 use futures::future::BoxFuture;
 use tokio::net::TcpSocket;
+use tokio::time::Instant;
 
 use crate::accounts::credentials::Credentials;
 use crate::accounts::passwords::Passwords;
 use crate::archive::Archive;
 use crate::archive::files::Files;
 use crate::archive::order_cache::OrderCache;
-use crate::changes::journal::Journal;
+use crate::changes::journal::{self, Journal};
 use crate::changes::webhooks::WebhookSender;
 use crate::cluster::certificates::{self, Certificates};
 use crate::cluster::shared_settings;
@@ -46,21 +48,33 @@ use crate::service::workers;
 use crate::service::{self, Service};
 use crate::texts::Languages;
 use crate::tickets::keys::Keyring;
+use crate::upgrade::{self, Build, Recorder};
 use crate::{api_config, payments};
 
+/// A node exits within ten seconds of its signal, so its checkpoints end this long after it.
+const CHECKPOINTS_WITHIN: Duration = Duration::from_secs(8);
+
+/// What a start takes from the program and its command line.
+#[derive(Clone, Copy, Default)]
+pub struct Options {
+    /// The version and the commit.
+    pub version: &'static str,
+    /// Load snapshots that break an invariant.
+    pub accepts_broken: bool,
+}
+
 /// Runs a node until `stop` completes, then hands over its leaderships and closes. Boxed, so that
-/// the node is compiled in this crate instead of where it is called. With `accepts_broken`,
-/// it loads snapshots that break an invariant.
+/// the node is compiled in this crate instead of where it is called.
 ///
 /// # Errors
 /// When the node cannot start. The error names the configuration, disk, log or address that is at
 /// fault.
 pub fn run(
     config: Config,
-    accepts_broken: bool,
+    options: Options,
     stop: BoxFuture<'static, ()>,
 ) -> BoxFuture<'static, anyhow::Result<()>> {
-    Box::pin(start(config, accepts_broken, Env::real(), stop))
+    Box::pin(start(config, options, Env::real(), stop))
 }
 
 /// Like [`run`], for measurements that must be repeatable: Raft, its log and long computations run
@@ -68,7 +82,7 @@ pub fn run(
 pub fn run_on_this_thread(config: Config) -> BoxFuture<'static, anyhow::Result<()>> {
     crate::process::blocking::begin_simulation();
     let env = Env { inline_blocking: true, ..Env::real() };
-    Box::pin(start(config, false, env, Box::pin(std::future::pending())))
+    Box::pin(start(config, Options::default(), env, Box::pin(std::future::pending())))
 }
 
 /// Checks the settings, the files that they name, and the data directory. Returns warnings. Every
@@ -95,7 +109,7 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
 
 async fn start(
     config: Config,
-    accepts_broken: bool,
+    options: Options,
     env: Env,
     stop: BoxFuture<'static, ()>,
 ) -> anyhow::Result<()> {
@@ -103,6 +117,9 @@ async fn start(
         tracing::warn!("{warning}");
     }
     check_member(&config)?;
+    crate::testing::planted::plant_in_rules();
+    let build = Build::running(options.version);
+    upgrade::check_data(&config, &build, options.accepts_broken)?;
     let secret = secret::read(&config.secret_file)?;
     std::fs::create_dir_all(&config.data_dir).with_context(|| {
         format!("cannot create the data directory {}", config.data_dir.display())
@@ -124,13 +141,14 @@ async fn start(
     ));
 
     let replicas = Replicas::new(config.groups, shard);
-    if accepts_broken {
+    if options.accepts_broken {
         replicas.accepted.consent();
     }
     let (provider, pacer) = payments::open(&config, replicas.standby())?;
     let machines = replicas.machines(&feed);
     let (machines, provider) = crate::testing::planted::plant(&replicas, machines, provider);
     let raft = start_raft(raft_options(&config, shard, &certificates)?, env, machines).await?;
+    let recorder = Recorder::start(build, &config.data_dir, Arc::clone(&raft)).await;
     tokio::spawn(critical::task(certificates::watch(Arc::clone(&certificates))));
     let outside = Dependencies {
         provider,
@@ -168,7 +186,7 @@ async fn start(
         .listen(WAITING_MAX)
         .with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     tracing::info!(node = %config.node, http = %config.http, peer = %config.peer, "serving");
-    serve(listener, api, &service, stop).await
+    serve(listener, api, &service, &recorder, stop).await
 }
 
 /// Binds an address without listening yet. While the node loads its ledgers, clients are refused at
@@ -292,12 +310,16 @@ async fn serve(
     listener: tokio::net::TcpListener,
     api: Api,
     service: &Service,
+    recorder: &Recorder,
     stop: BoxFuture<'static, ()>,
 ) -> anyhow::Result<()> {
+    let signalled = Arc::new(OnceLock::new());
     let leaving = {
         let raft = Arc::clone(&service.raft);
+        let signalled = Arc::clone(&signalled);
         async move {
             stop.await;
+            signalled.get_or_init(Instant::now);
             raft.hand_over().await;
         }
     };
@@ -307,7 +329,9 @@ async fn serve(
     service.finish_responses().await;
     service.snapshot_broken_groups().await;
     service.record_successful_start().await;
-    service.raft.shutdown().await;
+    let deadline = *signalled.get_or_init(Instant::now) + CHECKPOINTS_WITHIN;
+    service.raft.shutdown_with_checkpoints(deadline).await;
+    recorder.record().await;
     tracing::info!("stopped");
     Ok(())
 }
@@ -324,7 +348,7 @@ fn own_shard(config: &Config) -> Shard {
 
 fn journal(config: &Config, shard: Shard) -> anyhow::Result<Journal> {
     Journal::open(
-        &config.data_dir.join("changes"),
+        &journal::folder(&config.data_dir),
         config.groups.of_shard(shard),
         config.changes.keep_bytes,
     )

@@ -5,5 +5,6 @@ pub mod data_dir;
 pub mod history;
 pub(crate) mod identity;
 pub(crate) mod incarnation;
+pub mod last_run;
 mod merged_log;
 pub mod rescue;

@@ -10,6 +10,7 @@ mod halts;
 mod logging;
 pub mod members;
 mod metrics;
+mod other_builds;
 mod replace;
 mod restart;
 mod rolling;

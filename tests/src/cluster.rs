@@ -4,6 +4,7 @@
 mod emails;
 mod growth;
 mod options;
+mod refusals;
 
 use std::fs;
 use std::ops::Deref;

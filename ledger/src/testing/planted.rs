@@ -3,8 +3,11 @@
 
 use core::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
+use crate::time::Millis;
+
 static CREATES_ARCHIVED_EVENTS: AtomicBool = AtomicBool::new(false);
 static KEEPS_SEATS: AtomicBool = AtomicBool::new(false);
+static PROLONGS_HOLDS: AtomicBool = AtomicBool::new(false);
 static SELLS_TWICE: AtomicBool = AtomicBool::new(false);
 
 /// From now on, `CreateEvent` takes an archived event for a new one, in all ledgers of this
@@ -24,6 +27,15 @@ pub fn keep_seats_of_ended_holds() {
 
 pub(crate) fn keeps_seats_of_ended_holds() -> bool {
     cfg!(debug_assertions) && KEEPS_SEATS.load(Relaxed)
+}
+
+/// From now on, a hold lasts a second longer, in all ledgers of this process.
+pub fn prolong_holds() {
+    PROLONGS_HOLDS.store(true, Relaxed);
+}
+
+pub(crate) fn extra_hold_time() -> Millis {
+    Millis::from_secs((cfg!(debug_assertions) && PROLONGS_HOLDS.load(Relaxed)).into())
 }
 
 /// From now on, a buyer can choose a seat that is sold, in all ledgers of this process.

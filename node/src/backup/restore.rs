@@ -21,6 +21,7 @@ use boxoffice_raft::disk::{Disk, RealDisk};
 use boxoffice_raft::peers::address_book::AddressBook;
 use boxoffice_raft::peers::bootstrap::prepare;
 use boxoffice_raft::storage::history::{NewIncarnation, Seed, seed};
+use boxoffice_raft::storage::last_run::LastRun;
 
 use super::reach::Reach;
 use super::reading::Stored;
@@ -225,6 +226,8 @@ impl Plan {
             let shard = book.shard_of(config.node);
             self.write_files(target, stored, state, (config, shard), report).await?;
             Reach::of_state(stored, state).save(dir)?;
+            // The first start then knows that these snapshots are checked, and of no early layout.
+            LastRun::default().write(&RealDisk, dir).context("cannot complete the restore")?;
             std::fs::remove_file(dir.join(INCOMPLETE)).context("cannot complete the restore")?;
             std::fs::File::open(dir)
                 .and_then(|dir| dir.sync_all())

@@ -14,11 +14,12 @@
 
 mod group;
 mod segment;
+mod stored;
 mod writer;
 
 use std::collections::BTreeMap;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
@@ -34,6 +35,7 @@ use tokio::sync::watch;
 
 use group::GroupJournal;
 pub use group::{Gone, WHOLE};
+pub use stored::StoredJournal;
 
 /// Entries that may wait for the thread. When the queue is full, the next entry is lost to this
 /// node's journal, and the journal is reset.
@@ -98,10 +100,8 @@ impl Journal {
         let mut lanes = BTreeMap::new();
         let mut journals = BTreeMap::new();
         for group in groups {
-            let journal = Arc::new(Mutex::new(GroupJournal::open(
-                &dir.join(format!("g{}", group.0)),
-                keep_bytes,
-            )?));
+            let journal =
+                Arc::new(Mutex::new(GroupJournal::open(&folder_of(dir, group), keep_bytes)?));
             journals.insert(group, Arc::clone(&journal));
             lanes.insert(group, Lane { journal, gap: AtomicBool::new(false) });
         }
@@ -193,6 +193,22 @@ impl Journal {
     pub fn subscribe(&self) -> watch::Receiver<u64> {
         self.news.clone()
     }
+}
+
+/// The folder of the journals in a data directory.
+pub fn folder(data_dir: &Path) -> PathBuf {
+    data_dir.join("changes")
+}
+
+fn folder_of(dir: &Path, group: GroupId) -> PathBuf {
+    dir.join(format!("g{}", group.0))
+}
+
+/// What a row keeps of the changes of an entry.
+fn public_changes(changes: Vec<Change>) -> Vec<(u32, Change)> {
+    let mut public = Vec::with_capacity(changes.len());
+    public.extend((0_u32..).zip(changes).filter(|(_, change)| is_public(change)));
+    public
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `archived-created-again` | a late command to create an archived event puts it on sale again |
 //! | `seats-stay-held` | a hold that ends does not free its seats |
+//! | `holds-last-longer` | a hold lasts a second longer: a changed rule that breaks no invariant |
 //! | `double-sale` | a buyer can choose a seat that is sold |
 //! | `votes-without-archive` | a new node becomes a voter before it has the archive files |
 //! | `backup-log-before-files` | a backup copies archive files after the log that lists them |
@@ -47,6 +48,15 @@ pub fn plant(
     if !boxoffice_raft::testing::planted::is_enabled() {
         return (machines, provider);
     }
+    plant_in_rules();
+    (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
+}
+
+/// Sets the switches in the ledger's rules. Call it before any entry is applied.
+pub fn plant_in_rules() {
+    if boxoffice_raft::testing::planted::has("holds-last-longer") {
+        boxoffice_ledger::testing::planted::prolong_holds();
+    }
     if boxoffice_raft::testing::planted::has("archived-created-again") {
         boxoffice_ledger::testing::planted::create_archived_events();
     }
@@ -56,7 +66,6 @@ pub fn plant(
     if boxoffice_raft::testing::planted::has("double-sale") {
         boxoffice_ledger::testing::planted::sell_seats_twice();
     }
-    (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
 }
 
 /// Panics in the middle of an entry, if a bug is planted that these changes trigger.

@@ -11,10 +11,10 @@ use bytes::Bytes;
 
 use super::identity;
 pub use super::identity::check_format;
-use crate::disk::files::log_dir;
+use crate::disk::files::{log_dir, snapshot_dir};
 use crate::disk::{Disk, ReadOnlyDisk};
 use crate::entries::{Content, EntriesError, LogEntry, READ_BYTES_MAX, decode};
-use crate::log::{LogError, LogView};
+use crate::log::{GroupState, LogError, LogView};
 use crate::snapshot::store::{self, Snapshot};
 use crate::time::stamp::Stamp;
 
@@ -28,10 +28,11 @@ pub struct DataDir {
     cluster: ClusterName,
     node: NodeId,
     shard: Shard,
-    log: LogView,
+    /// `None` between a restore and the first start.
+    log: Option<LogView>,
 }
 
-/// Where a replay ends. Entries that are not known to be committed are never replayed.
+/// Where a replay ends. Only [`Until::End`] replays entries that are not known to be committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Until {
     /// At the last entry that is known to be committed.
@@ -40,6 +41,8 @@ pub enum Until {
     Index(u64),
     /// At the last entry applied at this time or before, in microseconds since the Unix epoch.
     Time(u64),
+    /// At the last entry of the log. After a kill, the last ones may be committed without a note.
+    End,
 }
 
 /// Why a data directory cannot be read.
@@ -78,12 +81,13 @@ impl DataDir {
 
     /// Like [`Self::open`], on another disk.
     pub fn open_on(disk: Arc<dyn Disk>, dir: &Path) -> Result<Self, DataDirError> {
-        if !disk.exists(&log_dir(dir)) {
+        let has_log = disk.exists(&log_dir(dir));
+        if !has_log && !disk.exists(&snapshot_dir(dir)) {
             return Err(DataDirError::NotOne(dir.to_owned()));
         }
         let identity::Owner { cluster, node, shard, .. } =
             identity::owner(disk.as_ref(), dir).map_err(io_error("read the node's identity"))?;
-        let log = LogView::open(Arc::clone(&disk), &log_dir(dir))?;
+        let log = has_log.then(|| LogView::open(Arc::clone(&disk), &log_dir(dir))).transpose()?;
         Ok(Self { disk, dir: dir.to_owned(), cluster, node, shard, log })
     }
 
@@ -104,17 +108,21 @@ impl DataDir {
 
     /// The groups in the log, in ascending order.
     pub fn groups(&self) -> Vec<GroupId> {
-        self.log.groups().map(GroupId).collect()
+        self.log.iter().flat_map(LogView::groups).map(GroupId).collect()
     }
 
     /// The first entry of a group that is not purged.
     pub fn first_index(&self, group: GroupId) -> u64 {
-        self.log.state(group.0).purged.map_or(0, |purged| purged.index + 1)
+        self.state(group).purged.map_or(0, |purged| purged.index + 1)
     }
 
     /// The last entry of a group that is known to be committed; 0 without any.
     pub fn committed_index(&self, group: GroupId) -> u64 {
-        self.log.state(group.0).committed.map_or(0, |committed| committed.index)
+        self.state(group).committed.map_or(0, |committed| committed.index)
+    }
+
+    fn state(&self, group: GroupId) -> GroupState {
+        self.log.as_ref().map(|log| log.state(group.0)).unwrap_or_default()
     }
 
     /// Reads at most `count` committed entries, starting at `from` or at the first that is not
@@ -125,11 +133,20 @@ impl DataDir {
         from: u64,
         count: usize,
     ) -> Result<Vec<LogEntry>, DataDirError> {
-        let first = self.first_index(group);
-        let committed = self.committed_index(group);
-        let from = from.max(first);
-        let left = usize::try_from((committed + 1).saturating_sub(from)).unwrap_or(usize::MAX);
-        let found = self.log.read(group.0, from, count.min(left), READ_BYTES_MAX)?;
+        self.entries_until(group, from, self.committed_index(group), count)
+    }
+
+    fn entries_until(
+        &self,
+        group: GroupId,
+        from: u64,
+        last: u64,
+        count: usize,
+    ) -> Result<Vec<LogEntry>, DataDirError> {
+        let Some(log) = &self.log else { return Ok(Vec::new()) };
+        let from = from.max(self.first_index(group));
+        let left = usize::try_from((last + 1).saturating_sub(from)).unwrap_or(usize::MAX);
+        let found = log.read(group.0, from, count.min(left), READ_BYTES_MAX)?;
         Ok(found.into_iter().map(decode).collect::<Result<_, _>>()?)
     }
 
@@ -141,18 +158,19 @@ impl DataDir {
     pub fn replay(&self, group: GroupId, until: Until) -> Result<Replay<'_>, DataDirError> {
         let first = self.first_index(group);
         let committed = self.committed_index(group);
-        let snapshots = self.dir.join("snapshots");
+        let snapshots = snapshot_dir(&self.dir);
         let found = store::list_read_only(&self.disk, &snapshots, &self.cluster, group)
             .map_err(io_error("read the snapshots"))?;
         let end = match until {
             Until::Committed => committed,
+            Until::End => self.state(group).last.map_or(0, |last| last.index),
             Until::Index(index) => committed.min(index),
             Until::Time(at_us) => self.last_before(group, at_us)?,
         };
         let early_enough = |snapshot: &Snapshot| match until {
             // A snapshot can be newer than the last commit that the log recorded. It contains only
             // committed entries.
-            Until::Committed => true,
+            Until::Committed | Until::End => true,
             Until::Index(index) => snapshot.last.index <= index,
             Until::Time(at_us) => {
                 snapshot.last.index <= end || snapshot.head.stamp.unwrap_or_default().at_us <= at_us
@@ -232,10 +250,8 @@ impl Replay<'_> {
         let entry = match self.read.next() {
             Some(entry) => entry,
             None => {
-                let left =
-                    usize::try_from((self.end + 1).saturating_sub(self.next)).unwrap_or(usize::MAX);
-                self.read =
-                    self.dir.entries(self.group, self.next, left.min(ENTRIES_AT_ONCE))?.into_iter();
+                let read = self.dir.entries_until(self.group, self.next, self.end, ENTRIES_AT_ONCE);
+                self.read = read?.into_iter();
                 let Some(entry) = self.read.next() else { return Ok(None) };
                 entry
             }

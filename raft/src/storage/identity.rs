@@ -56,6 +56,8 @@ pub struct Owner {
     pub cluster_id: Option<ClusterId>,
     pub node: NodeId,
     pub shard: Shard,
+    /// The random number of the directory's last start.
+    pub nonce: u64,
 }
 
 /// A data directory that this process has claimed.
@@ -229,6 +231,7 @@ pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<Owner> {
         cluster_id: ClusterId::from_wire(identity.cluster_id),
         node: NodeId(identity.node),
         shard: identity.shard.unwrap_or_default().into(),
+        nonce: identity.nonce,
     })
 }
 

@@ -39,6 +39,11 @@ pub fn has(bug: &str) -> bool {
         && BUGS.get().is_some_and(|bugs| bugs.iter().any(|planted| planted == bug))
 }
 
+/// The bugs of this process.
+pub fn all() -> &'static [String] {
+    BUGS.get().map_or(&[], Vec::as_slice)
+}
+
 /// Wraps a disk that is used outside Raft.
 pub fn wrap_disk(disk: Arc<dyn Disk>) -> Arc<dyn Disk> {
     Arc::new(PlantedDisk(disk))

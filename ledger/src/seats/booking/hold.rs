@@ -154,7 +154,7 @@ impl Transaction<'_> {
             state: HoldState::Active,
             items,
             created_at: self.now.steady,
-            expires_at: self.now.steady.plus(ttl),
+            expires_at: self.now.steady.plus(ttl).plus(crate::testing::planted::extra_hold_time()),
             extended_at: Steady(0),
             ended_at: Steady(0),
             order: None,

@@ -47,17 +47,7 @@ impl GroupJournal {
     /// Opens the journal in a directory. A new one starts with the group's first entry.
     pub fn open(dir: &Path, keep_bytes: u64) -> io::Result<Self> {
         fs::create_dir_all(dir)?;
-        let mut names: Vec<(u64, PathBuf)> = Vec::new();
-        for entry in fs::read_dir(dir)? {
-            let path = entry?.path();
-            let stem = path.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
-            if let (Ok(from), true) =
-                (stem.parse(), path.extension().is_some_and(|kind| kind == "seg"))
-            {
-                names.push((from, path));
-            }
-        }
-        names.sort();
+        let mut names = segment_files(dir)?;
         let mut segments = VecDeque::new();
         let last = names.pop();
         for (place, (from, path)) in names.iter().enumerate() {
@@ -234,6 +224,21 @@ impl GroupJournal {
             })
             .collect())
     }
+}
+
+/// The files in a journal's folder, in order, each with the index after which its rows begin.
+pub fn segment_files(dir: &Path) -> io::Result<Vec<(u64, PathBuf)>> {
+    let mut names: Vec<(u64, PathBuf)> = Vec::new();
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        let stem = path.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
+        if let (Ok(from), true) = (stem.parse(), path.extension().is_some_and(|kind| kind == "seg"))
+        {
+            names.push((from, path));
+        }
+    }
+    names.sort();
+    Ok(names)
 }
 
 /// A file to read.

@@ -127,7 +127,8 @@ impl Reader {
     /// The next row; `None` at the end.
     ///
     /// # Errors
-    /// When the file cannot be read or is damaged.
+    /// When the file cannot be read or is damaged. `Unsupported` if a row is intact, but this build
+    /// cannot decode it.
     pub fn next(&mut self) -> io::Result<Option<StoredRow>> {
         let begins = self.next - (self.buffer.len() - self.at) as u64;
         if begins >= self.end {
@@ -145,7 +146,8 @@ impl Reader {
             return Err(damaged());
         }
 
-        let row = decode_row(body).map_err(|_damaged| damaged())?;
+        let row =
+            decode_row(body).map_err(|error| io::Error::new(io::ErrorKind::Unsupported, error))?;
         self.at += HEAD + length;
         Ok(Some(StoredRow { row, begins, ends: begins + (HEAD + length) as u64 }))
     }

@@ -7,12 +7,12 @@ use std::sync::mpsc::Receiver;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::model::journal::{JournalRow, is_public};
+use boxoffice_ledger::model::journal::JournalRow;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-use super::Item;
 use super::group::GroupJournal;
+use super::{Item, public_changes};
 
 /// Items per round.
 const ROUND_MAX: usize = 1024;
@@ -76,9 +76,7 @@ fn take(
                 tracing::warn!(%group, index, "change journal fell behind, restarting it empty");
                 journal.lock().clear();
             }
-            let mut public = Vec::with_capacity(changes.len());
-            public.extend((0_u32..).zip(changes).filter(|(_, change)| is_public(change)));
-            rows.push(JournalRow { index, at, changes: public, digest: None });
+            rows.push(JournalRow { index, at, changes: public_changes(changes), digest: None });
         }
         Item::Mark { digest, done, .. } => {
             if let Err(error) = journal.lock().mark(digest) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, anyhow, bail, ensure};
 use boxoffice_cluster_config::groups::{GroupCounts, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -13,7 +13,7 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_raft::storage::data_dir::{DataDir, Until};
 
-use crate::replica::now_of;
+use crate::replica::{load_snapshot, now_of};
 
 /// A group's ledger, with its position in the log.
 #[derive(Clone, Debug, Default)]
@@ -138,12 +138,7 @@ pub fn replay<M: Machine>(
     Ok(stood)
 }
 
-fn read<M: Machine>(frames: impl Iterator<Item = io::Result<Vec<u8>>>) -> anyhow::Result<M> {
-    let mut broken = None;
-    let mut whole = frames.map_while(|frame| frame.map_err(|error| broken = Some(error)).ok());
-    let built = M::read_snapshot(&mut whole);
-    if let Some(error) = broken {
-        return Err(error.into());
-    }
-    Ok(built?)
+fn read<M: Machine>(mut frames: impl Iterator<Item = io::Result<Vec<u8>>>) -> anyhow::Result<M> {
+    let (machine, violations) = load_snapshot(&mut frames)??;
+    violations.first().map_or(Ok(machine), |first| Err(anyhow!("{first}")))
 }
