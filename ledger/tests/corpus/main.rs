@@ -50,6 +50,7 @@ macro_rules! with_machine {
 }
 
 mod coverage;
+mod fields;
 mod freeze;
 
 fn in_crate(path: &str) -> PathBuf {
@@ -150,6 +151,7 @@ fn replay<M: Machine<Command: Debug, Outcome: Debug>>(history: &str) -> Result<(
 #[test]
 fn frozen_commands_keep_their_meaning_and_their_effect() {
     if let Some(folder) = env::var_os("FREEZE_CORPUS").map(PathBuf::from) {
+        fs::write(folder.join("fields.txt"), fields::current()).unwrap();
         return fs::write(
             folder.join("commands.txt"),
             freeze::corpus(&fs::read_to_string(folder.join("printed")).unwrap()),
@@ -161,7 +163,7 @@ fn frozen_commands_keep_their_meaning_and_their_effect() {
             let title = history.lines().next().unwrap();
             panic!(
                 "corpus {version}, {title}\n{difference}\n\
-                 Never replace the corpus of a final release: see CONTRIBUTING.md."
+                 Never replace the corpus of a release: see CONTRIBUTING.md."
             );
         }
     }
