@@ -63,7 +63,11 @@ fn refusal(
     latest: Option<&LastRun>,
     misfit: &Misfit,
 ) -> anyhow::Error {
-    let writer = latest.map_or("an earlier build", |latest| &latest.version);
+    let writer = match latest {
+        Some(latest) if latest.version == build.version => "another binary of the same commit",
+        Some(latest) => &latest.version,
+        None => "a build that did not record its name",
+    };
     anyhow!(
         "the data in {} does not fit this build, so nothing was changed.\n\
          Written by: {writer}\n\

@@ -61,7 +61,7 @@ async fn a_changed_rule_is_refused_after_a_kill_and_replays_nothing_after_a_clea
     cluster.stop(1).expect("it stops");
     cluster.plant("holds-last-longer");
     let printed = start(&cluster, &event).await;
-    assert!(printed.contains(CHECKING) && printed.contains("entries=0"), "{printed}");
+    assert!(printed.contains(CHECKING) && printed.contains(r#""entries":0"#), "{printed}");
 }
 
 #[tokio::test]
