@@ -28,7 +28,7 @@ fn policy(body: &[u8]) -> bool {
     let Ok(body) = json::parse::<PricePolicyBody>(body) else { return false };
     let mut check = Check::default();
     let terms = LevelTerms { price: Some(1000), ..LevelTerms::UNKNOWN };
-    let _ = body.policy(&mut check, "/policy", terms);
+    let _ = body.policy(&mut check, "/policy", None, terms);
     check.done().is_ok()
 }
 
@@ -150,10 +150,6 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
             r#""price":1000},{"price":1500}]}"#
         ),
         r#"policy {"type":"scarcity","floor":800,"ceiling":2000}"#,
-        concat!(
-            r#"policy {"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"#,
-            r#""floor":800,"ceiling":2000,"step_max":50}"#
-        ),
     ];
 
     // Some routes take no JSON, or parse it themselves.

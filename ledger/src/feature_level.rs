@@ -7,12 +7,14 @@
 //!   or of an old one with a new field set. Until the catalog has reached it, nodes refuse the
 //!   command, so that no build meets one that it cannot decode.
 //! - **Which rules apply.** A changed rule keeps its old behaviour below the new level, in
-//!   the ledger's module `first_level`. The same holds for new replies, new records and new fields
-//!   of records, unless only a new command leads to them.
+//!   the ledger's modules `first_level` and `second_level`. The same holds for new replies, new
+//!   records and new fields of records, unless only a new command leads to them.
 //!
 //! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges, changes of seats,
 //! PayPal, prices by scarcity and tiers with names and times. It corrects what refunds pay and
 //! void, and which tickets use up a tier. Levels 1 and 2 are frozen.
+//!
+//! Level 3 replaces the price policy `demand`: see `seats/booking/demand.rs`.
 
 use alloc::format;
 

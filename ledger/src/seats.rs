@@ -34,6 +34,7 @@ mod queue;
 mod records;
 mod schedule;
 mod seat_records;
+mod second_level;
 mod snapshot;
 mod tickets;
 mod transaction;

@@ -2,6 +2,7 @@
 
 mod book_seat;
 mod box_office;
+mod demand;
 mod hold_expiry;
 mod idempotent_retry;
 mod no_double_booking;

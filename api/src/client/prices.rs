@@ -11,7 +11,7 @@ use super::booking::typed;
 use super::{Client, ClientError};
 use crate::http::check::Check;
 use crate::http::json::{PriceInputsOut, Rfc3339, ScarcityInputsOut, TierStartOut};
-use crate::route::booking::price_policy::body::{LevelTerms, PricePolicyBody};
+use crate::route::booking::price_policy::body::PricePolicyBody;
 
 /// Price changes in a page.
 const PAGE: usize = 100;
@@ -213,7 +213,7 @@ impl Client {
 
 fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
     let mut check = Check::default();
-    let policy = body.policy(&mut check, "", LevelTerms::UNKNOWN);
+    let policy = body.stored_policy(&mut check);
     match check.found() {
         Ok(()) => Ok(policy),
         Err(problems) => {

@@ -151,6 +151,14 @@ impl SaleTerms {
         TypeNumber::at(self.ticket_types.iter().position(|known| known.name == name)?)
     }
 
+    /// Gives scarcity to the levels that follow demand. It is for terms without a sale: those of a
+    /// draft or a copy.
+    pub fn replace_demand(&mut self) {
+        for (policy, &price) in self.pricing.iter_mut().zip(&self.prices) {
+            policy.replace_demand(price);
+        }
+    }
+
     /// The active types whose fixed amount no buyer would pay, because every seat always costs
     /// less. Each comes with its index.
     pub fn types_above_prices(&self) -> impl Iterator<Item = (usize, &TicketType)> {

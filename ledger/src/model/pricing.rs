@@ -13,7 +13,7 @@ mod tiers;
 mod trail;
 
 pub use curve::CurvePoint;
-pub use demand::{Demand, GAIN_MAX, HELD_WEIGHT, INTERVAL_RANGE, Inputs, PriceStep};
+pub use demand::{Demand, HELD_WEIGHT, Inputs, PriceStep};
 pub use scarcity::{SaleProgress, Scarcity, ScarcityInputs, default_unit};
 pub use simulate::{Pace, SalePoint, Simulated, SimulatedSale, Simulation, simulate};
 pub use tiers::{TIER_NAME_CHARS_MAX, TIERS_MAX, Tier, TierStart, tier_of};
@@ -60,7 +60,7 @@ pub enum Policy {
     /// The price depends on the number of places that are taken, and on the time.
     #[n(1)]
     Tiers(#[n(0)] Vec<Tier>),
-    /// Deprecated: the price takes steps towards a curve of sales.
+    /// Below feature level 3: the price takes steps towards a curve of sales.
     #[n(2)]
     Demand(#[n(0)] Demand),
     /// The price is higher the fewer places are left, compared with a plan.
@@ -162,6 +162,14 @@ impl Policy {
         }
     }
 
+    /// Makes a policy by demand one by scarcity, for a level with this price. Others stay as they
+    /// are.
+    pub fn replace_demand(&mut self, price: u64) {
+        if let Self::Demand(demand) = self {
+            *self = Self::Scarcity(demand.to_scarcity(price));
+        }
+    }
+
     /// Empty for other kinds of policy.
     pub fn tiers(&self) -> &[Tier] {
         if let Self::Tiers(tiers) = self { tiers } else { &[] }
@@ -188,10 +196,7 @@ impl Policy {
 
     /// Stretches the policy's curve, if it has one, so that it runs between these times.
     pub fn fit_curve(&mut self, from: Timestamp, until: Timestamp) {
-        let (Self::Demand(Demand { curve, .. }) | Self::Scarcity(Scarcity { curve, .. })) = self
-        else {
-            return;
-        };
+        let Self::Scarcity(Scarcity { curve, .. }) = self else { return };
         let Some((first, last)) =
             curve.first().zip(curve.last()).map(|(first, last)| (first.at.0, last.at.0))
         else {

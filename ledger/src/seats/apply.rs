@@ -296,6 +296,7 @@ impl SeatLedger {
             }
             SeatCommand::Raise(level) => {
                 self.feature_level = self.feature_level.max(*level);
+                self.replace_all_demand(changes);
                 Ok(())
             }
             SeatCommand::Pulse => Ok(()),
@@ -357,7 +358,9 @@ impl SeatLedger {
         });
         let Some(mut tx) = self.tx(event, changes) else { return Ok(()) };
         tx.block_as_in_original()?;
-        tx.remove_places_outside_bundle()
+        tx.remove_places_outside_bundle()?;
+        self.replace_demand(event, changes);
+        Ok(())
     }
 
     /// Creates a sale on a stored plan. Events on the same plan share it and its index.
@@ -403,8 +406,8 @@ impl SeatLedger {
         }
     }
 
-    /// Opens an event's records for changes that time causes.
-    fn tx<'a>(
+    /// Opens an event's records for changes that no command about it causes.
+    pub(super) fn tx<'a>(
         &'a mut self,
         event: EventId,
         changes: &'a mut Vec<Change>,

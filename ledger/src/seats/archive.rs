@@ -258,6 +258,7 @@ impl SeatLedger {
         self.events.insert(event, Arc::new(sale));
         self.stubs.put(Stub { is_archived: false, recalled_at: self.now.at, ..stub });
         changes.push(Change::Archive { event });
+        self.replace_demand(event, changes);
         Ok(())
     }
 }

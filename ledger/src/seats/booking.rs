@@ -8,6 +8,7 @@ mod blocks;
 pub mod code_access;
 mod copy;
 mod corrections;
+mod demand;
 pub mod free_seats;
 pub mod hold;
 pub mod lifecycle;

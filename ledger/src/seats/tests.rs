@@ -318,12 +318,21 @@ fn accept(
 /// A ledger whose event went on sale with these terms and then accepted the commands, at the times
 /// of [`accept`].
 fn on_sale(terms: SaleTerms, first: u64, step: usize, commands: Vec<SeatCommand>) -> SeatLedger {
+    on_sale_in(SeatLedger::fresh(), terms, first, step, commands)
+}
+
+fn on_sale_in(
+    mut ledger: SeatLedger,
+    terms: SaleTerms,
+    first: u64,
+    step: usize,
+    commands: Vec<SeatCommand>,
+) -> SeatLedger {
     let opening = [
         scenario()[0].clone(),
         SeatCommand::CreateEvent { event: EVENT, plan: PLAN, terms },
         scenario()[2].clone(),
     ];
-    let mut ledger = SeatLedger::fresh();
     accept(&mut ledger, first, step, opening.into_iter().chain(commands));
     ledger
 }

@@ -49,11 +49,15 @@ pub(crate) trait Fresh: Machine {
 
     /// An empty ledger at the newest feature level.
     fn fresh() -> Self {
+        Self::fresh_at(FeatureLevel::newest())
+    }
+
+    fn fresh_at(feature_level: FeatureLevel) -> Self {
         let mut ledger = Self::default();
-        for command in Self::founding().into_iter().chain([Self::raise(FeatureLevel::newest())]) {
+        for command in Self::founding().into_iter().chain([Self::raise(feature_level)]) {
             apply_recorded(&mut ledger, Timestamp(0), &command, &mut Vec::new());
         }
-        assert_eq!(ledger.feature_level(), FeatureLevel::newest());
+        assert_eq!(ledger.feature_level(), feature_level);
         ledger
     }
 }

@@ -1,9 +1,11 @@
 //! Random sales at prices that change. Prices stay within their bounds, each change follows from
 //! its inputs, and holds keep their quote. A replay and a restored snapshot lead to the same state.
+//! Sales begin at feature level 2, which has prices by demand, and most rise to level 3.
 
 use boxoffice_ledger::command::{
     BlockAction, Choice, HoldBounds, PaymentCommand, SaleAction, SaleTerms, SeatCommand,
 };
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
@@ -19,7 +21,7 @@ use proptest::prelude::*;
 use crate::house::{self, event, through_snapshot};
 use crate::money::refund_id;
 use crate::price;
-use crate::script::{attempt_id, hold_id, order_id, user_id};
+use crate::script::{Words, attempt_id, hold_id, order_id, user_id};
 
 const HOUSE: &str = "S A=6 B=6 | T/1 A=5 | Floor*12/1";
 const SEATS: u32 = 17;
@@ -64,7 +66,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
         any::<bool>(),
     );
     let request = (0_u128..400).prop_map(|id| Request { id: RequestId(id), fingerprint: 0 });
-    (0_u8..40, small, request).prop_map(
+    (0_u8..42, small, request).prop_map(
         |(kind, (hold, user, number, seats, places, flag), request)| {
             let event = event();
             let id = hold_id(&format!("h{hold}"));
@@ -158,6 +160,8 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     coming_dates: None,
                 },
                 38 => SeatCommand::Pulse,
+                39 if flag => SeatCommand::Raise(FeatureLevel::THIRD),
+                40 => price::set_dates(&Words::of(&format!("v={hold} start={}d", places + 1))),
                 _ => {
                     let action = [
                         BlockAction::Block,
@@ -194,7 +198,8 @@ impl Run {
         };
         let trails =
             pricing.into_iter().map(|policy| Trail { version: 0, price: 5000, policy }).collect();
-        Self { ledger: house::published(&house::plan(HOUSE), &terms), trails }
+        let ledger = house::published_at(FeatureLevel::SECOND, &house::plan(HOUSE), &terms);
+        Self { ledger, trails }
     }
 
     fn restored(&self) -> Self {
@@ -240,11 +245,17 @@ impl Run {
         Ok((reply, changes))
     }
 
-    /// Every change follows from its inputs, and the prices match the changes.
+    /// Every change follows from its inputs, and the prices match the changes. The one that
+    /// replaces demand keeps price and bounds.
     fn follow(&mut self, changes: &[Change]) -> Result<(), TestCaseError> {
         for change in changes {
             if let Change::Price { level, change, .. } = change {
-                let checked = self.trails[usize::from(level.0)].check(change);
+                let trail = &mut self.trails[usize::from(level.0)];
+                let bounds = trail.policy.bounds(trail.price);
+                let checked = trail.check(change);
+                if matches!(&change.cause, PriceCause::Policy { reason, .. } if reason != "why") {
+                    prop_assert_eq!((change.from, bounds), (change.to, trail.policy.bounds(0)));
+                }
                 prop_assert!(checked.is_ok(), "{:?}: {:?}", checked, change);
             }
         }
@@ -261,6 +272,8 @@ impl Run {
                 "{:?}",
                 view
             );
+            let is_raised = self.ledger.feature_level() >= FeatureLevel::THIRD;
+            prop_assert!(!(is_raised && matches!(view.policy, Policy::Demand(_))), "{:?}", view);
         }
         Ok(())
     }

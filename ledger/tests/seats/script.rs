@@ -32,8 +32,8 @@
 //! `hold ... replaces=o1/0+o1/1` begins an exchange, `replace o2 [doors=9s]` refunds the old
 //! tickets, and `replaced o2` records that reply. Their queries are `exchangeable replaces=o1/0
 //! user=1`, `exchanges` and `settled`. `reseat A2 Floor*1 tickets=o1/0+o1/1 user=1 [until=9s]
-//! [block=yes]` is a change of seats, and `places o1` shows its result. `raise` leaves the first
-//! feature level.
+//! [block=yes]` is a change of seats, and `places o1` shows its result. `raise [to=2]` raises the
+//! feature level, by default to the newest.
 //!
 //! Queries: `round`, `ticket o1/0`, `gates`, `conflicts`, `dead`, `row A`, `counts`, `section S`,
 //! `area Floor`, `has user=1`, `see h1`, `promos`, `allocations`, `price 0`, `history 0`, `due`,
@@ -513,7 +513,9 @@ impl Script {
             }
             "replace" | "replaced" => self.exchange_step(words),
             "reseat" => SeatCommand::Ticket { request, event, action: self.seat_change(words) },
-            "raise" => SeatCommand::Raise(FeatureLevel::newest()),
+            "raise" => SeatCommand::Raise(
+                words.number("to").map_or(FeatureLevel::newest(), |to| FeatureLevel(to as u32)),
+            ),
             "pulse" => SeatCommand::Pulse,
             "reprice" | "policy" | "dates" => price::command(self.sale(), words, request),
             "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {

@@ -2,8 +2,8 @@
 //! `house: ...` (see `house.rs`), optionally `terms: ...` (see `terms.rs`; `unopened` leaves the
 //! sale closed), then lines `command -> reply` (see `script.rs` and `dates.rs`).
 //!
-//! Cases run at the newest feature level. Those of older rules are in `first_level.txt`, and have
-//! `first_level` among their terms.
+//! Cases run at the newest feature level. Those of older rules are in `first_level.txt` and
+//! `second_level.txt`, and have that name among their terms.
 //!
 //! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the
 //! difference before you keep it. `CASES=hold` runs only `hold.txt`.
@@ -21,15 +21,17 @@ use crate::house::{self, frames};
 use crate::script::Script;
 use crate::terms;
 
-/// The only table whose cases begin at feature level 1.
-const FIRST_LEVEL_TABLE: &str = "first_level.txt";
+/// The terms that let a case begin at an older feature level. Only the table of that name has them.
+const OLDER_LEVELS: [(&str, FeatureLevel); 2] =
+    [("first_level", FeatureLevel::FIRST), ("second_level", FeatureLevel::SECOND)];
 
 pub fn begin(plan: &str, words: &str) -> Dates {
+    let level_of = |word: &str| OLDER_LEVELS.into_iter().find(|(name, _)| *name == word);
     let (flags, words): (Vec<_>, Vec<_>) =
-        words.split_whitespace().partition(|word| ["unopened", "first_level"].contains(word));
+        words.split_whitespace().partition(|word| *word == "unopened" || level_of(word).is_some());
     let terms = terms::changed(house::terms(), words.into_iter());
-    let feature_level =
-        if flags.contains(&"first_level") { FeatureLevel::FIRST } else { FeatureLevel::newest() };
+    let older = flags.iter().find_map(|flag| level_of(flag));
+    let feature_level = older.map_or(FeatureLevel::newest(), |(_, level)| level);
     let ledger = house::published_at(feature_level, &house::plan(plan), &terms);
     Dates::new(if flags.contains(&"unopened") { ledger } else { house::opened(ledger) })
 }
@@ -105,10 +107,13 @@ fn every_command_of_the_tables_gets_its_reply() {
     for path in &files {
         let text = fs::read_to_string(path).unwrap();
         let name = path.file_name().unwrap().to_string_lossy();
-        assert!(
-            name == FIRST_LEVEL_TABLE || !text.contains("first_level"),
-            "{name}: move the cases of feature level 1 to {FIRST_LEVEL_TABLE}"
-        );
+        for (flag, level) in OLDER_LEVELS {
+            assert!(
+                name == format!("{flag}.txt") || !text.contains(flag),
+                "{name}: move the cases of feature level {} to {flag}.txt",
+                level.0
+            );
+        }
         let (out, differ) = run(&text, &name);
         if std::env::var_os("UPDATE_CASES").is_some() {
             fs::write(path, out).unwrap();

@@ -1,5 +1,4 @@
-//! Dynamic prices: scarcity, tiers and demand. Every client sees price changes, and a hold keeps
-//! its price.
+//! Dynamic prices: scarcity and tiers. Every client sees price changes, and a hold keeps its price.
 
 use std::process::Command;
 
@@ -9,7 +8,6 @@ use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
-use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
 
 use crate::shared::{buyer, cluster, coordinator, own_cluster};
@@ -251,45 +249,19 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
 }
 
 #[tokio::test]
-async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
-    let staff = coordinator();
-    let demand = json!([{
-        "type": "demand",
-        "curve": [
-            {"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 0},
-            {"at": dated("YYYY-04-01T00:00:00Z"), "sold_bps": 9000},
-        ],
-        "floor": 800,
-        "ceiling": 2000,
-        "step_max": 50,
-        "interval_s": 1,
-        "gain_bps": 10000,
-    }]);
-    let event = shop::put_on_sale(
-        &staff,
-        &Terms { more: json!({"pricing": demand}), ..Terms::free(10).priced(1000) },
-    )
-    .await;
+async fn every_node_has_the_same_history_and_the_command_recomputes_it() {
+    let pricing = json!([{"type": "scarcity", "ceiling": 2000, "unit": 50}]);
+    let terms = Terms { more: json!({"pricing": pricing}), ..Terms::free(10).priced(1000) };
+    let event = shop::put_on_sale(&coordinator(), &terms).await;
     let ada = buyer(1);
-    let mut paid = 0;
-
-    // A tenth is sold long before the curve expects any sales, so each step raises the price as
-    // long as there are sales.
     for seat in 0..3 {
-        let order = shop::buy(&ada, &event, seat).await;
-        paid += order["total"]["amount"].as_u64().expect("a total");
-        shop::eventually("the price to rise", TIMEOUT, async || {
-            let now = price(&ada, &event).await["version"].as_u64().expect("a version");
-            (now > u64::from(seat)).then_some(())
-        })
-        .await;
+        shop::buy(&ada, &event, seat).await;
     }
-    assert!(paid >= 3000, "{paid}");
 
     // Holds alone do not raise the price.
-    let now = price(&ada, &event).await;
-    assert_eq!((&now["price"]["amount"], &now["version"]), (&json!(1150), &json!(3)));
     let _ = shop::hold(&buyer(2), &event, &[3, 4, 5, 6]).await.expect(201);
+    let now = price(&ada, &event).await;
+    assert_eq!((&now["price"]["amount"], &now["version"]), (&json!(1450), &json!(3)));
     let mut histories = Vec::new();
     for node in 1..=3 {
         let client = buyer(node);
@@ -315,9 +287,9 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
 
     let endpoint = cluster().url(2);
     let (text, content) = run(&["price", "show", "--endpoint", &endpoint, &event]);
-    assert!(content && text.contains("11.50 EUR") && text.contains("demand"), "{text}");
+    assert!(content && text.contains("14.50 EUR") && text.contains("scarcity"), "{text}");
     let (text, content) = run(&["price", "history", "--endpoint", &endpoint, &event]);
-    assert!(content && text.contains("1 of 10 sold") && text.contains("10.50 EUR"), "{text}");
+    assert!(content && text.contains("1 of 10 sold") && text.contains("11.00 EUR"), "{text}");
 
     let (_, content) =
         run(&["price", "show", "--endpoint", &endpoint, "evt_00000000000000000000000000"]);
@@ -328,16 +300,8 @@ async fn a_price_follows_demand_and_every_step_can_be_recomputed() {
 async fn a_policy_can_change_only_within_its_bounds() {
     let boss = cluster().new_token(Role::Coordinator);
     let staff = Client::at(&cluster().url(2)).with_token(&boss.token);
-    let curve = json!([{"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 5000}]);
-    let demand = |floor: u64, ceiling: u64| {
-        json!({
-            "type": "demand",
-            "curve": curve,
-            "floor": floor,
-            "ceiling": ceiling,
-            "interval_s": 600,
-        })
-    };
+    let scarcity =
+        |floor: u64, ceiling: u64| json!({"type": "scarcity", "floor": floor, "ceiling": ceiling});
     let venue = shop::build_venue(&staff, 6).await;
     let terms = Terms { more: json!({"draft": true}), ..Terms::free(6).priced(1000) };
 
@@ -357,26 +321,26 @@ async fn a_policy_can_change_only_within_its_bounds() {
         staff.send(request).await.expect("a response")
     };
     let wrong =
-        patch(json!({"pricing": [demand(1001, 1500)]})).await.problem(422, "validation_failed");
+        patch(json!({"pricing": [scarcity(1001, 1500)]})).await.problem(422, "validation_failed");
     assert_eq!(wrong["errors"][0]["pointer"], "/pricing/0/floor");
 
-    let _ = patch(json!({"pricing": [demand(900, 1500)]})).await.expect(200);
+    let _ = patch(json!({"pricing": [scarcity(900, 1500)]})).await.expect(200);
     let _ = staff.post(&format!("/event/{event}/publish"), &json!({})).await.expect(200);
     let _ = patch(json!({"pricing": []})).await.problem(409, "field_frozen");
     let seen = price(&buyer(1), &event).await;
     assert_eq!(
         (&seen["policy"]["type"], &seen["floor"]["amount"], &seen["ceiling"]["amount"]),
-        (&json!("demand"), &json!(900), &json!(1500))
+        (&json!("scarcity"), &json!(900), &json!(1500))
     );
 
     // Once the level has a buyer, its highest price cannot rise.
     let _ = shop::hold(&buyer(1), &event, &[0]).await.expect(201);
-    let refused = change(&staff, &event, demand(900, 1600)).await.problem(409, "field_frozen");
+    let refused = change(&staff, &event, scarcity(900, 1600)).await.problem(409, "field_frozen");
     assert_eq!(refused["pointer"], "/policy");
-    let narrow = change(&staff, &event, demand(1200, 1400)).await.expect(200);
+    let narrow = change(&staff, &event, scarcity(950, 1400)).await.expect(200);
     assert_eq!(
-        (&narrow["levels"][0]["price"]["amount"], &narrow["levels"][0]["floor"]["amount"]),
-        (&json!(1200), &json!(900))
+        (&narrow["levels"][0]["floor"]["amount"], &narrow["levels"][0]["ceiling"]["amount"]),
+        (&json!(950), &json!(1500))
     );
 
     let history = buyer(3)
@@ -404,25 +368,13 @@ async fn a_policy_can_change_only_within_its_bounds() {
         .post(&format!("/event/{event}/price/preview"), &json!({"level": 0, "sales": sales}))
         .await
         .expect(200);
-    assert_eq!((&preview["sold"], &preview["policy"]["type"]), (&json!(6), &json!("demand")));
+    assert_eq!((&preview["sold"], &preview["policy"]["type"]), (&json!(6), &json!("scarcity")));
 }
 
-/// Sells this many seats, a third of an event whose price follows demand. Returns the event once
+/// Sells this many seats, a third of an event whose price follows scarcity. Returns the event once
 /// every node has a price change.
-async fn sell_at_demand_prices(cluster: &Cluster, seats: u32) -> String {
-    let now = Timestamp::now();
-    let curve = json!([
-        {"at": format!("{now:.0}"), "sold_bps": 0},
-        {"at": format!("{:.0}", now + 1.minute()), "sold_bps": 10_000},
-    ]);
-    let policy = json!({
-        "type": "demand",
-        "curve": curve,
-        "floor": 500,
-        "ceiling": 2000,
-        "step_max": 50,
-        "interval_s": 1,
-    });
+async fn sell_at_rising_prices(cluster: &Cluster, seats: u32) -> String {
+    let policy = json!({"type": "scarcity", "floor": 500, "ceiling": 2000, "unit": 10});
     let terms = Terms { more: json!({"pricing": [policy]}), ..Terms::free(3 * seats).priced(1000) };
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms).await;
     for seat in 0..seats {
@@ -440,14 +392,14 @@ async fn sell_at_demand_prices(cluster: &Cluster, seats: u32) -> String {
     event
 }
 
-/// A sale with demand pricing: every price is within its bounds and can be recomputed from its
+/// A sale with rising prices: every price is within its bounds and can be recomputed from its
 /// recorded inputs, and a replay in a new process gives the same digest.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
-async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
+async fn a_sale_with_rising_prices_can_be_verified_and_replayed() {
     let cluster = own_cluster();
     let config = |node: u64| cluster.config(node).display().to_string();
-    let event = sell_at_demand_prices(&cluster, 30).await;
+    let event = sell_at_rising_prices(&cluster, 30).await;
     // Verified at every node, from the history alone.
     let mut histories = Vec::new();
     for node in 1..=3 {
@@ -466,21 +418,9 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
         histories.push(read["data"].as_array().expect("a list").clone());
     }
 
-    // Prices continue to change after all seats are sold, so a later read may include one more
-    // change.
-    let shortest = histories.iter().map(Vec::len).min().unwrap_or_default();
-    assert!(
-        histories.iter().all(|history| history[..shortest] == histories[0][..shortest]),
-        "{histories:?}"
-    );
-
-    let floor = 500;
-    let ceiling = 2000;
-    let step = 50;
+    assert!(histories.iter().all(|history| *history == histories[0]), "{histories:?}");
     for change in &histories[0] {
-        let from = change["from"].as_u64().expect("a price");
-        let to = change["to"].as_u64().expect("a price");
-        assert!((floor..=ceiling).contains(&to) && from.abs_diff(to) <= step, "{change}");
+        assert!((500..=2000).contains(&change["to"].as_u64().expect("a price")), "{change}");
     }
 
     // A replay of a stopped node's files gives the same state as on the other nodes.
@@ -519,7 +459,7 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
 }
 
 #[tokio::test]
-async fn the_old_policy_and_refunds_under_scarcity_get_a_warning() {
+async fn refunds_under_scarcity_get_a_warning() {
     let staff = coordinator();
     let venue = shop::build_venue(&staff, 4).await;
     let create = async |more: Value| {
@@ -530,12 +470,9 @@ async fn the_old_policy_and_refunds_under_scarcity_get_a_warning() {
         let warnings = saved["warnings"].as_array().expect("warnings");
         Value::from_iter(warnings.iter().map(|warning| warning["code"].clone()))
     };
-    let curve = json!([{"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 0}]);
-    let demand = json!({"type": "demand", "curve": curve, "floor": 2_000, "ceiling": 8_000});
     let scarcity = json!({"type": "scarcity", "ceiling": 8_000});
     let by_buyer = json!({"who": "buyer"});
     for (more, expected) in [
-        (json!({"pricing": [demand]}), json!(["deprecated_policy"])),
         (json!({"pricing": [scarcity], "refunds": by_buyer}), json!(["refunds_under_scarcity"])),
         (json!({"pricing": [scarcity]}), json!([])),
         (json!({"refunds": by_buyer}), json!([])),

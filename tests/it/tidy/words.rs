@@ -166,11 +166,13 @@ fn libraries_stay_in_their_crates() {
 fn only_the_modules_of_old_rules_compare_feature_levels() {
     let compares =
         |line: &str| ["< FeatureLevel::", ">= FeatureLevel::"].iter().any(|one| line.contains(one));
+    let has_old_rules =
+        |path: &str| ["/first_level.rs", "/second_level.rs"].iter().any(|end| path.ends_with(end));
     let complaints: Vec<_> = rust_files()
         .iter()
-        .filter(|(path, _)| path.starts_with("ledger/src") && !path.ends_with("/first_level.rs"))
+        .filter(|(path, _)| path.starts_with("ledger/src") && !has_old_rules(path))
         .filter(|(_, text)| production_code(text).lines().any(compares))
-        .map(|(path, _)| format!("{path}: move the old rule to the ledger's module first_level"))
+        .map(|(path, _)| format!("{path}: move the old rule to the module of its feature level"))
         .collect();
     none(&complaints);
 }

@@ -222,6 +222,9 @@ impl EventBody {
             bundle.apply(&mut check, &mut event, place.layout.as_deref());
         }
         self.apply_prices(app, &mut check, &mut event, place.plan());
+        if event.status == EventStatus::Draft {
+            event.terms.replace_demand();
+        }
         terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
         if let Some(entry) = &self.entry {
             entry.check_doors(&mut check, [&read, &event]);
@@ -463,7 +466,7 @@ impl EventBody {
         }
         if let Some(bodies) = &self.pricing {
             let level = LevelTerms::new(app, terms.currency);
-            terms.pricing = policies(check, bodies, &terms.prices, level);
+            terms.pricing = policies(check, bodies, &terms.pricing, &terms.prices, level);
             return;
         }
 

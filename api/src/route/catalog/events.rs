@@ -392,13 +392,7 @@ impl<'a> EventOut<'a> {
                 .sale
                 .as_ref()
                 .map_or(!event.terms.pricing.is_empty(), |sale| sale.has_dynamic_pricing),
-            pricing: event
-                .terms
-                .pricing
-                .iter()
-                .filter(|_| event.status == EventStatus::Draft)
-                .map(PricePolicyOut::new)
-                .collect(),
+            pricing: draft_policies(event),
             ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
             questions: event.questions().iter().map(QuestionOut::new).collect(),
             tax_ppm: event.terms.tax.ppm(),
@@ -492,6 +486,16 @@ impl ImageOut {
     fn new(image: MediaHash, base: &str) -> Self {
         Self { id: Text(image), url: format!("{base}/media/{image}") }
     }
+}
+
+/// The policies with which a draft would go on sale. A published event has them in its prices.
+fn draft_policies(event: &Event) -> Vec<PricePolicyOut> {
+    if event.status != EventStatus::Draft {
+        return Vec::new();
+    }
+    let mut terms = event.terms.clone();
+    terms.replace_demand();
+    terms.pricing.iter().map(PricePolicyOut::new).collect()
 }
 
 #[cfg(test)]

@@ -89,7 +89,6 @@ async fn a_coordinator_changes_a_policy_within_its_bounds() {
         reply.json["errors"][0]["pointer"].as_str().unwrap().to_owned()
     };
     let of = |policy: Value| json!({"level": 0, "policy": policy, "reason": "x"});
-    let curve = json!([{"at": "2031-03-01T10:00:00Z", "sold_bps": 0}]);
     assert_eq!(
         pointer(json!({"level": 7, "policy": {"type": "fixed"}, "reason": "x"})).await,
         "/level"
@@ -107,38 +106,37 @@ async fn a_coordinator_changes_a_policy_within_its_bounds() {
         pointer(of(json!({"type": "tiers", "tiers": [{"price": 1}, {"price": 2}]}))).await,
         "/policy/tiers/0/places"
     );
-    assert_eq!(
-        pointer(of(json!({"type": "demand", "floor": 1, "ceiling": 2}))).await,
-        "/policy/curve"
-    );
-    assert_eq!(
-        pointer(of(json!({"type": "demand", "curve": curve, "ceiling": 2}))).await,
-        "/policy/floor"
-    );
-    assert_eq!(
-        pointer(of(json!({
-            "type": "demand",
-            "curve": [{"at": "soon", "sold_bps": 0}],
-            "floor": 1,
-            "ceiling": 2,
-        })))
-        .await,
-        "/policy/curve/0/at"
-    );
-    assert_eq!(
-        pointer(of(
-            json!({"type": "demand", "curve": curve, "floor": 1, "ceiling": 2, "interval_s": 0})
-        ))
-        .await,
-        "/policy/interval_s"
-    );
-    assert_eq!(
-        pointer(of(
-            json!({"type": "demand", "curve": curve, "floor": 1, "ceiling": 2, "surge": true})
-        ))
-        .await,
-        "/policy/surge"
-    );
+    let scarcity =
+        |name: &str, value| of(json!({"type": "scarcity", "ceiling": 15_000, name: value}));
+    let curve = json!([{"at": "soon", "sold_bps": 0}]);
+    assert_eq!(pointer(scarcity("curve", curve)).await, "/policy/curve/0/at");
+    assert_eq!(pointer(scarcity("surge", json!(true))).await, "/policy/surge");
+}
+
+#[tokio::test]
+async fn a_policy_by_demand_can_be_sent_back_but_not_set() {
+    let app = TestApp::new();
+    let prices = app.get(&format!("/event/{}/price", event_id())).await.json;
+    let stored = &prices["levels"][0]["policy"];
+    for body in [
+        json!({"policy": stored}),
+        json!({"policy": stored, "price": 11_000}),
+        json!({"policy": {"type": "demand", "ceiling": stored["ceiling"]}}),
+        json!({"price": 11_000}),
+    ] {
+        let reply = change_price(&app, body).await;
+        assert_eq!(reply.json["levels"][0]["policy"], *stored, "{}", reply.text);
+    }
+    for field in ["floor", "ceiling", "step_max", "unit", "interval_s", "gain_bps", "band_bps"] {
+        let mut policy = stored.clone();
+        policy[field] = (stored[field].as_u64().unwrap() + 1).into();
+        let reply = change_price(&app, json!({"policy": policy})).await;
+        assert_refused(&reply, "/policy/type", "use \"scarcity\"");
+    }
+
+    app.fake.inner.lock().pricing = vec![scarcity(12_000), Policy::Fixed];
+    let reply = change_price(&app, json!({"policy": stored})).await;
+    assert_refused(&reply, "/policy/type", "use \"scarcity\"");
 }
 
 #[tokio::test]
@@ -159,7 +157,7 @@ async fn a_preview_says_what_a_policy_would_do() {
     );
     assert_eq!(reply.json["currency"], "EUR");
 
-    // Without a policy, the preview uses the level's own.
+    // Without a policy, the preview uses the level's own, or the one that will replace it.
     let own = app
         .as_role(
             Role::Coordinator,
@@ -170,7 +168,7 @@ async fn a_preview_says_what_a_policy_would_do() {
         .await;
     assert_eq!(
         (own.status.as_u16(), &own.json["policy"]["type"]),
-        (200, &json!("demand")),
+        (200, &json!("scarcity")),
         "{}",
         own.text
     );
@@ -225,7 +223,7 @@ async fn an_event_is_created_with_policies() {
     for (bad, pointer) in [
         (json!([tiers, tiers]), "/pricing/1/tiers/0/price"),
         (json!([tiers, {"type": "fixed"}, {"type": "fixed"}]), "/pricing"),
-        (json!([{"type": "demand"}]), "/pricing/0/floor"),
+        (json!([{"type": "demand"}]), "/pricing/0/type"),
     ] {
         let reply = create(bad).await;
         assert_eq!(
@@ -271,7 +269,8 @@ async fn an_invalid_policy_names_its_field() {
         (scarce("floor"), "/floor", "above the price"),
         (scarce("step_max"), "", "does not allow step_max"),
         (scarce("interval_s"), "", "does not allow interval_s"),
-        (json!({"type": "demand", "base": 1}), "", "does not allow base"),
+        (json!({"type": "fixed", "base": 1}), "", "does not allow base"),
+        (json!({"type": "magic"}), "/type", "must be fixed, tiers or scarcity"),
         (tiers("name", json!(" ")), "/tiers/0/name", "empty"),
         (tiers("name", json!("Early\nbird")), "/tiers/0/name", "control"),
         (tiers("name", json!("x".repeat(41))), "/tiers/0/name", "40"),

@@ -1,5 +1,5 @@
-//! The deprecated rule of 0.1.0. Its steps add up, so a small lag behind the curve soon takes the
-//! price to its floor. It stays for old logs and clients.
+//! The rule of 0.1.0. Its steps add up, so a small lag behind the curve soon takes the price to its
+//! floor. It stays for logs and histories, and for sales below feature level 3, which replaces it.
 //!
 //! ```text
 //!  p' = clamp(p + clamp(p * gain * clamp(s - s*(t), band), step), floor, ceiling)
@@ -12,24 +12,24 @@ use alloc::format;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use super::{BPS, CurvePoint, PPM, curve, found};
+use super::{BPS, CurvePoint, PPM, Scarcity, curve, found};
 use crate::limits::PRICE_MAX;
 use crate::model::invalid_field::InvalidField;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
 /// The shortest and the longest interval between two price steps.
-pub const INTERVAL_RANGE: RangeInclusive<Millis> =
+const INTERVAL_RANGE: RangeInclusive<Millis> =
     Millis::from_secs(1)..=Millis::from_mins(7 * 24 * 60);
 
 /// The most held seats of one account that count when a price follows demand.
 pub const HELD_WEIGHT: u32 = 2;
 
 /// The highest `gain_bps`: ten times the deviation.
-pub const GAIN_MAX: u32 = 100_000;
+pub(super) const GAIN_MAX: u32 = 100_000;
 
 /// The terms of a price that follows demand.
-#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Demand {
     /// The share that should be sold at each time, ascending.
     #[n(0)]
@@ -118,6 +118,18 @@ impl Inputs {
 }
 
 impl Demand {
+    /// The policy that replaces this one at a price, in minor units. It has the default plan,
+    /// which moves with the event's dates.
+    pub fn to_scarcity(&self, price: u64) -> Scarcity {
+        Scarcity {
+            base: price,
+            floor: Some(self.floor),
+            ceiling: self.ceiling,
+            unit: self.unit,
+            curve: Vec::new(),
+        }
+    }
+
     /// The share that should be sold at this time, in parts per million.
     pub fn target(&self, at: Timestamp) -> u64 {
         curve::at(&self.curve, at)

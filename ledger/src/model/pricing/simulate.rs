@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::scarcity::planned_share;
-use super::{FALL_DELAY, Inputs, PPM, Policy, SaleProgress, ScarcityInputs, TierStart};
+use super::{FALL_DELAY, PPM, Policy, SaleProgress, ScarcityInputs, TierStart};
 use crate::time::Timestamp;
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
@@ -43,9 +43,8 @@ impl Pace {
         ends_at: Timestamp,
     ) -> Vec<SalePoint> {
         let curve = match policy {
-            Policy::Demand(demand) => demand.curve.as_slice(),
-            Policy::Scarcity(scarcity) => &scarcity.curve,
-            Policy::Fixed | Policy::Tiers(_) => &[],
+            Policy::Scarcity(scarcity) => scarcity.curve.as_slice(),
+            Policy::Fixed | Policy::Tiers(_) | Policy::Demand(_) => &[],
         };
         let point = |period| {
             let at = between(opens_at, ends_at, period, PERIODS);
@@ -67,7 +66,7 @@ pub struct SalePoint {
     pub at: Timestamp,
     /// Places sold by then.
     pub sold: u32,
-    /// Places held at that time, counting at most [`super::HELD_WEIGHT`] per account.
+    /// Places held at that time.
     pub held: u32,
 }
 
@@ -91,14 +90,11 @@ pub struct Simulation {
     pub revenue: u64,
     /// The number of places sold, including those that were refunded later.
     pub sold: u64,
-    /// Whether the simulation stopped early, because it reached the limit of steps.
-    pub truncated: bool,
 }
 
 /// Simulates the prices of a level. `course` has the sales in order of time; between two points
-/// they are interpolated linearly. Under a demand policy the price changes once per interval, as in
-/// a real sale, and the simulation stops after `steps_max` steps. Other prices are computed after
-/// each ticket and each minute, or as often as `steps_max` allows. Holds do not count for scarcity.
+/// they are interpolated linearly. The price is computed after each ticket and each minute, or as
+/// often as `steps_max` allows. Holds do not count for scarcity. Demand is not simulated.
 pub fn simulate(
     policy: &Policy,
     sale: &SimulatedSale,
@@ -109,41 +105,12 @@ pub fn simulate(
     let mut tier_start = TierStart::default();
     let unsold = SalePoint { sold: 0, held: 0, ..*first };
     let price = price_at(policy, sale, sale.price, &mut tier_start, unsold);
-    let mut run = Run {
-        policy,
-        sale,
-        tier_start,
-        price,
-        smooth: 0,
-        carry: 0,
-        stepped: *first,
-        last: unsold,
-        out: Simulation::default(),
-    };
+    let mut run = Run { policy, sale, tier_start, price, last: unsold, out: Simulation::default() };
     let parts_max = (steps_max / course.len()) as u64;
     run.follow_to(*first, parts_max);
     run.out.prices = alloc::vec![Simulated { at: first.at, sold: first.sold, price: run.price }];
 
-    let mut steps = 0;
     for point in course.iter().skip(1) {
-        let from = run.last;
-        if let Policy::Demand(demand) = policy {
-            loop {
-                let due = run.stepped.at.plus(demand.interval);
-                if due > point.at {
-                    break;
-                }
-                if steps >= steps_max {
-                    run.out.truncated = true;
-                    return run.out;
-                }
-                steps += 1;
-                let part = due.0.saturating_sub(from.at.0);
-                let parts = point.at.0.saturating_sub(from.at.0).max(1);
-                run.advance(interpolate(from, *point, part, parts));
-                run.step();
-            }
-        }
         run.follow_to(*point, parts_max);
     }
     run.out
@@ -154,9 +121,6 @@ struct Run<'a> {
     sale: &'a SimulatedSale,
     tier_start: TierStart,
     price: u64,
-    smooth: u64,
-    carry: i64,
-    stepped: SalePoint,
     last: SalePoint,
     out: Simulation,
 }
@@ -180,31 +144,8 @@ impl Run<'_> {
         }
     }
 
-    fn step(&mut self) {
-        let Policy::Demand(demand) = self.policy else { return };
-        let now = self.last;
-        let inputs = Inputs {
-            capacity: self.sale.capacity,
-            sold: now.sold,
-            sold_before: self.stepped.sold,
-            since: self.stepped.at,
-            held: now.held,
-            smoothed_held_before: self.smooth,
-            carry: self.carry,
-        };
-        let step = demand.step(self.price, now.at, &inputs);
-        self.smooth = step.smooth;
-        self.carry = step.carry;
-        self.stepped = now;
-        self.set(step.price);
-    }
-
     fn follow(&mut self) {
         let price = price_at(self.policy, self.sale, self.price, &mut self.tier_start, self.last);
-        self.set(price);
-    }
-
-    fn set(&mut self, price: u64) {
         if price != self.price {
             self.price = price;
             self.out.prices.push(Simulated { at: self.last.at, sold: self.last.sold, price });

@@ -238,32 +238,8 @@ fn a_trail_explains_every_price() {
 }
 
 #[test]
-fn a_simulation_takes_the_steps_of_a_sale() {
+fn a_simulation_follows_the_tiers_of_a_sale() {
     let point = |after, sold| SalePoint { at: seconds(after), sold, held: 0 };
-    let steady: Vec<SalePoint> = vec![point(0, 0), point(1000, 1000)];
-    let policy = Policy::Demand(demand());
-    let even = simulate(&policy, &sale(5000, 1000), &steady, 1000);
-    assert_eq!(
-        (even.prices.len(), even.revenue, even.sold, even.truncated),
-        (1, 5_000_000, 1000, false)
-    );
-
-    let fast = simulate(
-        &policy,
-        &sale(5000, 1000),
-        &[point(0, 0), point(20, 200), point(1000, 200)],
-        1000,
-    );
-    let prices: Vec<(u64, u64)> =
-        fast.prices.iter().map(|one| ((one.at.0 - START) / 1_000_000, one.price)).collect();
-    assert_eq!(prices[..3], [(0, 5000), (10, 5450), (20, 5950)]);
-    assert!(
-        prices.iter().all(|&(_, price)| (4000..=9000).contains(&price))
-            && prices.last().is_some_and(|last| last.1 == 4000)
-    );
-    assert_eq!((fast.revenue, fast.sold), (100 * 5000 + 100 * 5450, 200));
-    assert!(simulate(&policy, &sale(5000, 1000), &steady, 3).truncated);
-
     let tiers = Policy::Tiers(vec![Tier::new(10, 50), Tier::new(0, 80)]);
     let tiered = simulate(
         &tiers,
@@ -499,7 +475,7 @@ proptest! {
         price in 4000_u64..=9000,
         after in 0_u64..2000,
         step_max in 1_u64..2000,
-        gain_bps in 1_u32..=GAIN_MAX,
+        gain_bps in 1_u32..=super::demand::GAIN_MAX,
         unit in 1_u64..300,
     ) {
         let demand = Demand { step_max, gain_bps, unit, ..demand() };
@@ -508,6 +484,8 @@ proptest! {
         prop_assert!(step.price.abs_diff(price) <= step_max);
         prop_assert!(step.price == price || step.price.is_multiple_of(unit));
         prop_assert!(step.carry.unsigned_abs() < unit);
+        let scarcity = Policy::Scarcity(demand.to_scarcity(step.price));
+        prop_assert_eq!(scarcity.invalid_field(Some(step.price)), None);
         // More sales never lower the price, and equal inputs give equal prices.
         let more = Inputs { sold: inputs.sold.saturating_add(1), ..inputs };
         prop_assert!(demand.step(price, seconds(after), &more).price >= step.price);

@@ -86,7 +86,7 @@ pub struct PriceChange {
     pub to: u64,
     #[n(4)]
     pub cause: PriceCause,
-    /// Set under a policy by scarcity.
+    /// Set under a policy by scarcity, unless the price rests at its base.
     #[n(5)]
     pub scarcity: Option<ScarcityInputs>,
     /// Set once a tier has ended by time.

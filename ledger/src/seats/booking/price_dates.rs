@@ -67,8 +67,9 @@ impl Transaction<'_> {
         let progress = self.sale.progress_for(dates, self.now.clock);
         let dates = Some(Box::new(dates.clone()));
         self.set_terms(SaleTerms { dates, progress, ..SaleTerms::clone(&self.sale.terms) });
-        for level in 0..self.sale.prices.levels.len() as u16 {
-            self.move_tier_ends(LevelIndex(level), moved);
+        for level in (0..self.sale.prices.levels.len() as u16).map(LevelIndex) {
+            self.change_price(level, None, |level| level.awaits_dates = None);
+            self.move_tier_ends(level, moved);
         }
         SeatOutcome::Done
     }

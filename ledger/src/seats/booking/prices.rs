@@ -75,6 +75,9 @@ pub(crate) struct LevelPrice {
     /// `None` = no tier has ended by time.
     #[n(9)]
     pub(crate) tier_start: Option<TierStart>,
+    /// Set from the replacement of `demand` until the sale gets its dates. The price rests.
+    #[n(10)]
+    pub(crate) awaits_dates: Option<bool>,
     #[cbor(skip)]
     pub(crate) changes: CowQueue<PriceChange>,
 }
@@ -396,13 +399,17 @@ impl EventSale {
         Some(scarcity.price(now.price, &self.scarcity_inputs(level, clock)?))
     }
 
-    /// The inputs of a level's price by scarcity; `None` once the event is cancelled.
+    /// The inputs of a level's price by scarcity; `None` while the level awaits its dates, and once
+    /// the event is cancelled.
     pub(super) fn scarcity_inputs(
         &self,
         level: LevelIndex,
         clock: Timestamp,
     ) -> Option<ScarcityInputs> {
-        if self.head.state == SaleState::Cancelled {
+        let known = self.prices.levels.get(usize::from(level.0));
+        if self.head.state == SaleState::Cancelled
+            || known.is_some_and(|known| known.awaits_dates.is_some())
+        {
             return None;
         }
         let uses = self.uses(level);

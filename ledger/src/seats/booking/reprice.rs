@@ -194,6 +194,7 @@ impl Transaction<'_> {
         // A narrower policy keeps the announced bounds, so that staff can return to a wider one.
         let keeps_bounds = is_bound && floor >= view.bounds.min && corrected.is_none();
         self.open_prices();
+        self.change_price(level, None, |level| level.awaits_dates = None);
         let is_scarcity = matches!(policy, Policy::Scarcity(_));
         if is_scarcity {
             self.estimate_opening();
@@ -224,6 +225,7 @@ impl Transaction<'_> {
                 level.bounds.min = floor;
             }
         });
+        self.replace_demand();
         Ok(SeatOutcome::Done)
     }
 
@@ -260,7 +262,7 @@ impl Transaction<'_> {
     }
 
     /// The number of places of a level that use up these tiers.
-    fn taken(&self, level: LevelIndex, tiers: &[Tier]) -> u32 {
+    pub(super) fn taken(&self, level: LevelIndex, tiers: &[Tier]) -> u32 {
         self.sale.taken_of_tiers(level, tiers, self.feature_level)
     }
 

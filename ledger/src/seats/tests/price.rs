@@ -1,6 +1,7 @@
 //! Round trips of prices that change, and detection of damaged records.
 
 use super::*;
+use crate::feature_level::FeatureLevel;
 use crate::model::plan::LevelIndex;
 use crate::model::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause, Scarcity, Tier};
 
@@ -68,8 +69,10 @@ fn price_scenario() -> Vec<SeatCommand> {
     ]
 }
 
+/// It is at the last feature level that has prices by demand.
 fn priced() -> SeatLedger {
-    on_sale(SaleTerms { pricing: pricing(), ..terms() }, 10, 1, price_scenario())
+    let ledger = SeatLedger::fresh_at(FeatureLevel::SECOND);
+    on_sale_in(ledger, SaleTerms { pricing: pricing(), ..terms() }, 10, 1, price_scenario())
 }
 
 #[test]
@@ -111,6 +114,7 @@ fn damage_to_prices_in_memory_is_noticed() {
     wound(|sale| sale.prices.levels[0].bounds.max = 2600);
     wound(|sale| sale.prices.levels[0].root.price -= 1);
     wound(|sale| sale.prices.levels[0].smooth += 1);
+    wound(|sale| sale.prices.levels[0].awaits_dates = Some(true));
     wound(|sale| sale.prices.levels[1].tier = 1);
     wound(|sale| sale.prices.levels[1].changes = crate::cow::CowQueue::default());
     wound(|sale| sale.prices.levels.truncate(1));

@@ -31,8 +31,8 @@ const LEFT_OUT: [(&str, &str, &str); 3] = [
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 
-/// Where bundles and reservations must meet other features. See [`situations_of`].
-const SITUATIONS: [&str; 32] = [
+/// Where bundles, reservations and upgrades must meet other features. See [`situations_of`].
+const SITUATIONS: [&str; 33] = [
     "SeatCommand::Confirm at a bundle",
     "SeatCommand::SetTypes at a bundle",
     "PaymentCommand::SellInPerson at a bundle",
@@ -65,6 +65,7 @@ const SITUATIONS: [&str; 32] = [
     "BundleAction::Issue voids a date's ticket",
     "BundleAction::Issue voids a friend's ticket",
     "SeatCommand::Confirm beside a bundle",
+    "SeatCommand::Raise replaces demand",
 ];
 
 pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
@@ -83,8 +84,8 @@ pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
     kinds
 }
 
-/// The kind of a command, with each thing that it did to a bundle, its tickets or a
-/// reservation.
+/// The kind of a command, with each thing that it did to a bundle, its tickets, a
+/// reservation or a price by demand.
 pub fn situations_of(step: &Step<'_>) -> Vec<String> {
     if matches!(step.outcome, None | Some(SeatOutcome::Rejected(_))) {
         return Vec::new();
@@ -102,6 +103,9 @@ pub fn situations_of(step: &Step<'_>) -> Vec<String> {
             }
         }));
     }
+    let policy = |sale: &EventSale| Some(sale.price_view(LevelIndex(0))?.policy.into_str());
+    let policies = policy(step.before).zip(policy(step.after));
+    effects.extend((policies == Some(("demand", "scarcity"))).then_some("replaces demand"));
     effects.extend(effects_on_parts(step));
     effects.extend(effects_on_places(step));
     effects.iter().map(|effect| format!("{} {effect}", kinds_of(step.command)[0])).collect()

@@ -66,6 +66,10 @@ async fn reprice(service: &Service, event: EventId) -> Result<(), Failed> {
 /// The command that tells a sale of dates that have changed in the catalog.
 fn dates_to_deliver(service: &Service, event: EventId) -> Option<SeatCommand> {
     let sale = service.seats(event).ok()?.read().frozen(event).filter(|sale| sale.needs_dates())?;
+    // A past event that got scarcity instead of demand keeps its last price.
+    if sale.terms().dates.is_none() && service.is_over(event) {
+        return None;
+    }
     let listed = service.replicas.catalog.read().event(event).cloned()?;
     let dates = service.newer_dates(&listed, sale.terms())?;
     Some(set_dates(&listed, &sale.current_terms(), dates))

@@ -170,6 +170,7 @@ impl Events for Service {
                 event.plan = self.store_plan(cx, &plan).await?;
             }
         }
+        event.terms.replace_demand();
         event.terms.opens_at = event.terms.opens_at.filter(|opens_at| *opens_at > self.clock());
         (event.announcement, event.cancel_reason) = Default::default();
         let mut draft =

@@ -63,6 +63,7 @@ impl Service {
         }
         if event.status == EventStatus::Draft {
             event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
+            event.terms.replace_demand();
         }
         event.status = EventStatus::Published;
         self.put_event(write, event, allow_overlap).await

@@ -100,10 +100,6 @@ impl Service {
             let detail = match policy {
                 Policy::Fixed => None,
                 Policy::Tiers(tiers) => tiers.iter().find_map(|tier| fault(tier.price)),
-                Policy::Demand(_) if has_steps => Some(format!(
-                    "{} is paid in fixed steps, which demand pricing cannot keep to: use tiers",
-                    currency.code()
-                )),
                 Policy::Scarcity(scarcity) if has_steps && scarcity.unit % step != 0 => {
                     Some(format!(
                         "{} is paid in steps of {step}: send a unit that is a multiple of that",

@@ -6,18 +6,12 @@ use boxoffice_ledger::model::pricing::Policy;
 
 /// What may cost the house money under this policy. `pointer` is its place in the request.
 pub fn policy_warning(policy: &Policy, refunds: &RefundPolicy, pointer: String) -> Option<Problem> {
-    let (code, detail) = match policy {
-        Policy::Demand(_) => (
-            "deprecated_policy",
-            "the policy \"demand\" is deprecated, and often earns less than a fixed price: use \
-             \"scarcity\"",
-        ),
-        Policy::Scarcity(_) if refunds.who == RefundWho::Buyer => (
-            "refunds_under_scarcity",
-            "whenever the price falls, buyers can refund their tickets and buy them again for \
-             less: keep a part of each refund, or let only staff refund",
-        ),
-        Policy::Fixed | Policy::Tiers(_) | Policy::Scarcity(_) => return None,
-    };
-    Some(Problem { pointer, code, detail: detail.into() })
+    let can_fall = matches!(policy, Policy::Scarcity(_));
+    (can_fall && refunds.who == RefundWho::Buyer).then(|| Problem {
+        pointer,
+        code: "refunds_under_scarcity",
+        detail: "whenever the price falls, buyers can refund their tickets and buy them again for \
+                 less: keep a part of each refund, or let only staff refund"
+            .into(),
+    })
 }

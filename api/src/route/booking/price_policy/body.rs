@@ -2,24 +2,25 @@
 
 use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::pricing::{
-    BPS, CURVE_POINTS_MAX, CurvePoint, Demand, GAIN_MAX, Policy, PolicyKind, Scarcity,
-    TIER_NAME_CHARS_MAX, TIERS_MAX, Tier, default_unit,
+    BPS, CURVE_POINTS_MAX, CurvePoint, Demand, Policy, PolicyKind, Scarcity, TIER_NAME_CHARS_MAX,
+    TIERS_MAX, Tier, default_unit,
 };
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
 use serde::Deserialize;
+use strum::VariantNames;
 
 use crate::http::check::{Check, Variant};
 use crate::http::json::{AmountBody, LINE, Rfc3339};
 use crate::state::App;
 
-/// Default for how strongly a price follows demand, in basis points.
-const GAIN: u32 = 5_000;
-/// Default for the largest deviation that counts, in basis points.
-const BAND: u32 = 2_000;
-/// Default time between two price steps, in seconds.
-const INTERVAL_S: u64 = 300;
+/// The types that a request can set.
+struct NewKinds;
+
+impl VariantNames for NewKinds {
+    const VARIANTS: &[&str] = &["fixed", "tiers", "scarcity"];
+}
 
 /// What a policy takes from its price level. Amounts are in minor units.
 #[derive(Clone, Copy, Debug)]
@@ -44,10 +45,11 @@ impl LevelTerms {
 }
 
 /// The policies in a request, one per price level. Levels past the end of the list are fixed. The
-/// result is empty if all levels are.
+/// result is empty if all levels are. `old` has the policies that the event has now.
 pub fn policies(
     check: &mut Check,
     bodies: &[PricePolicyBody],
+    old: &[Policy],
     prices: &[u64],
     terms: LevelTerms,
 ) -> Vec<Policy> {
@@ -65,6 +67,7 @@ pub fn policies(
             body.policy(
                 check,
                 &format!("/pricing/{level}"),
+                old.get(level),
                 LevelTerms { price: Some(price), ..terms },
             )
         })
@@ -82,12 +85,12 @@ pub fn policies(
 /// - `tiers` needs `tiers`.
 /// - `scarcity` needs `ceiling`, and may have `base`, `floor`, `unit` and `curve`. With half as
 ///   many places left as planned, the price is twice the base. `floor` is the base by default.
-/// - `demand` is deprecated: use `scarcity`. It needs `floor`, `ceiling` and `curve`.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PricePolicyBody {
     #[serde(rename = "type")]
-    pub kind: Variant<PolicyKind>,
+    #[schemars(with = "Variant<PolicyKind, NewKinds>")]
+    kind: Variant<PolicyKind>,
     #[schemars(length(min = 1, max = TIERS_MAX))]
     tiers: Option<Vec<TierBody>>,
     /// The planned sales. By default, `scarcity` plans with the square of the share of the sale's
@@ -99,23 +102,19 @@ pub struct PricePolicyBody {
     base: Option<AmountBody>,
     floor: Option<AmountBody>,
     ceiling: Option<AmountBody>,
-    /// Largest price change in one step, in minor units; by default, a twentieth of the ceiling,
-    /// and at least the unit. Only for `demand`.
-    step_max: Option<AmountBody>,
     /// Every step ends at a multiple of this, in minor units. By default 100, such as a whole euro;
-    /// or 50, 10 or 1 if the ceiling is below 1,000, or the bounds or `step_max` leave no room.
-    /// For `scarcity`, the default is also an amount that the payment provider takes.
+    /// or 50, 10 or 1 if the ceiling is below 1,000, or the bounds leave no room. The default is
+    /// also an amount that the payment provider takes.
     unit: Option<AmountBody>,
-    /// Shortest time between two steps, in seconds; by default, five minutes. Only for `demand`.
-    #[schemars(range(min = 1, max = 604_800))]
-    pub interval_s: Option<u64>,
-    /// How strongly the price follows a deviation from the curve, in basis points; by default, a
-    /// half. Only for `demand`.
-    #[schemars(range(min = 1, max = GAIN_MAX))]
-    pub gain_bps: Option<u32>,
-    /// Largest deviation that counts, in basis points; by default, a fifth. Only for `demand`.
-    #[schemars(range(min = 1, max = BPS))]
-    pub band_bps: Option<u32>,
+    // A stored policy by demand has these, and can be sent back as it was read.
+    #[schemars(skip)]
+    step_max: Option<AmountBody>,
+    #[schemars(skip)]
+    interval_s: Option<u64>,
+    #[schemars(skip)]
+    gain_bps: Option<u32>,
+    #[schemars(skip)]
+    band_bps: Option<u32>,
 }
 
 /// A price that ends after `places` or at `until`, whichever is first. The last tier has neither,
@@ -146,16 +145,35 @@ struct CurvePointBody {
 }
 
 impl PricePolicyBody {
-    /// Converts the policy and checks it. `pointer` is its position in the body.
-    pub fn policy(&self, check: &mut Check, pointer: &str, terms: LevelTerms) -> Policy {
-        let Some(kind) = check.variant(&format!("{pointer}/type"), Some(self.kind)) else {
-            return Policy::Fixed;
+    /// Converts the policy and checks it. `pointer` is its position in the body, and `old` the
+    /// policy that the level has now. The type `demand` is refused unless it is that policy.
+    pub fn policy(
+        &self,
+        check: &mut Check,
+        pointer: &str,
+        old: Option<&Policy>,
+        terms: LevelTerms,
+    ) -> Policy {
+        let mut refuse = |detail: &str| {
+            check.add_problem(format!("{pointer}/type"), "invalid", detail);
+            Policy::Fixed
         };
-        let policy = match kind {
-            PolicyKind::Fixed => Policy::Fixed,
-            PolicyKind::Tiers => Policy::Tiers(self.tiers(check, pointer, terms.currency)),
-            PolicyKind::Demand => Policy::Demand(self.demand(check, pointer, terms.currency)),
-            PolicyKind::Scarcity => Policy::Scarcity(self.scarcity(check, pointer, terms)),
+        let Ok(kind) = self.kind.checked(pointer) else {
+            return refuse("must be fixed, tiers or scarcity");
+        };
+        let policy = match (kind, old) {
+            (PolicyKind::Fixed, _) => Policy::Fixed,
+            (PolicyKind::Tiers, _) => Policy::Tiers(self.tiers(check, pointer, terms.currency)),
+            (PolicyKind::Scarcity, _) => Policy::Scarcity(self.scarcity(check, pointer, terms)),
+            (PolicyKind::Demand, Some(Policy::Demand(old))) if self.demand(old) == *old => {
+                Policy::Demand(old.clone())
+            }
+            (PolicyKind::Demand, _) => {
+                return refuse(
+                    "the policy \"demand\" was removed: use \"scarcity\", with a ceiling and, if \
+                     the price may fall, a floor",
+                );
+            }
         };
         let foreign = self.foreign_fields(kind);
         if self.tiers.is_some() && kind != PolicyKind::Tiers {
@@ -180,6 +198,12 @@ impl PricePolicyBody {
             }
         }
         policy
+    }
+
+    /// Converts a policy of a response, which can also be by demand.
+    pub fn stored_policy(&self, check: &mut Check) -> Policy {
+        let demand = Policy::Demand(self.demand(&Demand::default()));
+        self.policy(check, "", Some(&demand), LevelTerms::UNKNOWN)
     }
 
     /// The fields of `demand` and `scarcity` that are set although this type does not have them.
@@ -232,25 +256,19 @@ impl PricePolicyBody {
         Scarcity { base, floor, ceiling, unit, curve: self.curve(check, pointer) }
     }
 
-    fn demand(&self, check: &mut Check, pointer: &str, currency: Currency) -> Demand {
-        let mut amount = |name: &str, given: Option<AmountBody>| {
-            Some(given?.checked(check, &format!("{pointer}/{name}"), currency))
-        };
-        let floor = amount("floor", self.floor).unwrap_or(0);
-        let ceiling = amount("ceiling", self.ceiling).unwrap_or(0);
-        let step_max = amount("step_max", self.step_max);
-        // The unit must also fit into one step.
-        let lowest = step_max.map_or(floor, |step| floor.max(ceiling.saturating_sub(step)));
-        let unit = amount("unit", self.unit).unwrap_or(default_unit(lowest, ceiling));
+    /// A policy by demand with the fields of this body, and otherwise those of `old`.
+    fn demand(&self, old: &Demand) -> Demand {
+        let amount = |given: Option<AmountBody>, old| given.map_or(old, |given| given.amount);
+        let curve = self.curve.is_some().then(|| self.curve(&mut Check::default(), ""));
         Demand {
-            curve: self.curve(check, pointer),
-            floor,
-            ceiling,
-            step_max: step_max.unwrap_or((ceiling / 20).max(unit).max(1)),
-            unit,
-            interval: Millis::from_secs(self.interval_s.unwrap_or(INTERVAL_S)),
-            gain_bps: self.gain_bps.unwrap_or(GAIN),
-            band_bps: self.band_bps.unwrap_or(BAND),
+            curve: curve.unwrap_or_else(|| old.curve.clone()),
+            floor: amount(self.floor, old.floor),
+            ceiling: amount(self.ceiling, old.ceiling),
+            step_max: amount(self.step_max, old.step_max),
+            unit: amount(self.unit, old.unit),
+            interval: self.interval_s.map_or(old.interval, Millis::from_secs),
+            gain_bps: self.gain_bps.unwrap_or(old.gain_bps),
+            band_bps: self.band_bps.unwrap_or(old.band_bps),
         }
     }
 

@@ -63,7 +63,8 @@ async fn preview(
 
     let mut check = Check::default();
     let asked = level_terms(&app, &mut check, terms.currency, body.price, entered_price);
-    let policy = new_policy(&mut check, body.policy.as_ref(), &current, asked);
+    let mut policy = new_policy(&mut check, body.policy.as_ref(), &current, asked);
+    policy.replace_demand(asked.price.unwrap_or(price));
     let pace = check.variant("/pace", body.pace);
     let sales = sales(&mut check, &body, capacity);
     check.done()?;
@@ -99,7 +100,6 @@ async fn preview(
         prices: prices.collect(),
         revenue: money(simulation.revenue, terms.currency),
         sold: simulation.sold,
-        truncated: simulation.truncated,
     };
     Ok(JsonResponse::read(&found, out))
 }
@@ -200,8 +200,6 @@ struct PricePreviewOut {
     /// Revenue from all sold places, each at the price when it was sold.
     revenue: MoneyOut,
     sold: u64,
-    /// Whether the course has more steps than were simulated.
-    truncated: bool,
 }
 
 #[derive(Serialize, JsonSchema)]

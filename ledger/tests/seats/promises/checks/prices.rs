@@ -34,9 +34,19 @@ fn check_level(step: &Step<'_>, level: LevelIndex) -> Checked {
         old.bounds
     );
 
-    let only_time_changes =
-        matches!(step.command, SeatCommand::SetDates { .. } | SeatCommand::Pulse)
-            && (new.taken, new.free) == (old.taken, old.free);
+    if matches!((step.command, &old.policy), (SeatCommand::Raise(_), Policy::Demand(_))) {
+        require!(
+            matches!(new.policy, Policy::Scarcity(_)) && new.price == old.price,
+            "the upgrade replaces demand, and keeps the price",
+            "{new:?} after {old:?}"
+        );
+    }
+
+    // A price that replaced demand catches up with the sales when it gets its first dates.
+    let has_new_dates =
+        matches!(step.command, SeatCommand::SetDates { .. }) && step.before.terms().dates.is_some();
+    let only_time_changes = (has_new_dates || matches!(step.command, SeatCommand::Pulse))
+        && (new.taken, new.free) == (old.taken, old.free);
     require!(
         !(only_time_changes && matches!(new.policy, Policy::Scarcity(_)) && new.price > old.price),
         "neither time nor a new date raises a price by scarcity",

@@ -51,7 +51,7 @@ pub(super) fn open_dates(turn: &mut Turn<'_>, is_raised: bool) -> Option<()> {
 /// `create` is the line that creates it, without the usual terms.
 pub(super) fn open_sale(turn: &mut Turn<'_>, create: &str, is_raised: bool) -> Option<()> {
     let has_presale = is_raised && turn.one_in(4);
-    let policy = if is_raised { turn.pick(POLICIES) } else { "fixed" };
+    let policy = if is_raised { turn.pick(POLICIES) } else { "demand" };
     let moving = format!("prices=4000,3000 pricing={policy}|fixed");
     let terms = [
         turn.pick([
