@@ -661,28 +661,6 @@ scenario("a club names its tiers, and the door price moves with the start", asyn
   await see(page, "In tiers: Early bird");
 });
 
-scenario("one click replaces the old price rule, in an event and in its copy", async (device) => {
-  const curve = [{ at: `${DAY}T00:00:00Z`, sold_bps: 10_000 }];
-  const old = { type: "demand", curve, floor: 2000, ceiling: 12_000 };
-  const event = await createEvent({ pricing: [old, old] });
-  const starts_at = new Date(Date.parse(event.starts_at) + 86_400_000).toISOString();
-  const copy = await asStaff("POST", "/event", { copy_of: event.id, starts_at, draft: true });
-  const page = await open(device, "/console");
-  await heading(page, "Events");
-  for (const date of [event, copy]) {
-    await page.goto(`/console/e/${date.id}`);
-    await see(page, "This event uses an old price rule.");
-    await assertAccessible(page);
-    await press(page, "Switch to prices by scarcity");
-    await page.locator(".demand-warning").waitFor({ state: "detached" });
-    if (date === copy) await publish(page);
-    assert.deepEqual(
-      (await levelsOf(date)).map(({ policy }) => policy),
-      [8500, 5500].map((base) => ({ type: "scarcity", base, ceiling: 12_000, unit: 100 })),
-    );
-  }
-});
-
 scenario("a caller's address finds her orders of two events", async (device) => {
   const ada = await createPerson();
   for (const name of ["Tosca", "Carmen"]) await buy(ada, await createEvent({ name }), [0]);

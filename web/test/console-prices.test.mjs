@@ -4,15 +4,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./english.mjs";
-import { blankForm, withTiersMoved } from "../src/console/editor/form.js";
+import { blankForm, isUsable, withTiersMoved } from "../src/console/editor/form.js";
 import {
   blankPolicy,
   levelForm,
   policyBody,
   policyForm,
-  upgradedPolicy,
   withDoorTier,
-  withoutDemand,
   withoutTier,
   withTier,
 } from "../src/console/editor/policy.js";
@@ -47,15 +45,13 @@ function sent(form, price = 4000) {
 }
 
 test("a form keeps what the API has set, but no base and no default unit", () => {
-  for (const policy of [DEMAND, TIERS, { ...SCARCITY, floor: 2000, unit: 500, curve }])
+  for (const policy of [TIERS, { ...SCARCITY, floor: 2000, unit: 500, curve }])
     assert.deepEqual(sent(typed(policy)), policy);
   assert.deepEqual(sent(typed({ ...SCARCITY, base: 3000, unit: 100 })), SCARCITY);
 });
 
-test("a switch from the old rule keeps only its ceiling", () => {
-  assert.deepEqual(sent(withoutDemand(typed(DEMAND))), SCARCITY);
-  assert.deepEqual(sent({ ...typed(DEMAND), type: "scarcity" }), SCARCITY);
-  assert.deepEqual(sent(withoutDemand(typed(TIERS))), TIERS);
+test("a correction of a sale by demand gives it scarcity, within the same bounds", () => {
+  assert.deepEqual(sent(typed(DEMAND)), { ...SCARCITY, floor: 2000 });
 });
 
 test("a correction starts from the entered price", () => {
@@ -98,7 +94,7 @@ test("tiers move while a new start is typed, which changes no other date", () =>
   assert.deepEqual(sharedChanges(first, { ...first, start: form.start }), []);
 });
 
-test("a later date gets tiers at its own times, keeps its curve, and gets no old rule", () => {
+test("a later date gets tiers at its own times, and keeps its curve", () => {
   const carry = (from, to, own, mustReplace = false) =>
     applied(
       dateWith(own, "2031-04-06T15:00"),
@@ -110,20 +106,11 @@ test("a later date gets tiers at its own times, keeps its curve, and gets no old
     carry(SCARCITY, { ...SCARCITY, ceiling: 9000 }, { ...SCARCITY, curve }).curve,
     curve,
   );
-  assert.equal(carry(DEMAND, SCARCITY, DEMAND).floor, undefined);
-  assert.equal(carry(DEMAND, { ...DEMAND, floor: 3000 }, SCARCITY, true), undefined);
 });
 
-test("a form that 0.1.0 has kept means the same", () => {
-  const steps = [
-    { after: "100", price: "50" },
-    { after: "150", price: "60" },
-  ];
-  const kept = { type: "tiers", steps, floor: "20", ceiling: "80" };
-  assert.deepEqual(sent(upgradedPolicy(kept)).tiers, [
-    { price: 4000, places: 100 },
-    { price: 5000, places: 50 },
-    { price: 6000 },
-  ]);
-  assert.deepEqual(sent(upgradedPolicy({ ...kept, type: "demand" }, DEMAND)), DEMAND);
+test("a kept form is used only if it has the fields and the policies of this version", () => {
+  const form = dateWith(SCARCITY);
+  const { questions: _, ...older } = form;
+  const byDemand = { ...form, pricing: [{ ...form.pricing[0], type: "demand" }] };
+  assert.deepEqual([form, older, byDemand].map(isUsable), [true, false, false]);
 });

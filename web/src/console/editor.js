@@ -22,8 +22,7 @@ import {
   withTiersMoved,
 } from "./editor/form.js";
 import { lookOfForm, PlanFields, takeVenuePlan } from "./editor/plan.js";
-import { withoutDemand } from "./editor/policy.js";
-import { DemandWarning, PolicyChart, PolicyFields, TierList } from "./editor/pricing.js";
+import { PolicyChart, PolicyFields, TierList } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
 import { schedule } from "./overlap.js";
 import { Action, Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
@@ -165,7 +164,6 @@ export function Editor({ event, layout }) {
     <div class="editor">
       <div class="stack" ref=${binding.root} onFocusOut=${onFocusOut}>
         ${event?.planned_local && html`<p class="notice error">${shiftText(event)}</p>`}
-        <${DraftDemandWarning} binding=${binding} draft=${draft} />
         <div class="fields">
           ${field("name", "c-event-name", { wide: true, maxlength: 200, required: true })}
           ${!form.bundle && html`
@@ -217,29 +215,6 @@ export function Editor({ event, layout }) {
       <${BuyersView} form=${form} />
     </div>
   `;
-}
-
-/** @param {{binding: Binding, draft: Draft}} props */
-function DraftDemandWarning({ binding: { form, set }, draft }) {
-  const [isSwitching, setSwitching] = useState(false);
-  const run = async () => {
-    setSwitching(true);
-    set(
-      "pricing",
-      form.pricing.map((policy) => policy && withoutDemand(policy)),
-    );
-    try {
-      await draft.save(false);
-    } catch (error) {
-      // Until an upgrade is finalized, the draft can only be saved with the old rule.
-      set("pricing", form.pricing);
-      throw error;
-    } finally {
-      setSwitching(false);
-    }
-  };
-  const hasDemand = form.pricing.some((policy) => policy?.type === "demand");
-  return (hasDemand || isSwitching) && html`<${DemandWarning} run=${run} />`;
 }
 
 /**

@@ -16,7 +16,6 @@ import { Codes } from "./event/codes.js";
 import { Door, SellerDoor } from "./event/door.js";
 import { Orders } from "./event/orders.js";
 import { Overview } from "./event/overview.js";
-import { SaleDemandWarning } from "./event/prices.js";
 import { Queue } from "./event/queue.js";
 import { Seats } from "./event/seats.js";
 import { Settings } from "./event/settings.js";
@@ -88,10 +87,7 @@ export function OneEvent({ id, tab = "", item }) {
   return html`
     <${EventHead} event=${event} names=${names} current=${current} />
     ${failure}
-    ${["overview", "settings"].includes(current) && html`
-      <${SaleDemandWarning} event=${event} />
-      <${TimeQuestions} event=${event} />
-    `}
+    ${["overview", "settings"].includes(current) && html`<${TimeQuestions} event=${event} />`}
     ${current === "queue" && html`<${Differences} event=${event} field="queue" />`}
     <${LaterDates} event=${event} />
     <${tabs[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />

@@ -313,8 +313,7 @@ function Payment({ event, hold, checkout, provider }) {
     if (checkout.phase === "choosing") navigate(eventUrl(checkout, hold), { replace: true });
   };
   const { name, publishable_key: key } = provider.data ?? {};
-  // A node of 0.1.0 lists none.
-  const methods = hold.payment_methods ?? ["card"];
+  const methods = hold.payment_methods;
   const offer = isFree
     ? t("pay-free")
     : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });

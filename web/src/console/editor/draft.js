@@ -8,8 +8,7 @@ import { t } from "../../shared/texts.js";
 import { write } from "../data.js";
 import { Invalid } from "../values.js";
 import { finishPlan } from "./plan.js";
-import { bodyOf, requestOf, storedPlan } from "./form.js";
-import { upgradedPolicy } from "./policy.js";
+import { bodyOf, isUsable, requestOf, storedPlan } from "./form.js";
 
 /** @import { Schema } from "../../types.js" */
 /** @import { EventForm } from "./form.js" */
@@ -20,21 +19,14 @@ const QUIET = { isQuiet: true };
 const storageKey = (id) => `boxoffice.console.${session.user?.id}.${id ?? "new"}`;
 
 /**
- * The form that this device has of a draft, unless the draft has changed since.
- * @param {{id: string, version: number, pricing?: Schema<"PricePolicy">[]}} [event]
+ * The form that this device has of a draft, unless the draft has changed since, or the form is of
+ * a version that had other fields.
+ * @param {{id: string, version: number}} [event]
  */
 export function keptForm(event) {
+  /** @type {{form: EventForm, version?: number} | null} */
   const kept = stored(deviceStore, storageKey(event?.id), null);
-  if (!kept || kept.version !== event?.version) return null;
-  // A form that 0.1.0 has kept lacks some fields, and its policies have another shape.
-  const exchange = { on: false, hours: "", fixed: "" };
-  /** @type {EventForm} */
-  const form = { exchange, questions: [], removed: [], ...kept.form };
-  return {
-    ...form,
-    pricing: form.pricing.map((policy, at) => upgradedPolicy(policy, event?.pricing?.[at])),
-    removed: form.removed.map((level) => ({ ...level, policy: upgradedPolicy(level.policy) })),
-  };
+  return kept && kept.version === event?.version && isUsable(kept.form) ? kept.form : null;
 }
 
 export class Draft {

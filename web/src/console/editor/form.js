@@ -4,7 +4,7 @@
 import { ownColors } from "../../shared/map/colors.js";
 import { t } from "../../shared/texts.js";
 import { currencyIn, decimalsOf, localOf, MINUTE, Parser, scaled, unscaled } from "../values.js";
-import { movedTiers, policyBody, policyForm, startingPrice } from "./policy.js";
+import { movedTiers, POLICY_TYPES, policyBody, policyForm, startingPrice } from "./policy.js";
 import { blankLine, layoutOf } from "./rows.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
@@ -113,6 +113,16 @@ export const blankForm = (zone, palette = "petrol") => ({
   timed: /** @type {string[]} */ ([]),
   entry: { before: "60", after: "", reentry: "", times: "2", transfer: true },
 });
+
+/**
+ * Whether a form that the device has kept has the fields and the policies of this version.
+ * @param {EventForm} form
+ */
+export const isUsable = (form) =>
+  Object.keys(blankForm("UTC")).every((field) => field in form) &&
+  [...form.pricing, ...form.removed.map(({ policy }) => policy)].every(
+    (policy) => !policy || POLICY_TYPES.includes(policy.type),
+  );
 
 /**
  * `choices` has one in each line. A question has no `id` until it is saved.

@@ -26,6 +26,8 @@ import { distance, localOf, shifted, unscaled } from "../values.js";
  * @typedef {{name?: string, price: number | null, places?: number, until?: string}} TierBody
  */
 
+export const POLICY_TYPES = ["fixed", "tiers", "scarcity"];
+
 const NO_END = { places: "", until: "" };
 const blankTier = (name = "") => ({ name, price: "", ...NO_END });
 
@@ -39,6 +41,8 @@ export const blankPolicy = () => ({
 });
 
 /**
+ * Until an upgrade is finalized, a sale can have the type `demand`. Its form has the policy that
+ * will replace it.
  * @param {Schema<"PricePolicy">} policy
  * @param {number} decimals
  * @param {string} zone
@@ -52,9 +56,9 @@ export function policyForm(policy, decimals, zone) {
     until: localOf(until, zone),
   }));
   return {
-    type: policy.type,
+    type: policy.type === "demand" ? "scarcity" : policy.type,
     tiers: tiers ?? blankPolicy().tiers,
-    mayFall: policy.type === "scarcity" && policy.floor !== undefined,
+    mayFall: policy.floor !== undefined,
     floor: unscaled(policy.floor, decimals),
     ceiling: unscaled(policy.ceiling, decimals),
     stored: policy,
@@ -62,41 +66,12 @@ export function policyForm(policy, decimals, zone) {
 }
 
 /**
- * Converts a policy that 0.1.0 has kept on the device. Its steps count from the first ticket. It
- * keeps the type `demand` only if the draft was saved with it.
- * @param {any} kept
- * @param {Schema<"PricePolicy">} [stored]
- * @returns {PolicyForm | null}
- */
-export function upgradedPolicy(kept, stored) {
-  if (!kept?.steps) return kept;
-  const { type, steps, floor, ceiling } = kept;
-  const tiers = [{ after: "0", price: "" }, ...steps].map(({ after, price }, at) => {
-    const places = steps[at]?.after - after;
-    return { ...blankTier(), price, places: places > 0 ? String(places) : "" };
-  });
-  const form = { ...blankPolicy(), type, floor, ceiling, stored };
-  if (type === "tiers") return { ...form, tiers };
-  return stored?.type === "demand" ? form : withoutDemand(form);
-}
-
-/**
- * Replaces the type `demand` by `scarcity`, with the same ceiling and no floor.
- * @param {PolicyForm} form
- * @returns {PolicyForm}
- */
-export const withoutDemand = (form) =>
-  form.type === "demand" ? { ...blankPolicy(), type: "scarcity", ceiling: form.ceiling } : form;
-
-/**
  * The price that a form shows, in minor units. Saving a price that has risen would compound rises.
  * @param {Schema<"PricePolicy"> | undefined} policy
- * @param {number} entered the level's entered price, which newer bounds may exclude
+ * @param {number} entered the level's entered price
  */
 export const startingPrice = (policy, entered) =>
-  policy?.tiers?.[0].price ??
-  policy?.base ??
-  Math.min(Math.max(entered, policy?.floor ?? 0), policy?.ceiling ?? Infinity);
+  policy?.tiers?.[0].price ?? policy?.base ?? entered;
 
 /**
  * The price and the policy of a level in a published event.
@@ -104,8 +79,7 @@ export const startingPrice = (policy, entered) =>
  * @param {string} zone
  */
 export function levelForm({ price, entered_price: entered, policy }, zone) {
-  // During an upgrade, a node of 0.1.0 responds without the entered price.
-  const { amount, decimals } = policy.type === "fixed" ? price : (entered ?? price);
+  const { amount, decimals } = policy.type === "fixed" ? price : entered;
   return {
     price: unscaled(startingPrice(policy, amount), decimals),
     policy: policyForm(policy, decimals, zone),
@@ -213,14 +187,13 @@ export function policyBody(form, price, parse, path) {
   const { type, stored } = form;
   if (type === "tiers") return { type, tiers: tiersBody(form, price, parse, path) };
 
-  const hasFloor = type === "demand" || form.mayFall;
-  const floor = hasFloor ? parse.amount(`${path}/floor`, form.floor, true) : null;
+  const floor = form.mayFall ? parse.amount(`${path}/floor`, form.floor, true) : null;
   const ceiling = parse.amount(`${path}/ceiling`, form.ceiling, true);
   if (price !== null && floor !== null && (floor > price || floor === 0))
     parse.errors[`${path}/floor`] = t("c-invalid-floor");
   if (price !== null && ceiling !== null && ceiling < price)
     parse.errors[`${path}/ceiling`] = t("c-invalid-ceiling");
   if (price === 0) parse.errors[`${path}/ceiling`] = t("c-invalid-free");
-  const kept = stored?.type !== type ? {} : type === "demand" ? stored : tuningOf(stored);
+  const kept = stored?.type === type ? tuningOf(stored) : {};
   return { ...kept, type, floor: floor ?? undefined, ceiling };
 }

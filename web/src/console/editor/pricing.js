@@ -7,9 +7,16 @@ import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { Chart } from "../chart.js";
-import { Action, Choices, reasonOf, sum, Table } from "../parts.js";
+import { Choices, reasonOf, sum, Table } from "../parts.js";
 import { moneyOf } from "../values.js";
-import { blankPolicy, hasDoorTier, withDoorTier, withoutTier, withTier } from "./policy.js";
+import {
+  blankPolicy,
+  hasDoorTier,
+  POLICY_TYPES,
+  withDoorTier,
+  withoutTier,
+  withTier,
+} from "./policy.js";
 
 /** @import { Schema } from "../../types.js" */
 /** @import { PolicyForm, TierBody, TierForm } from "./policy.js" */
@@ -36,16 +43,13 @@ export function PolicyFields(props) {
   const { binding, path, currency, children } = props;
   const { set, field } = binding;
   const policy = props.policy ?? blankPolicy();
-  const { type, stored } = policy;
+  const { type } = policy;
   const amount = { inputmode: "decimal", unit: currency };
-  const types = ["fixed", "tiers", "scarcity", ...(stored?.type === "demand" ? ["demand"] : [])];
-  const floor = field(`${path}/floor`, "c-floor", amount);
-  const ceiling = field(`${path}/ceiling`, "c-ceiling", amount);
   return html`
     <div class="fields">
       <${Choices}
         label=${t("c-fold-pricing")}
-        options=${types.map((name) => [name, t(`c-policy-${name}`)])}
+        options=${POLICY_TYPES.map((name) => [name, t(`c-policy-${name}`)])}
         value=${type}
         set=${(/** @type {string} */ chosen) => set(path, { ...policy, type: chosen })}
       />
@@ -53,12 +57,11 @@ export function PolicyFields(props) {
       ${children}
       ${type === "tiers" && html`<${TierFields} ...${props} tiers=${policy.tiers} />`}
       ${type === "scarcity" && html`
-        ${ceiling}
+        ${field(`${path}/ceiling`, "c-ceiling", amount)}
         ${field(`${path}/mayFall`, "c-may-fall", { type: "checkbox" })}
-        ${policy.mayFall && floor}
+        ${policy.mayFall && field(`${path}/floor`, "c-floor", amount)}
         <p class="hint is-wide">${t("c-rush-needs-queue")}</p>
       `}
-      ${type === "demand" && [floor, ceiling]}
     </div>
   `;
 }
@@ -126,15 +129,6 @@ export function TierList({ tiers, currency, zone }) {
   const head = [t("field-name"), t("c-tier-applies"), t("c-price")];
   return html`<${Table} label=${t("c-tiers")} main=${0} head=${head} right=${[2]} rows=${rows} />`;
 }
-
-/** @param {{run: () => Promise<unknown>}} props `run` switches all levels that have the rule */
-export const DemandWarning = ({ run }) => html`
-  <div class="notice error stack demand-warning">
-    <p><b>${t("c-demand-warning")}</b> ${t("c-policy-demand-text")}</p>
-    <p>${t("c-demand-switch-text")}</p>
-    <div class="actions"><${Action} run=${run}>${t("c-demand-switch")}<//></div>
-  </div>
-`;
 
 /**
  * @typedef {object} Question

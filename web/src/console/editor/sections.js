@@ -180,12 +180,12 @@ function Types({ binding: { form, field, set }, fixed }) {
 }
 
 /**
- * @param {Binding["form"]} form one that 0.1.0 has kept lacks `timed`
+ * @param {Binding["form"]} form
  * @param {string} deadline
  * @param {string} usual the id of the text for a deadline in hours
  */
 const hoursHint = (form, deadline, usual) =>
-  t(form.timed?.includes(deadline) ? "c-deadline-timed" : usual);
+  t(form.timed.includes(deadline) ? "c-deadline-timed" : usual);
 
 /**
  * @param {{binding: Binding, published?: EventForm, hasOpened?: boolean, hasStopped?: boolean}}

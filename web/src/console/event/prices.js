@@ -4,13 +4,13 @@ import { ApiError } from "../../shared/api.js";
 import { count, money } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
-import { announce, Failure, useAction } from "../../shared/ui.js";
+import { Failure, useAction } from "../../shared/ui.js";
 import { html, useRef, useState } from "../../vendor/preact.js";
-import { read, refresh, useRead, write } from "../data.js";
+import { useRead, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
-import { levelForm, policyBody, withoutDemand } from "../editor/policy.js";
-import { DemandWarning, PolicyChart, PolicyFields, TierList, tierName } from "../editor/pricing.js";
-import { fieldErrors, Opens, reasonOf, Section, stateOf, Table } from "../parts.js";
+import { levelForm, policyBody } from "../editor/policy.js";
+import { PolicyChart, PolicyFields, TierList, tierName } from "../editor/pricing.js";
+import { fieldErrors, Opens, reasonOf, Section, Table } from "../parts.js";
 import { isSame, priceOf } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
 import { localOf, Parser } from "../values.js";
@@ -63,35 +63,6 @@ function changeOf(event, level, before, after) {
     from: priceOf(before.price, before.policy, start),
     to: priceOf(after.price, after.policy, start),
   };
-}
-
-/** @param {{event: FullEvent}} props */
-export function SaleDemandWarning({ event }) {
-  const path = `/event/${event.id}/price`;
-  const mayMove = event.dynamic_pricing && !["cancelled", "over"].includes(stateOf(event));
-  /** @type {import("../data.js").Read<Schema<"Prices">>} */
-  const { data } = useRead(mayMove ? path : null);
-  const byDemand = (/** @type {Schema<"Prices">} */ { levels }) =>
-    levels.filter(({ policy }) => policy.type === "demand");
-  const switchAll = async () => {
-    const reason = t("c-demand-switch-reason");
-    const changes = [];
-    for (const level of byDemand(await read(path))) {
-      const before = levelForm(level, event.time_zone);
-      const after = { ...before, policy: withoutDemand(before.policy) };
-      const parse = new Parser(level.price.currency);
-      const price = parse.amount("price", after.price);
-      const policy = policyBody(after.policy, price, parse, "policy");
-      // A request with a price would be published as a correction.
-      const body = { level: level.level, policy: { ...policy, base: price }, reason };
-      await write("PATCH", path, body, { isQuiet: true });
-      changes.push(changeOf(event, level, before, after));
-    }
-    announce(t("command-done"));
-    offerToLaterDates(event, { changes, reason });
-  };
-  if (!data || byDemand(data).length === 0) return null;
-  return html`<${DemandWarning} run=${() => switchAll().finally(refresh)} />`;
 }
 
 /** @param {{event: FullEvent, level: Schema<"LevelPrice">, close: () => void}} props */

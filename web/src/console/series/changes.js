@@ -34,7 +34,6 @@ export function priceOf(price, policy, start) {
     type,
     ...(type === "tiers" && { tiers: movedTiers(tiers, start, COMMON_START) }),
     ...(type === "scarcity" && { mayFall, floor: mayFall ? floor : "", ceiling }),
-    ...(type === "demand" && { floor, ceiling }),
   };
 }
 
@@ -142,10 +141,7 @@ export function applied(own, changes, mustReplace = false) {
   const open = changes
     .map((change) => changeOfOwnQuestion(change, shared.questions))
     .filter(({ path, to }) => !isSame(valueAt(path), to));
-  // No date gets the deprecated type `demand` unless it already has it.
-  const mayReplace = (/** @type {Change} */ { path, to }) =>
-    path[0] !== "prices" ||
-    (to.type === "demand" ? valueAt(path)?.type === "demand" : valueAt(path));
+  const mayReplace = (/** @type {Change} */ { path }) => path[0] !== "prices" || valueAt(path);
   const taken = open.filter((change) =>
     mustReplace ? mayReplace(change) : isSame(valueAt(change.path), change.from),
   );
