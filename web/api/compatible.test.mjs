@@ -1,4 +1,5 @@
-// The stable API still serves the clients of every release. docs/stability.md says what is stable.
+// The stable API still serves the clients of every release, except where the changelog tells them
+// what to change. docs/stability.md says what is stable.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
@@ -9,6 +10,7 @@ import { gunzipSync } from "node:zlib";
 const { compareOpenApi } = createRequire(import.meta.url)("api-smart-diff");
 const file = (path) => new URL(`../../${path}`, import.meta.url);
 const current = () => JSON.parse(readFileSync(file("docs/openapi.json")));
+const unpacked = (path) => JSON.parse(gunzipSync(readFileSync(file(path))));
 const INTERNAL = /Internal routes:.*/
   .exec(readFileSync(file("docs/stability.md")))[0]
   .match(/\/\w+/g);
@@ -31,28 +33,132 @@ function acceptsMore({ action, path, before, after }) {
   );
 }
 
+const isStable = (route) => !INTERNAL.some((prefix) => `${route}/`.startsWith(`${prefix}/`));
+
+/** Whether a type only gained alternatives in a request, as from a string to a string or null. */
+const acceptsMoreTypes = ({ path, before, after }) =>
+  path[3] === "requestBody" &&
+  path.at(-1) === "type" &&
+  [before].flat().every((type) => [after].flat().includes(type));
+
+const schemaName = (reference) => reference.split("/").at(-1);
+
+/**
+ * The name of what changed, as the changelog must have it: `Schema.field` if a named schema has it,
+ * and otherwise the operation with the status or parameter, such as `POST /event 412`.
+ */
+function nameOf(document, { path, before, after }) {
+  const [, route, method, part, key] = path;
+  const operation = document.paths[route]?.[method];
+  const detail = { responses: key, parameters: operation?.parameters?.[key]?.name }[part];
+  let owner = [method?.toUpperCase(), route, detail].filter(Boolean).join(" ");
+  let fields = [];
+  let node = document;
+  for (let at = 0; at < path.length; at++) {
+    // The tool wraps a reference that has a description in `allOf`.
+    if (path[at] === "allOf" && !node?.allOf) {
+      at++;
+      continue;
+    }
+    while (node?.$ref) {
+      [owner, fields] = [schemaName(node.$ref), []];
+      node = node.$ref
+        .split("/")
+        .slice(1)
+        .reduce((parent, name) => parent[name], document);
+    }
+    if (path[at - 1] === "properties") fields.push(path[at]);
+    node = node?.[path[at]];
+  }
+  if (path.at(-2) === "required") fields.push(before ?? after);
+  return [owner, ...fields].join(".");
+}
+
+/** The schemas that stable routes use. Generated clients have a type for each. */
+function stableSchemas({ paths, components }) {
+  const names = new Set();
+  const collect = (value) => {
+    for (const [, name] of JSON.stringify(value).matchAll(/"#\/components\/schemas\/([^"]+)"/g))
+      names.add(name);
+  };
+  collect(Object.entries(paths).filter(([route]) => isStable(route)));
+  for (const name of names) collect(components.schemas[name]);
+  return [...names];
+}
+
+/** The names of all that breaks a client of the document `before`, sorted. */
 function breakingChanges(before, after) {
-  const isStable = ({ path: [part, route] }) =>
-    part === "paths" && !INTERNAL.some((prefix) => `${route}/`.startsWith(`${prefix}/`));
   // Inside `anyOf`, the tool takes a response for a request.
   const isNewInResponse = (action, path) =>
     action === "add" && path[3] === "responses" && ["properties", "required"].includes(path.at(-2));
   // The tool lets optional fields go, and some types change. We refuse unknown fields.
   const isBreaking = ({ type, action, path }) =>
     (type === "breaking" && !isNewInResponse(action, path)) ||
-    (action === "remove" && ["properties", "x-set"].includes(path.at(-2))) ||
+    (action === "remove" && ["properties", "responses", "x-set"].includes(path.at(-2))) ||
     (action === "replace" && ["type", "const"].includes(path.at(-1)));
-  return compareOpenApi(withSets(before), withSets(after))
-    .diffs.filter(isStable)
-    .filter((change) => isBreaking(change) && !acceptsMore(change))
-    .map(({ action, path }) => `${action} ${path.join(" ")}`);
+  const changed = compareOpenApi(withSets(before), withSets(after))
+    .diffs.filter(({ path: [part, route] }) => part === "paths" && isStable(route))
+    .filter((change) => isBreaking(change) && !acceptsMore(change) && !acceptsMoreTypes(change))
+    .map((change) => nameOf(before, change));
+  const removed = stableSchemas(before).filter((name) => !after.components.schemas[name]);
+  return [...new Set([...changed, ...removed])].sort();
 }
 
-for (const version of readdirSync(file("tests/data/corpus")))
-  test(`nothing breaks a client of ${version}`, () => {
-    const released = gunzipSync(readFileSync(file(`tests/data/corpus/${version}/openapi.json.gz`)));
-    assert.deepEqual(breakingChanges(JSON.parse(released), current()), []);
+/**
+ * The names for which the changelog has a step. They are in the tables "Changes of the API" of the
+ * sections above the release's own, in rows that are for this release or for "any".
+ */
+function namesWithStep(changelog, release) {
+  const [newer] = changelog.split(`\n## ${release}\n`);
+  const tables = newer.split(/^#+ /m).filter((part) => part.startsWith("Changes of the API\n"));
+  const rows = tables.flatMap((table) => [...table.matchAll(/^\|(.*)\|(.*)\|(.*)\|$/gm)]);
+  return rows
+    .filter(([, from]) => from.split(",").some((one) => ["any", release].includes(one.trim())))
+    .filter(([, , , step]) => step.trim())
+    .flatMap(([, , change]) => [...change.matchAll(/`([^`]+)`/g)].map(([, name]) => name));
+}
+
+/** A release is known by its version if it has a corpus, and otherwise by its commit. */
+const releases = [
+  ...readdirSync(file("tests/data/corpus")).map((version) => [
+    version,
+    `tests/data/corpus/${version}/openapi.json.gz`,
+  ]),
+  ...readdirSync(file("tests/data/openapi"))
+    .filter((name) => name.endsWith(".json.gz"))
+    .map((name) => [name.replace(".json.gz", ""), `tests/data/openapi/${name}`]),
+];
+
+for (const [release, path] of releases)
+  test(`the changelog has a step for all that breaks a client of ${release}`, () => {
+    const named = namesWithStep(readFileSync(file("CHANGELOG.md"), "utf8"), release);
+    const breaks = breakingChanges(unpacked(path), current());
+    assert.deepEqual(
+      breaks.filter((name) => !named.includes(name)),
+      [],
+    );
   });
+
+test("a step counts only in a newer section, and for the releases that it names", () => {
+  const changelog = [
+    "# Changelog",
+    "## 3",
+    "### Changes of the API",
+    "| any | `A.all` is gone | Read `A.new`. |",
+    "| 1, abc | `A.old` and `B` are gone | Read the rest. |",
+    "| any | `A.silent` is gone | |",
+    "### Fixed",
+    "| any | `A.elsewhere` | Nothing. |",
+    "## 2",
+    "### Changes of the API",
+    "| any | `A.early` is gone | Read the rest. |",
+    "## 1",
+    "",
+  ].join("\n");
+  assert.deepEqual(namesWithStep(changelog, "3"), []);
+  assert.deepEqual(namesWithStep(changelog, "2"), ["A.all"]);
+  assert.deepEqual(namesWithStep(changelog, "1"), ["A.all", "A.old", "B", "A.early"]);
+});
 
 test("breaking changes are found, and others are not", () => {
   const changed = current();
@@ -67,9 +173,25 @@ test("breaking changes are found, and others are not", () => {
   changed.paths["/user/guest"].post.security = [{ bearer: ["admin"] }];
   const [{ schema: ticket }] = changed.paths["/user/ticket/{id}"].get.parameters;
   ticket.pattern = ticket.pattern.replace("pdf", "png");
+  delete changed.paths["/event/{id}"].patch.responses[412];
+  const renamed = JSON.stringify(changed).replaceAll(/\bTransferBody"/g, 'OfferBody"');
 
-  delete changed.paths["/cluster/rebalance"];
-  PayBody.properties.added = Block.properties.added = { type: "string" };
-  const found = breakingChanges(current(), changed);
-  assert.equal(found.length, 9, found.join("\n"));
+  const after = JSON.parse(renamed);
+  delete after.paths["/cluster/rebalance"];
+  const { schemas } = after.components;
+  schemas.PayBody.properties.added = schemas.Block.properties.added = { type: "string" };
+  schemas.GuestBody.properties.email.type = ["string", "null"];
+  assert.deepEqual(breakingChanges(current(), after), [
+    "Block.action",
+    "Block.object",
+    "Block.seats",
+    "BlockBody.action",
+    "GET /takings",
+    "GET /user/ticket/{id} id",
+    "GuestBody.name",
+    "PATCH /event/{id} 412",
+    "POST /user/guest",
+    "PayBody.name",
+    "TransferBody",
+  ]);
 });
