@@ -13,19 +13,13 @@ pub struct Accounts {
     /// Whether sellers, coordinators, operators and admins need a second factor to use their roles.
     pub require_second_factor: bool,
     /// Whether accounts with a second factor must have entered a code in the last five minutes to
-    /// grant lasting access, change their credentials or cancel an event. `cluster init` turns it
-    /// on. Default: `false`.
-    pub require_step_up: Option<bool>,
-}
-
-impl Accounts {
-    pub fn requires_step_up(self) -> bool {
-        self.require_step_up == Some(true)
-    }
+    /// grant lasting access, change their credentials or cancel an event. API keys need no
+    /// code.
+    pub require_step_up: bool,
 }
 
 impl Default for Accounts {
     fn default() -> Self {
-        Self { erase_guests_after_days: 180, require_second_factor: true, require_step_up: None }
+        Self { erase_guests_after_days: 180, require_second_factor: true, require_step_up: true }
     }
 }

@@ -179,8 +179,7 @@ pub struct Limits {
     pub address_per_minute: u32,
     /// The most requests per minute from one account.
     pub user_per_minute: u32,
-    /// The most wrong passwords per minute from one IP address, after a burst of at least 20. Above
-    /// 20, the allowance for registrations grows in proportion.
+    /// The most wrong passwords per minute from one IP address, after a burst of at least 20.
     pub logins_per_minute: u32,
     /// The most requests in progress at once. Further ones are refused.
     pub requests_max: usize,

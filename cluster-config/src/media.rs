@@ -75,7 +75,7 @@ impl Media {
 }
 
 /// Whether this is an http(s) address that is valid in a header without escaping.
-pub(crate) fn is_plain_site(url: &str) -> bool {
+fn is_plain_site(url: &str) -> bool {
     let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
     let plain = |letter: char| letter.is_ascii_alphanumeric() || "-._~:/[]".contains(letter);
     rest.is_some_and(|rest| !rest.is_empty() && !rest.starts_with('/') && rest.chars().all(plain))

@@ -3,7 +3,6 @@
 use serde::{Deserialize, Serialize};
 
 use crate::mail::is_site;
-use crate::media::is_plain_site;
 
 /// What a house is called until somebody names it.
 const DEFAULT_NAME: &str = "boxoffice";
@@ -36,10 +35,6 @@ pub struct Site {
     /// refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact_email: Option<String>,
-    /// Deprecated: upload the logo in the console, under "Brand". Until you do, pages show the
-    /// image at this URL, which has no `?` or `%`. E-mails, PDFs and icons never do.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub logo_url: Option<String>,
     /// The URL of your legal notice (imprint), to which the shop links.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub legal_notice_url: Option<String>,
@@ -64,7 +59,6 @@ impl Default for Site {
             tax_id: None,
             tax_note: None,
             contact_email: None,
-            logo_url: None,
             legal_notice_url: None,
             terms_url: None,
             privacy_url: None,
@@ -112,12 +106,6 @@ impl Site {
                 "site.contact_email = {email:?}: write an e-mail address, such as help@example.net"
             ));
         }
-        if let Some(url) = self.logo_url.as_deref().filter(|url| !is_plain_site(url)) {
-            found.push(format!(
-                "site.logo_url = {url:?}: write an address without ? or %, such as \
-                 https://example.net/logo.svg"
-            ));
-        }
 
         for (name, url) in [
             ("terms_url", &self.terms_url),
@@ -151,12 +139,6 @@ mod tests {
             errors("name = ' '\nterms_url = 'javascript:alert(1)'\nprivacy_url = '/privacy'"),
             3
         );
-        assert_eq!(
-            errors(
-                "seller_name = ''\ncontact_email = 'help'\nlogo_url = 'https://a;b/c'\n\
-                 legal_notice_url = 'x'"
-            ),
-            4
-        );
+        assert_eq!(errors("seller_name = ''\ncontact_email = 'help'\nlegal_notice_url = 'x'"), 3);
     }
 }

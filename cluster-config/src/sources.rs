@@ -63,6 +63,10 @@ pub const REQUIRED: [(&str, &str); 7] = [
     ("members", "list the first nodes under [[members]], as `boxoffice cluster init` does"),
 ];
 
+/// The settings that earlier versions had, and what to do instead.
+const REMOVED: [(&str, &str); 1] =
+    [("site.logo_url", "delete it, and upload the logo in the console, under \"Brand\"")];
+
 /// All mistakes in a configuration.
 #[derive(Debug, thiserror::Error)]
 pub struct ConfigError(pub Vec<String>);
@@ -300,6 +304,10 @@ impl Sources {
             return format!("{setting}: {advice}");
         };
         let full = if setting.is_empty() { name.to_owned() } else { format!("{setting}.{name}") };
+        if let Some((_, advice)) = REMOVED.iter().find(|(removed, _)| *removed == full) {
+            return format!("{full}: this setting was removed: {advice}");
+        }
+
         let is_variable = self.variables().any(|variable| setting_of(variable) == full);
         let section =
             name.split_once('_').filter(|(section, _)| known.contains(&format!("`{section}`")));

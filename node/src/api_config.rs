@@ -26,7 +26,7 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> A
     api.site = config.site.clone();
     api.public_url = config.public_url_base();
     api.media_base = config.media.base().into();
-    api.requires_step_up = config.accounts.requires_step_up();
+    api.requires_step_up = config.accounts.require_step_up;
     api.secure_cookies = config.public_url_base().starts_with("https://");
 
     // The burst is a fifteenth of the requests per minute, but never less than a page load needs.

@@ -18,10 +18,6 @@ const DAY: u32 = 24 * HOUR;
 /// A network has the allowances of this many addresses.
 const NETWORK_FACTOR: f64 = 3.0;
 
-/// In 0.1.0, `limits.logins_per_minute` also counted registrations, with this default. A house that
-/// raised it still gets more of them.
-const FORMER_LOGINS_PER_MINUTE: f64 = 20.0;
-
 /// What is charged. Its name is that of the limit in a 429.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case", const_into_str)]
@@ -209,10 +205,7 @@ impl Tariff {
         let scaled = |burst, refill, period| Terms::new(burst, refill, period).times(self.scale);
         match charge {
             Charge::Record => scaled(700, 30, MINUTE),
-            Charge::Registration => {
-                let raised = f64::from(self.logins.per_minute) / FORMER_LOGINS_PER_MINUTE;
-                Terms::new(60, 1, HOUR).times(self.scale.max(raised))
-            }
+            Charge::Registration => scaled(60, 1, HOUR),
             Charge::Hold => scaled(300, 15, MINUTE),
             Charge::Email => scaled(200, 10, MINUTE),
             Charge::Payment => scaled(200, 10, MINUTE),

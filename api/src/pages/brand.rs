@@ -33,12 +33,9 @@ impl BrandView {
         format!("{PREFIX}{:016x}/{file}", self.version)
     }
 
-    /// The logo of pages: the uploaded one, or else that of the deprecated `site.logo_url`.
-    pub(crate) fn logo(&self, site: &Site) -> Option<LogoUrls> {
-        if self.has_logo {
-            return Some(LogoUrls { light: self.url("logo.png"), dark: self.url("logo-dark.png") });
-        }
-        site.logo_url.as_ref().map(|url| LogoUrls { light: url.clone(), dark: url.clone() })
+    pub(crate) fn logo(&self) -> Option<LogoUrls> {
+        self.has_logo
+            .then(|| LogoUrls { light: self.url("logo.png"), dark: self.url("logo-dark.png") })
     }
 
     /// The URLs that the service worker stores.

@@ -1,5 +1,5 @@
 //! The content security policies of pages. Pages load their own files and sockets, and images from
-//! the hosts of media and the logo.
+//! the host of media.
 
 use axum::http::HeaderValue;
 
@@ -18,10 +18,8 @@ pub struct ContentPolicies {
 
 impl ContentPolicies {
     /// `media_base` is the base URL of images, or empty.
-    pub fn new(media_base: &str, logo_url: Option<&str>) -> Self {
-        let origin = |url: &str| url.splitn(4, '/').take(3).collect::<Vec<_>>().join("/");
-        let media =
-            logo_url.into_iter().chain([media_base]).map(origin).collect::<Vec<_>>().join(" ");
+    pub fn new(media_base: &str) -> Self {
+        let media = media_base.splitn(4, '/').take(3).collect::<Vec<_>>().join("/");
         let policy = |scripts: &str, frames: &str, api: &str| {
             let text = format!(
                 "default-src 'none'; script-src 'self' {scripts}; style-src 'self'; img-src 'self' \

@@ -123,7 +123,7 @@ impl<'a> Page<'a> {
             data: script_json(&FirstData {
                 site,
                 version: assets.version(brand),
-                logo: brand.logo(site),
+                logo: brand.logo(),
                 event: event.map(|event| EventOut::new(event, expand)),
             }),
             event: event.map(|event| Preview::new(event, &config.public_url, &app.texts)),

@@ -73,7 +73,7 @@ impl Api {
         hub.bind(Arc::clone(&backend));
         let app = Arc::new(AppState {
             tokens: Tokens::new(&config.cluster_id, &config.secret)?,
-            policies: ContentPolicies::new(&config.media_base, config.site.logo_url.as_deref()),
+            policies: ContentPolicies::new(&config.media_base),
             requests: Requests::new(&config.secret, process),
             limits: Limits::new(&config),
             denials: Denials::default(),

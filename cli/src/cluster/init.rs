@@ -200,7 +200,6 @@ fn config(args: &InitArgs, nodes: &[Node], node: &Node) -> anyhow::Result<String
         quoted(listen(&node.peer)?)
     ));
     lines.push(args.production.sections(&at));
-    lines.push("\n[accounts]\nrequire_step_up = true".to_owned());
     lines.push(match args.insecure_peers {
         true => "\n[tls]\ninsecure_peers = true".to_owned(),
         false => format!(

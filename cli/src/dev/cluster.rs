@@ -52,7 +52,6 @@ pub fn start(args: &DevArgs, data: &DataDir) -> anyhow::Result<(LocalCluster, Tc
         if args.insecure_peers {
             config.tls = Tls::default();
         }
-        config.accounts.require_step_up = Some(true);
         config.public_url = Some(format!("http://{address}"));
         config.site.name.clone_from(&name);
         config.site.language.clone_from(&language);

@@ -67,7 +67,10 @@ pub fn report(result: anyhow::Result<ExitCode>, is_server: bool) -> ExitCode {
     if let Some(ClientError::Refused { code, .. }) = result.as_ref().err().and_then(client_error)
         && code == "step_up_required"
     {
-        eprintln!("hint: get a new token with `boxoffice user login --code CODE`, and try again");
+        eprintln!(
+            "hint: get a new token with `boxoffice user login --code CODE`, and try again. In a \
+             script, use an API key or `boxoffice token`"
+        );
     }
     if is_server {
         stderr::flush();

@@ -126,9 +126,16 @@ fn a_mistake_names_the_setting_its_source_and_the_remedy() {
             "[site]\ntitle = 'x'",
             "",
             "site.title: no such setting: write one of name, seller_name, seller_address, tax_id, \
-             tax_note, contact_email, logo_url, legal_notice_url, terms_url, privacy_url, \
-             language (from node.toml)",
+             tax_note, contact_email, legal_notice_url, terms_url, privacy_url, language (from \
+             node.toml)",
         ),
+        (
+            "[site]\nlogo_url = 'https://example.net/logo.svg'",
+            "",
+            "site.logo_url: this setting was removed: delete it, and upload the logo in the \
+             console, under \"Brand\" (from node.toml)",
+        ),
+        ("", "SITE__LOGO_URL=x", "under \"Brand\" (from BOXOFFICE_SITE__LOGO_URL)"),
         ("", "SITE_NAME=x", "write BOXOFFICE_SITE__NAME (from BOXOFFICE_SITE_NAME)"),
         (
             "",

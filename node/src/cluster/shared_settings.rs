@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::site::Site;
 
 /// A node where one of these differs from the majority cannot serve clients: other nodes refuse its
 /// tokens and tickets, it looks for events in the wrong groups, or it cannot take payments. Any
@@ -25,7 +26,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("payment.return_url", config.return_url()),
         ("payment.publishable_key", format!("{:?}", payment.publishable_key)),
         ("payment.methods", payment.has_paypal().to_string()),
-        ("site", format!("{:?}", config.site)),
+        ("site", site_text(&config.site)),
         ("payment.authentication_timeout_s", payment.bank_time_ms().to_string()),
         ("payment.request_three_d_secure", payment.requests_three_d_secure().to_string()),
         ("payment.requests_per_second", format!("{:?}", payment.rate_limits())),
@@ -38,7 +39,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
                 config.accounts.erase_guests_after_days, config.accounts.require_second_factor
             ),
         ),
-        ("accounts.require_step_up", config.accounts.requires_step_up().to_string()),
+        ("accounts.require_step_up", config.accounts.require_step_up.to_string()),
         ("media.base_url", media.base().to_owned()),
         ("media.s3", format!("{:?}", bucket(&media.s3))),
         ("public_url", format!("{:?}", config.public_url)),
@@ -55,6 +56,11 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("backup.key_file", backup.key_file.is_some().to_string()),
     ];
     values.into_iter().map(|(name, value)| (name.to_owned(), fingerprint(name, &value))).collect()
+}
+
+/// The text that 0.2.0-rc.1 compares, so that a rolling upgrade shows no difference.
+fn site_text(site: &Site) -> String {
+    format!("{site:?}").replacen(", legal_notice_url: ", ", logo_url: None, legal_notice_url: ", 1)
 }
 
 /// [`fingerprints`] as `GET /cluster/status` shows them.
@@ -98,6 +104,16 @@ mod tests {
                 );
             }
         }
+    }
+
+    #[test]
+    fn the_site_has_the_text_of_the_previous_release() {
+        assert_eq!(
+            site_text(&Site::default()),
+            "Site { name: \"boxoffice\", seller_name: None, seller_address: None, tax_id: None, \
+             tax_note: None, contact_email: None, logo_url: None, legal_notice_url: None, \
+             terms_url: None, privacy_url: None, language: \"en\" }"
+        );
     }
 
     #[test]

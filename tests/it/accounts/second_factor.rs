@@ -5,6 +5,7 @@ use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::people::{self, PASSWORD, totp_code};
+use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
 
 #[tokio::test]
@@ -86,7 +87,7 @@ async fn the_factor_is_required_survives_a_reset_and_is_removed_by_an_admin() {
 #[tokio::test]
 #[ignore = "long campaign"]
 async fn a_stolen_session_makes_no_key_and_the_owner_hears_of_each_new_one() {
-    let accounts = Accounts { require_step_up: Some(true), ..Accounts::default() };
+    let accounts = Accounts::default();
     let cluster = Cluster::start(Options { accounts, ..Options::default() }).expect("they start");
     let visitor = cluster.anonymous_client(1);
     let (_, olga) = people::organiser(&cluster, 1).await;
@@ -104,7 +105,15 @@ async fn a_stolen_session_makes_no_key_and_the_owner_hears_of_each_new_one() {
     let owner = people::as_person(&cluster.anonymous_client(3), &recent);
     let made = owner.post("/key", &body).await.expect(201);
     cluster.email_with(&olga.email, "new API key").await.expect("an e-mail");
-    let _ = thief.delete(&format!("/key/{}", boxoffice_tests::shop::id(&made))).await.expect(204);
+
+    // A script has a key, which needs no code.
+    let script = visitor.with_token(made["key"].as_str().expect("a key"));
+    let event = shop::put_on_sale(&script, &Terms::free(2)).await;
+    let cancel = format!("/event/{event}/cancel");
+    let reason = json!({"reason": "The singer is ill."});
+    let _ = thief.post(&cancel, &reason).await.problem(403, "step_up_required");
+    let _ = script.post(&cancel, &reason).await.expect(200);
+    let _ = thief.delete(&format!("/key/{}", shop::id(&made))).await.expect(204);
 
     let guess = json!({"code": "wrong"});
     for count in 0..=10 {

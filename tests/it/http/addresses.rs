@@ -130,11 +130,7 @@ async fn idle_connections_leave_room_for_everybody_else() {
 #[tokio::test]
 #[ignore = "campaign"]
 async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
-    let cluster = start(Limits {
-        proxies: vec!["127.0.0.0/8".into()],
-        logins_per_minute: 10_000,
-        ..Limits::default()
-    });
+    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], ..Limits::default() });
     let event = shop::put_on_sale(
         &cluster.client(1, Role::Coordinator),
         &Terms { per_user_limit: 8, ..Terms::free(200) },
@@ -170,11 +166,7 @@ async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
 #[tokio::test]
 #[ignore = "campaign"]
 async fn guests_of_one_address_do_not_hold_the_whole_house() {
-    let cluster = start(Limits {
-        proxies: vec!["127.0.0.0/8".into()],
-        logins_per_minute: 10_000,
-        ..Limits::default()
-    });
+    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], ..Limits::default() });
     let event = shop::put_on_sale(
         &cluster.client(1, Role::Coordinator),
         &Terms { per_user_limit: 4, ..Terms::free(200) },

@@ -20,11 +20,7 @@ use crate::tickets::scan::at_second;
 /// A node behind a proxy, so that clients can have any address.
 fn cluster() -> &'static Cluster {
     static CLUSTER: OnceLock<Cluster> = OnceLock::new();
-    let limits = Limits {
-        proxies: vec!["127.0.0.0/8".into()],
-        logins_per_minute: 10_000,
-        ..Limits::default()
-    };
+    let limits = Limits { proxies: vec!["127.0.0.0/8".into()], ..Limits::default() };
     CLUSTER.get_or_init(|| {
         Cluster::start(Options { nodes: 1, limits, is_shared: true, ..Options::default() })
             .expect("the node starts")

@@ -1,5 +1,4 @@
 //! The seats and areas that a problem names. They have labels if the seating plan is known.
-//! Unknown values are left out, but the schemas stay as 0.1.0 published them.
 
 use std::borrow::Cow;
 
@@ -49,16 +48,12 @@ impl RefusedSeats {
 pub struct ProblemSeat {
     index: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(!skip_serializing_if)]
     seat: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(!skip_serializing_if)]
     section: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(!skip_serializing_if)]
     row: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(!skip_serializing_if)]
     name: Option<String>,
 }
 
@@ -103,7 +98,6 @@ impl SeatConflict {
 pub struct AreaConflict {
     index: u16,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(!skip_serializing_if)]
     area: Option<String>,
     available: u32,
 }
@@ -129,7 +123,6 @@ impl AreaConflict {
 pub struct Alternative {
     seats: Vec<ProblemSeat>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(!skip_serializing_if)]
     total: Option<MoneyOut>,
 }
 

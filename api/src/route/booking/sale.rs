@@ -18,9 +18,7 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent}
 use crate::endpoint::step_up::StepUp;
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::{Check, Variant};
-use crate::http::error::Code::{
-    InvalidSaleTransition, SeatUnavailable, VersionMismatch, WrongState,
-};
+use crate::http::error::Code::{InvalidSaleTransition, SeatUnavailable, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AreaRef, LINE, Named, SeatRef, Text};
 use crate::http::refusal::from_failure;
@@ -67,7 +65,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"reason": "The singer is ill."}))
         .response(200, "The new state of the sale.")
         .written()
-        .problems(&[InvalidSaleTransition, VersionMismatch, WrongState]);
+        .problems(&[InvalidSaleTransition, WrongState]);
     routes
         .get("/event/{id}/sale", COORDINATOR, EVENTS, status)
         .summary("getSale", "Retrieve the state of the sale")

@@ -94,7 +94,6 @@ pub fn routes(routes: &mut Routes) {
     transitions(routes);
 }
 
-/// Only nodes of 0.1.0 respond to these with `version_mismatch`. It stays listed for their clients.
 fn transitions(routes: &mut Routes) {
     routes
         .post("/event/{id}/postpone", COORDINATOR, EVENTS, postpone)
@@ -108,7 +107,7 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event, with the state `postponed`.")
         .written()
         .etag()
-        .problems(&[VersionMismatch, FieldFrozen, VenueOccupied, WrongState]);
+        .problems(&[FieldFrozen, VenueOccupied, WrongState]);
     routes
         .post("/event/{id}/publish", COORDINATOR, EVENTS, publish)
         .summary("publishEvent", "Publish a draft")
@@ -116,13 +115,7 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event.")
         .written()
         .etag()
-        .problems(&[
-            VersionMismatch,
-            FieldFrozen,
-            VenueOccupied,
-            WrongState,
-            InvalidSaleTransition,
-        ]);
+        .problems(&[FieldFrozen, VenueOccupied, WrongState, InvalidSaleTransition]);
 }
 
 async fn create(

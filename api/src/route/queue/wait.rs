@@ -123,7 +123,7 @@ async fn show(State(app): State<App>, pages: PageReader, _: Path<EventId>) -> Ht
     let render = async {
         let modules = assets.modules(&["wait/wait.js"]);
         let site = &brand.site(&app.config.site);
-        let logo = brand.logo(site);
+        let logo = brand.logo();
         let document = Document { site, brand, logo, texts: &app.texts, assets, modules };
         let html = document.to_string();
         let version = headers::content_version(html.as_bytes());
@@ -331,7 +331,7 @@ async fn page_response(
     let assets = &Assets::current();
     let brand = &app.backend.local_brand();
     let site = &brand.site(&app.config.site);
-    let logo = brand.logo(site);
+    let logo = brand.logo();
     let document = PlainDocument { site, brand, logo, texts, assets, event, name, page };
     Ok(html_response(app, document.to_string().into()))
 }
