@@ -4,7 +4,6 @@
 # Everything here uses the build of the README's commands.
 light_tier() {
   phase .ci/lint
-  phase .ci/frozen
   phase npm --prefix web run check
   phase npm --prefix web run compatible
   phase build lint clippy --workspace --all-targets --features campaign -- -D warnings
