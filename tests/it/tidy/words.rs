@@ -14,7 +14,12 @@ const HOMES: [(&str, &[&str]); 20] = [
     ("hyper_util", &["api/", "cli/src/dev/", "sandbox/src", "raft/src/transport"]),
     (
         "http_body_util",
-        &["sandbox/src", "api/src/server/middleware.rs", "api/src/server/forward.rs"],
+        &[
+            "sandbox/src",
+            "api/src/server/middleware.rs",
+            "api/src/server/forward.rs",
+            "node/src/media/bucket",
+        ],
     ),
     (
         "reqwest",
@@ -26,6 +31,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "sandbox/",
             "node/src/payments",
             "node/src/alerts/public_url.rs",
+            "node/src/media/bucket",
             "node/src/changes/webhooks",
             "node/src/queue/beacon.rs",
         ],
