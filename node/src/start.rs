@@ -274,7 +274,7 @@ pub(crate) fn assemble(
         wallet: outside.certificates.wallet.clone(),
         images: media,
         past_events: archive,
-        base: Default::default(),
+        base: service::base::State::new(&config.data_dir),
         views: service::views::State::new(Arc::clone(&outside.provider)),
         booking: service::booking::State::new(&event_groups),
         payments: service::payments::State::new(outside.provider, outside.pacer, &config.payment),

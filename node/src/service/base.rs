@@ -23,6 +23,7 @@ pub mod wire;
 pub mod workers;
 pub mod writes;
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 
@@ -35,15 +36,17 @@ pub struct State {
     /// Whether this node may sell. After its recovery, a cluster stays open.
     is_open: AtomicBool,
     retention: Mutex<retention::RetentionClock>,
+    retention_file: PathBuf,
     past_failures: past_failures::PastFailures,
     /// Permits for scans of whole sales.
     sale_scans: Arc<Semaphore>,
 }
 
-impl Default for State {
-    fn default() -> Self {
+impl State {
+    pub fn new(data_dir: &Path) -> Self {
         let (misrouted, is_open, retention, past_failures) = Default::default();
+        let retention_file = data_dir.join("retention-clock");
         let sale_scans = Arc::new(Semaphore::new(sale_scans::SCANS_MAX));
-        Self { misrouted, is_open, retention, past_failures, sale_scans }
+        Self { misrouted, is_open, retention, retention_file, past_failures, sale_scans }
     }
 }
