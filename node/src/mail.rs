@@ -31,6 +31,7 @@ use crate::texts::Texts;
 use files::FileMailer;
 use message::Sender;
 pub use refusals::Refusals;
+pub use smtp::SEND_TIME_MAX;
 use smtp::SmtpMailer;
 pub use stats::MailStats;
 
@@ -48,6 +49,8 @@ pub struct Email {
     /// Tickets whose codes the HTML form shows, and whose pages are attached.
     pub tickets: Vec<MailedTicket>,
     pub letterhead: Letterhead,
+    /// Somebody waits for it, so it may use the connection that the others leave free.
+    pub is_urgent: bool,
 }
 
 /// The brand in an e-mail: in its HTML form, and as the name of its sender.
@@ -90,6 +93,7 @@ impl Email {
             button: None,
             tickets: Vec::new(),
             letterhead: Letterhead::default(),
+            is_urgent: false,
         }
     }
 
@@ -108,6 +112,9 @@ pub struct RenderedEmail {
     /// The message as RFC 5322 defines it, in ASCII, so that any mail server accepts it.
     #[n(1)]
     message: ByteVec,
+    /// See [`Email::is_urgent`].
+    #[n(2)]
+    is_urgent: Option<bool>,
 }
 
 /// Makes e-mails from texts.
@@ -148,6 +155,10 @@ pub enum SendError {
     /// The mail server refused this e-mail, and may accept others.
     #[error("{0}")]
     Refused(String, Refusal),
+    /// The mail server has received this e-mail, and not said whether it accepts it. Another try
+    /// may send a second copy.
+    #[error("{0}, so the e-mail may have been sent")]
+    Unconfirmed(String),
     /// It could not be written, such as without a quorum.
     #[error("the e-mail could not be written: {0:?}")]
     Unwritten(Failure),

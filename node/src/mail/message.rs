@@ -39,7 +39,8 @@ impl Sender {
 
     pub fn render(&self, email: &Email) -> Result<RenderedEmail, SendError> {
         let to = recipient(email)?;
-        Ok(RenderedEmail { to: to.to_string(), message: self.message(&to, email, false)?.into() })
+        let message = self.message(&to, email, false)?.into();
+        Ok(RenderedEmail { to: to.to_string(), message, is_urgent: Some(email.is_urgent) })
     }
 
     /// The complete message. `allows_8bit` says whether its text may have bytes that are not ASCII.
@@ -56,7 +57,7 @@ impl Sender {
             )
             .from(self.named_for(email))
             .to(to.clone().into())
-            .subject(email.subject.replace(char::is_control, " "))
+            .subject(header_text(&email.subject))
             .message_id(Some(format!("<{:032x}@{}>", new_id::entropy(), self.address().domain())))
             .raw_header(HeaderValue::new(
                 HeaderName::new_from_ascii_str("Auto-Submitted"),
@@ -79,7 +80,7 @@ impl Sender {
     /// The sender, with the house's name unless `mail.from` has one.
     fn named_for(&self, email: &Email) -> Mailbox {
         let site = email.letterhead.brand.site(&self.site);
-        let name = self.from.name.clone().or(site.is_named().then_some(site.name));
+        let name = self.from.name.clone().or(site.is_named().then(|| header_text(&site.name)));
         Mailbox::new(name, self.address().clone())
     }
 
@@ -203,6 +204,12 @@ fn body(text: &str, allows_8bit: bool) -> Body {
     Body::dangerous_pre_encoded(text.replace('\n', "\r\n").into_bytes(), encoding)
 }
 
+/// Keeps users' text from being read as more than text. Mail programs decode whatever looks like an
+/// encoded word (RFC 2047), so a word joiner, which has no width, breaks its start.
+fn header_text(text: &str) -> String {
+    text.replace(char::is_control, " ").replace("=?", "=\u{2060}?")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -246,6 +253,16 @@ mod tests {
         assert!(
             !written(&Mail::default(), "a@b", "x\r\nBcc: all@b", "").unwrap().contains("\nBcc")
         );
+    }
+
+    #[test]
+    fn a_name_that_looks_like_an_encoded_word_stays_text() {
+        const FORGED: &str = "=?utf-8?q?Cancelled?=";
+        for subject in [FORGED.to_owned(), format!("Your tickets for ({FORGED})")] {
+            let message = written(&Mail::default(), "a@b", &subject, "").unwrap();
+            let (head, _) = message.split_once("\r\n\r\n").unwrap();
+            assert!(!head.contains(FORGED), "{head}");
+        }
     }
 
     #[test]

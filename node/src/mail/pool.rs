@@ -1,5 +1,6 @@
 //! The connections of a node to the mail server. The server may allow fewer than are configured,
-//! and counts those of all nodes.
+//! and counts those of all nodes. The last one is kept for urgent e-mails, because a message can
+//! occupy its connection for ten minutes.
 
 use std::time::{Duration, Instant};
 
@@ -15,8 +16,8 @@ const SHRUNK_TIME: Duration = Duration::from_secs(10);
 #[derive(Default)]
 pub struct Pool {
     state: Mutex<State>,
-    /// E-mails wait here in order.
-    line: tokio::sync::Mutex<()>,
+    /// E-mails wait here in order: the ordinary ones, and the urgent ones.
+    lines: [tokio::sync::Mutex<()>; 2],
     released: Notify,
 }
 
@@ -25,6 +26,8 @@ struct State {
     configured: usize,
     shrunk: Option<(usize, Instant)>,
     leased: usize,
+    /// How many of the leases are for urgent e-mails.
+    urgent: usize,
     idle: Vec<(AsyncSmtpConnection, Instant)>,
 }
 
@@ -34,11 +37,17 @@ impl State {
             .filter(|(_, at)| at.elapsed() < SHRUNK_TIME)
             .map_or(self.configured, |(size, _)| size)
     }
+
+    fn has_room(&self, is_urgent: bool) -> bool {
+        let ordinary_max = (self.size() - 1).max(1);
+        self.leased < self.size() && (is_urgent || self.leased - self.urgent < ordinary_max)
+    }
 }
 
 /// The right to use one connection.
 pub struct Lease<'a> {
     pool: &'a Pool,
+    is_urgent: bool,
     /// An idle connection. What is here when the lease ends goes back to the pool.
     pub connection: Option<AsyncSmtpConnection>,
 }
@@ -53,19 +62,22 @@ impl Pool {
         self.state.lock().size()
     }
 
-    pub async fn lease(&self) -> Lease<'_> {
-        let _first = self.line.lock().await;
+    pub async fn lease(&self, is_urgent: bool) -> Lease<'_> {
+        let _first = self.lines[usize::from(is_urgent)].lock().await;
         loop {
+            let released = self.released.notified();
             if let Some(mut state) =
-                Some(self.state.lock()).filter(|state| state.leased < state.size())
+                Some(self.state.lock()).filter(|state| state.has_room(is_urgent))
             {
                 state.leased += 1;
+                state.urgent += usize::from(is_urgent);
                 return Lease {
                     pool: self,
+                    is_urgent,
                     connection: state.idle.pop().map(|(connection, _)| connection),
                 };
             }
-            self.released.notified().await;
+            released.await;
         }
     }
 
@@ -93,13 +105,14 @@ impl Drop for Lease<'_> {
     fn drop(&mut self) {
         let mut state = self.pool.state.lock();
         state.leased -= 1;
+        state.urgent -= usize::from(self.is_urgent);
         match self.connection.take() {
             Some(connection) if state.leased + state.idle.len() < state.size() => {
                 state.idle.push((connection, Instant::now()))
             }
             surplus => surplus.into_iter().for_each(close),
         }
-        self.pool.released.notify_one();
+        self.pool.released.notify_waiters();
     }
 }
 

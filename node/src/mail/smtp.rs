@@ -9,6 +9,7 @@ use std::time::Duration;
 use anyhow::Context as _;
 use boxoffice_cluster_config::mail::{Encryption, Mail, MailServer};
 use boxoffice_macros::async_trait;
+use futures::TryFutureExt;
 use lettre::Address;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, TlsParameters};
@@ -19,9 +20,18 @@ use super::message::{Sender, recipient, undeliverable};
 use super::pool::Pool;
 use super::{Email, Mailer, Refusal, RenderedEmail, SendError};
 
-/// The time limit of an e-mail, and that of a new connection.
-const TIMEOUT: Duration = Duration::from_secs(30);
+/// The time limit of a TCP connection, before the server says anything.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
+/// The time limits of RFC 5321, 4.5.3.2: for the greeting and for the envelope, for the command
+/// `DATA`, and for sending the message (3 minutes) and its confirmation (10 minutes). Servers check
+/// a message before they confirm it, and deliver it even if the client has hung up by then.
+const STEP_TIMEOUT: Duration = Duration::from_mins(5);
+const DATA_TIMEOUT: Duration = Duration::from_mins(2);
+const MESSAGE_TIMEOUT: Duration = Duration::from_mins(13);
+/// The sum of those limits.
+pub const SEND_TIME_MAX: Duration = Duration::from_mins(25);
+/// The time limit of a test of the server. Its failure stops no e-mail.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub struct SmtpMailer {
     server: MailServer,
@@ -74,13 +84,14 @@ impl SmtpMailer {
     async fn deliver(
         &self,
         to: &Address,
+        is_urgent: bool,
         message: impl Fn(bool) -> Result<Vec<u8>, SendError>,
     ) -> Result<(), SendError> {
         loop {
-            let mut lease = self.pool.lease().await;
+            let mut lease = self.pool.lease(is_urgent).await;
             let (mut connection, is_reused) = match lease.connection.take() {
                 Some(connection) => (connection, true),
-                None => match Box::pin(in_time(CONNECT_TIMEOUT, self.connect())).await {
+                None => match Box::pin(in_time(STEP_TIMEOUT, self.connect())).await {
                     Ok(connection) => (connection, false),
                     Err(error) => {
                         lease.refused().then_some(()).ok_or(error)?;
@@ -91,7 +102,7 @@ impl SmtpMailer {
             let message =
                 message(connection.server_info().supports_feature(Extension::EightBitMime))?;
             match in_time(
-                TIMEOUT,
+                STEP_TIMEOUT,
                 self.start_transaction(&mut connection, to.clone(), !message.is_ascii()),
             )
             .await
@@ -100,7 +111,7 @@ impl SmtpMailer {
                 Err(SendError::Unavailable(_)) if is_reused => continue,
                 started => started?,
             }
-            in_time(TIMEOUT, Self::transmit(&mut connection, &message)).await?;
+            Self::transmit(&mut connection, &message).await?;
             lease.connection = Some(connection);
             return Ok(());
         }
@@ -111,8 +122,16 @@ impl SmtpMailer {
         connection: &mut AsyncSmtpConnection,
         message: &[u8],
     ) -> Result<(), SendError> {
-        connection.command(commands::Data).await.map_err(|error| refused(Step::Data, &error))?;
-        connection.message(message).await.map(drop).map_err(|error| refused(Step::Data, &error))
+        let data = connection.command(commands::Data).map_err(|error| refused(Step::Data, &error));
+        in_time(DATA_TIMEOUT, data).await?;
+        match tokio::time::timeout(MESSAGE_TIMEOUT, connection.message(message)).await {
+            Ok(Ok(_)) => Ok(()),
+            Ok(Err(error)) if error.status().is_some() => Err(refused(Step::Data, &error)),
+            Ok(Err(error)) => Err(SendError::Unconfirmed(format!(
+                "the connection to the mail server failed after the message: {error}"
+            ))),
+            Err(_elapsed) => Err(SendError::Unconfirmed(silent_for(MESSAGE_TIMEOUT))),
+        }
     }
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, NotConnected> {
@@ -121,7 +140,7 @@ impl SmtpMailer {
         let tls = self.tls.clone().filter(|_| *encryption == Encryption::Tls);
         let connected = AsyncSmtpConnection::connect_tokio1(
             (host.as_str(), *port),
-            Some(TIMEOUT),
+            Some(CONNECT_TIMEOUT),
             &self.hello,
             tls,
             None,
@@ -214,7 +233,8 @@ impl SmtpMailer {
 impl Mailer for SmtpMailer {
     async fn send(&self, email: Email) -> Result<(), SendError> {
         let to = recipient(&email)?;
-        self.deliver(&to, |allows_8bit| self.sender.message(&to, &email, allows_8bit)).await
+        let message = |allows_8bit| self.sender.message(&to, &email, allows_8bit);
+        self.deliver(&to, email.is_urgent, message).await
     }
 
     fn render(&self, email: &Email) -> Result<RenderedEmail, SendError> {
@@ -223,7 +243,7 @@ impl Mailer for SmtpMailer {
 
     async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError> {
         let to = email.to.parse().map_err(undeliverable)?;
-        self.deliver(&to, |_| Ok(email.message.to_vec())).await
+        self.deliver(&to, email.is_urgent == Some(true), |_| Ok(email.message.to_vec())).await
     }
 
     async fn check_connection(&self) -> Result<(), SendError> {
@@ -235,7 +255,7 @@ impl Mailer for SmtpMailer {
             }
             Ok(())
         };
-        in_time(CONNECT_TIMEOUT, check).await
+        in_time(PROBE_TIMEOUT, check).await
     }
 
     fn connections(&self) -> usize {
@@ -247,7 +267,7 @@ impl Mailer for SmtpMailer {
     }
 
     async fn probe(&self) -> Result<String, SendError> {
-        in_time(TIMEOUT, self.try_transaction()).await
+        in_time(PROBE_TIMEOUT, self.try_transaction()).await
     }
 }
 
@@ -263,13 +283,12 @@ async fn in_time<T, E: Into<SendError>>(
     limit: Duration,
     work: impl Future<Output = Result<T, E>>,
 ) -> Result<T, SendError> {
-    let late = |_| {
-        Err(SendError::Unavailable(format!(
-            "the mail server did not respond within {} s",
-            limit.as_secs()
-        )))
-    };
+    let late = |_| Err(SendError::Unavailable(silent_for(limit)));
     tokio::time::timeout(limit, work).await.map_or_else(late, |result| result.map_err(Into::into))
+}
+
+fn silent_for(limit: Duration) -> String {
+    format!("the mail server did not respond within {} s", limit.as_secs())
 }
 
 /// The host of a URL, if it is a name in the DNS. Large mail servers refuse a greeting with any

@@ -14,23 +14,24 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::Context;
+use boxoffice_api::backend::{Context, Failure};
 use boxoffice_api::config::RateLimits;
 use boxoffice_api::limits::mailboxes::Mailboxes;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_ledger::accounts::Mail;
 use boxoffice_raft::peers::fitness::Duty;
 use parking_lot::Mutex;
 
 use super::Service;
 use super::base::workers::context;
-use crate::mail::{Email, Letterhead, MailStats, Mailer, RenderedEmail, SendError};
+use crate::mail::{Email, Letterhead, MailStats, Mailer, RenderedEmail, SEND_TIME_MAX, SendError};
 use crate::process::blocking::compute;
 use crate::standby::Standby;
 
-/// How long another node may take to send an e-mail. Its own time limits are shorter.
-const STAND_IN_TIME: Duration = Duration::from_secs(80);
+/// How long another node may take to send an e-mail, which may first wait for a connection.
+const STAND_IN_TIME: Duration = SEND_TIME_MAX.saturating_mul(2);
 
 pub struct State {
     mailer: Arc<dyn Mailer>,
@@ -114,18 +115,27 @@ impl Service {
             Ok(Ok(())) => Ok(()),
             Ok(Err((why, Some(refusal)))) => Err(SendError::Refused(why, refusal)),
             Ok(Err((why, None))) => Err(SendError::Unavailable(format!("through {node}: {why}"))),
+            Err(Failure::Unknown) => {
+                Err(SendError::Unconfirmed(format!("through {node}: no confirmation")))
+            }
             Err(_) => Err(SendError::Unavailable(format!("through {node}: no response"))),
         }
     }
 
     /// Like [`Self::send_email`], with the brand of the house. Returns whether there was an e-mail.
-    async fn send_with_letterhead(&self, email: Option<Email>) -> Result<bool, SendError> {
+    async fn send_with_letterhead(
+        &self,
+        email: Option<Email>,
+        kind: Mail,
+    ) -> Result<bool, SendError> {
         let Some(email) = email else { return Ok(false) };
         let brand = self.brand();
         let mut letterhead = Letterhead { brand: brand.view().clone(), logo: None };
         if brand.view().has_logo {
             letterhead.logo = compute(move || brand.paper_logo().cloned()).await?;
         }
-        self.send_email(Email { letterhead, ..email }).await.map(|()| true)
+        self.send_email(Email { letterhead, is_urgent: kind == Mail::Urgent, ..email })
+            .await
+            .map(|()| true)
     }
 }

@@ -8,6 +8,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use tokio::task::JoinSet;
 
+use super::base::retention;
 use super::base::workers::Worker;
 use super::{
     Service, accounts, archive, backup, booking, bundles, catalog, changes, cluster, mail, media,
@@ -18,6 +19,8 @@ use super::{
 pub fn start(service: &Arc<Service>) {
     let mut all = Starter { service, tasks: of_ledgers(service) };
     all.start(Worker::Alerts, cluster::alerts_worker::run);
+    all.start_as("problems", Worker::Alerts, cluster::alerts_worker::watch);
+    all.start_as("retention", Worker::Alerts, retention::keep);
     all.start(Worker::Search, catalog::search_worker::run);
     all.start(Worker::Images, media::fetch_worker::run);
     all.start(Worker::Replicas, cluster::replicas_worker::run);

@@ -1,5 +1,7 @@
 //! Tests against a mail server that has no extensions except AUTH, and refuses one command.
 
+mod slow;
+
 use std::sync::Arc;
 
 use parking_lot::Mutex;

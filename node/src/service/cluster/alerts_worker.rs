@@ -11,7 +11,7 @@ use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::alerts;
 use crate::alerts::mailed::{Alert, Mailed};
-use crate::mail::SendError;
+use crate::mail::{Email, SendError};
 use crate::problems::Kind;
 use crate::process::blocking::blocking;
 use crate::service::Service;
@@ -39,6 +39,18 @@ impl State {
     }
 }
 
+/// Keeps the list of problems up to date, also while an alert waits for a slow mail server.
+pub async fn watch(service: Arc<Service>) {
+    let standby = service.replicas.standby();
+    loop {
+        tokio::time::sleep(EVERY).await;
+        service.watch_outcomes().await;
+        if service.cluster_id().is_some() && !standby.is_on() {
+            service.watch_conditions(service.ready()).await;
+        }
+    }
+}
+
 pub async fn run(service: Arc<Service>) {
     let file = service.cluster.alerts.file.clone();
     let now = service.clock();
@@ -47,13 +59,10 @@ pub async fn run(service: Arc<Service>) {
     let mut pinged_at = Timestamp(0);
     loop {
         tokio::time::sleep(EVERY).await;
-        service.watch_outcomes().await;
         if service.cluster_id().is_none() || standby.is_on() {
             continue;
         }
-        let readiness = service.ready();
-        let is_ready = readiness.is_ok();
-        service.watch_conditions(readiness).await;
+        let is_ready = service.ready().is_ok();
         let now = service.clock();
         let problems = service.problem_views();
         if let Some(alert) = mailed.observe(&problems, is_ready, now)
@@ -85,12 +94,14 @@ async fn tell(service: &Service, alert: &Alert, current: &[ProblemView]) -> bool
     let work = async {
         if let Some(to) = service.cluster.alerts.email.clone() {
             let place = format!("{} of {}", service.node, service.cluster_name.0);
-            let sent = service.send_email(alerts::email(to, &place, alert, current)).await;
-            // An outage is retried soon, because another node may send it by then.
-            let failed = sent.map_err(|error| match error {
-                SendError::Unavailable(_) => Failed::outage(error),
-                _ => Failed::fault(error),
-            });
+            let email = Email { is_urgent: true, ..alerts::email(to, &place, alert, current) };
+            let failed = match service.send_email(email).await {
+                // A problem that lasts is mailed again the next day.
+                Ok(()) | Err(SendError::Unconfirmed(_)) => Ok(()),
+                // An outage is retried soon, because another node may send it by then.
+                Err(error @ SendError::Unavailable(_)) => Err(Failed::outage(error)),
+                Err(error) => Err(Failed::fault(error)),
+            };
             failed.map_err(|failed| failed.reported_as(None))?;
         }
         match alert {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use boxoffice_api::backend::{BackendResult, Context, EventView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{AccessEnded, Account, Notice, NoticeKind, TransferStep};
+use boxoffice_ledger::accounts::{AccessEnded, Account, Mail, Notice, NoticeKind, TransferStep};
 use boxoffice_ledger::command::{Event, EventStatus, IncidentKind, Role};
 use boxoffice_ledger::ids::{EventId, TicketId};
 use boxoffice_ledger::model::members::MemberState;
@@ -30,11 +30,16 @@ const LISTED_MAX: usize = 30;
 
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
-    pub(super) async fn mail_notice(&self, group: GroupId, number: u64) -> Result<bool, SendError> {
+    pub(super) async fn mail_notice(
+        &self,
+        group: GroupId,
+        number: u64,
+        kind: Mail,
+    ) -> Result<bool, SendError> {
         let Some(notice) = self.account_ledger(group)?.read().notices().get(number).cloned() else {
             return Ok(false);
         };
-        self.send_with_letterhead(self.render(group, &notice).await?).await
+        self.send_with_letterhead(self.render(group, &notice).await?, kind).await
     }
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {

@@ -55,6 +55,7 @@ impl fmt::Display for Key {
 /// A try of an e-mail.
 struct Tried {
     key: Key,
+    kind: Mail,
     /// Whether there was something to send. `None` after a panic.
     sent: Option<Result<bool, SendError>>,
     refusals: Refusals,
@@ -72,18 +73,19 @@ struct Lines {
 impl Lines {
     /// The most urgent one. But so that no kind starves, three turns of sixteen belong to orders,
     /// and one to announcements.
-    fn pop(&mut self) -> Option<Key> {
+    fn pop(&mut self) -> Option<(Key, Mail)> {
         let first = match self.turn % 16 {
             15 => Mail::Bulk,
             3 | 7 | 11 => Mail::Transactional,
             _ => Mail::Urgent,
         };
-        let key = [first]
-            .into_iter()
-            .chain(Mail::ALL)
-            .find_map(|mail| self.waiting[mail as usize].pop_front())?;
+        let next = [first].into_iter().chain(Mail::ALL).find_map(|mail| self.pop_of(mail))?;
         self.turn = self.turn.wrapping_add(1);
-        Some(key)
+        Some(next)
+    }
+
+    fn pop_of(&mut self, mail: Mail) -> Option<(Key, Mail)> {
+        Some((self.waiting[mail as usize].pop_front()?, mail))
     }
 }
 
@@ -95,6 +97,8 @@ struct Sender<'a> {
     /// Whether the server refuses too many recipients for mistyped addresses.
     refuses_many: bool,
     sending: FuturesUnordered<BoxFuture<'a, Tried>>,
+    /// How many of those are urgent.
+    sending_urgent: usize,
     /// The e-mails that are being sent, and the notices that are done (`true`) but still in their
     /// queue.
     taken: BTreeMap<Key, bool>,
@@ -112,6 +116,7 @@ pub async fn run(service: Arc<Service>) {
         failed,
         refuses_many: false,
         sending,
+        sending_urgent: 0,
         taken,
         next_at: Instant::now(),
         failures_in_a_row: 0,
@@ -199,12 +204,19 @@ impl Sender<'_> {
         let service = self.service;
         let connections = self.service.mail.mailer.connections();
         // A few more are written while the others are on the wire.
-        while self.sending.len() <= connections + connections / 4 && !service.mail.standby.is_on() {
+        let sending_max = connections + connections / 4;
+        while !service.mail.standby.is_on() {
+            // One urgent e-mail is always on its way, even if all others hang.
+            let is_full = self.sending.len() > sending_max;
+            if is_full && self.sending_urgent > 0 {
+                break;
+            }
             let now = Instant::now();
             if self.next_at > now {
                 return true;
             }
-            let Some(key) = self.lines.pop() else { break };
+            let next = if is_full { self.lines.pop_of(Mail::Urgent) } else { self.lines.pop() };
+            let Some((key, kind)) = next else { break };
             if matches!(key, Key::Notice(group, _) if !leads(service, group)) {
                 continue;
             }
@@ -212,12 +224,14 @@ impl Sender<'_> {
             self.next_at = self.next_at.max(now - ROUND / 25) + service.mail.interval;
             self.taken.insert(key, false);
             let refusals = self.failed.remove(&key).map(|failed| failed.1).unwrap_or_default();
-            self.sending.push(send(service, key, refusals, self.refuses_many).boxed());
+            self.sending_urgent += usize::from(kind == Mail::Urgent);
+            self.sending.push(send(service, key, kind, refusals, self.refuses_many).boxed());
         }
         false
     }
 
-    fn record(&mut self, Tried { key, sent, refusals, retry_at }: Tried) {
+    fn record(&mut self, Tried { key, kind, sent, refusals, retry_at }: Tried) {
+        self.sending_urgent -= usize::from(kind == Mail::Urgent);
         let mail = &self.service.mail;
         let is_over = retry_at.is_none();
         match &sent {
@@ -279,17 +293,23 @@ impl Sender<'_> {
     }
 }
 
-async fn send(service: &Service, key: Key, mut refusals: Refusals, refuses_many: bool) -> Tried {
+async fn send(
+    service: &Service,
+    key: Key,
+    kind: Mail,
+    mut refusals: Refusals,
+    refuses_many: bool,
+) -> Tried {
     let mut sent = None;
     let work = async {
         let result = match key {
             Key::Link(number) => service.mail_link(context(), number).await,
-            Key::Notice(group, number) => service.mail_notice(group, number).await,
+            Key::Notice(group, number) => service.mail_notice(group, number, kind).await,
         };
         let Err(error) = sent.insert(result) else { return Ok(()) };
         let failed = match &*error {
             SendError::Unavailable(why) => Failed::outage(why),
-            SendError::Refused(why, _) => Failed::fault(why),
+            SendError::Refused(why, _) | SendError::Unconfirmed(why) => Failed::fault(why),
             SendError::Unwritten(failure) => failure.clone().into(),
         };
         let is_given_up = refusals.record(error);
@@ -308,7 +328,7 @@ async fn send(service: &Service, key: Key, mut refusals: Refusals, refuses_many:
         Ok(())
     };
     let retry_at = service.run_item(Worker::Mail, key, work).await.err().map(|retry| retry.at);
-    Tried { key, sent, refusals, retry_at }
+    Tried { key, kind, sent, refusals, retry_at }
 }
 
 impl Service {
@@ -321,7 +341,7 @@ impl Service {
             Some(LinkRequest::Written(message)) => Some(*message),
             None => None,
         };
-        self.send_with_letterhead(message).await
+        self.send_with_letterhead(message, Mail::Urgent).await
     }
 }
 
@@ -336,7 +356,7 @@ mod tests {
                 .map(|(kind, count)| vec![Key::Link(kind); count].into()),
             turn: 0,
         };
-        let sent: Vec<Key> = std::iter::from_fn(|| lines.pop()).take(32).collect();
+        let sent: Vec<Key> = std::iter::from_fn(|| Some(lines.pop()?.0)).take(32).collect();
         assert_eq!(
             sent,
             b"00010001000100020011111111111112".map(|kind| Key::Link((kind - b'0').into()))

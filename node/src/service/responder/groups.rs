@@ -223,10 +223,13 @@ impl Local<'_> {
         self,
         email: RenderedEmail,
     ) -> BackendResult<Read<Result<(), (String, Option<Refusal>)>>> {
-        self.done(self.service.mail.send_for_peer(email).await.map_err(|error| match error {
-            SendError::Refused(why, refusal) => (why, Some(refusal)),
-            other => (other.to_string(), None),
-        }))
+        let sent = match self.service.mail.send_for_peer(email).await {
+            Ok(()) => Ok(()),
+            Err(SendError::Unconfirmed(_)) => return Err(Failure::Unknown),
+            Err(SendError::Refused(why, refusal)) => Err((why, Some(refusal))),
+            Err(other) => Err((other.to_string(), None)),
+        };
+        self.done(sent)
     }
 
     pub async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {
