@@ -74,7 +74,7 @@ const fn refused(token: &'static str, note: &'static str, code: &'static str) ->
 pub const PAYPAL: &str = "pm_test_paypal";
 
 /// All methods. Those that start with `pm_card_` have Stripe's names.
-pub const METHODS: [Method; 26] = [
+pub const METHODS: [Method; 27] = [
     pays("pm_test_ok", "pays", None),
     pays("pm_card_visa", "pays", None),
     refused("pm_test_declined", "is declined", "generic_decline"),
@@ -139,6 +139,7 @@ pub const METHODS: [Method; 26] = [
     ),
     pays("pm_test_lost_webhook", "pays, and no event is sent", Some(Quirk::LostWebhook)),
     refused("pm_test_expired_card", "is declined: the card has expired", "expired_card"),
+    refused("pm_test_stolen_card", "is declined: the card is reported as stolen", "stolen_card"),
     pays(
         "pm_test_card_",
         "pays; append a name for a separate card, which can pay for at most two buyers",

@@ -169,6 +169,7 @@ async fn each_payment_method_has_its_result() {
         ("pm_test_duplicate_webhook", AUTHORIZED),
         ("pm_test_dispute", AUTHORIZED),
         ("pm_test_processing", ProviderStatus::Processing),
+        ("pm_test_stolen_card", declined("generic_decline")),
     ];
     for (number, (method, fate)) in fates.into_iter().enumerate() {
         let charge = charge(number as u128, method);
@@ -196,7 +197,7 @@ async fn each_payment_method_has_its_result() {
         assert_eq!(origin, (!reference.is_empty()).then_some(charge.origin));
     }
     assert_eq!(bench.decided(&charge(8, "pm_test_processing")).await.0, AUTHORIZED);
-    assert_eq!(bench.provider.ledger().await.len(), 8, "one intent an attempt");
+    assert_eq!(bench.provider.ledger().await.len(), 9, "one intent an attempt");
     assert_eq!(bench.stripe.payment("pi_none").await, Ok(None));
 }
 

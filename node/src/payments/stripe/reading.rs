@@ -118,6 +118,11 @@ fn short(code: &str) -> String {
     code[..code.floor_char_boundary(PAYMENT_CODE_BYTES_MAX)].to_owned()
 }
 
+/// Decline codes that would tell a card tester what the bank knows. Stripe asks to present them as
+/// a generic decline. Its dashboard still has them.
+const UNDISCLOSED: [&str; 5] =
+    ["stolen_card", "lost_card", "fraudulent", "merchant_blacklist", "pickup_card"];
+
 /// Why a payment failed. An error counts as the buyer's only if it is known to be; see
 /// [`ProviderStatus::Declined`].
 pub fn failure_code(error: &Value) -> String {
@@ -125,6 +130,8 @@ pub fn failure_code(error: &Value) -> String {
     let general = error["code"].as_str().unwrap_or_default();
     if OUR_ERRORS.contains(&code.as_str()) {
         failure::PROVIDER_ERROR.into()
+    } else if UNDISCLOSED.contains(&code.as_str()) {
+        "generic_decline".into()
     } else if code == "generic_decline"
         && PaymentResult::of_failure(general) == PaymentResult::Failed
     {

@@ -127,6 +127,14 @@ fn only_errors_of_the_buyer_are_declines() {
 }
 
 #[test]
+fn a_card_tester_does_not_learn_that_a_card_is_reported() {
+    for reason in ["stolen_card", "lost_card", "fraudulent", "merchant_blacklist", "pickup_card"] {
+        let error = json!({"type": "card_error", "code": "card_declined", "decline_code": reason});
+        assert_eq!(failure_code(&error), "generic_decline");
+    }
+}
+
+#[test]
 fn only_a_refusal_of_the_bank_or_an_unknown_method_counts_against_the_buyer() {
     use PaymentResult::{Declined, Failed, UnknownMethod};
     let card = |code: &str, reason: &str| json!({"code": code, "decline_code": reason});
