@@ -1,7 +1,7 @@
 // Which messages are applied, what the client requests after a gap, and how it reconnects.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 
 import { judge, LiveSeats, reconnectDelay } from "../src/shared/sale/live.js";
 import "./seeded.mjs";
@@ -18,8 +18,11 @@ test("a delta is applied only without a gap", () => {
 });
 
 /** A connection whose socket and timers the test controls. */
+mock.timers.enable({ apis: ["setTimeout"] });
+
 function connect(start = 0) {
   const state = { rev: start, sent: [], applied: [], waits: [], sockets: [] };
+  state.page = new EventTarget();
   const handlers = {
     rev: () => state.rev,
     snapshot: (message) => (
@@ -35,6 +38,7 @@ function connect(start = 0) {
   };
   state.live = new LiveSeats("evt_x", handlers, {
     open,
+    page: state.page,
     later: (run, ms) => state.waits.push({ run, ms }),
   });
   state.give = (message) => state.sockets.at(-1).onmessage({ data: JSON.stringify(message) });
@@ -90,6 +94,38 @@ test("a draining node sets the reconnect delay, and some close codes are final",
   state.waits[0].run();
   state.sockets[1].onclose({ code: 4404 });
   assert.equal(state.waits.length, 1);
+});
+
+test("a socket that dies without a close is replaced within a minute", () => {
+  const state = connect(7);
+  state.sockets[0].onopen();
+  for (let beats = 0; beats < 5; beats++) {
+    mock.timers.tick(20_000);
+    state.give({ type: "delta", prev: 7, rev: 7, set: [] });
+  }
+  assert.equal(state.waits.length, 0, "a quiet sale keeps its socket");
+
+  mock.timers.tick(45_000);
+  assert.ok(state.waits[0].ms <= 500);
+  state.waits[0].run();
+  state.sockets[1].onopen();
+  assert.deepEqual(state.sent.at(-1), { type: "subscribe", since: 7 });
+});
+
+test("a phone that wakes up or is online again connects at once, and only once", () => {
+  const state = connect(7);
+  state.sockets[0].onclose({ code: 1006 });
+  state.page.dispatchEvent(new Event("online"));
+  state.waits[0].run();
+  assert.equal(state.sockets.length, 2);
+  state.page.dispatchEvent(new Event("visibilitychange"));
+  assert.equal(state.sockets.length, 3);
+  assert.equal(state.sockets[1].onclose, null, "the old socket causes no retry");
+
+  state.live.close();
+  state.page.dispatchEvent(new Event("online"));
+  mock.timers.tick(60_000);
+  assert.deepEqual([state.sockets.length, state.waits.length], [3, 1]);
 });
 
 test("delays double with jitter and are bounded", () => {

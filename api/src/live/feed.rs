@@ -454,4 +454,11 @@ impl Subscription {
     pub async fn restart(&mut self, since: Option<u64>) {
         *self = self.feed.subscribe(since).await;
     }
+
+    /// A delta that changes nothing. It shows a script that its socket is alive, because browsers
+    /// hide the pings of the protocol. `None` while the reader waits for a snapshot.
+    pub fn heartbeat(&self) -> Option<Utf8Bytes> {
+        let rev = self.seen?;
+        Some(format!(r#"{{"type":"delta","prev":{rev},"rev":{rev},"set":[]}}"#).into())
+    }
 }

@@ -44,7 +44,8 @@ pub fn routes(routes: &mut Routes) {
             "The subprotocol is `boxoffice.seat.v1`. Send \
              `{\"type\":\"subscribe\",\"since\":81244}`; `since` and `token` are optional. The \
              server sends `snapshot`, `delta` (`set` lists `[index, state]`), `resync` and `bye` \
-             messages. Close codes: 1008 invalid message, 1012 node is draining, 4401 invalid \
+             messages. Every 20 s, it sends an empty `delta`: connect again after 45 s of \
+             silence. Close codes: 1008 invalid message, 1012 node is draining, 4401 invalid \
              token, 4404 event not found, 4408 client too slow.",
         )
         .local()
@@ -147,6 +148,9 @@ impl Reader {
                         return Err(End::Gone);
                     }
                     self.send(Message::Ping(bytes::Bytes::new())).await?;
+                    if let Some(text) = subscription.heartbeat() {
+                        self.send(Message::Text(text)).await?;
+                    }
                 }
             }
         }

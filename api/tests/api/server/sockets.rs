@@ -220,6 +220,19 @@ async fn areas_and_the_sale_itself_are_live_too() {
 }
 
 #[tokio::test]
+async fn a_quiet_socket_gets_an_empty_delta() {
+    let server = Server::start(config()).await;
+    let mut socket = server.socket().await;
+    socket.say(json!({"type": "subscribe"})).await;
+    socket.next().await.unwrap();
+    tokio::time::pause();
+    tokio::time::advance(std::time::Duration::from_secs(20)).await;
+    tokio::time::resume();
+    let empty = json!({"type": "delta", "prev": 100, "rev": 100, "set": []});
+    assert_eq!(socket.next().await.unwrap(), empty);
+}
+
+#[tokio::test]
 async fn price_changes_are_in_deltas_and_snapshots() {
     let server = Server::start(config()).await;
     let mut socket = server.socket().await;

@@ -36,6 +36,12 @@ export const reconnectDelay = (attempt, random = Math.random) =>
 /** Close codes after which the client does not reconnect. */
 const FINAL_CODES = [4403, 4404];
 
+/** The server sends a delta at least every 20 s. A socket that is silent for this long is dead. */
+const SILENCE_MAX = 45_000;
+
+/** Both reach the window: `visibilitychange` bubbles up from the document. */
+const WAKE_EVENTS = ["online", "visibilitychange"];
+
 /**
  * @typedef {object} Handlers
  * @property {() => number} rev the last applied revision
@@ -51,6 +57,7 @@ export class LiveSeats {
    * @param {{
    *   open?: (url: string) => WebSocket,
    *   later?: (run: () => void, ms: number) => any,
+   *   page?: EventTarget,
    * }} [seams] for tests
    */
   constructor(event, handlers, seams = {}) {
@@ -77,16 +84,39 @@ export class LiveSeats {
      * @type {[number, number] | null}
      */
     this.asked = null;
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    this.silence = undefined;
+    // A phone that has slept or changed its network loses its socket without a close.
+    this.wake = () => void (globalThis.document?.hidden || this.connect());
+    this.page = seams.page ?? globalThis.window;
+    WAKE_EVENTS.forEach((name) => this.page?.addEventListener(name, this.wake));
     this.connect();
   }
 
+  /** Opens a socket, in place of the present one. */
   connect() {
     if (this.closed) return;
+    this.drop();
     const socket = this.open(this.url);
     this.socket = socket;
     socket.onopen = () => this.subscribe(this.handlers.rev());
     socket.onmessage = (event) => this.receive(JSON.parse(event.data));
     socket.onclose = (event) => this.retry(event.code);
+    this.expectMessage();
+  }
+
+  expectMessage() {
+    clearTimeout(this.silence);
+    this.silence = setTimeout(() => this.retry(0), SILENCE_MAX);
+  }
+
+  /** A dead socket reports its close only after minutes, so this does not wait for it. */
+  drop() {
+    clearTimeout(this.silence);
+    if (!this.socket) return;
+    this.socket.onopen = this.socket.onmessage = this.socket.onclose = null;
+    this.socket.close();
+    this.socket = undefined;
   }
 
   /** @param {number} since 0 requests a snapshot */
@@ -105,6 +135,7 @@ export class LiveSeats {
         ? "skip"
         : judge(this.needsSnapshot ? 0 : rev, message);
     this.attempt = 0;
+    this.expectMessage();
     if (verdict === "snapshot") this.needsSnapshot = false;
     if (verdict === "resync") this.needsSnapshot = true;
     if (verdict === "snapshot") this.handlers.snapshot(message);
@@ -117,15 +148,17 @@ export class LiveSeats {
 
   /** @param {number} code */
   retry(code) {
-    if (this.closed || FINAL_CODES.includes(code)) return;
+    if (FINAL_CODES.includes(code)) return this.close();
+    this.drop();
     const [low, high] = this.asked ?? [0, 0];
     const wait = this.asked ? low + Math.random() * (high - low) : reconnectDelay(this.attempt++);
     this.asked = null;
-    this.later(() => this.connect(), wait);
+    this.later(() => this.socket ?? this.connect(), wait);
   }
 
   close() {
     this.closed = true;
-    this.socket?.close();
+    this.drop();
+    WAKE_EVENTS.forEach((name) => this.page?.removeEventListener(name, this.wake));
   }
 }
