@@ -85,12 +85,14 @@ export function useListener(target, name, listener) {
 export function useWakefulness() {
   const lock = useRef(/** @type {Promise<unknown> | undefined} */ (undefined));
   const wake = () => {
+    // An iPhone that is on silent mutes tones, unless they count as playback.
+    const { audioSession } = /** @type {{ audioSession?: { type: string } }} */ (navigator);
+    if (audioSession) audioSession.type = "playback";
     if ((audio ??= new AudioContext()).state !== "running") audio.resume().catch(() => {});
     const forget = () => (lock.current = undefined);
-    lock.current ??= navigator.wakeLock?.request("screen").then(
-      (held) => (held.onrelease = forget),
-      () => {},
-    );
+    lock.current ??= navigator.wakeLock
+      ?.request("screen")
+      .then((held) => (held.onrelease = forget), forget);
   };
   useListener(window, "click", wake);
   useListener(window, "keydown", wake);
