@@ -13,13 +13,14 @@ use super::terminal::output::{Output, flatten, table};
 use boxoffice_node::backup::location::Location;
 use boxoffice_node::cluster::certificates;
 use boxoffice_node::process::settings;
+use boxoffice_node::upgrade::first_level;
 
 /// Works with configuration files.
 #[derive(Subcommand)]
 pub enum ConfigCommand {
     /// Validate a configuration file, the variables that override it, and the files that they name.
     #[command(after_help = "Example:\n  boxoffice config check --config /etc/boxoffice/node.toml")]
-    Check(FileArgs),
+    Check(CheckArgs),
     /// Print all settings with their defaults. Of secrets, only the file names are shown.
     #[command(
         after_help = "Examples:\n  boxoffice config show --config node.toml\n  boxoffice config \
@@ -29,6 +30,15 @@ pub enum ConfigCommand {
 }
 
 /// Arguments of `config check`.
+#[derive(Args)]
+pub struct CheckArgs {
+    #[command(flatten)]
+    file: FileArgs,
+    /// Accept data of feature level 1, as `serve` does with this option.
+    #[arg(long, env = crate::serve::RAISE_VARIABLE)]
+    raise_feature_level: bool,
+}
+
 #[derive(Args)]
 pub struct FileArgs {
     /// The node's configuration file.
@@ -52,16 +62,18 @@ pub struct ShowArgs {
 /// When the file cannot be read, or a node would not start with it.
 pub fn run(command: ConfigCommand) -> anyhow::Result<ExitCode> {
     match command {
-        ConfigCommand::Check(args) => check(&args.config),
+        ConfigCommand::Check(args) => check(&args),
         ConfigCommand::Show(args) => show(&args),
     }
 }
 
-fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
+fn check(args: &CheckArgs) -> anyhow::Result<ExitCode> {
+    let path = &args.file.config;
     let config = settings::for_this_machine(&settings::sources(path)?)?;
     crate::traces::check_environment()?;
     // systemd runs this before every start. So only what `serve` refuses may fail here.
     let mut notes = boxoffice_node::start::check(&config)?;
+    first_level::check_consent(&config.data_dir, args.raise_feature_level)?;
     notes.extend(certificates::check(&config).unwrap_or_else(|error| vec![format!("{error:#}")]));
     if let Err(error) = Location::of_config(&config.backup, &config.data_dir) {
         notes.push(format!("backups will fail: {error:#}"));

@@ -25,7 +25,9 @@ mod traces;
 mod _deadline;
 
 use std::process::ExitCode;
+use std::sync::LazyLock;
 
+use boxoffice_ledger::feature_level::FeatureLevel;
 use clap::{Parser, Subcommand};
 
 pub use dev::demo::seed as seed_demo;
@@ -36,11 +38,22 @@ const ABOUT: &str = "A ticketing cluster in one binary: seats are never sold twi
 /// build.rs finds the commit.
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("BOXOFFICE_COMMIT"), ")");
 
+/// Also names the oldest data and the oldest peer that this build accepts.
+static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
+    let named = |level: FeatureLevel| {
+        format!("{} (feature level {})", level.version().unwrap_or_default(), level.0)
+    };
+    let data = named(FeatureLevel::FIRST);
+    let peer = named(FeatureLevel::OLDEST_SERVED);
+    format!("{VERSION}\noldest data: {data}, with --raise-feature-level\noldest peer: {peer}")
+});
+
 #[derive(Parser)]
 #[command(
     name = "boxoffice",
     bin_name = "boxoffice",
     version = VERSION,
+    long_version = LONG_VERSION.as_str(),
     about = ABOUT,
     after_help = format!("Benchmarks and `rush` are in boxoffice-bench.\n\n{}", exit::EXIT_CODES)
 )]
@@ -123,7 +136,7 @@ enum Command {
     /// Explain the exit codes.
     #[command(after_help = exit::EXIT_CODES)]
     ExitCodes,
-    /// Print the version of this build, and its commit.
+    /// Print the version and commit of this build, and the oldest data and peer that it accepts.
     #[command(after_help = "Example:\n  boxoffice version")]
     Version,
 }
@@ -169,7 +182,7 @@ pub fn main() -> ExitCode {
         Command::Completions(args) => completions::completions(&args),
         Command::Man(args) => completions::man(&args),
         Command::ExitCodes => print_line(exit::EXIT_CODES),
-        Command::Version => print_line(&format!("boxoffice {VERSION}")),
+        Command::Version => print_line(&format!("boxoffice {}", *LONG_VERSION)),
     };
     exit::report(result, is_server)
 }

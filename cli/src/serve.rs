@@ -12,6 +12,9 @@ use clap::Args;
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
 
+/// The variable for `--raise-feature-level`.
+pub const RAISE_VARIABLE: &str = "BOXOFFICE_RAISE_FEATURE_LEVEL";
+
 /// Arguments of `serve`.
 #[derive(Args)]
 #[command(
@@ -27,6 +30,10 @@ pub struct ServeArgs {
     /// the affected sales. Damaged files are still refused.
     #[arg(long, env = "BOXOFFICE_ACCEPT_BROKEN_INVARIANTS")]
     pub accept_broken_invariants: bool,
+    /// Start on data of feature level 1, as 0.1.0 wrote it, and raise the cluster to level 2 once
+    /// all nodes run. That cannot be undone. It has no effect on other data.
+    #[arg(long, env = RAISE_VARIABLE)]
+    pub raise_feature_level: bool,
     /// Stop when standard input is closed, so that the node does not outlive its parent process.
     #[arg(long, hide = true)]
     pub until_stdin_closes: bool,
@@ -93,6 +100,7 @@ fn serve(config: Config, args: &ServeArgs) -> anyhow::Result<ExitCode> {
         let options = boxoffice_node::start::Options {
             version: crate::VERSION,
             accepts_broken: args.accept_broken_invariants,
+            may_raise_level: args.raise_feature_level,
         };
         critical::task(boxoffice_node::start::run(config, options, stop)).await
     })?;

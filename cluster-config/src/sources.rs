@@ -19,7 +19,7 @@ const PREFIX: &str = "BOXOFFICE_";
 /// Variables with the prefix that are not settings: those of the command line, and those of builds
 /// and tests. Any other unknown variable is a mistake, so that a typing error is not silently
 /// ignored.
-const OF_COMMANDS: [&str; 8] = [
+const OF_COMMANDS: [&str; 9] = [
     "ACCEPT_BROKEN_INVARIANTS",
     "CONFIG",
     "CONTEXT",
@@ -27,6 +27,7 @@ const OF_COMMANDS: [&str; 8] = [
     "ENDPOINT",
     "JOIN_TOKEN",
     "LOG",
+    "RAISE_FEATURE_LEVEL",
     "TOKEN",
 ];
 const OF_TOOLS: [&str; 9] = [

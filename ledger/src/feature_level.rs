@@ -44,6 +44,10 @@ impl FeatureLevel {
     /// The open level: every new field or rule belongs to it.
     pub const THIRD: Self = Self(3);
 
+    /// The oldest level at which this build sells, and that the builds of its peers must support.
+    /// It reads and replays the data of all levels.
+    pub const OLDEST_SERVED: Self = Self::SECOND;
+
     /// The newest level that this build supports.
     pub fn newest() -> Self {
         Self(HISTORY.len() as u32)

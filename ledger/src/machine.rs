@@ -35,7 +35,7 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     fn feature_level(&self) -> FeatureLevel;
 
     /// The lowest feature level at which a command may be proposed. Below it, some members cannot
-    /// decode the command.
+    /// decode the command, or it would meet rules that are only kept for replays.
     fn needed_level(command: &Self::Command) -> FeatureLevel;
 
     /// The archived event that must come back into memory before this command is repeated; `None`

@@ -28,7 +28,7 @@ pub mod start;
 pub mod testing;
 mod texts;
 mod tickets;
-mod upgrade;
+pub mod upgrade;
 
 #[cfg(test)]
 #[path = "../../tests/deadline.rs"]

@@ -61,6 +61,8 @@ pub struct Options {
     pub version: &'static str,
     /// Load snapshots that break an invariant.
     pub accepts_broken: bool,
+    /// Start on data of feature level 1, which then rises to level 2.
+    pub may_raise_level: bool,
 }
 
 /// Runs a node until `stop` completes, then hands over its leaderships and closes. Boxed, so that
@@ -117,6 +119,7 @@ async fn start(
         tracing::warn!("{warning}");
     }
     check_member(&config)?;
+    upgrade::first_level::check_consent(&config.data_dir, options.may_raise_level)?;
     crate::testing::planted::plant_in_rules();
     let build = Build::running(options.version);
     upgrade::check_data(&config, &build, options.accepts_broken)?;
@@ -451,6 +454,7 @@ fn raft_options(
         shard,
         groups: config.groups.of_shard(shard).collect(),
         level: FeatureLevel::newest().0,
+        peer_level_min: FeatureLevel::OLDEST_SERVED.0,
         tuning,
     })
 }

@@ -11,6 +11,7 @@
 //! ```
 //! Damaged files are left to the start, which repairs or refuses them as always.
 
+pub mod first_level;
 mod misfit;
 mod record;
 mod replay;

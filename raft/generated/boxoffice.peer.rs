@@ -512,7 +512,6 @@ pub struct Pong {
     pub has_slow_disk: bool,
     #[prost(message, repeated, tag = "24")]
     pub replicas: ::prost::alloc::vec::Vec<ReplicaState>,
-    /// Absent in 0.1.0.
     #[prost(message, optional, tag = "25")]
     pub fitness: ::core::option::Option<Fitness>,
     /// Whether the sender is still catching up with one of its groups.

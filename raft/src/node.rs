@@ -388,7 +388,7 @@ impl Inner {
             &acceptor,
             synced_at_start(&log, &snapshots),
         )?;
-        let peers = Arc::new(peers.with_incarnation(incarnation.clone()).with_level(options.level));
+        let peers = Arc::new(peers.with_incarnation(incarnation.clone()));
         let founders: BTreeMap<GroupId, _> =
             options.groups.iter().map(|group| (*group, options.founders(*group))).collect();
         let bootstrap = Bootstrap::new(
@@ -675,7 +675,9 @@ fn open_peers(
     identity.boot = env.resumed_boot.unwrap_or(identity.boot);
     let records = PeerRecords::open(env.disk.clone(), &options.data_dir, env.inline_blocking);
     let records = Arc::new(records.map_err(StartError::io("read the records of peers"))?);
-    Ok(PeerClient::new(transport, identity, book, records, synced, acceptor.refusals.clone()))
+    let refusals = acceptor.refusals.clone();
+    let peers = PeerClient::new(transport, identity, book, records, synced, refusals);
+    Ok(peers.with_levels(options.level, options.peer_level_min))
 }
 
 /// The checks of incoming connections.

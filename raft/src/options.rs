@@ -47,6 +47,8 @@ pub struct RaftOptions {
     /// The newest feature level that this build supports. A node below the cluster's level cannot
     /// take part.
     pub level: u32,
+    /// Peers whose builds do not support this feature level are refused.
+    pub peer_level_min: u32,
     pub tuning: Tuning,
 }
 

@@ -68,15 +68,7 @@ pub struct Health {
     pub writable: bool,
     /// Whether it is still catching up with one of its groups.
     pub is_behind: bool,
-    /// `None` from 0.1.0.
-    pub fitness: Option<Fitness>,
-}
-
-impl Health {
-    /// Whether its disk has room, and shows no sign of hanging.
-    pub fn can_write(&self) -> bool {
-        self.fitness.map_or(self.writable, |fitness| fitness.is_writable)
-    }
+    pub fitness: Fitness,
 }
 
 /// Calls the peers of this node, and admits their calls.
@@ -155,9 +147,9 @@ impl PeerClient {
         Self { incarnation, ..self }
     }
 
-    /// Sets the newest feature level that this build supports.
-    pub fn with_level(self, level: u32) -> Self {
-        Self { builds: Builds::new(level), ..self }
+    /// Sets the newest feature level that this build supports, and the lowest that peers must.
+    pub fn with_levels(self, level: u32, peer_level_min: u32) -> Self {
+        Self { builds: Builds::new(level, peer_level_min), ..self }
     }
 
     /// The newest feature level that a member's build supports; `None` unless it responds now.
@@ -307,7 +299,7 @@ impl PeerClient {
                 self.take_refusal(to, &refused);
                 Err(CallError::Refused(refused.reason(), refused.detail))
             }
-            Some(_) if build.is_err() => {
+            Some(_) if build.is_err() || self.builds.check_peer(reply.level).is_err() => {
                 Err(CallError::Refused(Reason::OldBuild, format!("the build of n{to} is too old")))
             }
             Some(body) => {
@@ -407,6 +399,12 @@ impl PeerClient {
         if let Err(why) = self.builds.admit(from, request.level, book.level) {
             return Err(refusal(Reason::OldBuild, &why));
         }
+        if let Err(why) = self.builds.check_peer(request.level) {
+            // `OldBuild` would expel the caller. A node that was upgraded too early must not stop a
+            // majority that still sells.
+            self.refusals.count_identity(&from, &why);
+            return Err(refusal(Reason::NotReady, &why));
+        }
         if is_for_bootstrap { Ok(()) } else { self.admit_start(request) }
     }
 
@@ -500,7 +498,7 @@ impl PeerClient {
 
     /// Records that a peer responded to a ping.
     pub fn record_pong(&self, node: u64, pong: &proto::Pong) {
-        let fitness = pong.fitness.map(Fitness::from);
+        let fitness = Fitness::from(pong.fitness.unwrap_or_default());
         let proto::Pong { writable, is_behind, .. } = *pong;
         let health = Health { heard: Instant::now(), writable, is_behind, fitness };
         self.health.lock().insert(node, health);

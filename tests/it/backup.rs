@@ -140,7 +140,7 @@ pub async fn reopened_with(cluster: &Cluster, options: &[&str]) -> Value {
 
 /// Activates a restored cluster, and waits until sales are open on these nodes. Returns the status
 /// of the restore.
-async fn activated(cluster: &Cluster, nodes: &[u64], options: &[&str]) -> Value {
+pub async fn activated(cluster: &Cluster, nodes: &[u64], options: &[&str]) -> Value {
     let activate = [&["backup", "activate", "--yes", "-o", "json"], options].concat();
     cluster.json(&activate).expect("it is activated");
     let mut recovery = Value::Null;

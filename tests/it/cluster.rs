@@ -4,6 +4,7 @@ pub mod alerts;
 pub mod damage;
 mod duties;
 mod failover;
+mod first_level;
 mod forwarding;
 mod front;
 mod halts;

@@ -47,7 +47,7 @@ fn options(folder: &Path) -> Options {
 }
 
 /// A tar file keeps file modes and empty folders, and compresses the preallocated log.
-fn tar(mode: &str, corpus: &Path, folder: &Path, more: &[&str]) {
+pub fn tar(mode: &str, corpus: &Path, folder: &Path, more: &[&str]) {
     let status = Command::new("tar")
         .arg(mode)
         .arg(corpus.join("node.tar.gz"))
@@ -255,7 +255,12 @@ async fn check(corpus: &Path, from_backup: bool) {
             .expect("JSON");
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
     tar("-xzf", corpus, folder.path(), &["--no-same-owner"]);
-    let cluster = Cluster::prepare(options(folder.path())).expect("the configuration is written");
+    let mut options = options(folder.path());
+    let is_of_first_level = corpus.ends_with("0.1.0");
+    if is_of_first_level {
+        options.environment.push(("BOXOFFICE_RAISE_FEATURE_LEVEL", "true".into()));
+    }
+    let cluster = Cluster::prepare(options).expect("the configuration is written");
     cluster.provider().spawn().expect("the provider starts");
     if from_backup {
         fs::remove_dir_all(cluster.data_dir(1)).expect("it was unpacked");
@@ -273,7 +278,7 @@ async fn check(corpus: &Path, from_backup: bool) {
     let visitor = cluster.anonymous_client(1);
     let event = text(&frozen["event"]);
     let status = cluster.client(1, Role::Operator).get("/status").await.expect(200);
-    assert_eq!(status["feature_level"] == 1, corpus.ends_with("0.1.0"), "data keeps its level");
+    assert!(!is_of_first_level || status["feature_level"] == 2, "the option does not finalize");
     let buyer = check_responses(&visitor, &frozen, "buyer").await;
     let staff = check_responses(&visitor, &frozen, "staff").await;
     let _ =

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, Performer, Role, Venue};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, PerformerId, Request, UserId, VenueId};
 use boxoffice_ledger::model::bundles::BundleTerms;
 use boxoffice_ledger::model::language::Language;
@@ -248,9 +249,8 @@ pub enum Failure {
     /// The cluster was restored. Sales are paused until payments after the cut are settled with the
     /// provider.
     Restoring,
-    /// Some nodes run a build that does not support this. All nodes need this version or a newer
-    /// one.
-    Upgrading(&'static str),
+    /// The cluster has not risen to this feature level yet.
+    Upgrading(FeatureLevel),
     /// This node cannot do this yet, for the given reason. Try again, or at another node.
     NotReady(String),
     /// The file of an archived event cannot be read.

@@ -1,6 +1,7 @@
 //! Converts the failures of the backend to problems. Covers every [`Failure`] and [`Rejection`].
 
 use axum::http::header::WWW_AUTHENTICATE;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::promos::PromoReason;
 use boxoffice_ledger::model::queue::QueueReason;
 use boxoffice_ledger::model::ticket_types::TypeReason;
@@ -102,11 +103,7 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             HttpProblem::new(Code::Restoring, "The restored cluster is not open yet.")
                 .after_ms(5_000)
         }
-        Failure::Upgrading(version) => HttpProblem::new(
-            Code::Upgrading,
-            format!("Available once the operator has finalized the upgrade to version {version}."),
-        )
-        .after_ms(10_000),
+        Failure::Upgrading(level) => upgrading(level).after_ms(10_000),
         Failure::NotReady(why) => HttpProblem::new(Code::NotReady, why).after_ms(1_000),
         Failure::ArchiveUnreadable { is_lost } => {
             let detail = "The records of this past event cannot be read at the moment.";
@@ -143,6 +140,18 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         // The client has waited already, and usually there is a new leader by now.
         .retry_at_once(),
     }
+}
+
+fn upgrading(level: FeatureLevel) -> HttpProblem {
+    let detail = match level.version().filter(|_| level > FeatureLevel::OLDEST_SERVED) {
+        Some(version) => {
+            format!("Available once the operator has finalized the upgrade to version {version}.")
+        }
+        None => "Nothing can be sold or changed until all nodes run the new version. The operator \
+                 sees with `boxoffice doctor` which are missing."
+            .to_owned(),
+    };
+    HttpProblem::new(Code::Upgrading, detail)
 }
 
 /// 401 for a wrong e-mail or password. The response does not reveal which one is wrong.

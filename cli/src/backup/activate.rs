@@ -69,11 +69,11 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
 
-    let mut body = json!({"incarnation": incarnation, "force": args.force});
-    // Version 0.1.0 refuses the next two fields.
-    if args.accept_lost_sales {
-        body["accept_lost_sales"] = true.into();
-    }
+    let body = json!({
+        "incarnation": incarnation,
+        "force": args.force,
+        "accept_lost_sales": args.accept_lost_sales,
+    });
     if args.consent.is_dry_run() {
         let mut rehearsal = body.clone();
         rehearsal["dry_run"] = true.into();

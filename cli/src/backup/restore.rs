@@ -14,6 +14,8 @@ use serde_json::{Value, json};
 use super::{LocationArgs, Output, print_progress, select_backup};
 use crate::serve::secret_files;
 use crate::terminal::output::table;
+use boxoffice_ledger::feature_level::FeatureLevel;
+use boxoffice_ledger::machine::Machine;
 use boxoffice_node::backup::archive;
 use boxoffice_node::backup::location::remember_source;
 use boxoffice_node::backup::reading::Stored;
@@ -123,6 +125,11 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
                     println!(
                         "Copy the files of each folder in {} to the data_dir of its node.",
                         out.display()
+                    );
+                }
+                if state.catalog.machine.feature_level() < FeatureLevel::OLDEST_SERVED {
+                    println!(
+                        "The data is at feature level 1: `serve` needs --raise-feature-level."
                     );
                 }
                 println!(

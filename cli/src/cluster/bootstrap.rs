@@ -76,7 +76,7 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
     let begun = Instant::now();
     while !has_all_features(&client).await {
         if begun.elapsed() >= ROUND_MAX {
-            eprintln!("warning: some features are still off: run `boxoffice doctor`");
+            eprintln!("warning: the cluster sells nothing yet: run `boxoffice doctor`");
             break;
         }
         tokio::time::sleep(PAUSE).await;

@@ -11,7 +11,6 @@ use anyhow::{Context as _, ensure};
 use boxoffice_api::backend::MemberView;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::ids::Hex;
-use boxoffice_node::cluster::certificates::Certificates;
 use boxoffice_node::cluster::shared_settings::hex_fingerprints;
 use boxoffice_node::process::{files, secret};
 use boxoffice_tls::issue::{Existing, Folder, NODE_DAYS, Validity, write_atomically};
@@ -71,14 +70,10 @@ impl Template {
         addresses: &Addresses,
         reports: &[Value],
     ) -> anyhow::Result<()> {
-        let mut trusted: Vec<Vec<String>> = reports
+        let trusted: Vec<Vec<String>> = reports
             .iter()
             .filter_map(|report| serde_json::from_value(report["ca_public_keys"].clone()).ok())
             .collect();
-        // Version 0.1.0 does not report its CAs.
-        if trusted.is_empty() {
-            trusted.push(Certificates::open(&self.config)?.ca_public_keys());
-        }
 
         let authority = self.authority();
         let key_file = authority.ca().key;

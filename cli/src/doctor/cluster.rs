@@ -7,6 +7,7 @@ use std::time::Duration;
 use boxoffice_api::backend::{NodeFault, NodeView, ProblemView};
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::file::Config;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_node::problems::Kind;
 use futures::future::join_all;
@@ -348,13 +349,20 @@ fn check_versions(responses: &[&NodeResponses]) -> Finding {
     let level = levels("feature_level");
     let supported = levels("feature_level_supported");
     let mut detail = versions.iter().copied().collect::<Vec<_>>().join(" ");
+    let oldest = u64::from(FeatureLevel::OLDEST_SERVED.0);
+    if level < oldest && oldest < supported {
+        detail += &format!(", at feature level {level}, so nothing is sold");
+        let advice = "start or remove the nodes that the check `ready` names; the level then \
+                      rises by itself";
+        return Finding::new(Verdict::Fail, Check::Version, "the cluster", detail, advice);
+    }
     if level < supported {
         detail +=
             &format!(", at feature level {level} of {supported} until the upgrade is finalized");
     }
     let verdict = if versions.len() > 1 || level < supported { Verdict::Warn } else { Verdict::Ok };
     let advice = "upgrade all nodes; if you keep the new version, run `boxoffice cluster \
-                  finalize`. A new cluster only needs all its nodes to respond";
+                  finalize`";
     Finding::new(verdict, Check::Version, "the cluster", detail, advice)
 }
 
@@ -480,12 +488,12 @@ mod tests {
 
         let good = node_responses(None, status(), "");
         let mut newer = node_responses(None, status(), "");
-        newer.status["feature_level"] = 1.into();
-        newer.status["feature_level_supported"] = 2.into();
+        newer.status["feature_level"] = 2.into();
+        newer.status["feature_level_supported"] = 3.into();
         let found = check_versions(&[&late, &newer]);
         assert_eq!(
             (found.verdict, found.detail.as_str()),
-            (Verdict::Warn, "0.1.0, at feature level 1 of 2 until the upgrade is finalized")
+            (Verdict::Warn, "0.1.0, at feature level 2 of 3 until the upgrade is finalized")
         );
 
         let waits =

@@ -5,16 +5,24 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use boxoffice_node::upgrade::first_level;
 
 use super::LocalCluster;
 use super::process::START_MAX;
+use crate::serve::RAISE_VARIABLE;
 use crate::terminal::exit::{CONFLICT, OUTCOME_UNKNOWN, UNAVAILABLE};
 
 impl LocalCluster {
     /// Starts all processes, creates the cluster unless it exists, and waits until it is ready.
     pub fn launch(&self) -> anyhow::Result<()> {
         self.provider.spawn()?;
-        (1..=self.size()).try_for_each(|node| self.start_node(node))?;
+        for node in 1..=self.size() {
+            let mut command = self.program.command();
+            if first_level::needs_consent(&self.settings(node).data_dir) {
+                command.env(RAISE_VARIABLE, "true");
+            }
+            self.start_node_with(node, command)?;
+        }
         self.bootstrap_with(self.program.command())?;
         self.wait_ready()?;
         // The data may be that of an earlier version.

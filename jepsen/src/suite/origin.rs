@@ -11,7 +11,7 @@ const FILE: &str = "origin.json";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Origin {
-    /// The version and commit of the tested binary, as its `--version` prints them.
+    /// The version and commit of the tested binary, as its `-V` prints them.
     pub build: String,
     pub machine: String,
     /// The command that made the run.
@@ -24,7 +24,7 @@ pub(super) struct Origin {
 impl Origin {
     /// The origin of a run that begins now.
     pub fn now(binary: &Path) -> anyhow::Result<Self> {
-        let version = Command::new(binary).arg("--version").output();
+        let version = Command::new(binary).arg("-V").output();
         let version = version.with_context(|| format!("cannot run {}", binary.display()))?.stdout;
         let arguments: Vec<String> = std::env::args().skip(1).collect();
         let from_ms = millis_since_1970()?;

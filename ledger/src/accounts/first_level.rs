@@ -1,5 +1,5 @@
-//! The rules of feature level 1 that level 2 has changed. A group applies them until its upgrade
-//! from 0.1.0 is finalized, and whenever it replays its old log, so they must never change.
+//! The rules of feature level 1 that level 2 has changed. A group applies them whenever it replays
+//! its old log, so they must never change.
 
 use alloc::vec::Vec;
 

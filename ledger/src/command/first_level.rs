@@ -5,7 +5,6 @@
 //! event keeps that rule until [`Event::upgrade_deadlines`] ends it.
 
 use super::{Deadline, Event, EventStatus};
-use crate::feature_level::FeatureLevel;
 
 impl Event {
     /// How much later the stored deadline for refunds is than the real one, in microseconds.
@@ -14,10 +13,10 @@ impl Event {
         first.map_or(0, |first| first.0.saturating_sub(self.expected_start().0))
     }
 
-    /// Puts a published event under the rules of the catalog's feature level. Call it before the
-    /// event gets another start, or loses its date.
-    pub fn upgrade_deadlines(&mut self, feature_level: FeatureLevel) {
-        if feature_level >= FeatureLevel::SECOND && self.status == EventStatus::Published {
+    /// Puts a published event under the current rule. Call it before the event gets another start,
+    /// or loses its date.
+    pub fn upgrade_deadlines(&mut self) {
+        if self.status == EventStatus::Published {
             let due = self.due(Deadline::Refunds);
             self.terms.moves = self.terms.moves.or(Some(0));
             self.set_due(Deadline::Refunds, due);

@@ -8,7 +8,6 @@ mod bundles_random;
 mod dates;
 mod hostile;
 mod house;
-mod levels;
 mod money;
 mod oracle;
 mod price;

@@ -127,6 +127,7 @@ impl Shop {
             tls: None,
             groups: COUNTS.all().collect(),
             level: 1,
+            peer_level_min: 1,
             tuning,
         };
         Self { node: RaftNode::start(options, Env::real(), machines).unwrap(), catalog, made: 0 }

@@ -1,9 +1,11 @@
 //! Starts the background loops of all areas.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use tokio::task::JoinSet;
@@ -14,6 +16,9 @@ use super::{
     Service, accounts, archive, backup, booking, bundles, catalog, changes, cluster, mail, media,
     payments, queue, tickets,
 };
+
+/// How often a worker that waits for the feature level checks it.
+const LEVEL_POLL: Duration = Duration::from_millis(100);
 
 /// Starts all workers of this node.
 pub fn start(service: &Arc<Service>) {
@@ -90,7 +95,12 @@ impl Starter<'_> {
         worker: Worker,
         run: fn(Arc<Service>) -> F,
     ) {
-        self.spawn(worker, "the loop".into(), Box::new(move |service| run(service).boxed()));
+        self.spawn(
+            worker,
+            CATALOG,
+            "the loop".into(),
+            Box::new(move |service| run(service).boxed()),
+        );
     }
 
     /// Starts a further loop of a worker.
@@ -101,7 +111,7 @@ impl Starter<'_> {
         run: fn(Arc<Service>) -> F,
     ) {
         let id = format!("the loop of {name}");
-        self.spawn(worker, id, Box::new(move |service| run(service).boxed()));
+        self.spawn(worker, CATALOG, id, Box::new(move |service| run(service).boxed()));
     }
 
     fn start_in<F: Future<Output = ()> + Send + 'static>(
@@ -111,13 +121,21 @@ impl Starter<'_> {
         run: fn(Arc<Service>, GroupId) -> F,
     ) {
         let id = format!("the loop of {group}");
-        self.spawn(worker, id, Box::new(move |service| run(service, group).boxed()));
+        self.spawn(worker, group, id, Box::new(move |service| run(service, group).boxed()));
     }
 
     /// A worker's loop is an item too, so it starts again after a panic between its items.
-    fn spawn(&mut self, worker: Worker, id: String, run: Loop) {
+    /// Most loops begin only when `group` has left feature level 1.
+    fn spawn(&mut self, worker: Worker, group: GroupId, id: String, run: Loop) {
         let service = Arc::clone(self.service);
         self.tasks.spawn(async move {
+            let has_risen = || match group {
+                CATALOG => service.has_risen(),
+                group => service.feature_level_of(group) >= FeatureLevel::OLDEST_SERVED,
+            };
+            while !worker.runs_at_first_level() && !has_risen() {
+                tokio::time::sleep(LEVEL_POLL).await;
+            }
             let work = || run(Arc::clone(&service)).map(Ok);
             while let Err(retry) = service.run_item(worker, &id, work()).await {
                 tokio::time::sleep_until(retry.at).await;

@@ -102,10 +102,9 @@ fn first_misplaced_group<'a>(
     spread_after: Duration,
 ) -> Option<(&'a Arc<GroupCore>, u64)> {
     if spread_after.is_zero()
-        || peers
-            .other_data_nodes()
-            .into_iter()
-            .any(|peer| peers.health(peer.0, ALIVE).is_none_or(|health| !health.can_write()))
+        || peers.other_data_nodes().into_iter().any(|peer| {
+            peers.health(peer.0, ALIVE).is_none_or(|health| !health.fitness.is_writable)
+        })
     {
         return None;
     }
@@ -134,14 +133,14 @@ pub fn successors(core: &GroupCore, is_eligible: impl Fn(NodeId) -> bool) -> Vec
     let voters = core.voters();
     let health = |voter: &u64| Some((*voter, core.peers.health(*voter, ALIVE)?));
     let mut able: Vec<_> = voters.iter().filter_map(health).collect();
-    able.retain(|(_, health)| health.can_write());
+    able.retain(|(_, health)| health.fitness.is_writable);
     if able.len() + usize::from(core.peers.own_fitness(&core.log).is_writable) <= voters.len() / 2 {
         return Vec::new();
     }
 
     able.retain(|(voter, _)| is_eligible(NodeId(*voter)));
-    let ranks: Vec<_> = able.iter().filter_map(|(_, health)| health.fitness).collect();
+    let ranks: Vec<_> = able.iter().map(|(_, health)| health.fitness).collect();
     let is_exceeded = |rank| ranks.iter().any(|other| other.exceeds(rank));
-    able.retain(|(_, health)| !health.fitness.is_some_and(is_exceeded));
+    able.retain(|(_, health)| !is_exceeded(health.fitness));
     core.peers.without_slow(able.into_iter().map(|(voter, _)| voter).collect())
 }

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::group::core::GroupCore;
-use crate::peers::Health;
 use crate::peers::fitness::REPORT_STALL_AFTER;
 
 /// A leader goes silent when a write has taken this long.
@@ -32,5 +31,5 @@ pub fn check(groups: &[Arc<GroupCore>]) {
 fn has_fit_majority(core: &GroupCore) -> bool {
     let voters = core.voters();
     let reports = voters.iter().filter_map(|voter| core.peers.health(*voter, REPORT_AGE_MAX));
-    reports.filter(Health::can_write).count() > voters.len() / 2
+    reports.filter(|health| health.fitness.is_writable).count() > voters.len() / 2
 }

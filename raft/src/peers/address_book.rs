@@ -100,10 +100,13 @@ pub fn is_prepared(disk: &dyn Disk, dir: &Path) -> bool {
 /// # Errors
 /// What the operator has to do, if not. A damaged book is reported when it is opened.
 pub fn check_level(disk: &dyn Disk, dir: &Path, known: u32) -> Result<(), String> {
-    let book = read_checked(disk, &dir.join(BOOK_FILE))
-        .ok()
-        .and_then(|bytes| proto::PeerBook::decode(bytes.as_slice()).ok());
-    book.map_or(Ok(()), |book| super::builds::check(known, book.level))
+    stored_level(disk, dir).map_or(Ok(()), |needed| super::builds::check(known, needed))
+}
+
+/// The feature level in the book of a data directory; `None` if it has none that can be read.
+pub fn stored_level(disk: &dyn Disk, dir: &Path) -> Option<u32> {
+    let bytes = read_checked(disk, &dir.join(BOOK_FILE)).ok()?;
+    Some(proto::PeerBook::decode(bytes.as_slice()).ok()?.level)
 }
 
 impl From<&AddressBook> for proto::PeerBook {

@@ -88,6 +88,12 @@ pub fn shard_of(disk: &dyn Disk, dir: &Path) -> Option<Shard> {
     crate::storage::identity::owner(disk, dir).ok().map(|owner| owner.shard)
 }
 
+/// The feature level that the founders of a data directory's cluster supported; 0 if it does not
+/// know that.
+pub fn founding_level_of(disk: &dyn Disk, dir: &Path) -> u32 {
+    crate::storage::identity::owner(disk, dir).map_or(0, |owner| owner.founding_level)
+}
+
 /// This node's part in the bootstrap.
 pub(crate) struct Bootstrap {
     peers: Arc<PeerClient>,

@@ -12,12 +12,30 @@ use parking_lot::Mutex;
 pub struct Builds {
     /// The level of this build.
     pub own: u32,
+    /// The level that the build of a peer must support, even if the cluster is below it.
+    peer_level_min: u32,
     peers: Mutex<BTreeMap<NodeId, u32>>,
 }
 
 impl Builds {
-    pub fn new(own: u32) -> Self {
-        Self { own, ..Self::default() }
+    pub fn new(own: u32, peer_level_min: u32) -> Self {
+        Self { own, peer_level_min, ..Self::default() }
+    }
+
+    /// Checks that this build works with one that supports levels up to `known`.
+    ///
+    /// # Errors
+    /// What the operator has to do, if not.
+    pub fn check_peer(&self, known: u32) -> Result<(), String> {
+        if known >= self.peer_level_min {
+            return Ok(());
+        }
+        Err(format!(
+            "the caller's build supports only feature level {known}, and the new version needs \
+             peers of level {}: stop all nodes, and start all with the new version and \
+             --raise-feature-level",
+            self.peer_level_min
+        ))
     }
 
     /// Records the level that a peer's build supports.

@@ -156,7 +156,7 @@ impl PeerClient {
 
     /// See [`RaftNode::fitness`](crate::node::RaftNode::fitness).
     pub(crate) fn fitness(&self, log: &Log) -> BTreeMap<NodeId, Fitness> {
-        let reported = |peer| Some((NodeId(peer), self.health(peer, ALIVE)?.fitness?));
+        let reported = |peer| Some((NodeId(peer), self.health(peer, ALIVE)?.fitness));
         let own = (NodeId(self.node), self.own_fitness(log));
         self.others().filter_map(reported).chain([own]).collect()
     }

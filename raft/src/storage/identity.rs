@@ -58,6 +58,8 @@ pub struct Owner {
     pub shard: Shard,
     /// The random number of the directory's last start.
     pub nonce: u64,
+    /// See [`Founding::feature_level`].
+    pub founding_level: u32,
 }
 
 /// A data directory that this process has claimed.
@@ -232,6 +234,7 @@ pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<Owner> {
         node: NodeId(identity.node),
         shard: identity.shard.unwrap_or_default().into(),
         nonce: identity.nonce,
+        founding_level: identity.founding_level,
     })
 }
 

@@ -16,7 +16,7 @@ use tonic::transport::Endpoint;
 
 use super::accept::PeerAcceptor;
 use super::connect::PeerConnector;
-use super::{CALLS_MAX, KEEP_ALIVE_MAX, MESSAGE_BYTES_MAX, SILENCE_MAX, WINDOW_BYTES};
+use super::{CALLS_MAX, MESSAGE_BYTES_MAX, SILENCE_MAX, WINDOW_BYTES};
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
 use crate::peers::address_book::AddressBook;
 use crate::proto::{self, peer_client::PeerClient as Stub};
@@ -261,11 +261,7 @@ impl Link {
             .map_err(|error| error.to_string())?;
         let endpoint = endpoint
             .initial_stream_window_size(WINDOW_BYTES)
-            .initial_connection_window_size(WINDOW_BYTES)
-            // A node of 0.1.0 sends no signs of life, but responds to these pings.
-            .http2_keep_alive_interval(Duration::from_secs(2))
-            .keep_alive_timeout(KEEP_ALIVE_MAX)
-            .keep_alive_while_idle(true);
+            .initial_connection_window_size(WINDOW_BYTES);
         let channel = endpoint.connect_with_connector(self.connector.clone()).await;
         let channel = channel.map_err(|error| {
             format!("cannot connect to {}: {}", self.connector.address, error_chain(&error))

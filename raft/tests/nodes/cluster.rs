@@ -206,6 +206,8 @@ pub struct Cluster {
     pub tuning: Tuning,
     /// The newest feature level that the next started nodes support.
     pub level: u32,
+    /// The level that they need of their peers.
+    pub peer_level_min: u32,
     /// The shards of the founders, in the configuration of the next started nodes.
     pub shards: BTreeMap<NodeId, Shard>,
     views: BTreeMap<(u64, GroupId), Arc<Mutex<State>>>,
@@ -292,7 +294,18 @@ impl Cluster {
         let groups = (0..groups).map(GroupId).collect();
         let disks = (1..=3).map(|node| (node, SimDisk::new())).collect();
         let (wires, nodes, hangs, shards, views) = Default::default();
-        Self { wires, nodes, disks, hangs, groups, tuning, level: 0, shards, views }
+        Self {
+            wires,
+            nodes,
+            disks,
+            hangs,
+            groups,
+            tuning,
+            level: 0,
+            peer_level_min: 0,
+            shards,
+            views,
+        }
     }
 
     pub fn id(&self) -> ClusterId {
@@ -311,6 +324,7 @@ impl Cluster {
             tls: None,
             groups: self.groups.clone(),
             level: self.level,
+            peer_level_min: self.peer_level_min,
             tuning: self.tuning.clone(),
         }
     }

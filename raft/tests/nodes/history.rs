@@ -38,6 +38,7 @@ fn start(dir: &Path, shown: &Arc<Mutex<State>>) -> RaftNode {
         tls: None,
         groups: vec![GROUP],
         level: 0,
+        peer_level_min: 0,
         tuning: Tuning { snapshot_every_entries: 20, keep_entries: 5, ..quick() },
     };
     let shown = shown.clone();

@@ -57,6 +57,25 @@ async fn a_build_that_is_too_old_takes_no_part() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_build_refuses_old_peers_without_stopping_them() {
+    let mut cluster = Cluster::new(1, quick()).await;
+    cluster.add(1, 0, 1).await.expect("healthy");
+    cluster.level = 2;
+    cluster.peer_level_min = 2;
+    cluster.kill(3);
+    cluster.start(3);
+    eventually("a refusal", || cluster.nodes[&3].status().refused.identities > 0).await;
+    cluster.add(1, 0, 2).await.expect("the old builds are a majority");
+    assert_eq!(cluster.nodes[&3].ask_level(NodeId(1)).await, None);
+    assert!(!cluster.nodes[&3].reachable().contains(&NodeId(1)));
+    assert!((1..=3).all(|node| cluster.nodes[&node].status().expelled.is_none()));
+
+    cluster.kill(2);
+    cluster.start(2);
+    cluster.add(3, 0, 3).await.expect("the new builds are a majority");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replica_that_differs_from_a_majority_stops() {
     let cluster = Cluster::new(2, quick()).await;
     for group in 0..2 {

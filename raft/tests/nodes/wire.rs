@@ -48,6 +48,7 @@ async fn three_nodes_talk_over_grpc() {
             )),
             groups: vec![GroupId(0), GroupId(1)],
             level: 0,
+            peer_level_min: 0,
             tuning: tuning.clone(),
         };
         let machines: Machines = Arc::new(|_| Box::new(Counter(Arc::default())));

@@ -30,12 +30,6 @@ async fn only_idle_guests_without_an_order_or_a_place_are_forgotten() {
         visitor.post("/user/guest", &json!({"email": email, "refresh": true})).await.expect(201)
     };
 
-    // The user group reaches feature level 2 a moment after the cluster.
-    let operator = cluster.client(1, Role::Operator);
-    let is_raised =
-        async || operator.get("/log/2").await.text.to_lowercase().contains("raise").then_some(());
-    shop::eventually("the level", TIMEOUT, is_raised).await;
-
     let unconfirmed = people::register(&visitor, "ada").await;
     let idle = guest(&new_email("idle")).await;
     let buyer = guest(&new_email("buyer")).await;

@@ -4,15 +4,14 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
-use boxoffice_tests::{binary, check, people};
-use serde_json::{Value, json};
+use boxoffice_tests::{binary, check};
+use serde_json::json;
 use tokio::runtime::Runtime;
 
 use super::rolling::buy_on;
@@ -24,12 +23,12 @@ use crate::payments::exchange;
 
 const SEATS: u32 = 4_000;
 
-/// Options for a cluster that starts at feature level 1, as one that 0.1.0 has founded.
-pub fn at_first_level() -> Options {
-    Options { environment: vec![("FOUNDING_LEVEL", "1".into())], ..Options::default() }
+/// Options for a cluster that starts at feature level 2, as one that 0.2.0-rc.1 has founded.
+pub fn at_second_level() -> Options {
+    Options { environment: vec![("FOUNDING_LEVEL", "2".into())], ..Options::default() }
 }
 
-/// Unlike the command, the route waits for nothing, and lets 0.1.0 keep its feature level.
+/// Unlike the command, the route does not wait for the newest feature level.
 pub async fn bootstrap_by_route(cluster: &Cluster) {
     let admin = cluster.client(1, Role::Admin);
     shop::post_until_definite(&admin, &[cluster.url(1)], "/cluster/bootstrap", &json!({})).await;
@@ -50,59 +49,6 @@ async fn the_nodes_raise_the_feature_level_of_a_new_cluster() {
         (status["feature_level"] == status["feature_level_supported"]).then_some(())
     })
     .await;
-}
-
-/// Only level 2 tells the owner of a new API key. That rule is one of a user group, while the
-/// upgrade is finalized in the catalog.
-#[tokio::test]
-#[ignore = "campaign"]
-async fn the_new_rules_apply_as_soon_as_the_upgrade_is_finalized() {
-    let cluster = Cluster::prepare(Options { nodes: 1, ..at_first_level() }).expect("a node");
-    cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
-    bootstrap_by_route(&cluster).await;
-    let (owner, olga) = people::organiser(&cluster, 1).await;
-    let admin = cluster.client(1, Role::Admin);
-    shop::eventually("the upgrade to be finalized", TIMEOUT, async || {
-        let reply = admin.post("/cluster/finalize", &json!({"dry_run": false})).await;
-        (reply.status == 200).then_some(())
-    })
-    .await;
-    let _ = owner.post("/key", &json!({"name": "Shop", "scopes": ["events"]})).await.expect(201);
-    cluster.email_with(&olga.email, "new API key").await.expect("an e-mail");
-}
-
-/// Checks that a node refuses presales, exchanges, changes of seats, prices by scarcity, named
-/// tiers and bundles, and does not offer PayPal.
-async fn assert_first_level(staff: &Client, event: &str, order: &Value) {
-    let presale = json!({"code": "FANS", "presale": true, "from": "2020-01-01T00:00:00Z"});
-    let start = dated("YYYY-12-01T00:00:00Z");
-    let copy = |key: &str, value: Value| json!({"copy_of": event, "starts_at": start, key: value});
-    let tiers = json!([{"name": "Early bird", "places": 5, "price": 4_000}, {"price": 5_000}]);
-    let dates = crate::bundles::dates(staff).await;
-    let until = crate::bundles::first_start(staff, &dates).await;
-    let bundle = json!({"dates": dates, "seats": [0], "until": until});
-    let hold = format!("/event/{event}/hold");
-    for (path, body) in [
-        (format!("/event/{event}/promo"), presale),
-        ("/event".into(), copy("exchange", json!({}))),
-        ("/event".into(), copy("pricing", json!([{"type": "scarcity", "ceiling": 8_000}]))),
-        ("/event".into(), copy("pricing", json!([{"type": "tiers", "tiers": tiers}]))),
-        ("/event".into(), json!({"name": "The Season", "prices": 9_000, "bundle": bundle})),
-        (hold.clone(), json!({"seats": [5], "replaces": order["tickets"]})),
-        (
-            format!("/order/{}/seats", shop::id(order)),
-            json!({"seats": [5], "tickets": order["tickets"]}),
-        ),
-    ] {
-        shop::eventually(&format!("the refusal of {path}"), TIMEOUT, async || {
-            let reply = staff.try_post(&path, &new_key(), &body).await.expect("a response");
-            assert_eq!(reply.status, 503, "{}", reply.text);
-            reply.text.find("finalized the upgrade to version 0.2.0")
-        })
-        .await;
-    }
-    let held = staff.post(&hold, &json!({"best": {"quantity": 1}})).await.expect(201);
-    assert_eq!(held["payment_methods"], json!(["card"]));
 }
 
 /// Puts ten seats on sale under the policy `demand`, and sells one.
@@ -174,28 +120,34 @@ fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn F
     );
 }
 
-/// `UPGRADE_FROM` is the absolute path of 0.1.0, which `scripts/previous-release` builds. Without
-/// it, this build plays both parts.
+/// `UPGRADE_FROM` is the absolute path of 0.2.0-rc.1, which `scripts/previous-release` builds.
+/// Without it, this build plays both parts.
 #[test]
 #[ignore = "long campaign"]
 fn an_earlier_binary_is_replaced_during_a_sale() {
     let _permit = permit(Load::Heavy);
     let release = std::env::var_os("UPGRADE_FROM").map(PathBuf::from);
-    let mut options = at_first_level();
+    let mut options = at_second_level();
     options.raft.snapshot_entries = 10;
     options.raft.keep_entries = 2;
     let cluster = Cluster::prepare(options).expect("configurations are written");
     let runtime = Runtime::new().expect("a runtime");
     let start = |node, is_new: bool| {
-        let mut config = backup::config_of(&cluster, node);
-        config.payment.methods = is_new.then(|| vec![PaymentMethod::Card, PaymentMethod::Paypal]);
-        backup::write_config(&cluster.config(node), &config);
         let program = release.as_deref().filter(|_| !is_new).unwrap_or(binary::boxoffice());
         cluster.spawn_program(node, program, None).expect("it starts");
     };
     cluster.provider().spawn().expect("the provider starts");
     (1..=3).for_each(|node| start(node, false));
     runtime.block_on(bootstrap_by_route(&cluster));
+    let operator = cluster.client(1, Role::Operator);
+    let reach_level = async |level: u32| {
+        shop::eventually("the feature level", TIMEOUT, async || {
+            (operator.get("/status").await.body["feature_level"] == level).then_some(())
+        })
+        .await;
+    };
+    // The old build is ready before its cluster has risen.
+    runtime.block_on(reach_level(2));
 
     let staff = cluster.client(1, Role::Coordinator);
     let buyer = cluster.client(2, Role::Customer);
@@ -225,13 +177,6 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
             cluster.wait_ready().expect("it gets ready");
             progress();
             assert!(node == 3 || release.is_none() || !finalize(), "the versions differ");
-            if is_new {
-                runtime.block_on(assert_first_level(
-                    &staff.moved_to(&cluster.url(node)),
-                    &priced,
-                    &old,
-                ));
-            }
             // A late refund brings the event back from its file, on the nodes of both versions.
             let _ = runtime.block_on(staff.post(&refund, &json!({"amount": 100}))).expect(201);
             let next = runtime.block_on(buyer.post(&path, &json!({"best": {"quantity": 1}})));
@@ -245,6 +190,7 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
         assert!(String::from_utf8_lossy(&report.stdout).contains("cluster finalize"), "{report:?}");
         runtime.block_on(async {
             shop::eventually("news of node 3", TIMEOUT, async || finalize().then_some(())).await;
+            reach_level(3).await;
             let terms = json!({"exchange": {"keep_fixed": 200}});
             let _ = shop::change(&staff, &priced, &terms).await.expect(200);
             exchange::approve(&cluster, &exchange::begin(&buyer, &priced, &old).await).await;

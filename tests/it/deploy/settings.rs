@@ -122,4 +122,6 @@ fn the_version_names_the_commit() {
     let head = git.ok().map(|done| String::from_utf8_lossy(&done.stdout).into_owned());
     let commit = std::env::var("BOXOFFICE_COMMIT").ok().or(head).unwrap_or_default();
     assert!(version.contains(&format!(" ({commit:.14}")), "{version}");
+    assert!(version.contains("\noldest data: 0.1.0 (feature level 1)"), "{version}");
+    assert!(version.contains("\noldest peer: 0.2.0-rc.1 (feature level 2)"), "{version}");
 }

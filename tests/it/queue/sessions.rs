@@ -109,6 +109,7 @@ async fn open_queue(world: &World) -> EventId {
         world.start(node).await.expect("the node starts");
     }
     world.bootstrap().await;
+    stage::wait_for_features(world).await;
     let event = stage::set(world, "sessions").await[0];
     stage::queue(world, event).await;
     let backend = world.inspect(1, Node::backend).expect("the node runs");

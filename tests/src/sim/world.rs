@@ -383,6 +383,7 @@ impl World {
             shards: config.shards(),
             groups: config.groups.of_shard(shard).collect(),
             level: boxoffice_ledger::feature_level::FeatureLevel::newest().0,
+            peer_level_min: boxoffice_ledger::feature_level::FeatureLevel::OLDEST_SERVED.0,
             tuning: Tuning {
                 heartbeat_ms,
                 election_min_ms,

@@ -61,8 +61,7 @@ pub struct ReservationView {
     pub reservation: Reservation,
     /// The subscriber of a renewal, or else the caller, who has no address.
     pub person: Person,
-    /// `None` below feature level 2.
-    pub link: Option<String>,
+    pub link: String,
     /// Whether its hold is that of the link, and not of a seller.
     pub is_held_online: bool,
 }

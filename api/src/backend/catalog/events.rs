@@ -1,7 +1,6 @@
 //! Events and their sales.
 
 use boxoffice_ledger::command::{BlockAction, Event, SaleAction, SaleTerms};
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, PerformerId};
 use boxoffice_ledger::model::orders::Receipt;
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
@@ -130,8 +129,6 @@ pub trait Events: Send + Sync + 'static {
         write: WriteContext,
         input: EventInput,
     ) -> BackendResult<Written<SavedEvent>>;
-    /// That of the catalog on this node. It decides how deadlines move.
-    fn feature_level(&self) -> FeatureLevel;
     /// An unsaved draft that equals an event, with the current prices, capacities and blocked seats
     /// of its sale.
     async fn copy_of_event(&self, write: WriteContext, event: EventId) -> BackendResult<EventView>;

@@ -23,8 +23,9 @@ pub struct ClusterStatus {
     pub node: u64,
     /// The first of these that applies. `no_quorum`: fans can browse, but not book.
     /// `partial_quorum`: the events or accounts of some groups are unavailable. `disks_full`: too
-    /// many nodes have no room for entries. `restoring`: payments are being checked after a
-    /// restore. `standby`: a restored cluster waits for `boxoffice backup activate`.
+    /// many nodes have no room for entries. `upgrading`: nothing is sold until all nodes run the
+    /// new version. `standby`: a restored cluster waits for `boxoffice backup activate`.
+    /// `restoring`: payments are being checked after a restore.
     /// `no_payment_provider`: only free tickets can be booked. `degraded`: a data node is down, or
     /// lacks its disk, a peer or the payment provider; its `problem` says which. `operational`.
     pub verdict: Named<Verdict>,
@@ -46,6 +47,7 @@ pub enum Verdict {
     NoQuorum,
     PartialQuorum,
     DisksFull,
+    Upgrading,
     Standby,
     Restoring,
     NoPaymentProvider,

@@ -281,8 +281,8 @@ static TABLE: &[Entry] = &[
         "The cluster was restored from a backup. Reads work. Sales resume once an operator has \
          activated it, and recent payments are checked."),
     entry(Code::Upgrading, "upgrading", 503, "Cluster upgrade in progress", true,
-        "This needs the new version. It works once all nodes run that, and the operator has run \
-         `boxoffice cluster finalize`."),
+        "This needs the new version. It works once all nodes run that, and the operator has \
+         finalized the upgrade. `boxoffice doctor` names the missing step."),
     entry(Code::OutcomeUnknown, "outcome_unknown", 504, "Outcome unknown", true,
         "The request may or may not have taken effect. Repeat it with the same Idempotency-Key: it \
          takes effect at most once."),

@@ -122,7 +122,7 @@ async fn list(
                 .collect(),
             hold: one.hold.map(Text),
             is_held_online: *is_held_online,
-            link: link.as_deref(),
+            link,
             expires_at: one.expires_at.map(Rfc3339),
         }
     }))
@@ -286,9 +286,8 @@ struct ReservationOut<'a> {
     /// being paid.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_held_online: bool,
-    /// Whoever has it can buy the seats online. Absent until an upgrade from 0.1.0 is finalized.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    link: Option<&'a str>,
+    /// Whoever has it can buy the seats online.
+    link: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     expires_at: Option<Rfc3339>,
 }

@@ -366,7 +366,7 @@ impl EventBody {
                     check.add_problem(pointer, "in_the_past", "must be in the future");
                 }
                 let old_zone = old_venue.map_or(zone, |venue| &venue.time_zone);
-                event.upgrade_deadlines(app.backend.feature_level());
+                event.upgrade_deadlines();
                 zones::move_start(event, start, old_zone, zone);
             }
         }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use boxoffice_api::backend::*;
 use boxoffice_ledger::command::*;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::outcome::Rejection;
@@ -62,10 +61,6 @@ impl Events for Fake {
         _: Option<&str>,
     ) -> BackendResult<Read<Page<ManagedEvent>>> {
         self.stub()
-    }
-
-    fn feature_level(&self) -> FeatureLevel {
-        FeatureLevel::newest()
     }
 
     async fn save_event(

@@ -86,16 +86,3 @@ fn guests_survive_encoding() {
         &ledger_after(&commands_of_guests()),
     );
 }
-
-#[test]
-fn only_commands_with_a_language_need_level_2() {
-    let lines = [
-        "guest user=1",
-        "register user=1",
-        "guest user=1 language=de",
-        "register user=1 language=de",
-        "set-language user=1 language=de",
-    ];
-    let commands = tables::commands(&lines, super::identity::parse);
-    assert!(commands.iter().map(|command| command.feature_level().0).eq([1, 1, 2, 2, 2]));
-}

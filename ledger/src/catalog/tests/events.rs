@@ -22,7 +22,9 @@ fn published() -> Event {
 pub(super) fn published_at(feature_level: FeatureLevel) -> Event {
     let event = full().event(EventId(1)).cloned().unwrap();
     let mut event = Event { starts_at: hour(100), first_start: Some(hour(100)), ..event };
-    event.upgrade_deadlines(feature_level);
+    if feature_level != FeatureLevel::FIRST {
+        event.upgrade_deadlines();
+    }
     event
 }
 

@@ -27,13 +27,12 @@ fn a_fixed_deadline_for_refunds_only_moves_forward() {
 fn a_deadline_that_moved_at_the_first_level_survives_a_copy_and_the_upgrade() {
     let mut event = published_at(FeatureLevel::FIRST);
     event.terms.refunds.until = Some(hour(70));
-    event.upgrade_deadlines(FeatureLevel::FIRST);
     event.move_start(hour(90), |_| None);
     assert_eq!((event.terms.refunds.until, event.terms.moves), (Some(hour(70)), None));
 
     let mut copy = Event { status: EventStatus::Draft, ..event.clone() };
     copy.forget_moves();
-    event.upgrade_deadlines(FeatureLevel::SECOND);
+    event.upgrade_deadlines();
     for mut event in [copy, event] {
         assert_eq!(event.deadline(Deadline::Refunds), Some(hour(60)));
         event.move_start(hour(200), |_| None);

@@ -3,7 +3,7 @@
 use super::*;
 use crate::feature_level::FeatureLevel;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause, Scarcity, Tier};
+use crate::model::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause, Tier};
 
 fn demand() -> Demand {
     Demand {
@@ -83,23 +83,6 @@ fn prices_survive_encoding() {
         terms: SaleTerms { pricing: pricing(), ..terms() },
     };
     check_round_trips("prices", &[price_scenario(), vec![create]].concat(), &[], &priced());
-}
-
-#[test]
-fn scarcity_and_the_names_and_times_of_tiers_need_the_second_level() {
-    let scarcity = Scarcity { base: 2500, floor: None, ceiling: 4000, unit: 1, curve: vec![] };
-    let tiers = |first| Policy::Tiers(vec![first, Tier::new(0, 900)]);
-    let policies = [
-        (1, tiers(Tier::new(1, 0))),
-        (1, Policy::Demand(demand())),
-        (2, Policy::Scarcity(scarcity)),
-        (2, tiers(Tier { name: Some("Early bird".into()), ..Tier::new(1, 0) })),
-        (2, tiers(Tier { until: Some(Timestamp(9)), ..Tier::new(1, 0) })),
-    ];
-    for (level, policy) in policies {
-        assert_eq!(SaleTerms { pricing: vec![policy.clone()], ..terms() }.feature_level().0, level);
-        assert_eq!(set(1, 0, policy).feature_level().0, level);
-    }
 }
 
 #[test]

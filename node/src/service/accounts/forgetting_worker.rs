@@ -8,7 +8,6 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccountLedger, REVIEWS_MAX};
 use boxoffice_ledger::command::AccountCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 
 use crate::service::Service;
 use crate::service::base::context::linearizable;
@@ -22,10 +21,7 @@ const BATCH_PAUSE: Duration = Duration::from_secs(5 * 60);
 pub async fn run(service: Arc<Service>, group: GroupId) {
     loop {
         tokio::time::sleep(PAUSE).await;
-        if !leads(&service, group)
-            || service.feature_level_of(group) < FeatureLevel::SECOND
-            || service.accounts.standby.is_on()
-        {
+        if !leads(&service, group) || service.accounts.standby.is_on() {
             continue;
         }
         let next_batch_at = tokio::time::Instant::now() + BATCH_PAUSE;

@@ -42,7 +42,7 @@ impl Guests for Service {
         visitor: Visitor,
     ) -> BackendResult<OpenedSession> {
         let user = UserId::new(new_id::now_ms(), new_id::slot_of_email(email), new_id::entropy());
-        let language = self.language_to_store(cx);
+        let language = cx.language;
         let mut account =
             boxoffice_api::backend::Account::new(user, email.into(), name.clone(), Role::Guest);
         account.language = language;

@@ -1,9 +1,7 @@
 //! The language of a person: how an account gets it, and how it is found for an address.
 
 use boxoffice_api::backend::{Account, Context};
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::AccountCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::outcome::AccountOutcome;
 
@@ -12,15 +10,10 @@ use crate::service::Service;
 use crate::service::base::context::with_half_the_time;
 
 impl Service {
-    /// The client's language; `None` also while nodes may run that cannot store it.
-    pub(super) fn language_to_store(&self, cx: Context) -> Option<Language> {
-        cx.language.filter(|_| self.feature_level_of(CATALOG) >= FeatureLevel::SECOND)
-    }
-
     /// Stores the client's language if the account has another one, and returns the account. A
     /// failure must not cost the session, so it is left to the next refresh.
     pub(super) async fn follow_language(&self, cx: Context, mut account: Account) -> Account {
-        let new = self.language_to_store(cx).filter(|new| account.language != Some(*new));
+        let new = cx.language.filter(|new| account.language != Some(*new));
         let Some(language) = new else { return account };
         let command = AccountCommand::SetLanguage { user: account.user, language };
         let write = self.write_account(with_half_the_time(cx), account.user, &command);

@@ -55,7 +55,7 @@ impl Service {
         let email = new.email;
         let name = new.name;
         let role = Role::Customer;
-        let language = self.language_to_store(cx);
+        let language = cx.language;
         let command = |request| AccountCommand::Register {
             request,
             user,

@@ -29,10 +29,24 @@ impl Service {
         level.unwrap_or_default()
     }
 
+    /// The level of the catalog. While a node loads or receives that, its address book may already
+    /// know that the cluster has left level 1.
+    pub fn cluster_level(&self) -> FeatureLevel {
+        match self.feature_level_of(CATALOG) {
+            level if level >= FeatureLevel::OLDEST_SERVED => level,
+            level => FeatureLevel(self.raft.book().level).clamp(level, FeatureLevel::OLDEST_SERVED),
+        }
+    }
+
+    /// Whether the cluster has left level 1, at which nothing is sold.
+    pub fn has_risen(&self) -> bool {
+        self.cluster_level() >= FeatureLevel::OLDEST_SERVED
+    }
+
     /// Raises a group of this node to the catalog's level, unless it has that already. Every
     /// command waits for this, so that none meets the old rules once its node has seen the upgrade.
     pub async fn follow_catalog_level(&self, cx: Context, group: GroupId) -> BackendResult<()> {
-        let level = self.feature_level_of(CATALOG);
+        let level = self.cluster_level();
         let raise = match self.counts.kind(group) {
             _ if self.feature_level_of(group) >= level => return Ok(()),
             Some(GroupKind::Events) => SeatLedger::encode_command(&SeatLedger::raise(level)),
@@ -44,15 +58,15 @@ impl Service {
         proposed.await.map(drop).map_err(propose_failure)
     }
 
-    /// Refuses what needs a level that the operator has not finalized. Nothing has been sent then.
+    /// Refuses what needs a level that the cluster has not reached. Nothing has been sent then.
     pub async fn check_supported(&self, cx: Context, needed: FeatureLevel) -> BackendResult<()> {
-        if needed == FeatureLevel::FIRST || needed <= self.feature_level_of(CATALOG) {
+        if needed <= self.cluster_level() {
             return Ok(());
         }
         Box::pin(self.barrier(cx, CATALOG)).await?;
-        if needed <= self.feature_level_of(CATALOG) {
+        if needed <= self.cluster_level() {
             return Ok(());
         }
-        Err(Failure::Upgrading(needed.version().unwrap_or_default()))
+        Err(Failure::Upgrading(needed))
     }
 }

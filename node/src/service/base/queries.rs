@@ -168,8 +168,7 @@ queries! {
     /// The newest tickets of an account.
     30 fn tickets_of(user: UserId, limit: usize) -> Read<Vec<TicketRecord>>;
     31 fn orders_of(user: UserId) -> Read<Vec<(EventId, OrderId)>>;
-    /// A page of the orders of the guests with an address, and of its account. Needs feature
-    /// level 2.
+    /// A page of the orders of the guests with an address, and of its account.
     135 fn orders_at(email: String, account: Option<UserId>, after: Option<OrderId>, limit: usize)
         -> Read<Vec<OrderRecord>>;
     /// The event of an order that this account has bought.
@@ -186,12 +185,10 @@ queries! {
     39 fn count_recipients(event: EventId) -> Read<u64>;
     /// Whether a guest or account is an earlier customer.
     95 fn paid_earlier(user: UserId) -> Read<bool>;
-    /// Those of these sets that are stored. Needs feature level 2.
+    /// Those of these sets that are stored.
     101 fn stored_answers(keys: Vec<AnswersKey>) -> Read<Vec<AnswerSet>>;
-    /// The set of a transfer, or else the buyer's set if it is known to belong to this order. Needs
-    /// feature level 2.
+    /// The set of a transfer, or else the buyer's set if it is known to belong to this order.
     102 fn answers_of_ticket(transfer: AnswersKey, order: OrderId) -> Read<Option<AnswerSet>>;
-    /// Needs feature level 2.
     103 fn account_is_erased(user: UserId) -> Read<bool>;
 
     40 fn sale(event: EventId) -> Read<Option<SaleFacts>>;
@@ -204,13 +201,13 @@ queries! {
     45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<TypedTicket>>;
     /// The gates of an event in memory. Fails if it is archived or unknown.
     46 fn gates(event: EventId) -> Read<Vec<Gate>>;
-    /// The gates that tickets in these sections name. Needs feature level 2.
+    /// The gates that tickets in these sections name.
     146 fn ticket_gates(sections: Vec<(EventId, String)>) -> Read<Vec<Vec<String>>>;
     /// The active promo codes and the gates of an event; none unless it is in memory.
     47 fn grants(event: EventId) -> Read<Grants>;
     /// An order, from memory or from the archive.
     48 fn order(event: EventId, order: OrderId) -> Read<Option<FoundOrder>>;
-    /// An order of any event of the group, from memory or from the archive. Needs feature level 2.
+    /// An order of any event of the group, from memory or from the archive.
     136 fn order_record(order: OrderId) -> Read<Option<OrderRecord>>;
     /// Those of these orders whose events are in memory.
     49 fn orders_in_memory(orders: Vec<(EventId, OrderId)>) -> Read<Vec<(EventId, Order)>>;
@@ -271,26 +268,24 @@ queries! {
     83 fn queue_terms(event: EventId) -> Read<QueueTerms>;
     /// Adds people to a queue, unless they have a place. Returns the outcomes in the same order.
     84 [once] fn join_all(event: EventId, people: Vec<PersonId>) -> Read<Vec<WirePlace>>;
-    /// What an exchange of a buyer's tickets would refund. Needs feature level 2.
+    /// What an exchange of a buyer's tickets would refund.
     85 fn exchange_quote(buyer: UserId, tickets: Vec<TicketId>) -> Read<Exchange>;
     /// Handles a webhook for a node that does not reach the provider. Returns whether that worked.
     86 fn payment_webhook(body: ByteVec, signature: String) -> Read<bool>;
-    /// Those of these accounts, each with its address, that must not be forgotten. Needs feature
-    /// level 2.
+    /// Those of these accounts, each with its address, that must not be forgotten.
     96 fn needed_accounts(accounts: Vec<(UserId, String)>) -> Read<Vec<UserId>>;
-    /// What became of the holds of these checkouts, in memory or archived. Needs feature level 2.
+    /// What became of the holds of these checkouts, in memory or archived.
     104 fn ended_holds(event: EventId, keys: Vec<AnswersKey>) -> Read<EndedHolds>;
-    /// What a date in memory has lent to a bundle. Needs feature level 2.
+    /// What a date in memory has lent to a bundle.
     110 fn loan(date: EventId, bundle: EventId) -> Read<Option<LoanCounts>>;
-    /// The valid tickets of a bundle, in memory or archived. Needs feature level 2.
+    /// The valid tickets of a bundle, in memory or archived.
     118 fn subscriptions(event: EventId, last_date: Option<EventId>) -> Read<Vec<Subscription>>;
     /// What a bundle would refund if this date were cancelled.
     120 fn quote_shares(bundle: EventId, date: EventId) -> Read<ShareTotals>;
     /// What a seat of each level costs without an early discount or a surcharge, in minor units.
-    /// Needs feature level 2.
     121 fn regular_prices(event: EventId) -> Read<Vec<u64>>;
-    /// A reservation that is neither sold nor released. Needs feature level 2.
+    /// A reservation that is neither sold nor released.
     122 fn open_reservation(event: EventId, id: HoldId) -> Read<Option<Reservation>>;
-    /// All tickets of an order of an event in memory, by position. Needs feature level 2.
+    /// All tickets of an order of an event in memory, by position.
     115 fn order_tickets(event: EventId, order: OrderId) -> Read<Vec<TicketRecord>>;
 }

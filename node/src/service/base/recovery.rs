@@ -1,16 +1,21 @@
-//! Keeps sales closed while a restored cluster recovers.
+//! Keeps sales closed while a restored cluster recovers, or one of feature level 1 rises.
 
 use std::sync::atomic::Ordering;
 
 use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_ledger::feature_level::FeatureLevel;
 
 use crate::service::Service;
 
 impl Service {
-    /// Fails after a restore, until the cluster is activated and its payments are settled.
+    /// Fails after a restore, until the cluster is activated and its payments are settled. Also
+    /// fails at feature level 1.
     pub fn check_open(&self) -> BackendResult<()> {
         if self.base.is_open.load(Ordering::Relaxed) {
             return Ok(());
+        }
+        if !self.has_risen() {
+            return Err(Failure::Upgrading(FeatureLevel::OLDEST_SERVED));
         }
         let catalog = self.replicas.catalog.read();
         if !catalog.backup_status().is_open() {

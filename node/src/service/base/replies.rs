@@ -86,9 +86,9 @@ pub struct GroupMembers {
     pub is_joint: bool,
     #[n(4)]
     pub leader: Option<u64>,
-    /// The voters that an unfinished change adds or removes. `None` from version 0.1.0.
+    /// The voters that an unfinished change adds or removes.
     #[n(5)]
-    pub pending_voters: Option<Vec<u64>>,
+    pub pending_voters: Vec<u64>,
 }
 
 /// An [`EntryId`] in a query.
@@ -264,9 +264,9 @@ pub struct CurrentTerms {
     pub terms: SaleTerms,
     #[n(1)]
     pub area_capacities: Vec<u32>,
-    /// The active presale codes that let nobody buy early; `None` from a node of 0.1.0.
+    /// The active presale codes that let nobody buy early.
     #[n(2)]
-    pub codes_without_presale: Option<Vec<String>>,
+    pub codes_without_presale: Vec<String>,
     /// The latest expiry of an open reservation.
     #[n(3)]
     pub reserved_until: Option<Timestamp>,

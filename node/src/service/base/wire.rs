@@ -23,7 +23,7 @@ use super::ask::Ask;
 /// arrives in time.
 const RESPONSE_MARGIN: Duration = Duration::from_millis(100);
 
-/// Stands for [`Failure::Internal`] in `NotReady`, because 0.1.0 cannot decode a new variant.
+/// Stands for [`Failure::Internal`] in `NotReady`. Version 0.2.0-rc.1 compares this text.
 const INTERNAL: &str = "A node of another shard had an internal error.";
 
 /// A value that can be sent.
@@ -113,7 +113,9 @@ impl From<Failure> for WireFailure {
         match failure.first() {
             Failure::Rejected(rejection, revision) => Self::Rejected(rejection, to_wire(revision)),
             Failure::NotFound(what) => Self::NotFound(what.into()),
-            Failure::Upgrading(version) => Self::Upgrading(version.into()),
+            Failure::Upgrading(level) => {
+                Self::Upgrading(level.version().unwrap_or_default().into())
+            }
             Failure::NotReady(why) => Self::NotReady(why),
             Failure::ArchiveUnreadable { is_lost } => Self::ArchiveUnreadable(is_lost),
             Failure::NoQuorum(ms) => Self::NoQuorum(ms),
@@ -139,9 +141,9 @@ impl From<WireFailure> for Failure {
                     .unwrap_or("object"),
             ),
             WireFailure::Upgrading(version) => {
-                let mut known = (1..=FeatureLevel::newest().0)
-                    .filter_map(|level| FeatureLevel(level).version());
-                Self::Upgrading(known.find(|known| *known == version).unwrap_or_default())
+                let mut levels = (1..=FeatureLevel::newest().0).map(FeatureLevel);
+                let level = levels.find(|level| level.version() == Some(&version));
+                Self::Upgrading(level.unwrap_or(FeatureLevel::OLDEST_SERVED))
             }
             WireFailure::NotReady(why) if why == INTERNAL => Self::Internal,
             WireFailure::NotReady(why) => Self::NotReady(why),

@@ -58,6 +58,26 @@ pub enum Worker {
 
 impl Worker {
     pub const ALL: &[Self] = Self::VARIANTS;
+
+    /// Whether it runs before the cluster has left feature level 1. The others would move money,
+    /// send messages or apply that level's rules, so they wait.
+    pub fn runs_at_first_level(self) -> bool {
+        matches!(
+            self,
+            Self::Alerts
+                | Self::ArchiveFiles
+                | Self::Backups
+                | Self::Images
+                | Self::Invariants
+                | Self::JoinLists
+                | Self::Joins
+                | Self::Levels
+                | Self::Members
+                | Self::Registry
+                | Self::Replicas
+                | Self::Search
+        )
+    }
 }
 
 /// The context of a worker's write.

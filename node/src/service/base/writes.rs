@@ -112,8 +112,8 @@ impl Service {
         }
     }
 
-    /// All commands of this node take this path. It refuses those that some members of the group do
-    /// not support yet.
+    /// All commands of this node take this path. It refuses those that need a higher feature level
+    /// than the cluster has.
     pub async fn propose<M: Machine>(
         &self,
         cx: Context,

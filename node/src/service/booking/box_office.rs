@@ -5,9 +5,7 @@ use boxoffice_api::backend::{
     BackendResult, BoxOffice, Caller, Context, Failure, HoldInput, InPersonSale, Page, Payment,
     People, Person, Read, Renewals, ReservationFilter, ReservationView, WriteContext, Written,
 };
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{HoldBounds, PaymentCommand, ReservationAction, Role, SeatCommand};
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Request, Slot, UserId};
 use boxoffice_ledger::model::orders::InPerson;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
@@ -172,9 +170,8 @@ impl BoxOffice for Service {
             self.find_people(cx, found.iter().filter_map(|one| one.buyer).collect()).await?;
         let mut value =
             self.scan_sale(cx, move || page_of(found, &people, text.as_deref(), limit)).await?;
-        let has_links = self.feature_level_of(CATALOG) >= FeatureLevel::SECOND;
         for ReservationView { reservation, link, is_held_online, .. } in &mut value.items {
-            *link = has_links.then(|| self.reservation_link(event, reservation.id));
+            *link = self.reservation_link(event, reservation.id);
             *reservation = sale.with_true_expiry(reservation);
             *is_held_online = sale.is_held_by_link(reservation);
         }
@@ -248,7 +245,7 @@ fn page_of(
         ReservationView {
             person: subscriber.unwrap_or_else(caller),
             reservation,
-            link: None,
+            link: String::new(),
             is_held_online: false,
         }
     });

@@ -7,10 +7,8 @@ use boxoffice_api::backend::{
     BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision,
     SaleRound, SaleStage, WriteContext, Written,
 };
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{HoldBounds, Role, SeatCommand};
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId, Request, UserId};
 use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
@@ -229,9 +227,7 @@ impl Service {
     ) -> SeatCommand {
         let WriteContext { caller, request, .. } = write;
         let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
-        // Below level 2, no code needs a proof.
-        let proof = input.proof.filter(|_| self.feature_level_of(CATALOG) >= FeatureLevel::SECOND);
-        let HoldInput { choice, expect_total, promo, .. } = input;
+        let HoldInput { choice, expect_total, promo, proof, .. } = input;
         SeatCommand::Hold {
             request,
             event,

@@ -57,7 +57,6 @@ impl Pricing for Service {
         let listed = self.event_to_manage(linearizable(cx), caller, event).await?;
         let terms = &listed.terms;
         let PolicyChange { level, policy, price, reason } = change;
-        self.check_supported(cx, policy.feature_level()).await?;
         if let Some(detail) = price.and_then(|price| self.price_error(terms.currency, price)) {
             return Err(invalid("/price", "not_payable", &detail));
         }

@@ -6,7 +6,6 @@ use boxoffice_api::backend::{
 };
 use boxoffice_api::bugs;
 use boxoffice_ledger::command::SeatCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::promos::{PromoAction, PromoReason, PromoTerms};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
@@ -147,7 +146,6 @@ impl Service {
         if may_be_presale {
             let sale = self.frozen_sale(linearizable(cx), event).await?.value;
             if let Some(refusal) = presale_error(&sale, &action, self.clock()) {
-                self.check_supported(cx, FeatureLevel::SECOND).await?;
                 self.refuse_if_new(cx, self.event_group(event), request, refusal).await?;
             }
         }

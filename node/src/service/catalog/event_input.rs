@@ -29,7 +29,6 @@ impl Service {
     ) -> BackendResult<Event> {
         let EventInput { mut event, moved_terms, venue, plan, performers, problems, .. } = input;
         let WriteContext { cx, request, .. } = write;
-        self.check_supported(cx, event.feature_level()).await?;
         let named = performers.as_deref().unwrap_or_default();
         if let Err(refusal) =
             self.check_event(write, &event, moved_terms.as_deref(), named, problems).await

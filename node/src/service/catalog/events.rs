@@ -14,7 +14,6 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
     BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand,
 };
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
@@ -126,10 +125,6 @@ impl Events for Service {
             .flatten()
             .collect();
         Ok(Read { value: Page { items, next }, revision, age_ms })
-    }
-
-    fn feature_level(&self) -> FeatureLevel {
-        self.feature_level_of(CATALOG)
     }
 
     async fn save_event(

@@ -80,7 +80,7 @@ impl Service {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(linearizable(cx), caller, id).await?;
         event.announcement = reason.map_or(event.announcement, str::to_owned);
-        event.upgrade_deadlines(self.feature_level_of(CATALOG));
+        event.upgrade_deadlines();
         let refusal = match starts_at {
             _ if event.status != EventStatus::Published => {
                 let detail = format!(

@@ -54,7 +54,7 @@ impl Service {
         if old.is_some_and(|old| old.terms.opens_by_hand || old.terms.opens_at > Some(now))
             && let Ok(sale) = self.ask_event(cx, new.id).current_terms(new.id).await
         {
-            let codes = sale.value.codes_without_presale.unwrap_or_default();
+            let codes = sale.value.codes_without_presale;
             warnings.extend(codes.iter().map(|code| Problem {
                 pointer: "/on_sale_at".into(),
                 code: "no_presale",

@@ -94,6 +94,7 @@ impl Service {
             _ if self.raft.status().groups.iter().any(|group| !group.has_room) => {
                 Verdict::DisksFull
             }
+            _ if !self.has_risen() => Verdict::Upgrading,
             _ if self.replicas.catalog.read().backup_status().is_standby() => Verdict::Standby,
             _ if self.check_open().is_err() => Verdict::Restoring,
             _ if !self.payments.takes_payments() => Verdict::NoPaymentProvider,

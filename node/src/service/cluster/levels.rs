@@ -1,4 +1,4 @@
-//! Finalizes an upgrade, by raising the feature level of the catalog.
+//! Raises the feature level of the catalog, and tells which nodes that waits for.
 
 use boxoffice_api::backend::{BackendResult, Context, Upgrade};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -17,6 +17,36 @@ use crate::service::Service;
 use crate::service::base::writes::{refused, unconfirmed};
 
 impl Service {
+    /// The data nodes that do not respond, or whose build is refused.
+    pub(super) fn awaited_nodes(&self) -> Vec<NodeId> {
+        let reachable = self.raft.reachable();
+        let catalog = self.replicas.catalog.read();
+        let data_nodes = catalog.members().present().filter(|member| !member.is_front());
+        let nodes = data_nodes.map(|member| NodeId(member.node));
+        nodes.filter(|node| *node != self.node && !reachable.contains(node)).collect()
+    }
+
+    /// Checks that the cluster has left feature level 1.
+    ///
+    /// # Errors
+    /// What it waits for, and what the operator can do.
+    pub(super) fn check_risen(&self) -> Result<(), String> {
+        if self.has_risen() {
+            return Ok(());
+        }
+        let awaited: Vec<String> = self.awaited_nodes().iter().map(ToString::to_string).collect();
+        if awaited.is_empty() {
+            return Err("nothing is sold until the cluster has left feature level 1".into());
+        }
+        let is_new = FeatureLevel(self.raft.founding_level()) >= FeatureLevel::OLDEST_SERVED;
+        let how = if is_new { "" } else { " with this version and --raise-feature-level" };
+        Err(format!(
+            "nothing is sold at feature level 1, and its rise waits for {}: start each{how}, or \
+             run `boxoffice cluster remove` if it is lost for good",
+            awaited.join(", ")
+        ))
+    }
+
     /// Asks the members what they support, and raises the catalog's level to `wanted`, or without
     /// one to the highest that any of them supports.
     /// An older build halts at that command even if the catalog refuses it, so it is checked here.

@@ -1,6 +1,6 @@
 //! Raises feature levels. A new cluster's catalog rises to the level at which it was founded, and
-//! the other groups follow the catalog, even if they get no command. Only an operator finalizes an
-//! upgrade.
+//! any other to level 2: its nodes have started only with the operator's consent to that. The other
+//! groups follow the catalog, even if they get no command. Only an operator finalizes an upgrade.
 //!
 //! All of this follows from stored state, so after a crash the next leader continues.
 
@@ -24,13 +24,16 @@ pub async fn run(service: Arc<Service>) {
 }
 
 async fn update(service: &Service, group: GroupId) -> Result<(), Failed> {
-    let founded_at = FeatureLevel(service.raft.founding_level());
-    if group == CATALOG && service.feature_level_of(CATALOG) < founded_at && has_members(service) {
-        service.raise_level(context(), Some(founded_at), false).await?;
+    let wanted = FeatureLevel(service.raft.founding_level()).max(FeatureLevel::OLDEST_SERVED);
+    if group == CATALOG && service.feature_level_of(CATALOG) < wanted && has_all_nodes(service) {
+        let raised = service.raise_level(context(), Some(wanted), false).await;
+        // Sales wait for this, so it is retried within seconds.
+        raised.map_err(|failure| Failed::outage(Failed::from(failure).why))?;
     }
     Ok(service.follow_catalog_level(context(), group).await?)
 }
 
-fn has_members(service: &Service) -> bool {
-    !service.replicas.catalog.read().members().is_empty()
+fn has_all_nodes(service: &Service) -> bool {
+    let has_members = !service.replicas.catalog.read().members().is_empty();
+    has_members && service.awaited_nodes().is_empty()
 }

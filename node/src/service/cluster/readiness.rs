@@ -22,6 +22,7 @@ impl Service {
     pub(super) fn ready(&self) -> Result<(), String> {
         let status = self.raft.status();
         self.check_member(&status)?;
+        self.check_risen()?;
         if !status.writable {
             return Err(
                 "the log of this node accepts no entries: its disk is full or too slow".into()

@@ -54,8 +54,7 @@ pub fn shown_state(
 
 /// False if the replica knows no voters, because it is empty or stopped.
 fn is_without_vote(known: &GroupMembers, node: u64) -> bool {
-    let is_pending =
-        known.pending_voters.as_ref().map_or(known.is_joint, |all| all.contains(&node));
+    let is_pending = known.pending_voters.contains(&node);
     !known.voters.is_empty() && (is_pending || !known.voters.contains(&node))
 }
 
@@ -140,7 +139,7 @@ mod tests {
 
     #[test]
     fn a_vote_counts_once_its_change_is_committed() {
-        let waiting = |voters: &[u64], is_joint: bool, pending_voters: Option<Vec<u64>>| {
+        let waiting = |voters: &[u64], is_joint: bool, pending_voters: Vec<u64>| {
             let known = GroupMembers {
                 id: boxoffice_raft::log::EntryId::default().into(),
                 voters: voters.to_vec(),
@@ -151,14 +150,11 @@ mod tests {
             };
             [1, 4].map(|node| is_without_vote(&known, node))
         };
-        assert_eq!(waiting(&[1, 2], false, Some(vec![])), [false, true]);
-        assert_eq!(waiting(&[1, 2, 4], true, Some(vec![4])), [false, true]);
-        assert_eq!(waiting(&[1, 2, 4], false, Some(vec![4])), [false, true]);
-        assert_eq!(waiting(&[1, 2, 4], false, Some(vec![])), [false, false]);
-        assert_eq!(waiting(&[], false, Some(vec![])), [false, false]);
-        // Version 0.1.0 does not tell which voters are changing.
-        assert_eq!(waiting(&[1, 2, 4], true, None), [true, true]);
-        assert_eq!(waiting(&[1, 2, 4], false, None), [false, false]);
+        assert_eq!(waiting(&[1, 2], false, vec![]), [false, true]);
+        assert_eq!(waiting(&[1, 2, 4], true, vec![4]), [false, true]);
+        assert_eq!(waiting(&[1, 2, 4], false, vec![4]), [false, true]);
+        assert_eq!(waiting(&[1, 2, 4], false, vec![]), [false, false]);
+        assert_eq!(waiting(&[], false, vec![]), [false, false]);
     }
 
     #[test]

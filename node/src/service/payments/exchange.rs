@@ -4,7 +4,6 @@ use boxoffice_api::backend::{BackendResult, Context, Failure, Read, WriteContext
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, SeatCommand};
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId, TicketId, UserId};
 use boxoffice_ledger::model::orders::Exchange;
 use boxoffice_ledger::seats::{OpenExchange, RefundRequest, SeatLedger};
@@ -29,7 +28,6 @@ impl Service {
         tickets: Vec<TicketId>,
     ) -> BackendResult<Option<Exchange>> {
         let WriteContext { cx, caller, request } = write;
-        self.check_supported(cx, FeatureLevel::SECOND).await?;
         let slot = tickets.first().ok_or(Failure::NotFound("ticket"))?.slot();
         let asked = self
             .ask(linearizable(with_half_the_time(cx)), self.counts.of_event_slot(slot.number()));

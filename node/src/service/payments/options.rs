@@ -5,7 +5,6 @@ use boxoffice_api::backend::{
     OrderOptions, Read, RefundInput,
 };
 use boxoffice_api::wire::{Named, Text, money};
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::model::bundles::Places;
@@ -40,8 +39,7 @@ impl Service {
         let own = RefundRequest::of_buyer(caller.user, tickets, self.refunds_until(event), step);
 
         let now = self.times(self.event_group(event));
-        let level = self.feature_level_of(self.event_group(event));
-        let has_seat_changes = self.feature_level_of(CATALOG) >= FeatureLevel::SECOND;
+        let level = self.cluster_level().max(FeatureLevel::OLDEST_SERVED);
         let exchanges_until = self.exchanges_until(event);
         let changes_until = self.seat_changes_until(event);
         let actor = seat_change_actor(caller, &known);
@@ -88,7 +86,7 @@ impl Service {
                     refund: money(old.quoted_refund(), currency),
                 }),
                 exchange_refusal: reason(&exchange),
-                seats_changeable: has_seat_changes && change.is_ok(),
+                seats_changeable: change.is_ok(),
                 seat_change_refusal: reason(&change),
                 allocation: None,
             }

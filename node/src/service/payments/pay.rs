@@ -9,11 +9,9 @@ use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, HoldView, LocalPayment, Payment,
     PaymentResult, Payments, Progress, Revision, WriteContext, Written,
 };
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::SeatCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
 use boxoffice_ledger::model::orders::failure;
 use boxoffice_ledger::money::{Currency, Money};
@@ -85,10 +83,8 @@ impl ActivePayment {
 #[async_trait]
 impl Payments for Service {
     fn payment_methods(&self, currency: Currency) -> Vec<PaymentMethod> {
-        let has_paypal =
-            self.payments.has_paypal && self.feature_level_of(CATALOG) >= FeatureLevel::SECOND;
-        let enabled =
-            [PaymentMethod::Card].into_iter().chain(has_paypal.then_some(PaymentMethod::Paypal));
+        let paypal = self.payments.has_paypal.then_some(PaymentMethod::Paypal);
+        let enabled = [PaymentMethod::Card].into_iter().chain(paypal);
         enabled.filter(|method| self.payments.provider.offers(*method, currency)).collect()
     }
 

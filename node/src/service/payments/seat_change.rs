@@ -5,7 +5,6 @@ use boxoffice_api::backend::{
     WriteContext, Written,
 };
 use boxoffice_ledger::command::{Event, Role, SeatCommand};
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::model::orders::{Actor, Order};
 use boxoffice_ledger::model::tickets::{SeatChange, TicketAction};
@@ -38,7 +37,6 @@ impl SeatChanges for Service {
         let WriteContext { cx, caller, request } = write;
         let SeatChangeInput { tickets, seats, areas, block } = input;
         self.check_open()?;
-        self.check_supported(cx, FeatureLevel::SECOND).await?;
         let found = self.order_to_change(cx, caller, order, &tickets).await?;
         let event = found.event;
         let group = self.event_group(event);

@@ -6,10 +6,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::QueueCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::queue::Brake;
 use boxoffice_ledger::seats::{EventSale, QueueStep, SeatLedger};
@@ -134,11 +132,9 @@ async fn carry_out(
         Due::Step(QueueStep::Watch) => QueueCommand::Watch { event, term },
         Due::Step(QueueStep::Close) => QueueCommand::Close { event },
         Due::Step(QueueStep::Draw) => service.draw_command(event, None).await?,
-        Due::Step(QueueStep::Admit) => QueueCommand::Admit {
-            event,
-            is_slow: brake.is_some(),
-            brake: brake.filter(|_| service.feature_level_of(CATALOG) >= FeatureLevel::SECOND),
-        },
+        Due::Step(QueueStep::Admit) => {
+            QueueCommand::Admit { event, is_slow: brake.is_some(), brake }
+        }
         Due::SalesEnd(_) => QueueCommand::SalesEnd { event, at: service.sale_end(event) },
     };
     service.queue_write(context(), None, command).await?;

@@ -87,12 +87,11 @@ impl Local<'_> {
         let sale = self.service.frozen_sale(self.cx, event).await?;
         let now = self.service.clock();
         Ok(sale.map(|sale| CurrentTerms {
-            codes_without_presale: Some(
-                sale.promos()
-                    .filter(|(promo, _)| promo.active && sale.has_no_presale_for(&promo.terms, now))
-                    .map(|(promo, _)| promo.code.to_string())
-                    .collect(),
-            ),
+            codes_without_presale: sale
+                .promos()
+                .filter(|(promo, _)| promo.active && sale.has_no_presale_for(&promo.terms, now))
+                .map(|(promo, _)| promo.code.to_string())
+                .collect(),
             reserved_until: sale.reservations().filter_map(|one| one.expires_at).max(),
             terms: sale.current_terms(),
             area_capacities: sale.area_counts().iter().map(Counts::total).collect(),

@@ -112,7 +112,7 @@ impl Local<'_> {
             learners,
             is_joint: status.is_joint,
             leader,
-            pending_voters: Some(numbers(status.pending_voters)),
+            pending_voters: numbers(status.pending_voters),
         })
     }
 

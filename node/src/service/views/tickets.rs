@@ -7,10 +7,8 @@ use boxoffice_api::backend::{
     BackendResult, Context, EventView, Failure, Freshness, TicketFormat, TicketView,
 };
 use boxoffice_api::bugs;
-use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::Event;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
 use boxoffice_ledger::model::plan::Plan;
@@ -105,9 +103,6 @@ impl Service {
         cx: Context,
         sections: BTreeSet<(EventId, String)>,
     ) -> BTreeMap<(EventId, String), Vec<String>> {
-        if self.feature_level_of(CATALOG) < FeatureLevel::SECOND {
-            return BTreeMap::new();
-        }
         let cx = Context { freshness: Freshness::Local, ..cx };
         let asked = by_group(sections, |(event, _)| self.event_group(*event)).into_iter().map(
             |(group, sections)| async move {

@@ -177,6 +177,7 @@ c-verdict-degraded = Nicht alle Knoten arbeiten fehlerfrei
 c-verdict-no_quorum = Kein Quorum: Fans können stöbern, aber nicht buchen
 c-verdict-partial_quorum = Einige Veranstaltungen oder Konten sind nicht erreichbar
 c-verdict-disks_full = Die Platten sind voll: Schaffe Platz, um wieder zu verkaufen
+c-verdict-upgrading = Kein Verkauf, bis auf allen Knoten die neue Version läuft
 c-verdict-standby = Wiederhergestellt, wartet auf die Aktivierung
 c-verdict-restoring = Zahlungen werden nach einer Wiederherstellung geprüft
 c-verdict-no_payment_provider = Kein Zahlungsanbieter: Online gibt es nur kostenlose Tickets

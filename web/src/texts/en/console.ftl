@@ -177,6 +177,7 @@ c-verdict-degraded = Not all nodes are healthy
 c-verdict-no_quorum = No quorum: fans can browse, but not book
 c-verdict-partial_quorum = Some events or accounts are unavailable
 c-verdict-disks_full = Disks are full: free some space to sell again
+c-verdict-upgrading = Nothing is sold until all nodes run the new version
 c-verdict-standby = Restored, and waiting for an operator to activate it
 c-verdict-restoring = Payments are being checked after a restore
 c-verdict-no_payment_provider = No payment provider: only free tickets can be booked online

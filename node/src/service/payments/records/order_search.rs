@@ -5,7 +5,6 @@ use std::cmp::Reverse;
 
 use boxoffice_api::backend::{BackendResult, Context, OrderMatch, OrderSearch, Page, Read};
 use boxoffice_ledger::command::OrderRecord;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::OrderId;
 
 use crate::new_id;
@@ -20,7 +19,6 @@ impl Service {
         after: Option<OrderId>,
         limit: usize,
     ) -> BackendResult<Read<Page<OrderMatch>>> {
-        self.check_supported(cx, FeatureLevel::SECOND).await?;
         let Read { value: orders, revision, age_ms } = match search {
             OrderSearch::Email(email) => self.orders_at(cx, email, after, limit + 1).await?,
             OrderSearch::Id(order) => {
