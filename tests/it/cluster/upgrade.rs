@@ -51,7 +51,7 @@ async fn the_nodes_raise_the_feature_level_of_a_new_cluster() {
     .await;
 }
 
-/// Puts ten seats on sale under the policy `demand`, and sells one.
+/// Puts ten seats on sale under the policy `demand`, and sells one. Only the old build can.
 async fn sell_by_demand(staff: &Client, buyer: &Client) -> String {
     let more = json!({"pricing": [{
         "type": "demand",
@@ -66,14 +66,14 @@ async fn sell_by_demand(staff: &Client, buyer: &Client) -> String {
     event
 }
 
-/// Checks that the event of [`sell_by_demand`] keeps its rule until staff switch it.
-async fn switch_to_scarcity(cluster: &Cluster, staff: &Client, buyer: &Client, event: &str) {
-    buy_and_await_price(buyer, event, 1, 4_200).await;
-    let policy = json!({"type": "scarcity", "ceiling": 8_000});
-    let _ = prices::change(staff, event, policy).await.expect(200);
-    let level = prices::price(staff, event).await;
-    assert_eq!(level["policy"]["base"], 4_000);
-    assert_eq!(level["price"]["amount"], 5_000);
+/// Checks that the event of [`sell_by_demand`] has scarcity, with the same bounds and history.
+async fn assert_scarcity(cluster: &Cluster, client: &Client, event: &str) {
+    let policy = shop::eventually("scarcity", TIMEOUT, async || {
+        let policy = prices::price(client, event).await["policy"].take();
+        (policy["type"] == "scarcity").then_some(policy)
+    })
+    .await;
+    assert_eq!(["base", "floor", "ceiling"].map(|name| &policy[name]), [4_200, 2_000, 8_000]);
     prices::assert_verified(&cluster.url(1), event, 3).await;
 }
 
@@ -154,7 +154,7 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
     let past = runtime.block_on(archive::put_on_sale(&staff));
     let priced = runtime.block_on(shop::put_on_sale(&staff, &Terms::free(40).priced(4_000)));
     let old = runtime.block_on(shop::buy(&buyer, &priced, 1));
-    let dynamic = runtime.block_on(sell_by_demand(&staff, &buyer));
+    let dynamic = release.is_some().then(|| runtime.block_on(sell_by_demand(&staff, &buyer)));
     let refund =
         format!("/order/{}/refund", shop::id(&runtime.block_on(shop::buy(&buyer, &past, 0))));
     runtime.block_on(archive::move_start(&staff, &past, 2));
@@ -189,13 +189,18 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
         let report = cluster.command(&["doctor"]);
         assert!(String::from_utf8_lossy(&report.stdout).contains("cluster finalize"), "{report:?}");
         runtime.block_on(async {
+            if let Some(event) = &dynamic {
+                buy_and_await_price(&buyer, event, 1, 4_200).await;
+            }
             shop::eventually("news of node 3", TIMEOUT, async || finalize().then_some(())).await;
             reach_level(3).await;
             let terms = json!({"exchange": {"keep_fixed": 200}});
             let _ = shop::change(&staff, &priced, &terms).await.expect(200);
             exchange::approve(&cluster, &exchange::begin(&buyer, &priced, &old).await).await;
             assert_eq!(exchange::refunded(&buyer, &old["id"]).await, 3_800);
-            switch_to_scarcity(&cluster, &staff, &buyer, &dynamic).await;
+            if let Some(event) = &dynamic {
+                assert_scarcity(&cluster, &buyer, event).await;
+            }
         });
         progress();
     });
