@@ -17,6 +17,7 @@ use boxoffice_ledger::ids::BackupId;
 use boxoffice_node::process::settings;
 use clap::{Args, Subcommand};
 
+use super::convert::steps::quote;
 use super::terminal::output::Output;
 use boxoffice_node::backup::location::{Location, default_dir};
 use boxoffice_node::backup::reading::{self, Listed, Stored};
@@ -60,7 +61,7 @@ pub enum BackupCommand {
 
 /// The location of backups.
 #[derive(Args)]
-struct LocationArgs {
+pub struct LocationArgs {
     /// The directory with the backups.
     #[arg(long, value_name = "DIR", conflicts_with = "config")]
     from: Option<PathBuf>,
@@ -85,7 +86,7 @@ struct ClusterBackups {
 
 impl LocationArgs {
     /// The location as settings that name a directory or a bucket.
-    fn settings(&self) -> anyhow::Result<Backup> {
+    pub fn settings(&self) -> anyhow::Result<Backup> {
         match (&self.from, &self.config.clone().or_else(crate::connection::default_config)) {
             (Some(dir), _) => Ok(Backup {
                 dir: Some(dir.clone()),
@@ -105,6 +106,15 @@ impl LocationArgs {
             }
             (None, None) => bail!("no backup location: use --from or --config"),
         }
+    }
+
+    /// The options that name the location, for a shell.
+    fn options(&self) -> String {
+        let config = self.config.clone().or_else(crate::connection::default_config);
+        let config = config.filter(|_| self.from.is_none());
+        let all = [("--from", &self.from), ("--key-file", &self.key_file), ("--config", &config)];
+        let given = all.iter().filter_map(|(name, path)| Some((name, quote(path.as_ref()?))));
+        Vec::from_iter(given.map(|(name, path)| format!("{name} {path}"))).join(" ")
     }
 
     /// The backups of each cluster, or of the chosen one. It is an error if there are none: an
@@ -141,7 +151,7 @@ impl LocationArgs {
 
     /// The folder of the only cluster that fits the options. It is never guessed: the newest backup
     /// may be that of a drill.
-    async fn choose(&self, backup: Option<BackupId>) -> anyhow::Result<Target> {
+    pub async fn choose(&self, backup: Option<BackupId>) -> anyhow::Result<Target> {
         let mut found = self.list().await?;
         if let Some(backup) = backup {
             found.retain(|cluster| cluster.backups.iter().any(|listed| listed.backup == backup));
@@ -194,7 +204,7 @@ pub fn waits_for(status: &serde_json::Value) -> Option<&'static str> {
 }
 
 /// Reports progress.
-fn print_progress(line: String) {
+pub fn print_progress(line: String) {
     eprintln!("{line}");
 }
 

@@ -11,6 +11,7 @@ mod completions;
 mod config;
 mod connection;
 mod context;
+mod convert;
 mod dev;
 mod doctor;
 pub mod launcher;
@@ -99,6 +100,9 @@ enum Command {
     /// Create, list, verify and restore backups.
     #[command(subcommand)]
     Backup(backup::BackupCommand),
+    /// Convert the data of version 0.2.0-dev.
+    #[command(subcommand)]
+    Convert(convert::ConvertCommand),
     /// Inspect and repair the archive of past events.
     #[command(subcommand)]
     Archive(archive::ArchiveCommand),
@@ -169,6 +173,7 @@ pub fn main() -> ExitCode {
         Command::Cluster(command) => cluster::run(command),
         Command::Openapi => openapi(),
         Command::Backup(command) => backup::run(command),
+        Command::Convert(command) => convert::run(command),
         Command::Archive(command) => archive::run(command),
         Command::Event(command) => catalog::event::run(command),
         Command::Venue(command) => catalog::venue::run(command),

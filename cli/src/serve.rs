@@ -12,6 +12,8 @@ use clap::Args;
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
 
+use crate::convert::steps;
+
 /// The variable for `--raise-feature-level`.
 pub const RAISE_VARIABLE: &str = "BOXOFFICE_RAISE_FEATURE_LEVEL";
 
@@ -70,7 +72,7 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
     let sources = settings::sources(&args.config)?;
     let config = settings::for_this_machine(&sources)?;
     let _traces = crate::traces::start(&config)?;
-    let served = serve(config, args);
+    let served = serve(config, args).map_err(|error| steps::explain(error, &args.config));
     match sources.variables().collect::<Vec<_>>() {
         variables if variables.is_empty() => served,
         variables => served.with_context(|| {

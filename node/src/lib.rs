@@ -12,6 +12,7 @@ mod brand;
 mod catalog;
 mod changes;
 pub mod cluster;
+pub mod convert;
 mod download;
 mod feed;
 mod mail;

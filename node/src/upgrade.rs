@@ -24,6 +24,7 @@ use boxoffice_raft::disk::ReadOnlyDisk;
 use boxoffice_raft::storage::data_dir::DataDir;
 use boxoffice_raft::storage::last_run::LastRun;
 
+use crate::convert::OldData;
 use misfit::Misfit;
 pub use record::{Build, Recorder};
 use replay::Trial;
@@ -45,6 +46,10 @@ pub fn check_data(config: &Config, build: &Build, accepts_broken: bool) -> anyho
     let Some(dir) = DataDir::open(path).ok().filter(is_own) else { return Ok(()) };
 
     tracing::info!("another build wrote the data, checking it");
+    let mut old = OldData::find(config);
+    if let Some(old) = old.take_if(|old| old.origin.is_certain) {
+        return Err(old.into());
+    }
     let began = Instant::now();
     let trial = Trial {
         config,
@@ -53,7 +58,9 @@ pub fn check_data(config: &Config, build: &Build, accepts_broken: bool) -> anyho
         is_latest: latest.is_some(),
         accepts_broken,
     };
-    let entries = trial.run().map_err(|misfit| refusal(config, build, latest, &misfit))?;
+    let entries = trial.run().map_err(|misfit| {
+        old.into_iter().fold(refusal(config, build, latest, &misfit), anyhow::Error::context)
+    })?;
     tracing::info!(entries, ms = began.elapsed().as_millis() as u64, "the data fits this build");
     Ok(())
 }

@@ -85,11 +85,12 @@ pub async fn run(args: CreateArgs) -> anyhow::Result<ExitCode> {
             .config_path()
             .context("--offline needs --config, with the configurations of the stopped nodes")?;
         let read = |path: &str| crate::serve::read_config_anywhere(path.as_ref());
-        offline(
-            &args,
-            &paths.to_string_lossy().split(',').map(read).collect::<anyhow::Result<Vec<_>>>()?,
-        )
-        .await?
+        let paths = paths.to_string_lossy();
+        let configs = paths.split(',').map(read).collect::<anyhow::Result<Vec<_>>>()?;
+        for (path, config) in paths.split(',').zip(&configs) {
+            crate::convert::steps::check_data(path.as_ref(), config)?;
+        }
+        offline(&args, &configs).await?
     } else {
         online(&args).await?
     };

@@ -12,6 +12,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::{LocationArgs, Output, print_progress, select_backup};
+use crate::convert::steps::{Call, Restore, check_backup};
 use crate::serve::secret_files;
 use crate::terminal::output::table;
 use boxoffice_ledger::feature_level::FeatureLevel;
@@ -77,6 +78,17 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
             configs.push(adapt(&args, path, config, &stored)?);
         }
     }
+
+    let restore = Restore {
+        into: &args.into,
+        out: args.out.as_deref(),
+        dirs: configs.iter().map(|config| config.data_dir.as_path()).collect(),
+        until_us: args.until,
+        flags: [("--new-secret", args.new_secret), ("--without-archive", args.without_archive)],
+    };
+    let settings = args.place.settings()?;
+    let call = Call { place: args.place.options(), settings, restore: Some(restore) };
+    check_backup(&target, &stored, call).await?;
 
     let plan = Plan::new(&stored, configs, args.until)?;
     let begun = Instant::now();

@@ -10,6 +10,7 @@ use serde_json::json;
 
 use super::restore::{Speed, print_groups, value_of_groups};
 use super::{LocationArgs, Output, print_progress, select_backup};
+use crate::convert::steps::{Call, check_backup};
 use crate::terminal::exit::VIOLATION;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
@@ -40,6 +41,11 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
         Ok(stored) => stored,
         Err(error) => return Ok(violation(&error)),
     };
+    let call =
+        Call { place: args.place.options(), settings: args.place.settings()?, restore: None };
+    if let Err(error) = check_backup(&target, &stored, call).await {
+        return Ok(violation(&error));
+    }
     let begun = Instant::now();
     let state = match check(&target, &stored).await {
         Ok(state) => state,

@@ -9,7 +9,7 @@ use super::snapshot::same;
 const WITHOUT_CONNECTION: &str = "dev,serve,sandbox-provider,token,secret,config,openapi,context,\
                                   completions,man,exit-codes,version,check stripe,cluster \
                                   init,cluster cert,backup list,backup verify,backup restore,user \
-                                  admin-link,cluster join";
+                                  admin-link,cluster join,convert";
 
 /// The names in the list of commands.
 fn commands(help: &str) -> Vec<String> {

@@ -22,7 +22,7 @@ const LEDGER: &str = "
 const NODE: &str = "
     process problems standby new_id download api_config texts accounts booking payments brand \
         tickets mail alerts media archive queue changes
-    catalog feed replica cluster backup upgrade service start
+    catalog feed replica cluster backup convert upgrade service start
 ";
 
 const RAFT: &str = "

@@ -70,6 +70,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "ledger/",
             "raft/",
             "node/src/backup",
+            "node/src/convert",
             "node/src/service/responder/groups.rs",
             "node/src/service/backup/remote_history.rs",
             "tests/it/cluster/traces.rs",

@@ -55,6 +55,16 @@ impl StoredJournal {
         Ok(public_changes(changes) != stored)
     }
 
+    /// The next row; `None` at the end.
+    ///
+    /// # Errors
+    /// As for [`Self::open`].
+    pub fn next_row(&mut self) -> io::Result<Option<JournalRow>> {
+        let row = self.next.take();
+        self.advance()?;
+        Ok(row)
+    }
+
     fn skip_to(&mut self, index: u64) -> io::Result<()> {
         while let Some(row) = self.next.as_ref().filter(|row| row.index < index) {
             self.previous = row.index;
