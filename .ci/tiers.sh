@@ -24,6 +24,7 @@ long_tier() {
 }
 
 release_tier() {
+  for commit in e752c3c9 99ab8576 b9bdde1e 918faec9; do phase scripts/previous-release $commit; done
   phase scripts/campaigns --tier release
   phase scripts/archive target/debug.tar.gz target/debug/boxoffice
   phase tests/deploy/one-server target/debug.tar.gz
@@ -33,8 +34,7 @@ release_tier() {
 }
 
 phase() {
-  local since=$SECONDS
-  echo "+ $*"
+  local since=$SECONDS && echo "+ $*"
   "$@"
   printf '%6d %s\n' $((SECONDS - since)) "$*" >>target/phase-times
 }

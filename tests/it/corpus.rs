@@ -30,7 +30,7 @@ const VOLATILE: [&str; 2] = ["revision", "sale_round"];
 
 /// Where a corpus that is kept is made. Every Linux machine has this folder, so its path tells
 /// nothing about the one that was used.
-const NEUTRAL_FOLDER: &str = "/dev/shm";
+pub const NEUTRAL_FOLDER: &str = "/dev/shm";
 
 const ADVICE: &str = "Data of an earlier version must give the same responses. Undo the change of \
                       the format, or put the new rule behind a feature level: see \"The frozen \
@@ -58,11 +58,11 @@ pub fn tar(mode: &str, corpus: &Path, folder: &Path, more: &[&str]) {
     assert!(status.expect("tar runs").success());
 }
 
-fn text(value: &Value) -> &str {
+pub fn text(value: &Value) -> &str {
     value.as_str().expect("a string")
 }
 
-async fn read(client: &Client, path: &str) -> Value {
+pub async fn read(client: &Client, path: &str) -> Value {
     client.get(&format!("{path}?consistency=linearizable")).await.expect(200)
 }
 
@@ -214,7 +214,7 @@ async fn freeze(corpus: &Path, parent: &Path) {
 }
 
 /// The places at which a response differs from the frozen one. New fields are allowed.
-fn differences(place: &str, frozen: &Value, now: &Value) -> Vec<String> {
+pub fn differences(place: &str, frozen: &Value, now: &Value) -> Vec<String> {
     match (frozen, now) {
         (Value::Object(fields), Value::Object(_)) => {
             let stable = fields.iter().filter(|(name, _)| !VOLATILE.contains(&name.as_str()));

@@ -23,6 +23,7 @@ mod corpus;
 #[cfg(feature = "campaign")]
 mod deploy;
 mod fuzz;
+mod houses;
 mod jepsen;
 mod media;
 mod meter;

@@ -84,7 +84,10 @@ impl Cluster {
 
         let nodes = options.nodes as usize;
         let plan = Plan {
-            program: binary::program(),
+            program: Program {
+                path: options.program.clone().unwrap_or_else(|| binary::boxoffice().into()),
+                ..binary::program()
+            },
             name: "test",
             shards: Shard::all(options.shards)
                 .cycle()

@@ -60,6 +60,8 @@ pub struct Options {
     pub folder: Option<PathBuf>,
     /// A file with the secret of another cluster, for a restore. `None` = a new secret.
     pub secret: Option<PathBuf>,
+    /// Another build, for the provider and for the nodes of `launch`.
+    pub program: Option<PathBuf>,
     /// Whether several tests share the cluster until the test run ends. It needs no permit then.
     pub is_shared: bool,
 }
@@ -91,6 +93,7 @@ impl Default for Options {
             planted: "",
             folder: None,
             secret: None,
+            program: None,
             is_shared: false,
         }
     }
