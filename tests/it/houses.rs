@@ -34,6 +34,9 @@ use crate::corpus::{differences, read, text};
 use crate::payments::exchange::reaches;
 use crate::tickets::scan::{SOON, at_second};
 
+/// Lets a node start on data of feature level 1.
+const RAISE: &str = "BOXOFFICE_RAISE_FEATURE_LEVEL";
+
 /// The builds that houses have run, oldest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Build {
@@ -120,7 +123,11 @@ impl House {
         let mut tar = Command::new("tar");
         tar.arg("-xzf").arg(frozen.join("house.tar.gz")).arg("--no-same-owner").arg("-C");
         succeeded(tar.arg(folder.path()));
-        let cluster = Cluster::prepare(options(folder.path())).expect("a configuration");
+        let mut options = options(folder.path());
+        if frozen.ends_with(Build::First.commit()) {
+            options.environment.push((RAISE, "true".into()));
+        }
+        let cluster = Cluster::prepare(options).expect("a configuration");
         cluster.provider().spawn().expect("the provider starts");
         if let Some(state) = state {
             fs::rename(folder.path().join(state), cluster.data_dir(1)).expect("it is frozen");
@@ -237,9 +244,13 @@ fn as_of_today(old: &Value) -> Value {
     }
 }
 
-async fn opens_directly(frozen: &Path) {
+async fn opens_directly(build: Build, frozen: &Path) {
     for state in ["killed", "stopped"] {
         let House { cluster, frozen, .. } = &House::unpack(frozen, Some(state));
+        if build == Build::First {
+            let error = refusal(cluster, &[(RAISE, "false")]).await;
+            assert!(error.contains("--raise-feature-level"), "{error}");
+        }
         cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("the node opens the data");
         check(cluster, frozen).await;
     }
@@ -284,7 +295,7 @@ async fn opens(build: Build, frozen: &Path) {
     if build.is_converted() {
         opens_after_its_conversion(frozen).await;
     } else {
-        opens_directly(frozen).await;
+        opens_directly(build, frozen).await;
     }
 }
 
