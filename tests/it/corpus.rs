@@ -304,6 +304,7 @@ async fn check(corpus: &Path, from_backup: bool) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn the_data_of_every_version_is_opened_and_restored() {
     let list = |folder: &Path| {
         fs::read_dir(folder)

@@ -14,9 +14,9 @@ pub struct Misfit {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// A snapshot, an archive file or the journal cannot be decoded.
+    /// A snapshot, an entry, an archive file or the journal cannot be decoded.
     Layout,
-    /// An entry of the log cannot be decoded or applied, or has another effect.
+    /// An entry of the log cannot be applied, or has another effect.
     Replay,
     /// The state breaks an invariant, or a snapshot has another digest than its records.
     Invariant,

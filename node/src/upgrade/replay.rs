@@ -7,6 +7,7 @@ use std::thread::{Scope, ScopedJoinHandle};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::codec::CodecError;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::seats::SeatLedger;
@@ -140,7 +141,9 @@ impl Trial<'_> {
         while let Some(entry) = replay.step()? {
             let index = entry.index;
             let misfit = |what: &str| Stop::Misfit(Kind::Replay, format!("entry {index} {what}"));
-            let changes = apply(&mut ledger, &entry).map_err(|what| misfit(&what))?;
+            let changes = apply(&mut ledger, &entry).map_err(|error| {
+                Stop::Misfit(Kind::Layout, format!("entry {index} cannot be decoded: {error}"))
+            })?;
             if is_strict && journal.contradicts(index, changes).map_err(unreadable)? {
                 return Err(misfit("has another effect than the change journal shows"));
             }
@@ -218,11 +221,10 @@ impl Coverage {
 fn apply<M: Machine>(
     ledger: &mut LedgerAt<M>,
     entry: &ReplayedEntry,
-) -> Result<Vec<Change>, String> {
+) -> Result<Vec<Change>, CodecError> {
     let mut changes = Vec::new();
     for bytes in &entry.commands {
-        let command =
-            M::decode_command(bytes).map_err(|error| format!("cannot be decoded: {error}"))?;
+        let command = M::decode_command(bytes)?;
         drop(ledger.machine.apply(now_of(entry.stamp), &command, &mut changes));
     }
     ledger.index = entry.index;
