@@ -15,7 +15,7 @@ use boxoffice_tests::shop::{self, Terms, eventually};
 use serde_json::Value;
 
 use super::{Build, opens, options, sales, succeeded};
-use crate::backup::{config_of, configs, shipped, write_config};
+use crate::backup::{configs, shipped};
 use crate::booking::reservation_links;
 use crate::corpus::NEUTRAL_FOLDER;
 use crate::payments::exchange::buy;
@@ -30,10 +30,16 @@ pub fn found(build: Build, folder: &Path, nodes: u64) -> Cluster {
     let program = Some(build.binary());
     let cluster = Cluster::prepare(Options { nodes, backup, program, ..options(folder) });
     let cluster = cluster.expect("the configurations are written");
-    for node in (1..=nodes).filter(|_| build == Build::First) {
-        let mut config = config_of(&cluster, node);
-        config.payment.methods = None;
-        write_config(&cluster.config(node), &config);
+    let unknown: &[&str] = match build {
+        Build::First => &["require_step_up = ", "methods = "],
+        Build::Exchanges => &["require_step_up = "],
+        Build::Bundles | Build::Candidate => &[],
+    };
+    for file in (1..=nodes).map(|node| cluster.config(node)) {
+        let config = fs::read_to_string(&file).expect("a configuration");
+        let is_known = |line: &&str| !unknown.iter().any(|start| line.starts_with(start));
+        let known: String = config.split_inclusive('\n').filter(is_known).collect();
+        fs::write(file, known).expect("it is written");
     }
     cluster.launch().expect("the old build starts");
     cluster
