@@ -74,6 +74,7 @@ fn check(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     // systemd runs this before every start. So only what `serve` refuses may fail here.
     let mut notes = boxoffice_node::start::check(&config)?;
     first_level::check_consent(&config.data_dir, args.raise_feature_level)?;
+    crate::convert::steps::check_data(path, &config)?;
     notes.extend(certificates::check(&config).unwrap_or_else(|error| vec![format!("{error:#}")]));
     if let Err(error) = Location::of_config(&config.backup, &config.data_dir) {
         notes.push(format!("backups will fail: {error:#}"));

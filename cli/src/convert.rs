@@ -63,6 +63,12 @@ async fn data(args: &DataArgs) -> anyhow::Result<()> {
 }
 
 async fn last_backup(args: &LastBackupArgs) -> anyhow::Result<()> {
+    // Any other build refuses rounds that are sound, and their sales would be refunded.
+    let version = Command::new(&args.old).arg("-V").output();
+    let version = version.with_context(|| format!("cannot run {:?}", args.old))?;
+    let version = String::from_utf8_lossy(&version.stdout);
+    ensure!(version.contains("0.2.0-dev"), "--old is {:?}: name 0.2.0-dev", version.trim());
+
     let from = args.place.choose(None).await?;
     let settings = args.place.settings()?;
     // The copy gets another head, so it must not be the original.

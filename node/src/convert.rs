@@ -20,4 +20,4 @@ mod signs;
 
 pub use last_backup::copy_last_backup;
 pub use restored::convert;
-pub use signs::{OldData, Origin, Writer, origin_of_backup};
+pub use signs::{OldData, Origin, Writer, check_replayable, origin_of_backup};

@@ -330,6 +330,21 @@ async fn a_log_without_any_old_layout_is_recognised() {
     let house = House::unpack(&Build::Bundles.frozen(), Some("presale"));
     let error = refusal(&house.cluster, &[]).await;
     assert!(error.starts_with("0.2.0-dev wrote") && error.contains("create --offline"), "{error}");
+    assert!(error.contains("that is commit b9bdde1e"), "{error}");
+
+    // A report on that replay would call the ledger clean.
+    let [dir, config] = [house.cluster.data_dir(1), house.cluster.config(1)];
+    let [dir, config] = [dir, config].map(|path| path.display().to_string());
+    for command in [
+        &["check", "ledger", "--data-dir", &dir][..],
+        &["replay", "--data-dir", &dir, "--group", "1"],
+        &["config", "check"],
+    ] {
+        let mut process = Command::new(binary::boxoffice());
+        let output = process.args(command).args(["--config", &config]).output().expect("it runs");
+        let said = String::from_utf8_lossy(&output.stderr);
+        assert!(!output.status.success() && said.contains("0.2.0-dev wrote"), "{said}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

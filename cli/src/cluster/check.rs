@@ -94,10 +94,11 @@ pub fn run(command: CheckCommand) -> anyhow::Result<ExitCode> {
     })
 }
 
-fn of_directory(dir: &std::path::Path, connection: &Connection) -> anyhow::Result<Report> {
+fn of_directory(path: &std::path::Path, connection: &Connection) -> anyhow::Result<Report> {
     let config = connection.config()?;
-    let dir = DataDir::open(dir)?;
+    let dir = DataDir::open(path)?;
     let counts = counts_of(&dir, config.map(|config| config.groups))?;
+    boxoffice_node::convert::check_replayable(path, counts)?;
     let print_progress = |group| eprintln!("replaying group {group} of {}", counts.all().count());
     let machines = Machines::replay(&dir, counts, Until::Committed, print_progress)?;
     eprintln!(

@@ -72,7 +72,9 @@ pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
     let config = args.connection.config()?;
     let dir = DataDir::open(&args.data_dir)?;
     let group = GroupId(args.group);
-    let kind = kind_of(&dir, config.map(|config| config.groups), group)?;
+    let counts = config.map(|config| config.groups);
+    let kind = kind_of(&dir, counts, group)?;
+    boxoffice_node::convert::check_replayable(&args.data_dir, counts.unwrap_or_default())?;
     let until = args.until.unwrap_or(Until::Committed);
     let mut result = match kind {
         GroupKind::Catalog => summarize(

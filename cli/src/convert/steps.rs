@@ -16,14 +16,24 @@ use boxoffice_node::process::settings;
 const OLD: &str = "\"${OLD:?}\"";
 const CONFIGS: &str = "\"${CONFIGS:?}\"";
 const FIRST_CONFIG: &str = "\"${CONFIGS%%,*}\"";
-const SET_OLD: &str = "Set OLD to the path of the 0.2.0-dev binary that wrote the data. \
-    `scripts/previous-release 99ab8576` or `b9bdde1e` builds it.";
 const SET_CONFIGS: &str =
     "Set CONFIGS to the configuration files of all nodes, one for each, comma separated.";
 const INSTALL: &str = "Put the files of the folder n1 into an empty data_dir of node 1, and so \
     on, as `ops/install --restore` does.";
 /// Where a data directory keeps its earlier files. `ops/install` leaves folders of such names.
 const KEPT: &str = "old-0.2.0-dev";
+
+/// The first step. `commit` is the one that wrote the data, if that is known.
+fn stop_and_set_old(commit: Option<&str>) -> String {
+    let which = match commit {
+        Some(commit) => format!("By its layout, that is commit {commit}"),
+        None => "That is commit b9bdde1e or, only if you never ran that, 99ab8576".into(),
+    };
+    format!(
+        "Stop all nodes. Set OLD to the path of the 0.2.0-dev binary that wrote the data. \
+         {which}. `scripts/previous-release COMMIT` builds it."
+    )
+}
 
 /// A node whose configuration is on this machine.
 #[derive(Clone)]
@@ -60,7 +70,7 @@ impl Restore<'_> {
     }
 }
 
-/// Refuses a data directory of 0.2.0-dev, whose log would get into a backup of this build.
+/// Refuses a data directory of 0.2.0-dev, as `serve` does.
 ///
 /// # Errors
 /// The steps.
@@ -81,7 +91,7 @@ pub fn explain(error: anyhow::Error, file: &Path) -> anyhow::Error {
             steps.activate(&quote(file), Loss::None);
             steps.text
         }
-        writer => steps_for_nodes(&nodes, writer),
+        writer => steps_for_nodes(&nodes, writer, old.commit),
     };
     if old.origin.is_certain {
         anyhow!("{old}, so it needs a conversion. Nothing was changed. The steps:\n{steps}")
@@ -104,7 +114,7 @@ pub async fn check_backup(target: &Target, stored: &Stored, call: Call<'_>) -> a
     let from_copy = format!("--from rescue{}", key_option(&settings));
 
     let mut steps = Steps::default();
-    steps.step(&format!("Stop all nodes. {SET_OLD}"));
+    steps.step(&stop_and_set_old(None));
     let (into, dirs, config) = match &restore {
         Some(restore) => {
             let dirs = Vec::from_iter(restore.dirs.iter().copied().map(quote));
@@ -125,8 +135,9 @@ pub async fn check_backup(target: &Target, stored: &Stored, call: Call<'_>) -> a
         steps
             .run(&format!("{OLD} backup restore {place} --backup {}{until} {into}", stored.backup));
         steps.note(&format!(
-            "If it finds other digests or an unknown entry, 0.2.0-rc.1 has extended the backup. \
-             Then run `{copy}`, restore with `{from_copy}`, and activate with --accept-lost-sales."
+            "If it finds other digests or an unknown entry, OLD is the wrong commit, or 0.2.0-rc.1 \
+             has extended the backup. Only in the latter case, run `{copy}`, restore with \
+             `{from_copy}`, and activate with --accept-lost-sales."
         ));
     }
 
@@ -153,9 +164,9 @@ const LAST_BACKUP: &str = "0.2.0-rc.1 has written to this data, and neither vers
     sold for long, read docs/convert.md first.";
 
 /// `nodes` is empty unless all of them are on this machine.
-fn steps_for_nodes(nodes: &[Node], writer: Writer) -> String {
+fn steps_for_nodes(nodes: &[Node], writer: Writer, commit: Option<&str>) -> String {
     let mut steps = Steps::default();
-    steps.step(&format!("Stop all nodes. {SET_OLD}"));
+    steps.step(&stop_and_set_old(commit));
     let (configs, first, work, from_copies) = match nodes.first() {
         Some(first) => {
             steps.note("Run the commands as the node's user, with its BOXOFFICE_ variables.");
@@ -191,7 +202,9 @@ fn steps_for_nodes(nodes: &[Node], writer: Writer) -> String {
         let create = format!("backup create --offline --config {configs} --to {work}rescue");
         steps.run(&format!("{from_copies}{OLD} {create}"));
         steps.run(&format!("{restore} {into}"));
-        steps.note("If it meets an unknown entry, or 0.2.0-rc.1 has sold, see docs/convert.md.");
+        steps.note(
+            "If it meets an unknown entry, check OLD. If 0.2.0-rc.1 ran, see docs/convert.md.",
+        );
     }
 
     steps.step("Convert the result:");
@@ -248,16 +261,21 @@ impl Steps {
     fn activate(&mut self, config: &str, loss: Loss) {
         self.step(
             "Start all nodes with this build. A restore makes a new cluster, with a new id and new \
-             backups. Tickets, sessions and keys stay valid, and the change feed starts again. It \
-             is on standby: it sells, pays and mails nothing until you activate it.",
+             backups. Tickets and keys stay valid, pages renew their sessions, and the change \
+             feed starts again. It is on standby: it sells, pays and mails nothing until you \
+             activate it.",
         );
         self.step(
-            "List the payments whose orders are lost. Then refund them, open the sales, and \
-             compare the money with the provider:",
+            "Check the prices of events with scarcity, which now counts their presales too. Then \
+             list the payments whose orders are lost:",
         );
         let accept = if loss == Loss::Expected { " --accept-lost-sales" } else { "" };
         let this = this_binary();
         self.run(&format!("{this} backup activate --config {config}{accept} --dry-run"));
+        self.step(
+            "Only if you expect that list: refund them, which cannot be undone, open the sales, \
+             and compare the money with the provider:",
+        );
         self.run(&format!("{this} backup activate --config {config}{accept} --yes"));
         self.run(&format!("{this} check payments --config {config}"));
     }

@@ -49,10 +49,11 @@ pub fn is_unconverted(dir: &Path) -> bool {
         && Reach::load(dir).is_none()
 }
 
-/// Converts the directory, unless it needs no conversion. Reports its progress to `report`.
+/// Converts the directory, unless that is done. Reports its progress to `report`.
 ///
 /// # Errors
-/// When it is not freshly restored, a file is damaged, or the result would break an invariant.
+/// When 0.2.0-dev has not just restored it, a file is damaged, or the result would break an
+/// invariant.
 pub async fn convert(dir: &Path, report: &mut dyn FnMut(String)) -> anyhow::Result<()> {
     check_complete(dir)?;
     ensure!(
@@ -63,10 +64,16 @@ pub async fn convert(dir: &Path, report: &mut dyn FnMut(String)) -> anyhow::Resu
     ensure!(dir.join(SNAPSHOTS).exists(), "it is not a data directory from `backup restore`");
     let lock = File::open(dir)?;
     lock.try_lock().context("another conversion is running")?;
-    if !is_unconverted(dir) {
-        report(format!("{} needs no conversion", dir.display()));
+    if dir.join(CONVERTED).exists() {
+        report(format!("{} is converted already", dir.display()));
         return Ok(());
     }
+    ensure!(
+        is_unconverted(dir),
+        "0.2.0-dev has not restored it at feature level 2. Data of other versions needs no \
+         conversion. If you ran the steps with another binary as OLD, delete the folders rescue \
+         and restored, and begin again"
+    );
 
     let scratch = dir.join(SCRATCH);
     if scratch.exists() {

@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fmt, fs, io};
 
+use anyhow::ensure;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
+use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -72,6 +73,8 @@ pub struct OldData {
     pub origin: Origin,
     /// The nodes of its cluster, without front nodes.
     pub nodes: BTreeSet<NodeId>,
+    /// The commit that has run on it last, if the layout tells.
+    pub commit: Option<&'static str>,
 }
 
 impl OldData {
@@ -80,12 +83,15 @@ impl OldData {
     pub fn find(config: &Config) -> Option<Self> {
         let dir = &config.data_dir;
         let restored = Origin { writer: Writer::Restore, is_certain: true };
-        let origin = if is_unconverted(dir) { restored } else { origin_of_dir(config)? };
+        let origin =
+            if is_unconverted(dir) { restored } else { origin_of_dir(dir, config.groups)? };
         let mut nodes = BTreeSet::from([config.node]);
         if let Ok(book) = address_book(dir, &config.cluster) {
             nodes.extend(book.data_nodes(CATALOG));
         }
-        Some(Self { dir: dir.clone(), origin, nodes })
+        let commit = (origin.writer == Writer::Development)
+            .then(|| if has_index_of_first_release(dir) { "99ab8576" } else { "b9bdde1e" });
+        Some(Self { dir: dir.clone(), origin, nodes, commit })
     }
 }
 
@@ -99,8 +105,21 @@ impl fmt::Display for OldData {
 
 impl std::error::Error for OldData {}
 
-fn origin_of_dir(config: &Config) -> Option<Origin> {
-    let path = &config.data_dir;
+/// Refuses to replay a data directory of 0.2.0-dev for a report, which would lack orders.
+///
+/// # Errors
+/// What to do instead.
+pub fn check_replayable(dir: &Path, counts: GroupCounts) -> anyhow::Result<()> {
+    ensure!(
+        origin_of_dir(dir, counts).is_none_or(|origin| !origin.is_certain),
+        "{DEVELOPMENT} wrote the data in {}, and only that version can replay it. Use its binary, \
+         or convert the data: see docs/convert.md",
+        dir.display()
+    );
+    Ok(())
+}
+
+fn origin_of_dir(path: &Path, counts: GroupCounts) -> Option<Origin> {
     let identity = Identity::of(path)?;
     let is_recorded = LastRun::read(&ReadOnlyDisk, path).is_some();
     if is_recorded || identity.founding_level > 0 || !path.join("log").exists() {
@@ -109,9 +128,9 @@ fn origin_of_dir(config: &Config) -> Option<Origin> {
 
     let dir = DataDir::open(path).ok()?;
     let mut signs = Signs::default();
-    for group in config.groups.of_shard(dir.shard()) {
+    for group in counts.of_shard(dir.shard()) {
         // Damage ends the search in this group. The start reports it.
-        _ = signs.read_group(&dir, group, config.groups.kind(group)?);
+        _ = signs.read_group(&dir, group, counts.kind(group)?);
         if has_lost_orders(&dir, path, group).unwrap_or(false) {
             signs.has_old = true;
             signs.has_new = true;

@@ -16,11 +16,12 @@ use boxoffice_raft::storage::data_dir::{DataDir, Until};
 use crate::cluster::inspect::machines::replay;
 
 const STEPS: &str = "\
-This version does not sell at that level. To raise the cluster to level 2:
-  1. Back up with the previous version: boxoffice backup create
+This version does not sell at that level. To raise the cluster to level 2, with the node's
+configuration as FILE:
+  1. Back up with the previous binary: backup create --config FILE
      On a stopped node, add --offline. Version 0.1.0 does not start after the rise.
   2. Stop all nodes.
-  3. Start all nodes with: boxoffice serve --raise-feature-level
+  3. Start all nodes with this binary: serve --raise-feature-level --config FILE
      or with the variable BOXOFFICE_RAISE_FEATURE_LEVEL=true.
 Sales resume when all nodes run. `boxoffice doctor` names those that are missing.
 After a restore, or if other nodes have had these steps, only this node's step 3 is left.
