@@ -167,3 +167,37 @@ scenario(
     await assertAccessible(page);
   },
 );
+
+scenario(
+  "a gate asks again for a refused or lost wake lock, and beeps on silent",
+  async (device) => {
+    const page = await device(PHONE);
+    await page.addInitScript(() => {
+      const locks = [];
+      const request = async () => {
+        locks.push({});
+        if (locks.length === 1) throw new DOMException("The battery is low.", "NotAllowedError");
+        return locks[locks.length - 1];
+      };
+      Object.defineProperties(navigator, {
+        wakeLock: { value: { request, locks } },
+        audioSession: { value: { type: "auto" } },
+      });
+    });
+    const state = () =>
+      page.evaluate("[navigator.wakeLock.locks.length, navigator.audioSession.type]");
+    const afterKey = async () => (await page.keyboard.press("Shift"), state());
+    await page.goto(await gateLink(await createEvent(), "North"));
+    await page.locator(".gate-state").waitFor();
+    assert.deepEqual(await state(), [0, "auto"], "browsers grant nothing before a tap or a key");
+    await eventually("the first request", async () => (await afterKey())[0] > 0);
+    assert.deepEqual(await state(), [1, "playback"]);
+    assert.deepEqual(await afterKey(), [2, "playback"], "the first request was refused");
+    assert.deepEqual(await afterKey(), [2, "playback"], "the lock is held");
+
+    // The browser releases the lock while the page is hidden.
+    await page.evaluate("navigator.wakeLock.locks[1].onrelease()");
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+    assert.deepEqual(await state(), [3, "playback"]);
+  },
+);
