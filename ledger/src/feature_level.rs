@@ -14,7 +14,8 @@
 //! PayPal, prices by scarcity and tiers with names and times. It corrects what refunds pay and
 //! void, and which tickets use up a tier. Levels 1 and 2 are frozen.
 //!
-//! Level 3 replaces the price policy `demand`: see `seats/booking/demand.rs`.
+//! Level 3 replaces the price policy `demand`: see `seats/booking/demand.rs`. Its payments name
+//! the total that was shown, its holds why they ended, and its notices the refund that they report.
 
 use alloc::format;
 

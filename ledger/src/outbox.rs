@@ -191,6 +191,7 @@ mod tests {
             confirmed_at: Timestamp(1),
             state: OrderState::AwaitingPayment,
             bundle: None,
+            new_refund: None,
         })
     }
 

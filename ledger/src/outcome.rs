@@ -14,7 +14,7 @@ use crate::model::queue::{QueueReason, QueueSession};
 use crate::model::ticket_types::{TicketQuote, TypePrice, TypeReason};
 use crate::model::tickets::{LastScan, ScanReason, TicketOutcome};
 use crate::money::Currency;
-use crate::states::{HoldState, SaleState, SeatState};
+use crate::states::{HoldEnd, HoldState, SaleState, SeatState};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{IntoStaticStr, VariantNames};
@@ -60,6 +60,9 @@ pub struct HoldInfo {
     pub type_prices: Option<Vec<(String, TypePrice)>>,
     #[cbor(n(14), with = "crate::codec::shared", has_nil)]
     pub replaces: Option<Arc<Exchange>>,
+    /// Set if it ended without a sale, from feature level 3 on.
+    #[n(15)]
+    pub end: Option<HoldEnd>,
 }
 
 /// Why a command was refused, in order of precedence: the first reason that applies is reported.

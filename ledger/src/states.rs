@@ -87,6 +87,54 @@ pub enum HoldState {
     Revoked = 5,
 }
 
+/// Why a hold ended without a sale.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames,
+)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum HoldEnd {
+    #[n(0)]
+    Expired = 0,
+    /// Its owner released it, or made it a reservation.
+    #[n(1)]
+    Released = 1,
+    /// Its last payment attempt failed.
+    #[n(2)]
+    PaymentsFailed = 2,
+    /// The link of its reservation made another hold.
+    #[n(3)]
+    LinkReused = 3,
+    #[n(4)]
+    EventCancelled = 4,
+    /// Staff blocked or killed one of its seats.
+    #[n(5)]
+    SeatsBlocked = 5,
+    /// A seller held seats of its reservation at the box office.
+    #[n(6)]
+    ReservationTaken = 6,
+    /// Staff released seats of its reservation.
+    #[n(7)]
+    ReservationReleased = 7,
+    /// Staff voided its owner's place in the queue.
+    #[n(8)]
+    QueuePlaceVoided = 8,
+}
+
+impl HoldEnd {
+    pub(crate) const fn state(self) -> HoldState {
+        match self {
+            Self::Expired => HoldState::Expired,
+            Self::Released | Self::PaymentsFailed | Self::LinkReused => HoldState::Released,
+            Self::EventCancelled
+            | Self::SeatsBlocked
+            | Self::ReservationTaken
+            | Self::ReservationReleased
+            | Self::QueuePlaceVoided => HoldState::Revoked,
+        }
+    }
+}
+
 /// State of an order.
 #[derive(
     Clone,

@@ -105,12 +105,7 @@ impl<'a> Printed<'a> {
 
     /// A moment in the venue's local time, with the abbreviation of its zone.
     fn moment(&self, at: Timestamp) -> String {
-        let zone =
-            boxoffice_api::zones::local(at, &self.venue.time_zone).strftime("%Z").to_string();
-        self.texts.format(
-            "moment-with-zone",
-            &args!(moment = self.texts.moment(at, &self.venue.time_zone), zone),
-        )
+        self.texts.moment_with_zone(at, &self.venue.time_zone)
     }
 }
 

@@ -228,6 +228,8 @@ pub enum Failure {
     LoggedOut,
     /// A mailed link has expired, was already used, or is not valid.
     LinkExpired,
+    /// A mailed link was not sent to the caller's address.
+    LinkOfOtherAccount,
     /// The ticket does not admit. This was decided without a log entry.
     NotAdmitted(ScanReason),
     /// The ticket is for another date of the same series.
@@ -450,6 +452,8 @@ pub struct TicketView {
     pub bundle: Option<Arc<Event>>,
     /// Whether the reader may know the order of that bundle: its buyer and staff may.
     pub shows_bundle_order: bool,
+    /// Whether somebody else bought it. Only its holder is told.
+    pub is_received: bool,
 }
 
 /// A page of a user's tickets.

@@ -82,6 +82,10 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             Code::LinkExpired,
             "The link is invalid, has expired, or was already used.",
         ),
+        Failure::LinkOfOtherAccount => {
+            HttpProblem::new(Code::LinkExpired, "The link is for another account: log in with it.")
+                .with("reason", "other_account".into())
+        }
         Failure::NotAdmitted(reason) => ticket_refused(reason, None),
         Failure::WrongDate { event, starts_at } => ticket_refused(ScanReason::WrongEvent, None)
             .with("ticket_event", event.to_string().into())

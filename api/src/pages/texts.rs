@@ -143,6 +143,14 @@ impl Texts {
         )
     }
 
+    /// The same with the name of its zone, as every deadline needs it: `..., 21:30 CEST`.
+    pub fn moment_with_zone(&self, at: Timestamp, zone: &str) -> String {
+        let name = zones::local(at, zone).strftime("%Z").to_string();
+        // A zone without an abbreviation has only its offset, such as `+04`.
+        let name = if name.starts_with(['+', '-']) { format!("UTC{name}") } else { name };
+        self.format("moment-with-zone", &args!(moment = self.moment(at, zone), zone = name))
+    }
+
     /// The start of an event, and its last day if it has several:
     /// `Thursday, 1 July 2027, 14:00 – Sunday, 4 July 2027`. While the event waits for a new date,
     /// these are the old ones.

@@ -397,6 +397,7 @@ impl Fake {
             gates: Vec::new(),
             bundle: None,
             shows_bundle_order: false,
+            is_received: false,
         }]
     }
 

@@ -157,6 +157,7 @@ pub fn pay(key: u64) -> SeatCommand {
         order: OrderId::for_tickets(MILLIS + key / 100, SLOT, drawn(key)),
         attempt: AttemptId::new(MILLIS, SLOT, drawn(key)),
         method: "tok_visa".into(),
+        expect_total: None,
     }
 }
 

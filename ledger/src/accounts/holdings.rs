@@ -77,13 +77,13 @@ impl AccountLedger {
         self.purchase(user, id).order
     }
 
-    /// Whether a ticket is from a bundle that its holder has bought, and not from a friend. It may
-    /// arrive before its order, but then nobody has transferred it yet.
-    pub fn is_from_own_bundle(&self, ticket: &TicketRecord) -> bool {
-        ticket.bundle.as_ref().is_some_and(|origin| {
-            let has_bought = |order| self.order(ticket.user, order).is_some();
-            ticket.epoch == 1 || has_bought(origin.order) || has_bought(ticket.order)
-        })
+    /// Whether a ticket's holder has bought it or its bundle, and has not got it from a friend. It
+    /// may arrive before its order, but then nobody has transferred it yet.
+    pub fn has_bought(&self, ticket: &TicketRecord) -> bool {
+        let has_order = |order| self.order(ticket.user, order).is_some();
+        ticket.epoch == 1
+            || has_order(ticket.order)
+            || ticket.bundle.as_ref().is_some_and(|origin| has_order(origin.order))
     }
 
     /// Whether a user paid for an order at least a day before `now`, and the house still has some

@@ -62,6 +62,9 @@ pub enum NoticeKind {
         /// The tax that the amount includes.
         #[n(2)]
         tax: u64,
+        /// Its position among the order's refunds. From feature level 3 on.
+        #[n(3)]
+        position: Option<u32>,
     },
     /// The payment provider refused a refund.
     #[n(2)]
@@ -581,7 +584,8 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> 
     // As in the takings, the tax is rounded once per order.
     let tax_left = |refunded| new.tax.included_in(new.total.saturating_sub(refunded));
     let tax = tax_left(refunded_before).saturating_sub(tax_left(new.refunded));
-    let refund = NoticeKind::Refunded { order: new.id, amount: refunded, tax };
+    let refund =
+        NoticeKind::Refunded { order: new.id, amount: refunded, tax, position: new.new_refund };
     match new.state {
         // The bundle's receipt covers all of its dates.
         _ if old.is_none() && new.bundle.is_some() => None,
@@ -603,6 +607,8 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> 
             Some(refund)
         }
         _ if old.is_none() => Some(NoticeKind::Ordered(new.id)),
+        // A return without money may leave the state as it is.
+        _ if new.new_refund.is_some() && new.bundle.is_none() => Some(refund),
         _ => None,
     }
 }

@@ -278,6 +278,7 @@ impl Packed {
                     confirmed_at,
                     state,
                     bundle: bundle.clone(),
+                    new_refund: None,
                 }
             },
         );
@@ -371,6 +372,7 @@ mod tests {
             confirmed_at,
             state,
             bundle: None,
+            new_refund: None,
         };
         Purchase { order: Some(order), tickets: (0..count).map(ticket).collect() }
     }

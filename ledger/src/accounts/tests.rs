@@ -79,6 +79,7 @@ fn order(user: u64, id: u64, revision: u64) -> Delivery {
         confirmed_at: Timestamp(3),
         state: OrderState::Confirmed,
         bundle: None,
+        new_refund: None,
     })
 }
 

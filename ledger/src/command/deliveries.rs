@@ -47,6 +47,10 @@ pub struct OrderRecord {
     /// Set on a date's order from a bundle.
     #[cbor(n(13), with = "crate::codec::shared", has_nil)]
     pub bundle: Option<Arc<BundleOrigin>>,
+    /// The position among the order's refunds of the one that this revision adds, if it moves money
+    /// or ends tickets or dates. Only deliveries have it, from feature level 3 on.
+    #[n(14)]
+    pub new_refund: Option<u32>,
 }
 
 impl OrderRecord {
@@ -67,6 +71,7 @@ impl OrderRecord {
             confirmed_at: order.confirmed_at,
             state: order.state,
             bundle: order.bundle.clone(),
+            new_refund: None,
         }
     }
 }

@@ -7,8 +7,8 @@
 use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
     ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, IncidentKind, KeyCommand,
-    PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction, SeatCommand,
-    SessionCommand,
+    OrderRecord, PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction,
+    SeatCommand, SessionCommand,
 };
 use crate::feature_level::FeatureLevel;
 use crate::model::backup::BackupCommand;
@@ -37,6 +37,7 @@ levels!(SeatCommand {
     2: PlanChunk CreateEvent SetTerms SetPolicy SetDates Reprice SetCapacity SetTypes Hold Extend
        Release PayBegin PayFail PayUnknown Confirm Captured Void OutboxAck ExpireReservations;
 } else {
+    Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
     Self::SetSale { action, .. } => action.feature_level(),
     Self::Payment(command) => command.feature_level(),
     Self::Block { action, .. } => action.feature_level(),
@@ -80,6 +81,8 @@ levels!(SaleAction { 2: Open Pause Resume Close Cancel; });
 levels!(PaymentCommand {
     2: Note Queue Voided CaptureFailed Refund RefundRefused RefundsReported RefundNext
        RefundReplaced Dispute CloseDebt SellInPerson EndExchange;
+} else {
+    Self::SellInPerson { expect_total: Some(_), .. } => FeatureLevel::THIRD,
 });
 levels!(BlockAction { 2: Block Unblock Kill; });
 levels!(ReservationAction { 2: Create Release; });
@@ -120,6 +123,7 @@ levels!(QueueAction { 2: Pause Resume Drain Bypass Change Remove; });
 levels!(Delivery {
     2: Ticket Order SeatsHeld WaitlistEnded ExchangeRefused Renewal Shortage;
 } else {
+    Self::Order(OrderRecord { new_refund: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Incident { incident, .. } => incident.kind.feature_level(),
 });
 levels!(IncidentKind { 2: RefundFailed Dispute ExchangeRefused; });

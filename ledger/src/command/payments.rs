@@ -272,6 +272,10 @@ pub enum PaymentCommand {
         buyer: UserId,
         #[n(5)]
         sale: InPerson,
+        /// The total that the seller saw, in minor units. A higher one is refused. From feature
+        /// level 3 on.
+        #[n(6)]
+        expect_total: Option<u64>,
     },
     /// Refund the next orders of a cancelled event, or return their parts of a cancelled date.
     #[n(7)]

@@ -120,6 +120,10 @@ pub enum SeatCommand {
         /// The provider's token for the payment method, at most 255 bytes.
         #[n(6)]
         method: String,
+        /// The total that the buyer saw, in minor units. A higher one is refused. From feature
+        /// level 3 on.
+        #[n(7)]
+        expect_total: Option<u64>,
     },
     /// The provider authorized the payment: sell the seats and issue the tickets, in this one
     /// entry.

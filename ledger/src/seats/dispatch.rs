@@ -29,8 +29,8 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         }
         SeatCommand::Extend { hold, actor, .. } => new(tx.extend(*hold, *actor)),
         SeatCommand::Release { hold, actor, .. } => new(tx.release(*hold, *actor)),
-        SeatCommand::PayBegin { hold, user, order, attempt, method, .. } => {
-            new(tx.pay_begin(*hold, *user, *order, *attempt, method))
+        SeatCommand::PayBegin { hold, user, order, attempt, method, expect_total, .. } => {
+            new(tx.pay_begin(*hold, *user, *order, *attempt, method, *expect_total))
         }
         SeatCommand::Confirm { order, attempt, authorized, reference, card, tender, .. } => {
             tx.confirm(*order, *attempt, *authorized, reference, *card, *tender)
@@ -138,8 +138,8 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
         PaymentCommand::CloseDebt { order, refund, staff, reason, is_paid, .. } => {
             new(tx.close_debt(*order, *refund, *staff, reason, *is_paid))
         }
-        PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => {
-            new(tx.sell_in_person(*hold, *order, *buyer, *sale))
+        PaymentCommand::SellInPerson { hold, order, buyer, sale, expect_total, .. } => {
+            new(tx.sell_in_person(*hold, *order, *buyer, *sale, *expect_total))
         }
         PaymentCommand::RefundReplaced {
             tickets, buyer, by, has_new_tickets, until, step, ..

@@ -113,8 +113,10 @@ pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
         extends_unpaid,
         is_offer,
         extras,
+        end,
     } = hold;
     let flags = u64::from(*extends_unpaid) << 9 | u64::from(*is_offer) << 8 | *state as u64;
+    let flags = end.map_or(0, |end| end as u64 + 1) << 10 | flags;
     let hasher = RecordHasher::new(HOLD)
         .u64(event.0 as u64)
         .u128(id.0)
@@ -248,11 +250,13 @@ fn order_record(order: &OrderRecord) -> u128 {
         confirmed_at,
         state,
         bundle,
+        new_refund,
     } = order;
     let hasher =
         RecordHasher::new(ORDER_RECORD).u128(id.0).u128(user.0).u128(event.0).u64(*state as u64);
     let hasher =
         hasher.u64(u64::from(*revision) << 32 | u64::from(*tickets)).bytes(&currency.letters());
+    let hasher = new_refund.map_or(hasher, |position| hasher.u32(position));
     records(hasher, bundle.as_deref())
         .u64(*total)
         .u64(*discount)

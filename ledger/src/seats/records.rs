@@ -15,7 +15,7 @@ use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::{AllocationIndex, Applied};
 use crate::model::ticket_types::TicketQuote;
 use crate::outcome::HoldInfo;
-use crate::states::{HoldState, SeatState};
+use crate::states::{HoldEnd, HoldState, SeatState};
 use crate::time::{Millis, Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 
@@ -152,6 +152,9 @@ pub struct Hold {
     pub(crate) is_offer: bool,
     #[cbor(n(13), with = "crate::codec::shared", has_nil)]
     pub(crate) extras: Option<Arc<Extras>>,
+    /// Set if it ended without a sale, from feature level 3 on.
+    #[n(14)]
+    pub(crate) end: Option<HoldEnd>,
 }
 
 /// What only some holds have. It is separate so that the others stay small.
@@ -274,6 +277,7 @@ impl Hold {
             tax: terms.tax.ppm().map(|_| terms.tax),
             expires_at: now.moment(self.expires_at),
             order: self.order,
+            end: self.end,
             replaces: self.replaces(),
             tickets: (!terms.ticket_types.is_empty() || self.replaces().is_some())
                 .then(|| self.quotes().collect()),

@@ -1,9 +1,19 @@
-//! The rule of feature level 2 that level 3 has changed. A group applies it until its upgrade is
-//! finalized, and whenever it replays its old log, so it must never change.
+//! The rules of feature level 2 that level 3 has changed. A group applies them until its upgrade is
+//! finalized, and whenever it replays its old log, so they must never change.
 
 use crate::feature_level::FeatureLevel;
 
 /// Whether a sale can have the price policy `demand`. `booking/demand.rs` replaces it.
 pub(super) fn keeps_demand(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
+/// Whether a hold does not record why it ended.
+pub(super) fn omits_hold_ends(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
+/// Whether the delivery of an order does not name its new refund.
+pub(super) fn omits_new_refunds(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
 }

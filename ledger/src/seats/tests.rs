@@ -105,6 +105,7 @@ fn pay(number: u128) -> SeatCommand {
         order: order_id(number),
         attempt: attempt_id(number),
         method: "tok_visa".to_string(),
+        expect_total: None,
     }
 }
 
@@ -382,6 +383,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         tickets: None,
         type_prices: None,
         replaces: None,
+        end: None,
     };
     let first = HoldInfo { state: HoldState::Active, areas: vec![], order: None, ..info.clone() };
     let confirmation = Confirmation {

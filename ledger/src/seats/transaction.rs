@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::deadlines::Due;
 use super::event::EventSale;
-use super::hashes;
 use super::records::{Cell, Counts, Hold, Item, UserCount};
 use super::schedule::{AttemptDeadline, EndedHold, Schedule};
+use super::{hashes, second_level};
 use crate::command::Delivery;
 use crate::digest::Accumulator;
 use crate::feature_level::FeatureLevel;
@@ -16,7 +16,7 @@ use crate::model::change::Change;
 use crate::model::orders::{Attempt, Order, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::outbox::{Outbox, target_of};
-use crate::states::{HoldState, OrderState, SaleState, SeatState};
+use crate::states::{HoldEnd, HoldState, OrderState, SaleState, SeatState};
 use crate::time::{Now, Timestamp};
 
 /// One event's records, opened for one command.
@@ -226,7 +226,7 @@ impl Transaction<'_> {
     }
 
     /// Ends a live hold: frees everything that it lists, and marks its unpaid order as failed.
-    pub(crate) fn end_hold(&mut self, id: HoldId, state: HoldState) {
+    pub(crate) fn end_hold(&mut self, id: HoldId, end: HoldEnd) {
         let Some(hold) = self.sale.holds.get(&id).filter(|hold| hold.is_live()) else { return };
         let items = hold.items.clone();
         let user = hold.user;
@@ -248,8 +248,11 @@ impl Transaction<'_> {
         let count = items.count();
         self.sale.count_origin(origin, -i64::from(count));
         let now = self.now.steady;
+        let state = end.state();
+        let end = (!second_level::omits_hold_ends(self.feature_level)).then_some(end);
         self.change_hold(id, |hold| {
             hold.state = state;
+            hold.end = end;
             hold.ended_at = now;
         });
         let lapsed = matches!(state, HoldState::Released | HoldState::Expired);

@@ -135,6 +135,7 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                         order,
                         attempt,
                         method: text,
+                        expect_total: None,
                     },
                     9 => SeatCommand::Confirm {
                         event,

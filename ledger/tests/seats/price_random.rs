@@ -106,6 +106,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     order,
                     attempt,
                     method: "tok".into(),
+                    expect_total: None,
                 },
                 // `Run::step` fills in the authorized amount, and the price at which a step starts.
                 21..=24 => SeatCommand::Confirm {
@@ -493,6 +494,7 @@ fn one_account_cannot_push_a_price_with_holds() {
                     order,
                     attempt,
                     method: "tok".into(),
+                    expect_total: None,
                 },
             ))
             .unwrap();

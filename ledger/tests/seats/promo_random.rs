@@ -109,11 +109,10 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                 replaces: None,
             };
             match kind {
-                0..=4 => SeatCommand::Promo {
-                    request,
-                    event,
-                    action: action(kind, number, &seats, places, flag),
-                },
+                0..=4 => {
+                    let action = action(kind, number, &seats, places, flag);
+                    SeatCommand::Promo { request, event, action }
+                }
                 5..=9 => hold_of(chosen(&seats, of_areas)),
                 10..=12 => hold_of(chosen(&seats[..1], vec![])),
                 13 => hold_of(chosen(&[], vec![(AreaIndex(0), places + 1)])),
@@ -133,6 +132,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     order,
                     attempt,
                     method: "tok".into(),
+                    expect_total: None,
                 },
                 // `Run::step` fills in the authorized amount.
                 24..=29 => SeatCommand::Confirm {

@@ -164,6 +164,7 @@ fn purchase(kind: u8, request: Request, number: u64, seat: u32) -> SeatCommand {
             order,
             attempt,
             method: "tok".into(),
+            expect_total: None,
         },
         28..=31 => SeatCommand::Confirm {
             event,

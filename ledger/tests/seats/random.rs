@@ -80,6 +80,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
                     order,
                     attempt,
                     method: "tok".into(),
+                    expect_total: None,
                 },
                 15 | 16 => SeatCommand::Confirm {
                     event,

@@ -322,6 +322,7 @@ impl Sale {
             order,
             attempt,
             method: "tok".into(),
+            expect_total: None,
         });
         self.apply(&SeatCommand::Confirm {
             event,

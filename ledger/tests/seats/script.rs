@@ -2,7 +2,8 @@
 //!
 //! Commands: `hold A1 A2 Floor*3 user=1 id=h1 [expect=N] [round=N]`,
 //! `hold best=4 [section=S] [max=N] [split] [accessible] ...`, `extend|release h1 user=1`,
-//! `pay h1 user=1 [order=o1] [attempt=p1]`, `confirm o1 p1 N`, `fail|unknown|captured o1 p1`,
+//! `pay h1 user=1 [order=o1] [attempt=p1] [expect=N]`, `confirm o1 p1 N`,
+//! `fail|unknown|captured o1 p1`,
 //! `void o1/0 ... [user=1] [block]`, `block|unblock|kill A1 ...`, `open|pause|resume|close|cancel`,
 //! `ack 1=3`, `pulse`, `scan in|out o1/0 epoch=1 gate=North [nonce=n1] [doors=0s-100s]
 //! [offline=5s]`, `offer o1/0 user=1 to=b@x`, `withdraw|reissue o1/0 user=1`, `claim o1/0
@@ -39,7 +40,7 @@
 //! `area Floor`, `has user=1`, `see h1`, `promos`, `allocations`, `price 0`, `history 0`, `due`,
 //! `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`, `progress`, `deadline`,
 //! `from`, `packed`, `waiting`, `pace`, `position p1 number=0`, `session user=1`,
-//! `waitlist user=1`.
+//! `waitlist user=1`, `end h1`.
 
 use boxoffice_ledger::command::{
     BlockAction, BundleAction, Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand,
@@ -313,6 +314,7 @@ impl Script {
             "see" => sale
                 .hold(hold_id(name), self.ledger.now())
                 .map_or_else(|| "nothing".into(), |hold| render::info(sale, &hold)),
+            "end" => format!("{:?}", sale.hold(hold_id(name), self.ledger.now()).unwrap().end),
             "order" => sale
                 .order(order_id(name))
                 .map_or_else(|| "nothing".into(), |view| render::order(&view)),
@@ -438,18 +440,18 @@ impl Script {
                     .map_or(OrderId::for_tickets(1, SLOT, number(names[0]) << 16), raw_order),
                 attempt: attempt_id(words.get("attempt").unwrap_or("p1")),
                 method: words.get("method").map_or_else(|| "tok".into(), repeated),
+                expect_total: words.number("expect"),
             },
             "confirm" => {
                 let authorized = names[2].parse().unwrap();
                 let reference = words.get("ref").map_or_else(String::new, repeated);
-                let card = words.number("card");
                 SeatCommand::Confirm {
                     event,
                     order: order_id(names[0]),
                     attempt: attempt(1),
                     authorized,
                     reference,
-                    card,
+                    card: words.number("card"),
                     tender: words.get("by").map(|name| name.parse().unwrap()),
                 }
             }

@@ -66,6 +66,7 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
                 order,
                 buyer: user("to"),
                 sale,
+                expect_total: words.number("expect"),
             })
         }
         "scanner" => SeatCommand::Ticket {

@@ -145,6 +145,7 @@ fn build(
                 order,
                 buyer: user_id(c),
                 sale,
+                expect_total: None,
             })
         }
         10 | 11 => {

@@ -77,6 +77,7 @@ impl Sale {
             order,
             attempt,
             method: "tok".into(),
+            expect_total: None,
         };
         let outcome = self.apply(&pay);
         assert!(matches!(outcome, SeatOutcome::Confirmed(_)), "{outcome:?}");

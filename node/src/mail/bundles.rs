@@ -1,11 +1,13 @@
 //! What e-mails say about a bundle, and about the tickets of its dates. The bundle's order has the
 //! receipt and the money. A date's order causes an e-mail only if the news is about that date.
 
+use std::slice;
+
 use boxoffice_api::backend::{BundleDate, EventView};
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{Event, EventStatus, OrderRecord};
 use boxoffice_ledger::ids::RefundId;
-use boxoffice_ledger::model::orders::{Actor, Order, TicketPlace};
+use boxoffice_ledger::model::orders::{Actor, Order, Refund, TicketPlace};
 use boxoffice_ledger::model::plan::PlanIndex;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
@@ -13,7 +15,7 @@ use boxoffice_ledger::seats::Reservation;
 use fluent_bundle::FluentArgs;
 
 use super::Email;
-use super::notices::{Content, about_event, facts, seat_name};
+use super::notices::{Content, NewRefund, about_event, facts, seat_name};
 use crate::texts::{Texts, args};
 
 /// A line for each date of a bundle.
@@ -32,9 +34,18 @@ pub(super) fn dates(texts: &Texts, bundle: &EventView) -> String {
     format!("{title}\n{}", Vec::from_iter(bundle.dates.iter().map(line)).join("\n"))
 }
 
-/// A paragraph with all returns of a bundle's order; empty if it has none.
-pub(super) fn returns(texts: &Texts, bundle: &EventView, order: &Order) -> String {
-    let lines = order.refunds.iter().filter_map(|refund| {
+/// The paragraphs with a return of a bundle's order, and with those before it; empty for other
+/// refunds.
+pub(super) fn returns(texts: &Texts, bundle: &EventView, refund: Option<NewRefund<'_>>) -> String {
+    let Some(NewRefund { new, earlier }) = refund.filter(|one| one.new.returned.is_some()) else {
+        return String::new();
+    };
+    list_returns(texts, bundle, "bundle-returns", slice::from_ref(new))
+        + &list_returns(texts, bundle, "bundle-returns-earlier", earlier)
+}
+
+fn list_returns(texts: &Texts, bundle: &EventView, title: &str, refunds: &[Refund]) -> String {
+    let lines = refunds.iter().filter_map(|refund| {
         let returned = refund.returned.as_deref()?;
         let ids = Vec::from_iter(bundle.event.bundle()?.dates_in(returned.dates()));
         let dates = bundle.dates.iter().filter(|date| ids.contains(&date.event.id));
@@ -45,14 +56,13 @@ pub(super) fn returns(texts: &Texts, bundle: &EventView, order: &Order) -> Strin
         Some(format!("- {}\n", texts.format("bundle-return", &args!(dates, count, amount))))
     });
     let lines: String = lines.collect();
-    if lines.is_empty() { lines } else { format!("{}\n{lines}\n", texts.get("bundle-returns")) }
+    if lines.is_empty() { lines } else { format!("{}\n{lines}\n", texts.get(title)) }
 }
 
-/// Whether the order's last refund only ends free parts of a cancelled date. That date's own e-mail
-/// has all the news.
-pub(super) fn is_free_cancellation(order: &Order) -> bool {
-    let last = order.refunds.last();
-    last.is_some_and(|last| last.returned.is_some() && last.by == Actor::System && last.amount == 0)
+/// Whether a refund only ends free parts of a cancelled date. That date's own e-mail has all the
+/// news.
+pub(super) fn is_free_cancellation(refund: &Refund) -> bool {
+    refund.returned.is_some() && refund.by == Actor::System && refund.amount == 0
 }
 
 /// The e-mail to the buyer about a cancelled date; `None` if the bundle voided the tickets, whose
@@ -82,7 +92,7 @@ pub fn shortage(
     bundle: &Event,
     base_url: &str,
 ) -> Option<Email> {
-    let until = texts.moment(bundle.bundle()?.until, &date.venue.time_zone);
+    let until = texts.moment_with_zone(bundle.bundle()?.until, &date.venue.time_zone);
     let count = date.sale.as_ref()?.lent?.count;
     let link = format!("{base_url}/console/e/{}", date.event.id);
     Some(about_event(
@@ -122,7 +132,7 @@ pub fn renewal(
         ))
     };
     let places = Vec::from_iter(reservation.places.iter().filter_map(line)).join("\n");
-    let until = texts.moment(reservation.expires_at?, &bundle.venue.time_zone);
+    let until = texts.moment_with_zone(reservation.expires_at?, &bundle.venue.time_zone);
     let args = args!(places, until, link, dates = dates(texts, bundle));
     Some(about_event(texts, to, bundle, "renewal", args))
 }

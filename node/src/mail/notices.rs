@@ -8,7 +8,7 @@ use boxoffice_ledger::accounts::{Account, AccountLedger, Notice, NoticeKind};
 use boxoffice_ledger::command::{Deadline, EventStatus, OrderRecord, Role};
 use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::model::backup::LostOrder;
-use boxoffice_ledger::model::orders::{Actor, Order, TaxRate};
+use boxoffice_ledger::model::orders::{Actor, Order, Refund, TaxRate, order_of};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::{Reentry, TicketRecord};
 use boxoffice_ledger::money::Money;
@@ -23,6 +23,29 @@ use crate::tickets::{Printed, Symbol, pdf, png, type_name};
 
 /// The id of an e-mail's text, its own variables, and the lines that follow it.
 pub(super) type Content = (&'static str, FluentArgs<'static>, String);
+
+/// The refund that an e-mail reports, and those of its order before it.
+#[derive(Clone, Copy)]
+pub(super) struct NewRefund<'a> {
+    pub new: &'a Refund,
+    pub earlier: &'a [Refund],
+}
+
+impl<'a> NewRefund<'a> {
+    /// A notice without a position is about the newest refund that fits its amount.
+    fn of(news: &NoticeKind, sold: Option<&'a Order>) -> Option<Self> {
+        let NoticeKind::Refunded { amount, position, .. } = *news else { return None };
+        let refunds = &sold?.refunds;
+        let newest = || refunds.iter().rposition(|one| amount == 0 || one.amount == amount);
+        let position = position.map(|position| position as usize).or_else(newest)?;
+        Some(Self { new: refunds.get(position)?, earlier: &refunds[..position] })
+    }
+
+    /// Whether it returns tickets or dates, and pays nothing for them.
+    fn is_return_for_nothing(self) -> bool {
+        self.new.amount == 0 && self.new.by != Actor::System && !self.new.is_free_amount()
+    }
+}
 
 /// The e-mail about what an account holds; `None` when there is no recipient, or another e-mail has
 /// the same news. `tickets` is the link to their tickets. `sold` is the order of a refund or an
@@ -54,6 +77,7 @@ pub fn render(
         (id, FluentArgs::new(), format!("{}\n{place}", facts(texts, event)))
     };
     let message = organiser_message(texts, event, &notice.news);
+    let refund = NewRefund::of(&notice.news, sold);
     let (id, args, lines) = match notice.news {
         NoticeKind::Ordered(order) => match sold.and_then(exchanges::replaced) {
             Some(old) => {
@@ -71,11 +95,12 @@ pub fn render(
             bundles::date_cancelled(texts, ledger, event, other?, sold?)?
         }
         NoticeKind::Refunded { amount: 0, .. }
-            if !is_cancelled && sold.is_some_and(bundles::is_free_cancellation) =>
+            if !is_cancelled
+                && refund.is_some_and(|one| bundles::is_free_cancellation(one.new)) =>
         {
             return None;
         }
-        NoticeKind::Refunded { order, amount, tax } => {
+        NoticeKind::Refunded { order, amount, tax, .. } => {
             // A payout at the box office comes after the e-mail about the cancellation.
             let is_cancelled =
                 is_cancelled && !(amount > 0 && sold.is_some_and(|sold| sold.in_person.is_some()));
@@ -90,10 +115,20 @@ pub fn render(
                 let dates = exchanges::dates(texts, Some(event), other);
                 ("refunded-exchanged", args!(outcome), dates + &receipt)
             } else {
-                let outcome = refunded(texts, event, &order, &own, amount, tax, sold);
-                let id = if is_cancelled { "refunded-cancelled" } else { "refunded" };
-                let returns = sold.map(|sold| bundles::returns(texts, event, sold));
-                let lines = returns.unwrap_or_default() + &facts(texts, event);
+                let is_unpaid =
+                    order.total > 0 && refund.is_some_and(NewRefund::is_return_for_nothing);
+                let back = if is_unpaid {
+                    texts.get("back-nothing")
+                } else {
+                    money_back(texts, &order, amount, tax, sold)
+                };
+                let outcome = returned(texts, event, &own, refund, back);
+                let id = match (is_cancelled, is_unpaid) {
+                    (true, _) => "refunded-cancelled",
+                    (false, true) => "returned",
+                    (false, false) => "refunded",
+                };
+                let lines = bundles::returns(texts, event, refund) + &facts(texts, event);
                 (id, args!(outcome), format!("{lines}\n{receipt}"))
             }
         }
@@ -219,7 +254,7 @@ pub fn seats_held(
         to,
         event,
         "seats-held",
-        args!(count, total, link, until = date(texts, event, hold.expires_at)),
+        args!(count, total, link, until = deadline(texts, event, hold.expires_at)),
     )
 }
 
@@ -269,7 +304,7 @@ fn details(texts: &Texts, view: &EventView) -> String {
     };
     let transfer = match event.known_deadline(Deadline::Transfers) {
         _ if !entry.transfer => texts.get("transfer-never"),
-        Some(until) => texts.format("transfer-until", &args!(until = date(texts, view, until))),
+        Some(until) => texts.format("transfer-until", &args!(until = deadline(texts, view, until))),
         None => texts.get("transfer-always"),
     };
     let dated = |id: &str, at: Timestamp| texts.format(id, &args!(at = date(texts, view, at)));
@@ -283,12 +318,10 @@ fn details(texts: &Texts, view: &EventView) -> String {
     Vec::from_iter(lines.into_iter().flatten()).join("\n")
 }
 
-/// What happens to the buyer's money, and which of the order's tickets are still valid.
-fn refunded(
+/// What happens to the buyer's money.
+fn money_back(
     texts: &Texts,
-    event: &EventView,
     order: &OrderRecord,
-    tickets: &[TicketRecord],
     amount: u64,
     tax: u64,
     sold: Option<&Order>,
@@ -301,7 +334,7 @@ fn refunded(
         sold.refunds.iter().rfind(|refund| refund.by == Actor::System && refund.amount > 0)
     });
     let paid = amount_with_tax(texts, order, amount, tax);
-    let back = match (amount, unpaid) {
+    match (amount, unpaid) {
         (0, _) if order.total == 0 => texts.get("back-free"),
         (0, Some(refund)) if is_in_person => {
             texts.format("back-collect", &args!(amount = money(refund.amount.max(owed))))
@@ -318,27 +351,40 @@ fn refunded(
             if is_in_person { "back-in-person" } else { "back-online" },
             &args!(amount = paid),
         ),
-    };
-    if sold.is_some_and(|sold| sold.returns().next().is_some())
-        && tickets.iter().all(|one| !one.void)
-    {
-        return texts.format("returned-some-dates", &args!(back));
     }
-    returned(texts, event, tickets, back)
 }
 
-/// Which of an order's tickets are still valid. `back` is a sentence about the money.
-fn returned(texts: &Texts, event: &EventView, tickets: &[TicketRecord], back: String) -> String {
-    let void = tickets.iter().filter(|ticket| ticket.void).count();
-    let moved = tickets.iter().any(|ticket| ticket.moved);
-    match void {
-        0 if !moved => return texts.format("returned-none", &args!(back)),
-        void if void == tickets.len() => return texts.format("returned-all", &args!(back)),
-        _ => {}
+/// What a refund does to the tickets of its order. `back` is a sentence about the money.
+fn returned(
+    texts: &Texts,
+    event: &EventView,
+    tickets: &[TicketRecord],
+    refund: Option<NewRefund<'_>>,
+    back: String,
+) -> String {
+    let earlier = refund.map_or(&[][..], |refund| refund.earlier);
+    let was_void = |ticket: &TicketRecord| {
+        earlier.iter().any(|refund| refund.tickets.contains(&order_of(ticket.id).1))
+    };
+    let is_all_valid = tickets.iter().all(|ticket| !ticket.void && !ticket.moved);
+    let is_only_money = refund.is_some_and(|refund| refund.new.is_free_amount());
+    let has_dates = refund.is_some_and(|refund| refund.new.returned.is_some());
+    let summary = if has_dates && tickets.iter().all(|ticket| !ticket.void) {
+        Some("returned-some-dates")
+    } else if is_all_valid && earlier.iter().all(Refund::is_free_amount) {
+        Some("returned-none")
+    } else if is_all_valid || is_only_money {
+        Some("returned-no-more")
+    } else {
+        tickets.iter().all(|ticket| ticket.void && !was_void(ticket)).then_some("returned-all")
+    };
+    if let Some(id) = summary {
+        return texts.format(id, &args!(back));
     }
 
     let line = |ticket: &TicketRecord| {
         let state = match (ticket.void, ticket.moved) {
+            (true, _) if was_void(ticket) => "state-returned-earlier",
             (true, _) => "state-returned",
             (false, true) => "state-transferred",
             (false, false) => "state-valid",
@@ -489,6 +535,11 @@ pub(super) fn start(texts: &Texts, event: &EventView) -> String {
 /// A moment in the local time of the event's venue.
 fn date(texts: &Texts, event: &EventView, at: Timestamp) -> String {
     texts.moment(at, &event.venue.time_zone)
+}
+
+/// The same with the zone's name: the recipient may be elsewhere.
+fn deadline(texts: &Texts, event: &EventView, at: Timestamp) -> String {
+    texts.moment_with_zone(at, &event.venue.time_zone)
 }
 
 /// Section, row and seat of a ticket, and its type.

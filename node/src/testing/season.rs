@@ -114,6 +114,7 @@ impl Season {
                 order,
                 attempt,
                 method,
+                expect_total: None,
             },
             SeatCommand::Confirm {
                 event,

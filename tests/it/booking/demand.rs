@@ -19,6 +19,7 @@ use boxoffice_tests::shop::{self, eventually};
 use serde_json::{Value, json};
 
 use super::prices::{assert_verified, change, price};
+use crate::payments::questions::hold;
 
 fn options(folder: &Path) -> Options {
     Options {
@@ -63,6 +64,14 @@ async fn events_by_demand_keep_working_and_get_scarcity_at_the_upgrade() {
     let copy = json!({"copy_of": sale, "starts_at": dated("YYYY-11-01T19:30:00Z")});
     let copy = shop::id(&staff.post("/event", &copy).await.expect(201));
     assert_eq!(price(&staff, &copy).await["policy"], scarcity(4_100));
+
+    // The ledger cannot check the shown total yet, so the node does.
+    let fan = cluster.client(1, Role::Customer);
+    let other = shop::put_on_sale(&staff, &shop::Terms::free(1).priced(1_000)).await;
+    let held = hold(&fan, &other, json!({"seats": [0]})).await;
+    let pay = |total: u64| json!({"payment_method": shop::CARD_THAT_PAYS, "expect_total": total});
+    let _ = fan.post(&format!("{held}/pay"), &pay(999)).await.problem(409, "price_changed");
+    let _ = fan.post(&format!("{held}/pay"), &pay(1_000)).await.expect(200);
 
     let finalize = || cluster.command(&["cluster", "finalize", "--yes"]).status.success();
     eventually("the upgrade", TIMEOUT, async || finalize().then_some(())).await;

@@ -48,6 +48,7 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     {
         assert!(message.contains(words), "{words:?} is missing in {message}");
     }
+    assert!(["CET. After", "CEST. After"].iter().any(|zone| message.contains(zone)), "{message}");
     let _ = shop::hold(&buyer(1), &event, &[0]).await.problem(409, "seat_unavailable");
     let waiting = ben.get(&format!("{path}?consistency=linearizable")).await.expect(200);
     assert_eq!(waiting["position"], 1, "the next person goes on waiting");

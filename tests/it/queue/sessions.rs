@@ -197,7 +197,7 @@ async fn buy_all(world: &World, event: EventId, user: UserId) {
     let hold =
         async || backend.hold(write(holding), event, hold_of(0..world.options.seats)).await.ok();
     let hold = eventually("a hold", TIMEOUT, hold).await.value.hold;
-    let pay = async || backend.pay(write(paying), event, hold, "card".to_owned()).await.ok();
+    let pay = async || backend.pay(write(paying), event, hold, "card".to_owned(), None).await.ok();
     eventually("a purchase", TIMEOUT, async || {
         pay().await.filter(|paid| matches!(paid.value, Payment::Confirmed(_)))
     })

@@ -389,7 +389,7 @@ pub async fn perform(
         }
         Op::Pay(event, hold) => {
             let written = backend
-                .pay(WriteContext { cx, caller, request }, event, hold, "card".to_owned())
+                .pay(WriteContext { cx, caller, request }, event, hold, "card".to_owned(), None)
                 .await?;
             let done = match written.value {
                 Payment::Confirmed(confirmation) => Done::Paid(confirmation),

@@ -85,6 +85,8 @@ pub struct LocalPayment {
 pub struct InPersonSale {
     pub tender: Tender,
     pub buyer: Person,
+    /// The total that the seller saw, in minor units.
+    pub expect_total: Option<u64>,
 }
 
 #[async_trait]
@@ -105,12 +107,13 @@ pub trait Payments: Send + Sync + 'static {
     fn count_payment_from(&self, from: IpAddr, result: PaymentResult);
 
     /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is
-    /// zero, and empty if the caller sent none.
+    /// zero, and empty if the caller sent none. A total above `expect_total` is refused.
     async fn pay(
         &self,
         write: WriteContext,
         event: EventId,
         hold: HoldId,
         method: String,
+        expect_total: Option<u64>,
     ) -> BackendResult<Written<Payment>>;
 }

@@ -219,7 +219,8 @@ static TABLE: &[Entry] = &[
     entry(Code::HoldEnded, "hold_ended", 410, "Hold ended", false,
         "state says how it ended: converted (it was paid), released, or revoked."),
     entry(Code::LinkExpired, "link_expired", 410, "Link expired or already used", false,
-        "Links and invitations work once and expire. Request a new one."),
+        "Links and invitations work once and expire. Request a new one. With the reason \
+         other_account, log in with the account that the link was sent to."),
     entry(Code::EventArchived, "event_archived", 410, "Event archived", false,
         "The event is over. Its page, orders and tickets can still be read, but only its organiser \
          can change them."),

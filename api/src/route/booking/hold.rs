@@ -10,7 +10,7 @@ use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
-use boxoffice_ledger::states::HoldState;
+use boxoffice_ledger::states::{HoldEnd, HoldState};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -445,6 +445,9 @@ pub struct HoldOut<'a> {
     id: Text<HoldId>,
     user: Text<UserId>,
     state: Named<HoldState>,
+    /// Why it ended without a sale. Absent if it ended before the upgrade to 0.2.0-rc.2.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    end_reason: Option<Named<HoldEnd>>,
     seats: Vec<SeatOut<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     areas: Vec<AreaOut<'a>>,
@@ -519,6 +522,7 @@ impl<'a> HoldOut<'a> {
             id: Text(hold.hold),
             user: Text(hold.user),
             state: Named(hold.state),
+            end_reason: hold.end.map(Named),
             seats: hold
                 .seats
                 .iter()

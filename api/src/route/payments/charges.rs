@@ -42,6 +42,8 @@ pub(super) struct OnlinePayment {
     pub write: WriteContext,
     pub event: EventId,
     pub hold: HoldId,
+    /// The total that the buyer saw, in minor units.
+    pub expect_total: Option<u64>,
 }
 
 #[derive(Default)]
@@ -66,7 +68,7 @@ impl OnlinePayment {
     /// `method` is empty if the client sent none. The outer error is that of an allowance.
     pub async fn pay(mut self, method: String) -> HttpResult<Paid> {
         if self.app.limits.trusts(self.payer.from) || self.is_repeated() {
-            return Ok(self.app.backend.pay(self.write, self.event, self.hold, method).await);
+            return Ok(self.send(method).await);
         }
 
         let waits_since = Instant::now();
@@ -82,12 +84,16 @@ impl OnlinePayment {
 
         // The task goes on if the client hangs up, so a lost connection is no decline.
         let work = async move {
-            let paid = self.app.backend.pay(self.write, self.event, self.hold, method).await;
+            let paid = self.send(method).await;
             self.settle(Effect::of(&paid), charges);
             paid
         };
         let done = bugs::joined(tokio::spawn(work.in_current_span())).await;
         Ok(done.unwrap_or(Err(Failure::Unknown)))
+    }
+
+    async fn send(&self, method: String) -> Paid {
+        self.app.backend.pay(self.write, self.event, self.hold, method, self.expect_total).await
     }
 
     fn local(&self) -> Option<LocalPayment> {

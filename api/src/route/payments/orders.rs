@@ -267,6 +267,7 @@ impl OrderOut {
             state: OrderState::Confirmed,
             tax: paid.tax,
             bundle: None,
+            new_refund: None,
         };
         Self {
             hold: Some(Text(paid.hold)),

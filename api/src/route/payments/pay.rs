@@ -22,10 +22,10 @@ use crate::endpoint::{BOOK, Charge, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::{Check, email};
 use crate::http::error::Code::{
     AmountMismatch, BadSignature, CardLimit, HoldEnded, HoldExpired, PaymentDeclined,
-    PaymentInProgress, PaymentsUnavailable, Restoring, SaleNotOpen, WrongState,
+    PaymentInProgress, PaymentsUnavailable, PriceChanged, Restoring, SaleNotOpen, WrongState,
 };
 use crate::http::error::{Code, HttpProblem};
-use crate::http::json::Named;
+use crate::http::json::{AmountBody, Named};
 use crate::http::refusal::from_failure;
 use crate::layout::PriceList;
 use crate::pages::page_cache::Key;
@@ -62,6 +62,7 @@ pub fn routes(routes: &mut Routes) {
             HoldExpired,
             HoldEnded,
             PaymentInProgress,
+            PriceChanged,
             AmountMismatch,
             PaymentsUnavailable,
             Restoring,
@@ -102,10 +103,18 @@ async fn pay(
     Json(body): Json<PayBody>,
 ) -> HttpResult<OneOf<OrderOut, HoldOut<'static>>> {
     let price_list = || app.price_lists.cached(event);
-    let paid = match body.in_person_sale()? {
+    let mut expect_total = None;
+    if let Some(total) = body.expect_total {
+        let currency = app.price_lists.of_event(&*app.backend, write.cx, event).await?.currency;
+        let mut check = Check::default();
+        expect_total = Some(total.checked(&mut check, "/expect_total", currency));
+        check.done()?;
+    }
+    let paid = match body.in_person_sale(expect_total)? {
         Some(sale) => app.backend.sell_in_person(write, event, hold, sale).await,
         None => {
-            let payment = OnlinePayment { app: app.clone(), payer, write, event, hold };
+            let payment =
+                OnlinePayment { app: app.clone(), payer, write, event, hold, expect_total };
             payment.pay(body.payment_method.unwrap_or_default()).await?
         }
     };
@@ -180,6 +189,9 @@ pub struct PayBody {
     /// (`pm_...`). Not needed if the total is zero.
     #[schemars(length(max = PAYMENT_METHOD_BYTES_MAX))]
     pub payment_method: Option<String>,
+    /// The total that the buyer or the seller saw. The request is refused if the total is higher
+    /// now, because another request has changed the ticket types.
+    expect_total: Option<AmountBody>,
     /// For those who manage the event: how the buyer pays at the box office. The order is confirmed
     /// at once, without the provider.
     #[schemars(with = "Option<Named<InPersonTenders>>")]
@@ -194,7 +206,7 @@ pub struct PayBody {
 
 impl PayBody {
     /// Checks the body. `None` for a payment through the provider.
-    fn in_person_sale(&self) -> HttpResult<Option<InPersonSale>> {
+    fn in_person_sale(&self, expect_total: Option<u64>) -> HttpResult<Option<InPersonSale>> {
         let mut check = Check::default();
         check.optional_line(
             "/payment_method",
@@ -234,6 +246,7 @@ impl PayBody {
         Ok(self.in_person.map(|Named(tender)| InPersonSale {
             tender,
             buyer: Person { name, email: email.unwrap_or_default() },
+            expect_total,
         }))
     }
 }

@@ -238,6 +238,9 @@ pub struct TicketOut<'a> {
     /// Whether its event is a bundle. It then has no code: each date issues a ticket for it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_bundle: bool,
+    /// Whether somebody else bought it, and gets its refunds. Only for its holder.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    received: bool,
     /// Only if it was issued for a bundle. Its `price` is then 0: the bundle's order has the money.
     #[serde(skip_serializing_if = "Option::is_none")]
     bundle: Option<TicketBundleOut<'a>>,
@@ -361,6 +364,7 @@ impl<'a> TicketOut<'a> {
         let offer = view.ticket.offer.as_ref().filter(|_| view.state == TicketState::Offered);
         Self {
             pending: view.pending,
+            received: view.is_received,
             offer: offer.map(|offer: &TicketOffer| OfferOut {
                 to: &offer.to,
                 expires_at: Rfc3339(offer.until),
@@ -426,6 +430,7 @@ impl<'a> TicketOut<'a> {
             event,
             event_summary: summary,
             order: Text(ticket.order),
+            received: false,
             is_bundle: view.is_some_and(|found| found.event.bundle().is_some()),
             bundle: None,
             seat: SeatOut::of_ticket(ticket),

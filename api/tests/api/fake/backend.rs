@@ -211,6 +211,7 @@ impl Booking for Fake {
             tickets: None,
             type_prices: None,
             replaces: None,
+            end: None,
         };
         let mut inner = self.inner.lock();
         inner.holds.insert(hold.hold, hold.clone());
@@ -438,6 +439,7 @@ impl Tickets for Fake {
             confirmed_at: EXPIRES,
             state: OrderState::Confirmed,
             bundle: None,
+            new_refund: None,
         };
         self.read(cx, Page { items: vec![record], next: None })
     }
@@ -575,6 +577,7 @@ impl Payments for Fake {
         _: EventId,
         hold: HoldId,
         method: String,
+        _: Option<u64>,
     ) -> BackendResult<Written<Payment>> {
         let WriteContext { caller, .. } = write;
         self.enter(&format!("pay {method}"))?;

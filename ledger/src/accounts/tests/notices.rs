@@ -64,7 +64,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
     assert_eq!(
         deliver(&mut ledger, back),
         [
-            (ADA, NoticeKind::Refunded { order: id, amount: 12_500, tax: 0 }),
+            (ADA, NoticeKind::Refunded { order: id, amount: 12_500, tax: 0, position: None }),
             (BOB, NoticeKind::Lost(ticket_id(10)))
         ]
     );
@@ -72,7 +72,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
     let back = vec![bought(ADA, 3, OrderState::Refunded, 25_000), ticket(ADA, 11, 2, true)];
     assert_eq!(
         deliver(&mut ledger, back),
-        [(ADA, NoticeKind::Refunded { order: id, amount: 12_500, tax: 0 })]
+        [(ADA, NoticeKind::Refunded { order: id, amount: 12_500, tax: 0, position: None })]
     );
 
     let refused = vec![bought(ADA, 4, OrderState::Refunded, 12_500)];
@@ -521,4 +521,22 @@ fn a_change_of_seats_queues_one_notice_at_any_epoch() {
         );
         assert_eq!(deliver(&mut ledger, change), []);
     }
+}
+
+#[test]
+fn a_return_without_money_queues_a_notice_that_names_it() {
+    let mut ledger = AccountLedger::fresh();
+    let unchanged = |revision, new_refund| {
+        let Delivery::Order(record) = bought(ADA, revision, OrderState::PartiallyRefunded, 0)
+        else {
+            unreachable!("an order")
+        };
+        vec![Delivery::Order(OrderRecord { new_refund, ..record })]
+    };
+    deliver(&mut ledger, unchanged(1, None));
+    assert_eq!(deliver(&mut ledger, unchanged(2, None)), []);
+
+    let news = NoticeKind::Refunded { order: order_id(5), amount: 0, tax: 0, position: Some(1) };
+    assert_eq!(deliver(&mut ledger, unchanged(3, Some(1))), [(ADA, news)]);
+    assert_eq!(deliver(&mut ledger, unchanged(3, Some(1))), []);
 }

@@ -137,7 +137,7 @@ impl Refund {
 
     /// Whether it is neither for tickets nor for parts. Its amount pays earlier debts first, and
     /// the rest is goodwill.
-    pub(crate) fn is_free_amount(&self) -> bool {
+    pub fn is_free_amount(&self) -> bool {
         self.tickets.is_empty() && self.returned.is_none()
     }
 

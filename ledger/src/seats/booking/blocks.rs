@@ -14,7 +14,7 @@ use crate::seats::hashes;
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
-use crate::states::{HoldState, SeatState};
+use crate::states::{HoldEnd, SeatState};
 
 impl EventSale {
     /// The record of a seat that nobody has: blocked, kept for its allocation, lent, or on sale.
@@ -56,7 +56,7 @@ impl Transaction<'_> {
         revoked.sort_unstable();
         revoked.dedup();
         for &hold in &revoked {
-            self.end_hold(hold, HoldState::Revoked);
+            self.end_hold(hold, HoldEnd::SeatsBlocked);
         }
 
         self.mark_blocked(&seats, action == BlockAction::Block);

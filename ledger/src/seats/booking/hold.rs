@@ -20,7 +20,7 @@ use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::records::{Cell, Extras, Hold, Item, Items, UserCount};
 use crate::seats::transaction::Transaction;
-use crate::states::{HoldState, SaleState, SeatState};
+use crate::states::{HoldEnd, HoldState, SaleState, SeatState};
 use crate::time::{Steady, Timestamp};
 
 /// Seats, ascending, and numbers of places by area.
@@ -163,6 +163,7 @@ impl Transaction<'_> {
             extends_unpaid: bounds.is_confirmed,
             is_offer,
             extras,
+            end: None,
         };
         inherit_types(&mut hold, &self.sale.terms, &bounds);
         let total = hold.total();
@@ -172,9 +173,7 @@ impl Transaction<'_> {
                 "a total of {total} cannot be paid: choose more seats, or others"
             )));
         }
-        if expect_total.is_some_and(|expected| expected < total) {
-            return Err(Rejection::PriceChanged { total, currency: self.sale.terms.currency });
-        }
+        self.check_total(total, expect_total)?;
 
         let promo = hold.promo.clone();
         let info = hold.info(&self.sale.terms, self.now);
@@ -182,8 +181,8 @@ impl Transaction<'_> {
             return Err(Rejection::WrongState { detail: "a hold with this id exists".into() });
         }
         if let Some(reservation) = bounds.reservation {
-            let state = if is_by_link { HoldState::Released } else { HoldState::Revoked };
-            self.end_hold_of_link(reservation, state);
+            let end = if is_by_link { HoldEnd::LinkReused } else { HoldEnd::ReservationTaken };
+            self.end_hold_of_link(reservation, end);
         }
         self.set_seats(seats, Cell::new(SeatState::Held, id.0));
         if let Some(reservation) = bounds.reservation {
@@ -206,6 +205,14 @@ impl Transaction<'_> {
         self.emit_hold(id, user, HoldState::Active);
         self.advance_prices();
         Ok(SeatOutcome::Hold(info))
+    }
+
+    /// Refuses a total above the one that the buyer saw. Both are in minor units.
+    pub(crate) fn check_total(&self, total: u64, expected: Option<u64>) -> Result<(), Rejection> {
+        if expected.is_some_and(|expected| expected < total) {
+            return Err(Rejection::PriceChanged { total, currency: self.sale.terms.currency });
+        }
+        Ok(())
     }
 
     pub(crate) fn check_on_sale(&self, end: Option<Timestamp>) -> Result<(), Rejection> {

@@ -4,7 +4,7 @@ use crate::ids::{HoldId, UserId};
 use crate::model::orders::{Actor, Attempt, Order, failure};
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::transaction::Transaction;
-use crate::states::{HoldState, OrderState};
+use crate::states::{HoldEnd, HoldState, OrderState};
 use crate::time::{Millis, Steady};
 
 /// Minimum time between two extensions of a hold.
@@ -60,13 +60,13 @@ impl Transaction<'_> {
     /// Ends a hold and frees its seats.
     pub(crate) fn release(&mut self, id: HoldId, actor: Actor) -> Result<SeatOutcome, Rejection> {
         self.active_hold(id, actor)?;
-        self.end_hold(id, HoldState::Released);
+        self.end_hold(id, HoldEnd::Released);
         self.hold_outcome(id)
     }
 
     /// Ends a hold whose deadline has passed.
     pub(crate) fn expire(&mut self, id: HoldId) {
-        self.end_hold(id, HoldState::Expired);
+        self.end_hold(id, HoldEnd::Expired);
     }
 
     /// Removes the record of an ended hold, and its order if the provider has nothing of it.

@@ -27,7 +27,7 @@ use crate::seats::hashes;
 use crate::seats::records::{Cell, Extras, Hold};
 use crate::seats::transaction::Transaction;
 use crate::seats::validate::malformed;
-use crate::states::{HoldState, SaleState, SeatState};
+use crate::states::{HoldEnd, HoldState, SaleState, SeatState};
 use crate::time::Timestamp;
 
 /// What is kept for one caller. It is removed, with the name, when its last place is sold or
@@ -185,7 +185,7 @@ impl Transaction<'_> {
             }
             ReservationAction::Release { seats, areas } => {
                 let rest = self.check_reserved(id, seats, areas)?.places;
-                self.end_hold_of_link(id, HoldState::Revoked);
+                self.end_hold_of_link(id, HoldEnd::ReservationReleased);
                 self.change_reservation(id, |reservation| reservation.places = rest);
                 self.free_reserved(ascending(seats), areas.iter().copied());
             }
@@ -229,9 +229,9 @@ impl Transaction<'_> {
     }
 
     /// Ends the hold that [`Transaction::check_reserved`] has accepted, if there is one.
-    pub(crate) fn end_hold_of_link(&mut self, reservation: HoldId, state: HoldState) {
+    pub(crate) fn end_hold_of_link(&mut self, reservation: HoldId, end: HoldEnd) {
         if let Some(hold) = self.sale.reservation(reservation).and_then(|known| known.hold) {
-            self.end_hold(hold, state);
+            self.end_hold(hold, end);
         }
     }
 
@@ -273,7 +273,7 @@ impl Transaction<'_> {
         };
         self.add_reservation(reservation);
         self.change_hold(id, |hold| hold.extras = Some(Arc::new(extras)));
-        self.end_hold(id, HoldState::Released);
+        self.end_hold(id, HoldEnd::Released);
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use crate::ids::EventId;
 use crate::model::orders::failure;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::transaction::Transaction;
-use crate::states::{HoldState, SaleState};
+use crate::states::{HoldEnd, HoldState, SaleState};
 
 impl Transaction<'_> {
     /// Changes the sale's state. Cancelling revokes every hold, fails the payments in progress, and
@@ -56,7 +56,7 @@ impl Transaction<'_> {
             for (hold, state, order) in live {
                 match order.filter(|_| state == HoldState::Paying) {
                     Some(order) => self.fail_attempt(order, failure::EVENT_CANCELLED),
-                    None => self.end_hold(hold, HoldState::Revoked),
+                    None => self.end_hold(hold, HoldEnd::EventCancelled),
                 }
             }
             self.call_off(coming);

@@ -25,7 +25,7 @@ use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
-use crate::states::{AttemptState, HoldState, OrderState, SaleState, SeatState};
+use crate::states::{AttemptState, HoldEnd, HoldState, OrderState, SaleState, SeatState};
 use crate::time::{Millis, Now};
 
 /// The result of a rule that recognises repeats itself.
@@ -51,6 +51,7 @@ impl Transaction<'_> {
         order: OrderId,
         attempt: AttemptId,
         method: &str,
+        expect_total: Option<u64>,
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(user))?.clone();
         if hold.is_in_person() {
@@ -65,6 +66,7 @@ impl Transaction<'_> {
             }
             None => order,
         };
+        self.check_total(hold.total(), expect_total)?;
         if hold.total() == 0 {
             return self.sell(&hold, order, Payment::Free);
         }
@@ -97,6 +99,7 @@ impl Transaction<'_> {
         order: OrderId,
         buyer: UserId,
         sale: InPerson,
+        expect_total: Option<u64>,
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(sale.seller))?.clone();
         self.check_not_over(hold.extras.as_ref().and_then(|extras| extras.sales_end))?;
@@ -115,6 +118,9 @@ impl Transaction<'_> {
             return Err(wrong("an order with this id exists"));
         }
         self.check_code_for(&hold, buyer)?;
+        if sale.tender != Tender::Free {
+            self.check_total(hold.total(), expect_total)?;
+        }
         self.sell(&hold, order, Payment::InPerson(buyer, sale))
     }
 
@@ -220,11 +226,11 @@ impl Transaction<'_> {
         let limit = hold.hard_limit(ttl);
         self.extend_session_after_failure(hold.user);
         if self.sale.head.state == SaleState::Cancelled {
-            self.end_hold(id, HoldState::Revoked);
+            self.end_hold(id, HoldEnd::EventCancelled);
         } else if self.now.steady >= limit {
-            self.end_hold(id, HoldState::Expired);
+            self.end_hold(id, HoldEnd::Expired);
         } else if !has_attempts_left {
-            self.end_hold(id, HoldState::Released);
+            self.end_hold(id, HoldEnd::PaymentsFailed);
         } else {
             self.move_items(hold.items.as_slice(), SeatState::Pinned, SeatState::Held, id.0);
             let until = self.now.steady.plus(ttl).min(limit).max(hold.expires_at);

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::pay::{Decision, wrong};
 use super::refund_quote::{RefundQuote, RefundRequest};
-use crate::command::{Delivery, Incident, IncidentKind};
+use crate::command::{Delivery, Incident, IncidentKind, OrderRecord};
 use crate::ids::{AttemptId, OrderId, RefundId, TicketId, UserId};
 use crate::model::change::{Change, TicketChange};
 use crate::model::orders::{Actor, DisputeState, Move, Order, Refund, TicketPlace, push_exact};
@@ -17,6 +17,7 @@ use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
 use crate::seats::first_level;
+use crate::seats::second_level;
 use crate::seats::transaction::Transaction;
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 use crate::time::Timestamp;
@@ -128,6 +129,7 @@ impl Transaction<'_> {
     ) {
         let Some(order) = self.sale.orders.get(&id) else { return };
         let user = order.user;
+        let (position, refunded) = (order.refunds.len(), order.refunded);
         let event = self.sale.id;
         let places: Vec<TicketPlace> = ordinals
             .iter()
@@ -177,7 +179,13 @@ impl Transaction<'_> {
         self.schedule.note_backlog(self.sale, order);
 
         let mut records = Vec::with_capacity(ordinals.len() + 1);
-        records.push(self.sale.order_delivery(order));
+        let is_news = |new: &Refund| order.refunded > refunded || !new.is_free_amount();
+        let is_named = !second_level::omits_new_refunds(self.feature_level)
+            && order.refunds.get(position).is_some_and(is_news);
+        records.push(Delivery::Order(OrderRecord {
+            new_refund: is_named.then_some(position as u32),
+            ..OrderRecord::new(event, self.sale.terms.currency, order)
+        }));
         for &ordinal in ordinals {
             let record =
                 self.sale.ticket_record(order, ordinal, &order.tickets[usize::from(ordinal)]);

@@ -14,7 +14,7 @@ use crate::seats::event::EventSale;
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::records::Hold;
 use crate::seats::transaction::Transaction;
-use crate::states::{HoldState, SaleState};
+use crate::states::{HoldEnd, HoldState, SaleState};
 use crate::time::Timestamp;
 
 /// The people of one network fill at most one of so many parts of `active_max`, and of the room
@@ -174,7 +174,7 @@ impl Transaction<'_> {
             hold.state == HoldState::Active && !hold.is_offer && is_theirs(hold)
         });
         let holds: Vec<_> = holds.into_iter().map(|(&id, _)| id).collect();
-        holds.into_iter().for_each(|hold| self.end_hold(hold, HoldState::Revoked));
+        holds.into_iter().for_each(|hold| self.end_hold(hold, HoldEnd::QueuePlaceVoided));
         for person in people {
             let queue = self.queue()?;
             let last = queue.last_entry(person).copied();

@@ -122,6 +122,7 @@ fn corrections() -> Vec<SeatCommand> {
             order,
             buyer: BUYER,
             sale,
+            expect_total: None,
         }),
         in_person(hold(2, &[2], &[])),
         types(2, vec![TypeNumber::at(1)]),

@@ -86,12 +86,15 @@ impl Service {
         token: &str,
     ) -> BackendResult<backend::Account> {
         let caller = caller.ok_or(Failure::LoggedOut)?;
-        if self.credentials.read(Kind::Address, token).is_some() {
+        if let Some(Named { object: until_ms, .. }) = self.credentials.read(Kind::Address, token) {
+            if until_ms <= u128::from(self.clock().0 / 1000) {
+                return Err(Failure::LinkExpired);
+            }
             return self.own_email(cx, caller, token).await;
         }
         let user = self.credentials.read(Kind::Email, token).ok_or(Failure::LinkExpired)?.user;
         if user != caller.user {
-            return Err(Failure::LinkExpired);
+            return Err(Failure::LinkOfOtherAccount);
         }
         let command = EmailCommand::Confirm { token: self.credentials.hash(token) };
         done_by_link(
@@ -109,7 +112,7 @@ impl Service {
     ) -> BackendResult<backend::Account> {
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         if !self.credentials.proves_address(token, &account.email, self.clock().0 / 1000) {
-            return Err(Failure::LinkExpired);
+            return Err(Failure::LinkOfOtherAccount);
         }
         let command = EmailCommand::Own { email: account.email.to_string() };
         self.email_step(cx, self.user_group(caller.user), caller.user, command).await?;

@@ -7,7 +7,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::command::{HoldBounds, PaymentCommand, ReservationAction, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Request, Slot, UserId};
-use boxoffice_ledger::model::orders::InPerson;
+use boxoffice_ledger::model::orders::{InPerson, Tender};
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
 use boxoffice_ledger::seats::{Reservation, SeatLedger};
 use boxoffice_ledger::time::Timestamp;
@@ -117,7 +117,9 @@ impl BoxOffice for Service {
 
         // Booking needs no such proof, but this issues tickets without a payment.
         self.check_access_remains(cx).await?;
-        let InPersonSale { tender, buyer } = sale;
+        let InPersonSale { tender, buyer, expect_total } = sale;
+        let expect_total = expect_total.filter(|_| tender != Tender::Free);
+        let expect_total = self.check_total(write, event, hold, expect_total).await?;
         let buyer = match self.subscriber(cx, event, hold, &buyer).await? {
             Some(subscriber) => subscriber,
             None => self.guest_at_counter(cx, request, buyer).await?,
@@ -131,6 +133,7 @@ impl BoxOffice for Service {
             order,
             buyer,
             sale,
+            expect_total,
         });
         let applied = self
             .write::<SeatLedger>(

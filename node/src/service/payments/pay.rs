@@ -12,6 +12,7 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
 use boxoffice_ledger::model::orders::failure;
 use boxoffice_ledger::money::{Currency, Money};
@@ -28,6 +29,7 @@ use super::calls::Call;
 use crate::new_id;
 use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt, ProviderStatus};
 use crate::service::Service;
+use crate::service::base::context::linearizable;
 use crate::service::base::input::{check_same_slot, invalid};
 use crate::service::base::writes::{Applied, refused};
 
@@ -117,10 +119,12 @@ impl Payments for Service {
         event: EventId,
         hold: HoldId,
         method: String,
+        expect_total: Option<u64>,
     ) -> BackendResult<Written<Payment>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.check_open()?;
+        let expect_total = self.check_total(write, event, hold, expect_total).await?;
         if !self.payments.takes_payments() {
             self.check_free(cx, caller, event, hold, Failure::NoProvider).await?;
         } else if method.is_empty() {
@@ -144,6 +148,7 @@ impl Payments for Service {
             order,
             attempt,
             method: method.clone(),
+            expect_total,
         };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &begin).await?;
         crash_point!("payment.after_pay_begin");
@@ -243,6 +248,38 @@ impl Service {
             }
         }
         Err(Failure::Rejected(Rejection::AttemptLive, revision))
+    }
+
+    /// Refuses a total above the one that the caller saw, before the request has any effect, such
+    /// as cancelling a payment at the bank. Returns what the command must name, so that the ledger
+    /// refuses a later change too. Below feature level 3, it can name nothing.
+    pub async fn check_total(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        expect_total: Option<u64>,
+    ) -> BackendResult<Option<u64>> {
+        let Some(expected) = expect_total else { return Ok(None) };
+        let WriteContext { cx, caller, .. } = write;
+        let is_higher = |held: &HoldInfo| {
+            matches!(held.state, HoldState::Active | HoldState::Paying) && held.total > expected
+        };
+        let for_ledger = expect_total.filter(|_| self.cluster_level() >= FeatureLevel::THIRD);
+        if for_ledger.is_some()
+            && !is_higher(&self.own_hold(cx, caller, event, hold).await?.value.hold)
+        {
+            return Ok(for_ledger);
+        }
+
+        // This node may not have applied the ticket types yet.
+        let read = self.own_hold(linearizable(cx), caller, event, hold).await?;
+        let held = &read.value.hold;
+        if is_higher(held) {
+            let refusal = Rejection::PriceChanged { total: held.total, currency: held.currency };
+            return Err(Failure::Rejected(refusal, read.revision));
+        }
+        Ok(for_ledger)
     }
 
     /// Refuses a hold that is not free, before its seats are pinned.

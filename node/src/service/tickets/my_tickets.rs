@@ -187,9 +187,9 @@ impl Service {
     /// Adds what only the holder may see. Runs in the holder's shard.
     fn for_holder(&self, view: TicketView) -> TicketView {
         let accounts = self.account_ledger(self.user_group(view.ticket.user));
-        let shows_bundle_order = view.ticket.bundle.is_some()
-            && accounts.is_ok_and(|accounts| accounts.read().is_from_own_bundle(&view.ticket));
-        self.with_code(TicketView { shows_bundle_order, ..view })
+        let is_bought = accounts.is_ok_and(|accounts| accounts.read().has_bought(&view.ticket));
+        let shows_bundle_order = is_bought && view.ticket.bundle.is_some();
+        self.with_code(TicketView { shows_bundle_order, is_received: !is_bought, ..view })
     }
 
     fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {

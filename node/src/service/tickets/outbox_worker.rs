@@ -227,6 +227,7 @@ mod tests {
             confirmed_at: Timestamp(1),
             state: OrderState::Confirmed,
             bundle: None,
+            new_refund: None,
         })
     }
 

@@ -80,6 +80,7 @@ impl Service {
                 event: self.event_view(ticket.event),
                 bundle: self.bundle_of_ticket(&ticket),
                 shows_bundle_order: false,
+                is_received: false,
                 gates: gates
                     .get(&section_of(&ticket))
                     .filter(|_| admits(state))

@@ -40,7 +40,7 @@ const CAUSED: [(&str, &str); 13] = [
 /// which the test causes, or have nothing but the event and links.
 const ALIKE: [&str; 6] = [
     "ordered ordered-exchange ordered-bundle bundle-date-tickets",
-    "refunded refunded-exchanged refunded-cancelled cancelled",
+    "refunded returned refunded-exchanged refunded-cancelled cancelled",
     "new-date changed",
     "offered offer-withdrawn offer-expired all-offered all-offer-withdrawn all-offer-expired",
     "new-code all-new-code renewal",

@@ -210,7 +210,7 @@ impl Fan {
     async fn pay(&mut self, Tab { event, hold, seats }: Tab) -> Option<OrderId> {
         let paid = self
             .settle(self.caller, event.slot(), move |backend, write| async move {
-                match backend.pay(write, event, hold, "card".to_owned()).await?.value {
+                match backend.pay(write, event, hold, "card".to_owned(), None).await?.value {
                     Payment::Confirmed(confirmation) => Ok(confirmation.order),
                     Payment::Pending(_) => Err(Failure::Unknown),
                 }

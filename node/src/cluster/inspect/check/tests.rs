@@ -64,6 +64,7 @@ fn record() -> OrderRecord {
         confirmed_at: AT,
         state: OrderState::Confirmed,
         bundle: None,
+        new_refund: None,
     }
 }
 
