@@ -40,7 +40,9 @@ export async function useStripe(page) {
  * that it has expired.
  */
 export const reportExpired = (page) =>
-  page.route(/\/hold\/\w+$/, (route) => amend(route, { state: "expired" }), { times: 1 });
+  page.route(/\/hold\/\w+$/, (route) => amend(route, { state: "expired", end_reason: "expired" }), {
+    times: 1,
+  });
 
 /**
  * Other tests share the provider, so it cannot be slowed down. This shows a payment as queued,

@@ -1,11 +1,15 @@
-// Holding and paying, without a browser.
+// Holding, paying and the buyer's address, without a browser.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { typoIn } from "../src/shared/address.js";
 import { ApiError } from "../src/shared/api.js";
 import { Checkout } from "../src/shared/sale/checkout.js";
+import { hasText } from "../src/shared/texts.js";
 import { holdBodyOf, linesOf } from "../src/shop/buy/reserved.js";
+import "./english.mjs";
 import { euros, held, problem, scripted } from "./plans.mjs";
 import "./seeded.mjs";
 
@@ -39,6 +43,39 @@ test("hold, pay", async () => {
   });
   await checkout.pay("pm_test_ok");
   assert.deepEqual([checkout.phase, checkout.order, kept.size], ["done", "ord_1", 0]);
+});
+
+test("a payment names the total that was shown, and a higher one needs another", async () => {
+  const raised = { ...held(), total: { ...euros(300), decimals: 2 } };
+  const refusal = problem(409, "price_changed", { total: raised.total });
+  const { checkout, calls } = await holding(refusal, raised, PAID);
+  await checkout.pay("pm_test_ok");
+  assert.deepEqual([checkout.phase, checkout.notice.args], ["held", { total: "€3.00" }]);
+  await checkout.pay("pm_test_ok");
+  assert.deepEqual(
+    calls.map(({ body }) => body?.expect_total.amount),
+    [200, undefined, 300],
+  );
+});
+
+test("every way in which a hold ends has its own text, however the page learns of it", async () => {
+  const api = JSON.parse(readFileSync(new URL("../../docs/openapi.json", import.meta.url)));
+  const reasons = api.components.schemas.Hold.properties.end_reason["x-extensible-enum"];
+  const texts = new Set(["hold-ended", "hold-revoked"]);
+  for (const reason of reasons) {
+    const ended = { ...held("revoked"), end_reason: reason };
+    const looked = await holding(ended);
+    await looked.checkout.look();
+    const { id } = looked.checkout.notice;
+    assert.ok(hasText(id) && !texts.has(id), reason);
+    texts.add(id);
+    const declined = problem(402, "payment_declined", { hold: ended });
+    for (const answers of [[problem(410, "hold_ended"), ended], [declined]]) {
+      const { checkout } = await holding(...answers);
+      await checkout.pay("pm_test_ok");
+      assert.equal(checkout.notice.id, id);
+    }
+  }
 });
 
 test("a hold of unknown outcome keeps its key while the cluster is down", async () => {
@@ -105,7 +142,7 @@ test("a declined card keeps the hold and can prolong it; the last one ends it", 
   const declined = (hold) => problem(402, "payment_declined", { hold });
   const { checkout, calls, kept } = await holding(
     declined({ ...held(), expires_at: "2030-01-01T00:08:00Z" }),
-    declined(held("released")),
+    declined({ ...held("released"), end_reason: "payments_failed" }),
   );
   await checkout.pay("pm_test_declined");
   assert.deepEqual(
@@ -154,7 +191,7 @@ test("a payment whose response was lost ends with its order", async () => {
 
 test("an expired hold can be held again, and a higher price needs another call", async () => {
   const dearer = problem(409, "price_changed", { total: euros(240) });
-  const { checkout, calls, kept } = await holding(problem(410, "hold_expired"), dearer, {
+  const { checkout, calls, kept } = await holding(held("expired"), dearer, {
     ...held(),
     id: "hld_2",
   });
@@ -270,4 +307,34 @@ test("all places are taken unless the buyer leaves some out", () => {
 
 test("a choice shrinks with its reservation", () => {
   assert.deepEqual(bodyFor({ "seat-7": 1, "area-0": 5 }), bodyFor());
+});
+
+test("a mistyped address names the one that was meant", () => {
+  for (const [meant, typos] of Object.entries({
+    "gmail.com":
+      "gmailcom gmail gmial.com gmai.com gnail.com gmail.con gmail.de gmail.co gmial.con",
+    "hotmail.com": "hotmial.com hotmail.co hotmal.com Hotmail.COMM",
+    "yahoo.com": "yaho.com yahooo.com",
+    "icloud.com": "iclould.com icoud.com",
+    "t-online.de": "tonline.de t-onlinede t-online.ed",
+    "gmx.de": "gmxde gmx.d",
+    "web.de": "webde web",
+    "example.com": "examplecom example.cmo",
+    "example.co.uk": "example.couk",
+  }))
+    for (const typo of typos.split(" "))
+      assert.deepEqual(typoIn(`kay@${typo}`), { meant: `kay@${meant}` }, typo);
+  assert.deepEqual(typoIn("kay..lee.@example.org"), { meant: "kay.lee@example.org" });
+});
+
+test("an address without a proper ending is incomplete", () => {
+  for (const domain of ["localhost", "example.x", "example.12"])
+    assert.deepEqual(typoIn(`kay@${domain}`), { meant: "" }, domain);
+});
+
+test("real domains cause no question", () => {
+  const domains = `gmail.com GMAIL.com mail.com ymail.com email.com gmx.at gmx.com gmx.ch web.de wdr.de
+    hotmail.fr hotmail.dk yahoo.ca yahoo.co.jp outlook.es live.de me.com example.co uni-koeln.de
+    aon.com online.de mail.example.museum xn--mller-kva.de example.xn--p1ai`;
+  for (const domain of domains.split(/\s+/)) assert.equal(typoIn(`k.l+m@${domain}`), null, domain);
 });

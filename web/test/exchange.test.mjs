@@ -8,6 +8,7 @@ import { BLOCKED, FREE, SOLD } from "../src/shared/map/state.js";
 import { Checkout, surplusOf } from "../src/shared/sale/checkout.js";
 import { Exchange } from "../src/shared/sale/exchange.js";
 import { Selection } from "../src/shared/sale/selection.js";
+import { totalWithTypes } from "../src/shared/sale/types.js";
 import { euros, hall, held, problem, scripted } from "./plans.mjs";
 
 const EVENT = { id: "evt_1", layout: "l", per_user_limit: 4 };
@@ -101,4 +102,22 @@ test("the surplus is the worth beyond the prices after a discount", () => {
     };
     assert.equal(surplusOf(hold), surplus);
   }
+});
+
+test("new tickets keep the old types, as far as a buyer could choose them", () => {
+  const types = [
+    { name: "Child", percent_bps: 5000, active: true },
+    { name: "Flat", amount: 3000, per_order_max: 1, active: true },
+    { name: "Carer", amount: 0, accompanied: true, active: true },
+    { name: "Off", amount: 0, active: false },
+  ];
+  for (const [prices, names, total] of [
+    [[5500, 5500], [undefined, "Child"], 8250],
+    [[2999, 2000], ["Child", "Flat"], 3499],
+    [[5500, 5500], ["Flat", "Flat"], 8500],
+    [[5500, 5500], ["Off", "Unknown"], 11_000],
+    [[5500, 5500], ["Carer", "Carer"], 5500],
+    [[2000, 5500], [undefined, "Carer"], 7500],
+  ])
+    assert.equal(totalWithTypes(prices, names, types), total, String(names));
 });

@@ -19,6 +19,7 @@ import {
   saleNote,
   saleState,
   shortDate,
+  shortDeadline,
   startText,
   timeOf,
 } from "../src/shared/format.js";
@@ -59,6 +60,13 @@ test("the node's rules for a zone win over the browser's, for shown and typed ti
   ZONES.push([[-480, -390].map((offset) => [until, offset]), ["america/vancouver"]]);
   assert.equal(timeOf("2027-07-16T04:00:00Z", "America/Vancouver"), "20:00");
   assert.equal(instantOf("2028-01-15T20:00", "America/Vancouver"), "2028-01-16T02:30:00.000Z");
+  assert.match(shortDeadline("2028-01-16T02:30:00Z", "America/Vancouver"), /20:00 UTC-6:30$/);
+});
+
+test("a deadline names its zone", () => {
+  assert.match(shortDeadline("2031-01-14T11:36:00Z", "Europe/Berlin"), /12:36 CET$/);
+  assert.match(shortDeadline("2031-07-14T11:36:00Z", "Europe/Berlin"), /13:36 CEST$/);
+  assert.match(shortDeadline("2031-07-14T11:36:00Z", "Mars/Olympus"), /11:36 UTC$/);
 });
 
 test("the countdown never goes below zero and rounds up", () => {
@@ -103,7 +111,7 @@ test("the state of a sale is described in a few words", () => {
   assert.equal(note({ state: "paused" }).text, "Sales paused");
   assert.equal(
     note({ state: "scheduled" }, { on_sale_at: "1970-01-02T10:00:00Z" }).text,
-    "Opens Fri 2 Jan, 10:00",
+    "Opens Fri 2 Jan, 10:00 UTC",
   );
   assert.equal(note({ available: 50 }, { state: "cancelled" }).text, "Cancelled");
   const closed = (doors_close_at) =>
@@ -135,7 +143,7 @@ test("buyers see the refund terms", () => {
   const nothing = { amount: 0, currency: "EUR", decimals: 2 };
   const terms = { who: "buyer", until: "2031-05-01T19:30:00Z", keep_bps: 0, keep_fixed: nothing };
   const text = (changes, now = 0) => refundText({ ...terms, ...changes }, "Europe/Berlin", now);
-  assert.equal(text({}), "Full refund until Thu 1 May 2031, 21:30.");
+  assert.equal(text({}), "Full refund until Thu 1 May 2031, 21:30 CEST.");
   assert.match(text({ keep_bps: 1250 }), /We keep 12.5% of the price\.$/);
   assert.match(
     text({ keep_bps: 1000, keep_fixed: { ...nothing, amount: 200 } }),
@@ -164,8 +172,8 @@ test("a date whose only free places are lent says until when they are kept", () 
       { sale: { state: "on_sale", capacity: 200, held: 0, lent, ...sale }, time_zone: "UTC" },
       Date.parse(`2030-03-${day}T12:00:00Z`),
     )?.text;
-  assert.equal(note({ available: 0 }, 10), "Places kept until Thu 14 Mar, 19:00");
-  assert.equal(note({ available: 0, held: 2 }, 10), "Places kept until Thu 14 Mar, 19:00");
+  assert.equal(note({ available: 0 }, 10), "Places kept until Thu 14 Mar, 19:00 UTC");
+  assert.equal(note({ available: 0, held: 2 }, 10), "Places kept until Thu 14 Mar, 19:00 UTC");
   assert.equal(note({ available: 0 }, 15), "More tickets soon");
   assert.equal(note({ available: 100 }, 10), undefined);
 });

@@ -130,7 +130,7 @@ test("people learn their real chances", () => {
   assert.match(told(at("0100000000000000"), { free: 0 }).text, /^Nothing is left at the moment/);
   assert.match(
     told(at("0100000000000000"), { sale: "scheduled", state: "ready" }).text,
-    /Tickets go on sale at 18 Dec, 20:00\.$/,
+    /Tickets go on sale at 18 Dec, 20:00 \S+\.$/,
   );
   assert.match(
     told(at("0100000000000000"), { state: "paused" }).text,
@@ -155,7 +155,7 @@ test("pages do not ask more often while the queue stands still", () => {
 test("people learn what they can do", () => {
   const early = { state: "joining", distinct: 0, count: 9_900_000, sale: "scheduled" };
   assert.deepEqual([told({}, early).title, told({}, early).can], ["Join the queue", "join"]);
-  assert.match(told({}, early).text, /^At 18 Dec, 19:50, a draw decides/);
+  assert.match(told({}, early).text, /^At 18 Dec, 19:50 \S+, a draw decides/);
   assert.match(
     told({}).text,
     /^You are number 9,999,871 if you join now\. 94,000 tickets are left\. Numbers above 60,000/,
@@ -218,6 +218,7 @@ async function visit(server, stored = new Map(), hash = "") {
       textContent: "",
       style: {},
       focus: () => {},
+      addEventListener: () => {},
     });
   }
   const timers = [];
@@ -430,7 +431,7 @@ test("a person refused during an outage joins after it, and sees the later close
   const answers = { "POST /event/evt_1/queue/join": inTurn(outage, outage, outage, place(5)) };
   const stored = new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada" })]]);
   const seen = await visit(serverOf(state, answers), stored);
-  assert.match(seen.shown("text"), /^At 18 Dec, 19:50, a draw/);
+  assert.match(seen.shown("text"), /^At 18 Dec, 19:50 \S+, a draw/);
   await seen.submit();
   // The close moves by four times the outage, and by at least 10 seconds.
   for (let outage = 0, left = 3; left > 0; left--) {
@@ -441,8 +442,8 @@ test("a person refused during an outage joins after it, and sees the later close
   assert.deepEqual([seen.shown("title"), seen.shown("error")], ["You are in the queue", ""]);
   state.terms = { closes_at: "2026-12-18T19:55:00Z" };
   await seen.later();
-  assert.match(seen.shown("text"), /^At 18 Dec, 19:55, a draw/);
-  assert.equal(seen.shown("draw"), "18 Dec, 19:55");
+  assert.match(seen.shown("text"), /^At 18 Dec, 19:55 \S+, a draw/);
+  assert.match(seen.shown("draw"), /^18 Dec, 19:55 \S+$/);
   seen.close();
 });
 
@@ -519,7 +520,7 @@ test("each tab reads the terms again after a restore", async () => {
   Object.assign(state, { incarnation: 1, terms: { closes_at: "2026-12-18T20:30:00Z" } });
   for (const poll of [1, 2]) {
     await seen.later();
-    assert.equal(seen.shown("draw"), "18 Dec, 20:30");
+    assert.match(seen.shown("draw"), /^18 Dec, 20:30 \S+$/);
     assert.equal(seen.sent.filter(([name]) => name.endsWith("/draw")).length, 2, `poll ${poll}`);
   }
   seen.close();

@@ -83,13 +83,15 @@ export function datePart(at, zone, options, locale = DATE_LOCALE) {
   return formats.get(key)?.format(new Date(at)) ?? "";
 }
 
+/** @type {Intl.DateTimeFormatOptions} */
+const TIME = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
+
 /**
  * `20:00`.
  * @param {string | number} at
  * @param {string} [zone]
  */
-export const timeOf = (at, zone) =>
-  datePart(at, zone, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+export const timeOf = (at, zone) => datePart(at, zone, TIME);
 
 /**
  * `2031-03-14`.
@@ -128,6 +130,40 @@ export const shortDate = dateAndTime("short");
 
 /** `Saturday 14 March, 20:00`. */
 export const longDate = dateAndTime("long");
+
+/**
+ * `CET`, or `UTC+5:30` if the browser does not know the node's rule for the zone.
+ * @param {string | number} at
+ * @param {string} zone
+ */
+function zoneName(at, zone) {
+  const date = new Date(at);
+  const wall = wallTime(date.getTime(), zone);
+  try {
+    const time = date.toLocaleTimeString(DATE_LOCALE, { ...TIME, timeZone: zone });
+    const named = new Intl.DateTimeFormat(DATE_LOCALE, { timeZone: zone, timeZoneName: "short" });
+    const name = named.formatToParts(date).find(({ type }) => type === "timeZoneName");
+    if (name && time === timeOf(at, zone)) return name.value;
+  } catch {
+    // The browser does not know the zone.
+  }
+  const minutes = wall === null ? 0 : (wall - date.getTime()) / 60_000;
+  const offset = timeOf(Math.abs(minutes) * 60_000, "UTC").replace(/^0|:00$/g, "");
+  return minutes ? `UTC${minutes < 0 ? "-" : "+"}${offset}` : "UTC";
+}
+
+/**
+ * A time by or from which somebody must act names its zone, because they may be in another.
+ * @param {typeof shortDate} format
+ * @returns {(at: string | number, zone: string, now?: number) => string}
+ */
+const withZone = (format) => (at, zone, now) => `${format(at, zone, now)} ${zoneName(at, zone)}`;
+
+/** `Sat 14 Mar, 20:00 CET`. */
+export const shortDeadline = withZone(shortDate);
+
+/** `Saturday 14 March, 20:00 CET`. */
+export const longDeadline = withZone(longDate);
 
 /**
  * Whether an event waits for a new date. Its `starts_at` is then the old one.
@@ -274,7 +310,7 @@ export const isOver = (event, now) =>
  */
 export const keptText = (until, zone, now) =>
   Date.parse(until) > now
-    ? t("sale-kept", { date: shortDate(until, zone, now) })
+    ? t("sale-kept", { date: shortDeadline(until, zone, now) })
     : t("sale-kept-over");
 
 /**
@@ -292,7 +328,7 @@ export function saleNote(event, now) {
   const state = event.state === "cancelled" ? "cancelled" : saleState(event, now);
   if (isPresale(event, now)) return { text: t("sale-presale") };
   if (state === "scheduled" && opens)
-    return { text: t("sale-opens", { date: shortDate(opens, event.time_zone, now) }) };
+    return { text: t("sale-opens", { date: shortDeadline(opens, event.time_zone, now) }) };
   if (state === "closed" && isOver(event, now)) return { text: t("sale-over") };
   if (state === "cancelled" || state === "paused" || state === "closed")
     return { text: t(`sale-${state}`) };
@@ -342,7 +378,7 @@ export function refundText(
   const kept = listOf(fees.filter((fee) => fee !== false));
   const relative = t("refunds-before", { hours: hours ?? 0 });
   return t(kept ? "refunds-part" : "refunds-full", {
-    until: until ? shortDate(until, zone, now) : relative,
+    until: until ? shortDeadline(until, zone, now) : relative,
     kept,
   });
 }
@@ -429,7 +465,7 @@ export function exchangeText({ exchange, sale, time_zone: zone }, now) {
   const { until, keep_fixed: fee } = exchange;
   const text = sale?.seats === 0 ? "exchange-standing" : "exchange";
   const when = until
-    ? t(`${text}-until`, { date: shortDate(until, zone, now) })
+    ? t(`${text}-until`, { date: shortDeadline(until, zone, now) })
     : t(`${text}-open`);
   return fee.amount > 0 ? `${when} ${t("exchange-fee", { fee: money(fee) })}` : when;
 }

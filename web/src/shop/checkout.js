@@ -1,6 +1,7 @@
 // The checkout: what is held and for how long, the way to pay, and one button. The card's form
 // stays in place whatever happens to the hold.
 
+import { checkAddress } from "../shared/address.js";
 import { ApiError } from "../shared/api.js";
 import { Checkout, surplusOf } from "../shared/sale/checkout.js";
 import { withExchange } from "../shared/exchange.js";
@@ -62,6 +63,18 @@ export const isBare = () => true;
  */
 const BANK_ANSWER_MS = 6000;
 
+/** The longest time between the two taps of a double tap, in milliseconds. */
+const DOUBLE_TAP_MS = 700;
+
+/** The ends of a hold after which its places cannot simply be held again. */
+const FINAL_ENDS = [
+  "hold-blocked",
+  "hold-place-voided",
+  "hold-link-reused",
+  "hold-reservation-taken",
+  "hold-reservation-released",
+];
+
 /** @param {Hold} hold */
 const placesOf = (hold) =>
   hold.seats.map(({ section, row, name }) => ({ section, row, seat: name }));
@@ -93,7 +106,7 @@ const eventUrl = ({ event, reservation }, hold) =>
 
 /** @param {{checkout: Checkout}} props */
 const ToReservation = ({ checkout }) => html`
-  <a class="button" href=${eventUrl(checkout, null)}>${t("reserved-back")}</a>
+  <a class="button wide" href=${eventUrl(checkout, null)}>${t("reserved-back")}</a>
 `;
 
 /**
@@ -250,6 +263,23 @@ function useBank(checkout) {
 }
 
 /**
+ * Whether the button has just begun to offer another hold, or a total that the buyer did not
+ * choose. The second half of a double tap must not accept that.
+ * @param {Checkout} checkout
+ * @param {Hold} hold
+ */
+function useIsNewOffer({ notice }, hold) {
+  const isRaised = notice && "id" in notice && notice.id === "pay-raised";
+  const offer = useRef("");
+  if (isRaised || !offer.current.startsWith(hold.id))
+    offer.current = `${hold.id} ${hold.total.amount}`;
+  const [seen, setSeen] = useState(offer.current);
+  const isNew = seen !== offer.current;
+  useInterval(() => setSeen(offer.current), isNew ? DOUBLE_TAP_MS : null);
+  return isNew;
+}
+
+/**
  * The fields for the event's questions, if it has any, and their `form` once they are loaded.
  * @param {FullEvent} event
  * @param {Hold} hold
@@ -283,6 +313,7 @@ function Payment({ event, hold, checkout, provider }) {
   const [typedName, setTypedName] = useState("");
   const bank = useBank(checkout);
   const questions = useQuestions(event, hold, checkout);
+  const isNewOffer = useIsNewOffer(checkout, hold);
   const user = useUser();
   // A queue asks only for an address. The gate finds people by their names.
   const needsName = user && !user.name;
@@ -292,6 +323,7 @@ function Payment({ event, hold, checkout, provider }) {
   if (!isFree) payable.current = hold.total;
   const isOff =
     isBusy ||
+    isNewOffer ||
     !questions.isReady ||
     Boolean(checkout.wanted) ||
     !(checkout.phase === "held" || bank.link) ||
@@ -305,7 +337,7 @@ function Payment({ event, hold, checkout, provider }) {
     if (needsName) await session.rename(typedName.trim());
     if (answers && !(await checkout.saveAnswers(answers))) return;
     bank.expect();
-    await checkout.pay(token);
+    await checkout.pay(token, hold.total);
   };
   const onSubmit = (/** @type {Event} */ submit) => (submit.preventDefault(), isOff || run(pay));
   const release = async () => {
@@ -361,6 +393,12 @@ function Payment({ event, hold, checkout, provider }) {
         ${name === "none" && html`<${Failure} error=${t("pay-impossible")} />`}
         ${!name && html`<${Failure} error=${provider.error} retry=${provider.reload} />`}
       </div>
+      <${Terms} event=${event} hold=${hold} />
+      ${(checkout.mayAct() || checkout.isQueued()) && html`
+        <button type="button" class="link release" onClick=${() => run(release)}>
+          ${t(checkout.reservation ? "reserved-back" : releaseText)}
+        </button>
+      `}
       <div class="pay-action" ref=${bottomBar}>
         ${checkout.ended
           ? html`<${Ended} event=${event} checkout=${checkout} hold=${checkout.ended} />`
@@ -386,12 +424,6 @@ function Payment({ event, hold, checkout, provider }) {
               </button>
             `}
       </div>
-      <${Terms} event=${event} hold=${hold} />
-      ${(checkout.mayAct() || checkout.isQueued()) && html`
-        <button type="button" class="link release" onClick=${() => run(release)}>
-          ${t(checkout.reservation ? "reserved-back" : releaseText)}
-        </button>
-      `}
     </form>
     ${asksAddress && html`
       <${OtherAddress} checkout=${checkout} close=${() => setAsksAddress(false)} />
@@ -461,6 +493,7 @@ function OtherAddress({ checkout, close }) {
         label=${t("details-email")}
         name="email"
         type="email"
+ ref=${checkAddress}
         maxlength="254"
         autocomplete="email"
         defaultValue=${email}
@@ -515,19 +548,29 @@ function Ended({ event, checkout, hold }) {
   const { notice, phase } = checkout;
   const code =
     notice && "error" in notice && notice.error instanceof ApiError ? notice.error.code : "";
-  const isLost = [
-    "seat_unavailable",
-    "orphan_seats",
-    "promo_refused",
-    "admission_required",
-  ].includes(code);
-  const why = notice && "id" in notice && notice.id !== "retrying" ? t(notice.id) : "";
+  const end = notice && "id" in notice && notice.id !== "retrying" ? notice.id : "";
+  const why = end && t(end);
+  const final = FINAL_ENDS.includes(end) && `${why} ${t("hold-not-charged")}`;
+  const isLost =
+    final ||
+    ["seat_unavailable", "orphan_seats", "promo_refused", "admission_required"].includes(code);
   const free = areFree
     ? t("still-free", { places: placesText(placesOf(hold)), count: hold.seats.length })
     : t("maybe-free");
-  if (checkout.reservation && ["not_found", "wrong_state", "sale_not_open"].includes(code))
+  // The event may also have been cancelled after the hold had ended in another way.
+  const cancelled = "error-wrong_state-event_cancelled";
+  const isCancelled = end === cancelled || map?.sale === "cancelled";
+  if (isCancelled || (map?.sale === "closed" && !final))
     return html`
-      <p class="notice error" role="alert">${t("reserved-not-held")}</p>
+      <p class="notice error" role="alert">
+        ${isCancelled ? t(cancelled) : `${why} ${t("sale-closed")}.`} ${t("hold-not-charged")}
+      </p>
+      <a class="button wide" href="/">${t("all-events")}</a>
+    `;
+  const isRefused = ["not_found", "wrong_state", "sale_not_open"].includes(code);
+  if (checkout.reservation && (final || isRefused))
+    return html`
+      <p class="notice error" role="alert">${final || t("reserved-not-held")}</p>
       <${ToReservation} checkout=${checkout} />
     `;
   if (isLost) {
@@ -540,7 +583,7 @@ function Ended({ event, checkout, hold }) {
         JSON.stringify({ seats, areas }),
       );
     return html`
-      <p class="notice error" role="alert">${t("hold-lost")}</p>
+      <p class="notice error" role="alert">${final || t("hold-lost")}</p>
       <a class="button wide" href=${linkFor(`/e/${id}/seats`, hold)} onClick=${keep}>
         ${t("choose-again")}
       </a>

@@ -11,10 +11,12 @@ import {
   isUndated,
   listOf,
   longDate,
+  longDeadline,
   money,
   reentryText,
   refundText,
   shortDate,
+  shortDeadline,
   startText,
   timeOf,
   venueText,
@@ -261,7 +263,7 @@ function Facts({ event }) {
   const until = entry.transfer_until;
   const hasDate = !isUndated(event);
   const transfers = until
-    ? t("transfer-until", { date: shortDate(until, zone) })
+    ? t("transfer-until", { date: shortDeadline(until, zone) })
     : t("transfer-free");
   const isComing = event.state !== "cancelled" && !isOver(event, api.now());
   const calendar =
@@ -280,7 +282,7 @@ function Facts({ event }) {
       ),
     doors: entry.doors_open_at && time(entry.doors_open_at),
     dates: bundle && html`${startText(event)} ${calendar}`,
-    sale: bundle && isComing && salesEnd && t("sale-until", { date: longDate(salesEnd, zone) }),
+    sale: bundle && isComing && salesEnd && t("sale-until", { date: longDeadline(salesEnd, zone) }),
     starts: !bundle && html`${startText({ ...event, last_day: undefined })} ${calendar}`,
     ends: !bundle && hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),
     reentry: isComing && reentryText(entry),

@@ -38,7 +38,7 @@ export default function Login({ query, fragment }) {
     <${FormPage} title=${title} lead=${t("why-log-in")}>
       <${Form} submit=${title} send=${send}>
         ${isNew && html`<${NameField} />`}
-        <${EmailField} onInput=${() => setNeedsCode(false)} />
+        <${EmailField} isLogin=${!isNew} onInput=${() => setNeedsCode(false)} />
         ${isNew
           ? html`<${NewPasswordField} label=${t("field-password")} />`
           : html`

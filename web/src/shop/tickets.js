@@ -66,17 +66,32 @@ function OfferedEvent({ query }) {
   `;
 }
 
-/** @param {{event: Schema<"Event">, venue?: {name: string, city: string}}} props */
-export const StubHead = ({ event, venue }) => html`
+/**
+ * Who gets the money for these tickets of a cancelled event.
+ * @param {Ticket[]} tickets
+ */
+function cancelledText(tickets) {
+  const paid = tickets.filter(({ price, bundle }) => price.amount > 0 || bundle);
+  const own = paid.find(({ received }) => !received);
+  const sentences = [
+    `${t("sale-cancelled")}.`,
+    own && t(own.event.bundle ? "bundle-cancelled" : "cancelled-own"),
+    paid.some(({ received }) => received) && t("cancelled-received"),
+  ];
+  return sentences.filter(Boolean).join(" ");
+}
+
+/**
+ * @param {{event: Schema<"Event">, venue?: {name: string, city: string}, tickets?: Ticket[]}} props
+ */
+export const StubHead = ({ event, venue, tickets = [] }) => html`
   <${Poster} event=${event} width=${640} />
   <div class="stub-head">
     <h2><a href="/e/${event.id}">${event.name}</a></h2>
     <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
     ${venue && html`<p class="soft">${venueText(venue)}</p>`}
     ${event.state === "cancelled" && html`
-      <p class="signal">
-        ${event.bundle ? `${t("sale-cancelled")}. ${t("bundle-cancelled")}` : t("event-cancelled")}
-      </p>
+      <p class="signal">${cancelledText(tickets)}</p>
     `}
     <${Announcement} text=${event.announcement} />
   </div>
@@ -157,6 +172,7 @@ function Own({ user, offer, params, query }) {
           name="Inbox"
           user=${user}
           token=${offer}
+          event=${query.get("event")}
           mine=${mine}
         />
       `}
@@ -245,7 +261,7 @@ const BundleTickets = (props) => html`
 /** @param {{group: Group, isNext?: boolean}} props */
 const EventTickets = ({ group: { event, summary, tickets, isPast }, isNext }) => html`
   <section class="stub">
-    <${StubHead} event=${event} venue=${summary && { name: summary.venue, city: summary.city }} />
+    <${StubHead} event=${event} venue=${summary && { name: summary.venue, city: summary.city }} tickets=${tickets} />
     <${TicketLines} tickets=${tickets} isPast=${isPast} isNext=${isNext} />
   </section>
 `;

@@ -59,6 +59,7 @@ export const time = (at) =>
     month: "short",
     hour: "2-digit",
     minute: "2-digit",
+    timeZoneName: "short",
   });
 
 /**

@@ -116,6 +116,8 @@ async function start() {
   // other tabs, so it cannot tell.
   let /** @type {number} */ termsLife;
   const isProving = () => presale !== "" && queue.sale === "scheduled";
+  /** @type {Promise<unknown> | undefined} */
+  let addressCheck;
   const now = () => Date.now() + ahead;
   const typed = (/** @type {Field} */ field) => ($(field).disabled ? undefined : $(field).value);
 
@@ -337,6 +339,13 @@ async function start() {
     if (isMailed) $("code").focus();
   }
 
+  /** Only those who type an address need it, and they can join without it. */
+  const loadAddressCheck = () =>
+    import("../shared/address.js").then(
+      ({ checkAddress }) => checkAddress($("email"), () => $("password").disabled),
+      () => {},
+    );
+
   function render() {
     told = isProving()
       ? { title: t("wait-prove"), text: t("wait-prove-text"), can: "join" }
@@ -350,6 +359,7 @@ async function start() {
     if (can === "enter" && asksEmail) fields.push("email");
     for (const field of /** @type {Field[]} */ (["email", "password", "code"]))
       $(field).disabled = $(`for-${field}`).hidden = !fields.includes(field);
+    if (fields.includes("email")) addressCheck ??= loadAddressCheck();
     $("title").textContent = title;
     $("text").textContent =
       `${text} ${hint ?? (can === "enter" && own.email ? t("wait-enter-as", { email: own.email }) : "")}`;

@@ -1,6 +1,6 @@
 // The seats that dates have lent to bundles, as each side sees them.
 
-import { count, dateLabel, longDate } from "../../shared/format.js";
+import { count, dateLabel, longDeadline } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
@@ -68,7 +68,7 @@ function OfBundle({ event }) {
   return html`
     <section class="stack loans">
       <h2>${t("c-loans-of-bundle")}</h2>
-      <p>${t(`c-bundle-phase-${phase}`, { date: longDate(until, event.time_zone) })}</p>
+      <p>${t(`c-bundle-phase-${phase}`, { date: longDeadline(until, event.time_zone) })}</p>
       ${phase === "selling" && capacity < requested && html`
         <p class="notice">${t("c-bundle-short", { capacity, requested })}</p>
       `}
@@ -92,7 +92,7 @@ function OfBundle({ event }) {
  */
 export const LentPlaces = ({ event }) =>
   useLent(event)?.map((lent) => {
-    const date = longDate(lent.until, event.time_zone);
+    const date = longDeadline(lent.until, event.time_zone);
     const isOver = Date.parse(lent.until) <= api.now();
     const args = { count: countOf(lent), name: lent.name, date };
     return html`

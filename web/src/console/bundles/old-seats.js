@@ -1,6 +1,6 @@
 // What happens to the seats that a subscriber leaves for one date.
 
-import { longDate } from "../../shared/format.js";
+import { longDeadline } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
@@ -32,7 +32,7 @@ export function OldSeats({ of, seats, blocks, setBlocks }) {
   // A subscriber who has moved before is no longer on a lent seat.
   const isOfBundle = tickets.some(({ seat }) => seat && seats.includes(seat.index));
   if (isOfBundle && bundle.bundle && !hasStopped(bundle)) {
-    const date = longDate(bundle.bundle.until, bundle.time_zone);
+    const date = longDeadline(bundle.bundle.until, bundle.time_zone);
     return html`<p class="hint">${t("c-old-seats-lent", { count, date })}</p>`;
   }
   return html`

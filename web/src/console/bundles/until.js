@@ -1,6 +1,6 @@
 // After a date is postponed: offers to let its bundles sell for longer.
 
-import { isUndated, longDate } from "../../shared/format.js";
+import { isUndated, longDate, longDeadline } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
@@ -50,7 +50,7 @@ function Offer({ event: { id, name, bundle, sale, version, time_zone: zone } }) 
   };
   return html`
     <div class="actions">
-      <p>${t("c-bundle-stops", { name, date: longDate(bundle.until, zone) })}</p>
+      <p>${t("c-bundle-stops", { name, date: longDeadline(bundle.until, zone) })}</p>
       <${Ask}
         look="link"
         label=${t("c-bundle-move-until")}

@@ -1,7 +1,7 @@
 // How the price of one level moves: not at all, in tiers, or by scarcity. The server simulates the
 // result for the chart.
 
-import { count, money, shortDate } from "../../shared/format.js";
+import { count, money, shortDeadline } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
@@ -118,7 +118,7 @@ export const tierName = (name, index) => name || t("c-tier-number", { number: in
 export function TierList({ tiers, currency, zone }) {
   const endOf = (/** @type {TierBody} */ { places, until }) => {
     if (!until) return places ? t("c-tier-by-count", { places }) : t("c-tier-rest");
-    const date = shortDate(until, zone);
+    const date = shortDeadline(until, zone);
     return places ? t("c-tier-by-both", { places, date }) : t("c-tier-by-time", { date });
   };
   const rows = tiers.map((tier, at) => [

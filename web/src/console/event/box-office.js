@@ -1,5 +1,6 @@
 // Selling at the box office: choose seats, hold them, take the money, print the tickets.
 
+import { checkAddress } from "../../shared/address.js";
 import { ApiError } from "../../shared/api.js";
 import { countdown, money } from "../../shared/format.js";
 import { session, useNow } from "../../shared/shop.js";
@@ -7,6 +8,7 @@ import { tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
+import { endNotice } from "../../shared/sale/checkout.js";
 import { CodeEntry, useCode } from "../../shared/sale/code-entry.js";
 import { Stepper } from "../../shared/sale/parts.js";
 import { lentIn } from "../bundles/lent.js";
@@ -292,9 +294,9 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
   const types = hold.discount?.amount ? [] : (event.ticket_types ?? []);
   const places = placesOf(hold);
   const [tender, setTender] = useState("cash");
-  const [names, setNames] = useState(() =>
-    places.map((_, at) => hold.tickets?.[at].ticket_type ?? ""),
-  );
+  const typesOf = (/** @type {Schema<"Hold">} */ { tickets }) =>
+    places.map((_, at) => tickets?.[at].ticket_type ?? "");
+  const [names, setNames] = useState(() => typesOf(hold));
   const [typing, setTyping] = useState(/** @type {{isBusy?: boolean, error?: unknown}} */ ({}));
   const changes = useRef({ last: Promise.resolve(), count: 0 }).current;
   const choose = (/** @type {string[]} */ next) => {
@@ -312,16 +314,26 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
   const pay = async (/** @type {Record<string, string>} */ { name, email }) => {
     // The seller must have seen the total that is recorded.
     if (typing.isBusy || typing.error) throw new Error(t("c-check-types"));
-    paid({
-      order: await exchange.around(hold.id, () =>
-        write("POST", `${path}/pay`, {
-          in_person: tender,
-          name: name || undefined,
-          email: email || undefined,
-        }),
-      ),
-      email,
-    });
+    const body = {
+      in_person: tender,
+      expect_total: hold.total,
+      name: name || undefined,
+      email: email || undefined,
+    };
+    const sell = () => write("POST", `${path}/pay`, body).catch(explain);
+    paid({ order: await exchange.around(hold.id, sell), email });
+  };
+  /** Shows what has happened to the hold meanwhile, if that is why the sale was refused. */
+  const explain = async (/** @type {unknown} */ error) => {
+    const code = error instanceof ApiError ? error.code : "";
+    if (!["price_changed", "hold_ended"].includes(code)) throw error;
+    /** @type {Schema<"Hold">} */
+    const now = await read(path);
+    if (now.state === "converted") throw new Error(t("c-sold-elsewhere"));
+    if (now.state !== "active") throw new Error(t(endNotice(now).id));
+    setHold(now);
+    setNames(typesOf(now));
+    throw new Error(t("c-total-raised", { total: money(now.total, { exact: true }) }));
   };
   const options = [
     ["", t("c-full-price")],
@@ -352,6 +364,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
     {
       name: "email",
       type: "email",
+      ref: checkAddress,
       label: t("field-email"),
       unit: t("c-optional"),
       hint: t(caller?.buyer ? "c-renewal-account" : "c-email-text"),

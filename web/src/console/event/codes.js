@@ -1,6 +1,6 @@
 // The promo codes of an event, and the allocations that they unlock.
 
-import { count, money, shortDate } from "../../shared/format.js";
+import { count, money, shortDeadline } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { html } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
@@ -163,7 +163,7 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
     ...limitFields(promo, currency, zone),
     { name: "active", type: "checkbox", label: t("c-code-active"), defaultChecked: active },
   ];
-  const period = until ? t("c-until", { date: shortDate(until, zone) }) : t("c-code-active");
+  const period = until ? t("c-until", { date: shortDeadline(until, zone) }) : t("c-code-active");
   const Links = promo.personal ? MemberLinks : SharedLink;
   const state = active ? period : t("c-code-off");
   const discount = share ? t("c-percent", { percent: share / 100 }) : money(promo.amount);

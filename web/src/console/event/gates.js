@@ -1,6 +1,6 @@
 // The gates of an event and of its series: what each admits, its counts, and its link for phones.
 
-import { count, shortDate } from "../../shared/format.js";
+import { count, shortDeadline } from "../../shared/format.js";
 import { QrCode } from "../../shared/qr.js";
 import { t } from "../../shared/texts.js";
 import { Dialog, Failure } from "../../shared/ui.js";
@@ -191,7 +191,7 @@ function Access({ access, zone, close }) {
       <${Input}
         name="link"
         label=${t("c-access-link")}
-        hint=${t("c-access-expires", { date: shortDate(access.expires_at, zone) })}
+        hint=${t("c-access-expires", { date: shortDeadline(access.expires_at, zone) })}
         value=${url}
         readonly
         onFocus=${(/** @type {any} */ event) => event.target.select()}

@@ -1,6 +1,6 @@
 // What organisers choose for the queue of an event, and what they read about it. Pure functions.
 
-import { shortDate } from "../../shared/format.js";
+import { shortDeadline } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { instantOf, localOf, MINUTE } from "../values.js";
 
@@ -42,11 +42,11 @@ export const termsOf = (form, zone) => ({
  * What happens in a queue now: a title and a text.
  * @param {{state: string, closes_at: string, beacon_late?: boolean}} queue
  * @param {{beacon?: string}} terms
- * @param {string} [zone]
+ * @param {string} zone
  */
 export function stage({ state, closes_at: end, beacon_late: isLate }, { beacon = "" }, zone) {
   const name = state === "drawing" && beacon ? (isLate ? "late" : "beacon") : state;
-  return [t(`stage-${name}`), t(`stage-${name}-text`, { end: shortDate(end, zone), beacon })];
+  return [t(`stage-${name}`), t(`stage-${name}-text`, { end: shortDeadline(end, zone), beacon })];
 }
 
 /**

@@ -1,7 +1,7 @@
 // The queue of an event: organisers create it, watch it, and decide who enters.
 
 import { ApiError } from "../../shared/api.js";
-import { count, shortDate } from "../../shared/format.js";
+import { count, shortDeadline } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { announce, Failure } from "../../shared/ui.js";
@@ -209,9 +209,9 @@ function Postpone({ id, end, zone }) {
     const later = parse.done(parse.time("closes_at", typed, true)) ?? "";
     const earliest = Math.max(Date.parse(end), api.now());
     if (Date.parse(later) <= earliest)
-      throw new Invalid("closes_at", t("later-invalid", { end: shortDate(earliest, zone) }));
+      throw new Invalid("closes_at", t("later-invalid", { end: shortDeadline(earliest, zone) }));
     await write("PATCH", `/event/${id}/queue`, { closes_at: later, reason });
-    return t("later-done", { end: shortDate(later, zone) });
+    return t("later-done", { end: shortDeadline(later, zone) });
   };
   const time = {
     name: "closes_at",

@@ -1,6 +1,6 @@
 // Renewals: reserves the seats of an earlier bundle for those who bought it, and mails them a link.
 
-import { longDate, money, startText } from "../../shared/format.js";
+import { longDeadline, money, startText } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
@@ -76,7 +76,7 @@ function Preview({ event, from }) {
     name: "expires_at",
     type: "datetime-local",
     label: t("c-renew-until"),
-    hint: t("c-renew-until-text", { date: longDate(event.bundle?.until ?? "", zone) }),
+    hint: t("c-renew-until-text", { date: longDeadline(event.bundle?.until ?? "", zone) }),
     defaultValue: Date.parse(opening) > api.now() ? localOf(opening, zone) : "",
     required: true,
     wide: true,

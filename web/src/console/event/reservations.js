@@ -2,7 +2,7 @@
 // or release its seats.
 
 import { ApiError } from "../../shared/api.js";
-import { dateLabel, isOver, shortDate } from "../../shared/format.js";
+import { dateLabel, isOver, shortDeadline } from "../../shared/format.js";
 import { rowsOf } from "../../shared/sale/parts.js";
 import { api, session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
@@ -70,7 +70,7 @@ const noteOf = ({ buyer, note }) => (buyer ? t("c-renewal-of", { receipt: note }
  * @param {string} zone
  */
 const stateText = ({ expires_at: end, is_held_online: isOnline }, zone) =>
-  [end && t("c-until", { date: shortDate(end, zone) }), isOnline && t("c-held-online")]
+  [end && t("c-until", { date: shortDeadline(end, zone) }), isOnline && t("c-held-online")]
     .filter(Boolean)
     .join(" · ");
 

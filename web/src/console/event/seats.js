@@ -1,7 +1,7 @@
 // The seats of an event: block and allocate them, change the capacity of standing areas, and
 // see the waiting list.
 
-import { count, shortDate } from "../../shared/format.js";
+import { count, shortDeadline } from "../../shared/format.js";
 import { BLOCKED, FREE } from "../../shared/map/state.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
@@ -202,7 +202,7 @@ function Waiting({ event, waiting }) {
       quantity,
       until
         ? html`
-            <span class="good">${t("c-offered", { date: shortDate(until, event.time_zone) })}</span>
+            <span class="good">${t("c-offered", { date: shortDeadline(until, event.time_zone) })}</span>
           `
         : t("c-position", { position: position ?? 0 }),
       html`

@@ -5,6 +5,8 @@ import { SEAT_CLICK, SEAT_TOUCH, SEATS_SHOWN } from "./view.js";
 
 /** A press that moves further than this many pixels is a drag. */
 const DRAG = 8;
+/** A tap on small seats zooms in until they are this many pixels apart. */
+const TAP_ZOOM = 38;
 
 /**
  * @typedef {{kind: "seat", seat: number} | {kind: "section", section: number}
@@ -132,7 +134,7 @@ export class MapInput {
     const { seatPixels } = this.view;
     if (hit.kind === "seat" || hit.kind === "area") this.listener.click(hit);
     else if (finger && seatPixels >= SEATS_SHOWN && seatPixels < SEAT_TOUCH)
-      this.zoomBy((SEAT_TOUCH + 2) / seatPixels, x, y);
+      this.zoomBy(TAP_ZOOM / seatPixels, x, y);
     else if (hit.kind === "section" && seatPixels < SEAT_CLICK) this.showSection(hit.section);
   }
 

@@ -6,7 +6,7 @@ import { inkOn } from "./colors.js";
 import { paintChosen, paintCurrent, paintSeat } from "./paint.js";
 import { FREE } from "./state.js";
 import { Tiles, zoomStep } from "./tiles.js";
-import { SEATS_SHOWN } from "./view.js";
+import { SEAT_TOUCH, SEATS_SHOWN } from "./view.js";
 
 /**
  * From this many pixels between seats, each frame draws the seats themselves
@@ -237,12 +237,12 @@ export class SeatMap {
         const state = seats.states[seat];
         const level = model.level[seat];
         paintSeat(ctx, sx, sy, r, { seat, state, level, kind: model.kind[seat] }, look);
-        if (view.seatPixels < 30 || state !== FREE || look.dimmed[level]) continue;
+        if (view.seatPixels < SEAT_TOUCH || state !== FREE || look.dimmed[level]) continue;
         this.text(
           model.names[seat],
           sx,
           sy,
-          model.names[seat].length > 2 ? 11 : 12,
+          model.names[seat].length > 2 ? Math.min(11, r * 0.95) : 12,
           inkOn(look.colors[level]),
           600,
         );
@@ -276,7 +276,7 @@ export class SeatMap {
     const rowNames = view.seatPixels >= DIRECT ? model.pitch * 0.6 : 0;
     for (const [index, { name, box, cx, cy }] of model.sections.entries()) {
       if (!this.sees(box)) continue;
-      const text = `${name}, ${this.labels.section(index).text}`;
+      const text = `${name} · ${this.labels.section(index).text}`;
       const width = (this.measure(text, 12) + 8) / view.scale;
       const height = 16 / view.scale;
       const spots = [

@@ -2,8 +2,11 @@
 
 /** From this many pixels between seats, the map shows seats. Below, it shows sections. */
 export const SEATS_SHOWN = 3.5;
-/** From this many pixels between seats, a finger selects a seat. Below, it zooms in. */
-export const SEAT_TOUCH = 36;
+/**
+ * From this many pixels between seats, they show their numbers, and a finger selects one. Below, it
+ * zooms in. It is the least size of a target in WCAG 2.5.8.
+ */
+export const SEAT_TOUCH = 24;
 /** From this many pixels between seats, a click selects a seat. Below, it zooms to the section. */
 export const SEAT_CLICK = 8;
 

@@ -2,6 +2,7 @@
 // `changed` after each change.
 
 import { ApiError, newKey } from "../api.js";
+import { money } from "../format.js";
 import { holdPlace, queuePlace, stored } from "../storage.js";
 import { hasText } from "../texts.js";
 
@@ -19,6 +20,37 @@ import { hasText } from "../texts.js";
 const ALIVE = ["active", "paying"];
 
 const CHECK_ANSWERS = { id: "answers-check" };
+
+/**
+ * The text about each reason for the end of a hold. Without a reason, its state is the key.
+ * @type {Record<string, string>}
+ */
+const ENDS = {
+  expired: "hold-over",
+  released: "hold-released",
+  payments_failed: "pay-declined-last",
+  link_reused: "hold-link-reused",
+  event_cancelled: "error-wrong_state-event_cancelled",
+  seats_blocked: "hold-blocked",
+  reservation_taken: "hold-reservation-taken",
+  reservation_released: "hold-reservation-released",
+  queue_place_voided: "hold-place-voided",
+  revoked: "hold-revoked",
+};
+
+/**
+ * Why a hold has ended.
+ * @param {Record<string, any>} hold or the problem of a request about it
+ */
+export const endNotice = ({ state = "", end_reason: reason = "" }) => ({
+  id: ENDS[reason] ?? ENDS[state] ?? "hold-ended",
+});
+
+/** @param {Hold["total"]} total */
+const raisedNotice = (total) => ({
+  id: "pay-raised",
+  args: { total: money(total, { exact: true }) },
+});
 
 /**
  * What an exchange carries over beyond today's prices, in minor units.
@@ -432,13 +464,15 @@ export class Checkout {
   /**
    * Pays the hold.
    * @param {string} [method] a token of the payment provider; a free hold needs none
+   * @param {Hold["total"]} [shown] the total that the buyer agreed to; a higher one is refused
    */
-  async pay(method) {
+  async pay(method, shown = this.hold?.total) {
     const { hold } = this;
     if (!hold || !this.mayAct() || this.wanted) return;
     this.enter("paying");
     try {
-      const answer = await this.send(`hold/${hold.id}/pay`, { payment_method: method });
+      const body = { payment_method: method, expect_total: shown };
+      const answer = await this.send(`hold/${hold.id}/pay`, body);
       this.intent = null;
       if (answer.$status !== 202) return this.finish(answer.id);
       this.keep({
@@ -454,9 +488,18 @@ export class Checkout {
       // An earlier attempt is still running, or has succeeded.
       if (refusal?.code === "payment_in_progress" || refusal?.problem.state === "converted")
         return void this.wait();
-      if (isGone(error)) return this.drop({ id: "hold-over" });
+      if (isGone(error)) {
+        const path = `/event/${this.event.id}/hold/${hold.id}`;
+        return this.drop(endNotice(await this.api.get(path).catch(() => error.problem)));
+      }
+      if (refusal?.code === "price_changed") {
+        const { total } = refusal.problem;
+        this.keep({ ...hold, total });
+        this.enter("held", raisedNotice(total));
+        return void (await this.look());
+      }
       const after = refusal?.problem.hold;
-      if (after && !ALIVE.includes(after.state)) return this.drop({ id: "pay-declined-last" });
+      if (after && !ALIVE.includes(after.state)) return this.drop(endNotice(after));
       if (after) this.declined = hold.id;
       // The hold may have more time now.
       this.keep({ ...hold, expires_at: after?.expires_at ?? hold.expires_at });
@@ -513,7 +556,7 @@ export class Checkout {
       if (!isGone(error)) return error;
       if (isOutdated()) return null;
       if (error.problem.state === "converted") this.finish("");
-      else this.drop({ id: "hold-over" }, id);
+      else this.drop(endNotice(error.problem), id);
     }
     return null;
   }
@@ -523,8 +566,10 @@ export class Checkout {
     if (hold.state === "converted") return this.finish(hold.order ?? "", hold.id);
     if (!ALIVE.includes(hold.state)) {
       this.hold = hold;
-      return this.drop({ id: hold.state === "expired" ? "hold-over" : "hold-ended" });
+      return this.drop(endNotice(hold));
     }
+    if (this.hold && hold.total.amount > this.hold.total.amount)
+      this.notice = raisedNotice(hold.total);
     this.keep(hold);
     if (hold.state === "paying") return void this.wait();
     const failed = this.phase === "pending" || hold.decline_code || hold.error_code;

@@ -1,7 +1,7 @@
 // The one field for a promo code, and what the code gives or why it is refused.
 
 import { exchangedTickets, withExchange } from "../exchange.js";
-import { longDate, money } from "../format.js";
+import { longDeadline, money } from "../format.js";
 import { api } from "../shop.js";
 import { deviceStore, holdPlace, stored, tabStore } from "../storage.js";
 import { t } from "../texts.js";
@@ -123,7 +123,7 @@ export function CodeEntry({ code, event, isOpen, done }) {
     stored(deviceStore, holdPlace(event.id)).hold?.promo === text.toUpperCase();
   let status = benefitText(code);
   if (text && !opens && !error) status = t(cancel ? "code-waiting" : "code-checking");
-  if (from) status = t("code-from", { date: longDate(from, event.time_zone) });
+  if (from) status = t("code-from", { date: longDeadline(from, event.time_zone) });
   if (isInOwnHold) status = t("code-held");
   return html`
     <div class="code-entry" tabindex="-1" ref=${node}>

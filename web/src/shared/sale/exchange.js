@@ -29,6 +29,8 @@ export class Exchange {
     this.tickets = tickets;
     this.options = options;
     this.ids = tickets.map(({ id }) => id);
+    /** The types of the old tickets, in the order of their purchase. */
+    this.types = tickets.toSorted((a, b) => (a.id < b.id ? -1 : 1)).map((one) => one.ticket_type);
     this.order = tickets[0].order;
     this.limit = event.per_user_limit || Infinity;
     /** The least that new tickets cost together, in minor units. */
@@ -79,14 +81,16 @@ export class Exchange {
   }
 
   /**
-   * One for each seat and place.
+   * One for each seat and place, in the order of a hold's tickets.
    * @param {Choice} choice
    * @returns {number[]}
    */
   levelsOf({ chosen = new Set(), areas = new Map() }) {
     return [
-      ...[...chosen].map((seat) => this.model.level[seat]),
-      ...[...areas].flatMap(([area, count]) => Array(count).fill(this.model.areas[area].level)),
+      ...[...chosen].sort((a, b) => a - b).map((seat) => this.model.level[seat]),
+      ...[...areas]
+        .sort(([a], [b]) => a - b)
+        .flatMap(([area, count]) => Array(count).fill(this.model.areas[area].level)),
     ];
   }
 

@@ -158,7 +158,7 @@ function HoverCard({ sale, look, hit, x, y, width }) {
   if (hit.kind === "seat") {
     const section = sectionText(model.place(hit.seat).section);
     const state = look.isLent?.(hit.seat) ? t("seat-lent") : seatText(sale, hit.seat);
-    lines = [placesText([model.place(hit.seat)]), `${section}, ${state}`];
+    lines = [placesText([model.place(hit.seat)]), `${section} · ${state}`];
   } else if (hit.kind === "section") {
     const level = sale.cheapestInSection(hit.section);
     const count = sale.seats.free[hit.section];

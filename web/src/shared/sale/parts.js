@@ -1,6 +1,6 @@
 // What the seat page and the checkout share: the names of seats, messages, and the stepper.
 
-import { keptText, listOf, longDate } from "../format.js";
+import { keptText, listOf, longDeadline } from "../format.js";
 import { t } from "../texts.js";
 import { messageOf } from "../ui.js";
 import { html, useReducer } from "../../vendor/preact.js";
@@ -75,7 +75,7 @@ export function Kept({ event: { sale: own, bundles = [], time_zone: zone } }) {
   const offer = open.find(({ id }) => id === lent.bundle) ?? open[0];
   return html`
     <p class="kept">
-      ${t("about-kept", { date: longDate(lent.until, zone) })}
+      ${t("about-kept", { date: longDeadline(lent.until, zone) })}
       ${offer && html`
         <a class="link" href="/e/${offer.id}">${t("kept-buy", { name: offer.name })}</a>
       `}

@@ -11,6 +11,7 @@ import { SeatModel } from "../map/model.js";
 import { BLOCKED, decodeStates, FREE, SeatStates } from "../map/state.js";
 import { Prices } from "./prices.js";
 import { Selection } from "./selection.js";
+import { totalWithTypes } from "./types.js";
 
 /** @import { OldTickets } from "./exchange.js" */
 /** @import { Schema } from "../../types.js" */
@@ -303,9 +304,19 @@ export class Sale {
     return this.prices.total(this.model, this.selection.chosen, this.selection.areas);
   }
 
+  /** The same with the types of an exchange's old tickets. A discount excludes those. */
+  typedPrice() {
+    const { exchange, prices, selection, event } = this;
+    const price = this.listPrice();
+    if (!exchange) return price;
+    const full = exchange.levelsOf(selection).map((level) => prices.fullOf(level).amount);
+    if (price.amount < full.reduce((sum, amount) => sum + amount, 0)) return price;
+    return { ...price, amount: totalWithTypes(full, exchange.types, event.ticket_types ?? []) };
+  }
+
   /** The same, but nothing for a change of seats, and at least a quote or an exchange's worth. */
   total() {
-    const price = this.listPrice();
+    const price = this.typedPrice();
     if (this.exchange?.keepsLevels(this.selection)) return { ...price, amount: 0 };
     const quoted = this.quote && this.quote.choice === this.choice() ? this.quote.amount : 0;
     return { ...price, amount: Math.max(price.amount, quoted, this.exchange?.worth ?? 0) };

@@ -1,5 +1,6 @@
 // The layout and the fields that the forms about accounts share.
 
+import { checkAddress } from "../../shared/address.js";
 import { t } from "../../shared/texts.js";
 import { Field } from "../../shared/ui.js";
 import { html, useLayoutEffect } from "../../vendor/preact.js";
@@ -20,12 +21,16 @@ export const NameField = (props) => html`
   <${Field} label=${t("field-name")} name="name" autocomplete="name" maxlength="120" ...${props} />
 `;
 
-/** @param {{label?: string, onInput?: () => void}} props */
-export const EmailField = ({ label = t("field-email"), onInput }) => html`
+/**
+ * @param {{label?: string, isLogin?: boolean, onInput?: () => void}} props a log-in fails at a
+ *   typing error, so it asks about none
+ */
+export const EmailField = ({ label = t("field-email"), isLogin, onInput }) => html`
   <${Field}
     label=${label}
     name="email"
     type="email"
+    ref=${isLogin ? undefined : checkAddress}
     autocomplete="email"
     maxlength="254"
     onInput=${onInput}

@@ -138,7 +138,8 @@ export function LinkPage({ kind }) {
       setState("done");
       announce(t(`${kind}-done`));
     } catch (error) {
-      if (!(error instanceof ApiError && error.code === "link_expired")) throw error;
+      const isOver = error instanceof ApiError && error.code === "link_expired";
+      if (!isOver || error.problem.reason === "other_account") throw error;
       setState("over");
       announce(error.message);
     }

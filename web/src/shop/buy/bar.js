@@ -1,6 +1,7 @@
 // From a selection to the checkout: the bar with the total, and the dialogs for a guest's
 // details and a promo code.
 
+import { checkAddress } from "../../shared/address.js";
 import { withExchange } from "../../shared/exchange.js";
 import { holdCountdown, isPresale, money, saleNote, saleState } from "../../shared/format.js";
 import { loginUrl, navigate } from "../../shared/router.js";
@@ -235,7 +236,9 @@ function Total({ sale, askCode }) {
   const hasTotal = exchange ? count === exchange.ids.length : count > 0;
   const total = money(sale.total(), { exact: true });
   const isCarried =
-    hasTotal && sale.total().amount === exchange?.worth && exchange.worth > sale.listPrice().amount;
+    hasTotal &&
+    sale.total().amount === exchange?.worth &&
+    exchange.worth > sale.typedPrice().amount;
   if (isCarried && !selection.promo && !exchange?.allocation)
     return t("exchange-old-price", { total });
   return html`
@@ -306,6 +309,7 @@ function Details({ sale: { selection, checkout, code }, conflict, send, close })
           label=${t("details-email")}
           name="email"
           type="email"
+ ref=${checkAddress}
           autocomplete="email"
           maxlength="254"
           ...${email}

@@ -209,7 +209,7 @@ export function Picked({ sale }) {
       <li class="line" key=${seat}>
         <span>
           <b>${placesText([place])}</b>
-          <small>${sectionText(place.section)}, ${priceText(model.level[seat])}</small>
+          <small>${sectionText(place.section)} · ${priceText(model.level[seat])}</small>
         </span>
         <button
           type="button"

@@ -1,8 +1,9 @@
 // What the link of a reservation shows on its event's page: the places, their prices and the
 // deadline. Whoever has the link holds some or all of them, and continues to the checkout.
 
+import { checkAddress } from "../../shared/address.js";
 import { ApiError } from "../../shared/api.js";
-import { areaText, longDate, money } from "../../shared/format.js";
+import { areaText, longDeadline, money } from "../../shared/format.js";
 import { loginUrl, navigate, reservationLink } from "../../shared/router.js";
 import { Checkout } from "../../shared/sale/checkout.js";
 import { placesText, sectionText, Stepper, useRedraw } from "../../shared/sale/parts.js";
@@ -117,7 +118,7 @@ function Places({ event, token, places, read }) {
     <div class="reservation">
       <h2>${t(isRenewal ? "reserved-renewal" : "reserved-title")}</h2>
       ${expires && html`
-        <p><b>${t("reserved-until", { date: longDate(expires, event.time_zone) })}</b></p>
+        <p><b>${t("reserved-until", { date: longDeadline(expires, event.time_zone) })}</b></p>
       `}
       <${Form} submit=${t("to-payment")} send=${send}>
         <ul>
@@ -144,6 +145,7 @@ const GuestFields = () => html`
     label=${t("details-email")}
     name="email"
     type="email"
+ ref=${checkAddress}
     autocomplete="email"
     maxlength="254"
   />
@@ -159,7 +161,7 @@ function Place({ line, set }) {
         <label class="line">
           <span>
             <b>${placesText([{ ...seat, seat: seat.name }])}</b>${" "}
-            <small class="figures">${sectionText(seat.section ?? "")}, ${money(price)}</small>
+            <small class="figures">${sectionText(seat.section ?? "")} · ${money(price)}</small>
           </span>
           <input type="checkbox" checked=${count > 0} onChange=${() => set(line, 1 - count)} />
         </label>

@@ -61,19 +61,20 @@ export function TicketTypes({ event: { ticket_types: types = [] }, hold, checkou
       return (
         price &&
         (type.active || type.name === names[at]) &&
-        html`<option value=${type.name}>${type.name}, ${money(price)}</option>`
+        html`<option value=${type.name}>${type.name} · ${money(price)}</option>`
       );
     };
     return html`
       <div class="field">
         <label for="type-${at}">${labels[at]}</label>
+        <b class="figures">${money(ticket.price)}</b>
         <select
           id="type-${at}"
           value=${names[at] ?? ""}
           disabled=${isFixed || isPaying}
           onChange=${onChange}
         >
-          <option value="">${t("types-full")}, ${money(ticket.full_price)}</option>
+          <option value="">${t("types-full")} · ${money(ticket.full_price)}</option>
           ${types.map(option)}
         </select>
         ${at === last && html`<${Failure} error=${error} retry=${retry} />`}

@@ -3,7 +3,7 @@
 import { ApiError } from "../../shared/api.js";
 import { Checkout } from "../../shared/sale/checkout.js";
 import { exchangedTickets } from "../../shared/exchange.js";
-import { money, shortDate } from "../../shared/format.js";
+import { money, shortDeadline } from "../../shared/format.js";
 import { AFTER_CONFIRMING, loginUrl } from "../../shared/router.js";
 import { api, useGet, useUser } from "../../shared/shop.js";
 import { deviceStore } from "../../shared/storage.js";
@@ -43,7 +43,7 @@ export function Waitlist({ event }) {
         <p>
           ${t("waitlist-offer", {
             count: entry.quantity,
-            until: shortDate(entry.offer.expires_at),
+            until: shortDeadline(entry.offer.expires_at, event.time_zone),
           })}
         </p>
         <a class="button wide" href="/checkout/${event.id}/${entry.offer.id}">${t("pay-now")}</a>

@@ -1,6 +1,6 @@
 // Bundles on the pages of events: a date offers its bundles, and a bundle lists its dates.
 
-import { money, movedText, shortDate, startText } from "../../shared/format.js";
+import { money, movedText, shortDeadline, startText } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { html } from "../../vendor/preact.js";
 
@@ -27,7 +27,7 @@ export function BundleOffers({ event: { bundles = [], time_zone: zone } }) {
  * @param {string} zone
  */
 function offerText({ sale, sold_out: isSoldOut, on_sale_at: opens, from_price: price }, zone) {
-  if (sale === "scheduled" && opens) return t("sale-opens", { date: shortDate(opens, zone) });
+  if (sale === "scheduled" && opens) return t("sale-opens", { date: shortDeadline(opens, zone) });
   if (sale !== "on_sale") return t(sale === "paused" ? "sale-paused" : "sale-later");
   if (isSoldOut || !price) return t("sale-sold-out");
   return t("price-from", { price: money(price, { exact: price.amount === 0 }) });

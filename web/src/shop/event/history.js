@@ -1,6 +1,6 @@
 // The chart of a dynamic price or the list of its tiers, and the corrections of prices.
 
-import { isUndated, money, shortDate } from "../../shared/format.js";
+import { isUndated, money, shortDate, shortDeadline } from "../../shared/format.js";
 import { api, useInterval } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
@@ -47,7 +47,7 @@ function Tiers({ event, level }) {
   const lines = tiersOf(level).map(({ name, places, until, price: amount }, index) => {
     // A tier's time moves with the event, so it is unknown while the event has no date.
     const date =
-      until && (isUndated(event) ? t("tier-no-date") : shortDate(until, event.time_zone));
+      until && (isUndated(event) ? t("tier-no-date") : shortDeadline(until, event.time_zone));
     const withDate = places ? "tier-places-until" : "tier-until";
     const withoutDate = places ? "tier-places" : "tier-last";
     const end = t(date ? withDate : withoutDate, { count: places ?? 0, date: date ?? "" });

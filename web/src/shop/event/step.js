@@ -6,7 +6,7 @@ import {
   countdown,
   isOver,
   isPresale,
-  longDate,
+  longDeadline,
   saleNote,
   saleState,
 } from "../../shared/format.js";
@@ -91,7 +91,7 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
           ? t("opens-in-days", { days: Math.round(seconds / DAY) })
           : t("opens-in", { time: text })}
       </h2>
-      <p>${t("opens-at", { date: longDate(event.on_sale_at, event.time_zone) })}</p>
+      <p>${t("opens-at", { date: longDeadline(event.on_sale_at, event.time_zone) })}</p>
       ${!code.error?.problem.from && html`
         <${Presale} event=${event} now=${now} hasCode=${Boolean(code.opens)} />
       `}
@@ -144,7 +144,7 @@ export function NextStep({ event, code, old, onPrices, children: prices }) {
 function Presale({ event, now, hasCode }) {
   const from = event.sale?.presale?.from ?? "";
   if (Date.parse(from) > now)
-    return html`<p>${t("presale-from", { date: longDate(from, event.time_zone) })}</p>`;
+    return html`<p>${t("presale-from", { date: longDeadline(from, event.time_zone) })}</p>`;
   if (!isPresale(event, now)) return null;
   return html`<p>${t(hasCode ? "presale-needs-code" : "presale-now")}</p>`;
 }

@@ -1,5 +1,6 @@
 // What the user can do with a ticket: transfer it, return it, save it, or replace its code.
 
+import { checkAddress } from "../../shared/address.js";
 import { ApiError, newKey } from "../../shared/api.js";
 import {
   exchangeRefusalText,
@@ -166,6 +167,7 @@ export function Actions({ ticket, mine }) {
             label=${t("friend-email")}
             name="to"
             type="email"
+ ref=${checkAddress}
             maxlength="254"
             autocomplete="off"
             defaultValue=${friend.to}

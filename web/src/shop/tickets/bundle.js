@@ -30,7 +30,7 @@ export function BundleTickets({ group, isNext, mine }) {
   `;
   return html`
     <section class="stub">
-      <${StubHead} event=${event} venue=${summary && { name: summary.venue, city: summary.city }} />
+      <${StubHead} event=${event} venue=${summary && { name: summary.venue, city: summary.city }} tickets=${tickets} />
       <div class="my-dates">
         ${next && html`<${NextDate} date=${next} isNext=${isNext} />`}
         ${listed.length > 0 && html`

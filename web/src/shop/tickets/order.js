@@ -6,14 +6,14 @@ import { longDate, money, startText, taxText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
 import { navigate } from "../../shared/router.js";
 import { storedHolds } from "../../shared/shell.js";
-import { session, useGet, useInterval } from "../../shared/shop.js";
+import { api, session, useGet, useInterval } from "../../shared/shop.js";
 import { deviceStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
 import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { EditAnswers } from "../tickets.js";
 import { AccountOffer } from "./guest.js";
-import { isOwned } from "./stored.js";
+import { byEvent, isOwned } from "./stored.js";
 
 /** @import { Schema } from "../../types.js" */
 /** @import { MyTickets } from "./load.js" */
@@ -28,7 +28,9 @@ export function Order({ id, event, mine }) {
   const { data: order, error, reload } = useGet(`/order/${encodeURIComponent(id)}`);
   const isUnknown = error instanceof ApiError && error.status === 404;
   const isUnpaid = order ? ["awaiting_payment", "failed"].includes(order.state) : isUnknown;
-  const tickets = mine.tickets?.filter((ticket) => ticket.order === id && isOwned(ticket)) ?? [];
+  const tickets = byEvent(mine.tickets ?? [], api.now())
+    .flatMap((group) => group.tickets)
+    .filter((ticket) => ticket.order === id && isOwned(ticket));
   useInterval(reload, error || order?.replaces?.state === "pending" ? 3000 : null);
   useEffect(() => {
     const stored = storedHolds().find((one) =>

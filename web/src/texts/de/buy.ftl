@@ -225,12 +225,21 @@ card-not-sent = Wir konnten deine Zahlungsdaten nicht senden. Es wurde nichts ab
 bank-asks = Du musst diese Zahlung noch bestätigen.
 bank-open = Zahlung bestätigen
 pay-failed = Die Zahlung hat nicht geklappt. Deine Tickets bleiben reserviert. Versuche es noch einmal, oder nimm ein anderes Zahlungsmittel.
+pay-raised = Die Summe ist jetzt { $total }: Die Ticketarten wurden geändert, vielleicht in einem anderen Fenster. Prüfe sie, bevor du bezahlst.
 pay-unavailable = { error-payments_unavailable }
 pay-impossible = Dieser Shop nimmt keine Zahlungen an. Frag den Veranstalter, wie du diese Tickets kaufen kannst.
-pay-declined-last = Zu viele Zahlungen wurden abgelehnt, deshalb ist deine Reservierung beendet.
+pay-declined-last = Zu viele Zahlungen sind fehlgeschlagen, deshalb ist deine Reservierung beendet.
 pay-log-in = Melde dich mit dem Konto an, das diese Tickets reserviert hat.
 hold-ended = Deine Reservierung ist beendet.
 hold-over = Deine Zeit ist um.
+hold-released = Diese Tickets wurden freigegeben, vielleicht in einem anderen Fenster.
+hold-link-reused = Der Link dieser Reservierung wurde noch einmal benutzt, in einem anderen Fenster oder von jemand anderem.
+hold-blocked = Der Veranstalter hat mindestens einen dieser Plätze aus dem Verkauf genommen.
+hold-reservation-taken = Die Kasse hat diese Reservierung übernommen.
+hold-reservation-released = Die Kasse hat Plätze dieser Reservierung freigegeben.
+hold-place-voided = Der Veranstalter hat deinen Platz in der Warteschlange gestrichen.
+hold-revoked = Der Veranstalter hat deine Reservierung beendet.
+hold-not-charged = Es wurde nichts abgebucht.
 still-free = { $places } { $count ->
     [one] ist
    *[other] sind

@@ -136,12 +136,17 @@ error-unauthenticated = Melde dich an, um fortzufahren.
 error-forbidden = Dieses Konto darf das nicht. Melde dich mit einem anderen an.
 error-not_found = Das haben wir nicht gefunden. Prüfe den Link und ob du das richtige Konto verwendest.
 error-link_expired = Dieser Link ist abgelaufen oder wurde schon benutzt. Fordere einen neuen an.
+error-link_expired-other_account = Dieser Link gehört zu einem anderen Konto. Melde dich mit diesem Konto an.
 error-event_archived = Diese Veranstaltung ist vorbei. An den Tickets lässt sich nichts mehr ändern. Bei Fragen hilft der Veranstalter.
 error-archive_unavailable = Wir können die Daten dieser vergangenen Veranstaltung gerade nicht lesen. Versuche es später noch einmal.
 error-limit = Pro Person gibt es höchstens { $limit } Tickets, und du hast schon { $have }. Auch Tickets in deinen anderen Konten können zählen.
 error-limit-first = Pro Person gibt es höchstens { $limit } Tickets. Wähle weniger.
 invalid-query = Danach können wir nicht suchen. Kürze den Text oder entferne einen Filter.
 invalid-email = Gib eine E-Mail-Adresse wie ada@example.com ein.
+address-meant = Meinst du { $meant }?
+address-incomplete = Diese Adresse sieht unvollständig aus. Prüfe sie.
+address-correct = Ja, korrigieren
+address-keep = { $typed } behalten
 invalid-password-too_common = Dieses Passwort ist zu leicht zu erraten. Nimm zum Beispiel drei Wörter, die nichts miteinander zu tun haben.
 
 ## Home and search

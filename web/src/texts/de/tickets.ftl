@@ -13,7 +13,8 @@ device-unsaved-dates = Nicht offline gespeichert. Lade deine Tickets als PDF her
 device-saved = Auf diesem Gerät gespeichert. Deine Tickets funktionieren auch ohne Netz.
 not-updated = Wir können gerade nicht nach Änderungen sehen. Deine Tickets funktionieren trotzdem.
 maybe-missing = Einige Tickets fehlen vielleicht noch. Bleib auf dieser Seite, dann erscheinen sie.
-event-cancelled = Abgesagt. Du bekommst dein Geld zurück.
+cancelled-own = Du bekommst dein Geld zurück.
+cancelled-received = Für ein Ticket, das dir geschickt wurde, bekommt das Geld zurück, wer es gekauft hat.
 open-tickets = { $count ->
     [one] Ticket anzeigen
    *[other] { $count } Tickets anzeigen
@@ -143,6 +144,10 @@ dates-skipped = { $count ->
 
 offer-title = Jemand hat dir ein Ticket für { $event } geschickt
 accept-ticket = Ticket annehmen
+offer-other-account = Dieses Ticket ging an eine andere Adresse als { $email }. Melde dich mit der Adresse an, die die E-Mail bekommen hat, oder erstelle damit ein Konto.
+offer-expired = Dieses Angebot ist abgelaufen. Bitte den Absender um ein neues.
+offer-taken-back = Der Absender hat dieses Angebot zurückgenommen oder hat das Ticket nicht mehr.
+offer-cancelled = Diese Veranstaltung ist abgesagt, deshalb wird ihr Ticket nicht mehr angeboten.
 offer-dates-title = Jemand hat dir { $count } Termine von { $name } geschickt
 accept-dates = Alle { $count } Tickets annehmen
 wait-position = { $count ->

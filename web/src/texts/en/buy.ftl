@@ -225,12 +225,21 @@ card-not-sent = We could not send your payment details, and nothing was charged.
 bank-asks = You still have to confirm this payment.
 bank-open = Confirm the payment
 pay-failed = The payment did not go through. Your tickets are still held. Try again, or pay in another way.
+pay-raised = The total is now { $total }: the ticket types were changed, perhaps in another window. Check them before you pay.
 pay-unavailable = { error-payments_unavailable }
 pay-impossible = This shop cannot take payments. Ask the organiser how to buy these tickets.
-pay-declined-last = Too many payments were declined, so your hold has ended.
+pay-declined-last = Too many payments failed, so your hold has ended.
 pay-log-in = Log in with the account that holds these tickets.
 hold-ended = Your hold has ended.
 hold-over = Your time is up.
+hold-released = These tickets were released, perhaps in another window.
+hold-link-reused = The link of this reservation was used again, in another window or by someone else.
+hold-blocked = The organiser has taken at least one of these seats off sale.
+hold-reservation-taken = The box office has taken over this reservation.
+hold-reservation-released = The box office has released places of this reservation.
+hold-place-voided = The organiser has removed your place in the queue.
+hold-revoked = The organiser has ended your hold.
+hold-not-charged = Nothing was charged.
 still-free = { $places } { $count ->
     [one] is
    *[other] are

@@ -136,12 +136,17 @@ error-unauthenticated = Log in to continue.
 error-forbidden = This account is not allowed to do that. Log in with another one.
 error-not_found = We could not find that. Check the link, and that you use the right account.
 error-link_expired = This link has expired or was already used. Ask for a new one.
+error-link_expired-other_account = This link is for another account. Log in with the one that it was sent for.
 error-event_archived = This event is over, so its tickets can no longer change. For questions, ask the organiser.
 error-archive_unavailable = We can’t read the records of this past event right now. Try again later.
 error-limit = The limit is { $limit } tickets per person, and you already have { $have }. Tickets in your other accounts can count, too.
 error-limit-first = The limit is { $limit } tickets per person. Choose fewer.
 invalid-query = We can’t search for that. Shorten the text, or remove a filter.
 invalid-email = Enter an e-mail address such as ada@example.com.
+address-meant = Did you mean { $meant }?
+address-incomplete = This address looks incomplete. Check it.
+address-correct = Yes, correct it
+address-keep = Keep { $typed }
 invalid-password-too_common = This password is too easy to guess. Try three unrelated words.
 
 ## Home and search

@@ -13,7 +13,8 @@ device-unsaved-dates = Not saved for offline use. Download your tickets as a PDF
 device-saved = Saved on this device. Your tickets work without a connection.
 not-updated = We can’t check for changes right now. Your tickets still work.
 maybe-missing = Some tickets may be missing for a moment. Stay on this page, and they will appear.
-event-cancelled = Cancelled. You get your money back.
+cancelled-own = You get your money back.
+cancelled-received = For a ticket that was sent to you, its buyer gets the money back.
 open-tickets = { $count ->
     [one] Show ticket
    *[other] Show { $count } tickets
@@ -143,6 +144,10 @@ dates-skipped = { $count ->
 
 offer-title = Someone sent you a ticket for { $event }
 accept-ticket = Accept ticket
+offer-other-account = This ticket was sent to another address than { $email }. Log in or create an account with the address that received the e-mail.
+offer-expired = This offer has expired. Ask the sender for a new one.
+offer-taken-back = The sender has taken this offer back, or no longer has the ticket.
+offer-cancelled = This event is cancelled, so its ticket is no longer offered.
 offer-dates-title = Someone sent you { $count } dates of { $name }
 accept-dates = Accept all { $count } tickets
 wait-position = { $count ->
