@@ -71,7 +71,7 @@ test("each state is explained", () => {
   assert.ok(titles.length > 5 && titles.every(([title, text]) => title.includes(" ") && text));
   assert.match(
     stage({ closes_at, state: "joining" }, terms, time_zone)[1],
-    /before Fri 18 Dec( 2026)?, 14:50 takes part/,
+    /before Fri 18 Dec( 2026)?, 14:50 (EST|GMT-5) takes part/,
   );
   assert.match(
     stage({ closes_at, state: "drawing" }, terms)[1],

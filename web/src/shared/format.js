@@ -134,11 +134,11 @@ export const longDate = dateAndTime("long");
 /**
  * `CET`, or `UTC+5:30` if the browser does not know the node's rule for the zone.
  * @param {string | number} at
- * @param {string} zone
+ * @param {string} [zone]
  */
 function zoneName(at, zone) {
   const date = new Date(at);
-  const wall = wallTime(date.getTime(), zone);
+  const wall = zone ? wallTime(date.getTime(), zone) : null;
   try {
     const time = date.toLocaleTimeString(DATE_LOCALE, { ...TIME, timeZone: zone });
     const named = new Intl.DateTimeFormat(DATE_LOCALE, { timeZone: zone, timeZoneName: "short" });
@@ -155,7 +155,7 @@ function zoneName(at, zone) {
 /**
  * A time by or from which somebody must act names its zone, because they may be in another.
  * @param {typeof shortDate} format
- * @returns {(at: string | number, zone: string, now?: number) => string}
+ * @returns {typeof shortDate}
  */
 const withZone = (format) => (at, zone, now) => `${format(at, zone, now)} ${zoneName(at, zone)}`;
 

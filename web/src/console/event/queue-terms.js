@@ -42,7 +42,7 @@ export const termsOf = (form, zone) => ({
  * What happens in a queue now: a title and a text.
  * @param {{state: string, closes_at: string, beacon_late?: boolean}} queue
  * @param {{beacon?: string}} terms
- * @param {string} zone
+ * @param {string} [zone]
  */
 export function stage({ state, closes_at: end, beacon_late: isLate }, { beacon = "" }, zone) {
   const name = state === "drawing" && beacon ? (isLate ? "late" : "beacon") : state;
