@@ -58,6 +58,14 @@ test("a payment names the total that was shown, and a higher one needs another",
   );
 });
 
+test("the notice about a higher total goes when the total changes again", async () => {
+  const { checkout } = await holding({ ...held(), total: euros(300) }, held());
+  await checkout.look();
+  assert.equal(checkout.notice.id, "pay-raised");
+  await checkout.setTypes([null, "Child"]);
+  assert.equal(checkout.notice, null);
+});
+
 test("every way in which a hold ends has its own text, however the page learns of it", async () => {
   const api = JSON.parse(readFileSync(new URL("../../docs/openapi.json", import.meta.url)));
   const reasons = api.components.schemas.Hold.properties.end_reason["x-extensible-enum"];

@@ -268,10 +268,9 @@ function useBank(checkout) {
  * @param {Checkout} checkout
  * @param {Hold} hold
  */
-function useIsNewOffer({ notice }, hold) {
-  const isRaised = notice && "id" in notice && notice.id === "pay-raised";
+function useIsNewOffer(checkout, hold) {
   const offer = useRef("");
-  if (isRaised || !offer.current.startsWith(hold.id))
+  if (checkout.isRaised() || !offer.current.startsWith(hold.id))
     offer.current = `${hold.id} ${hold.total.amount}`;
   const [seen, setSeen] = useState(offer.current);
   const isNew = seen !== offer.current;

@@ -293,6 +293,11 @@ export class Checkout {
     return tickets.map((ticket) => ticket.ticket_type ?? null);
   }
 
+  /** Whether the notice is about a total that rose without a choice on this page. */
+  isRaised() {
+    return Boolean(this.notice && "id" in this.notice && this.notice.id === "pay-raised");
+  }
+
   /** Whether a payment has been started, which fixes the total. */
   isFixed() {
     return (
@@ -568,9 +573,9 @@ export class Checkout {
       this.hold = hold;
       return this.drop(endNotice(hold));
     }
-    if (this.hold && hold.total.amount > this.hold.total.amount)
-      this.notice = raisedNotice(hold.total);
+    const isRaised = this.hold && hold.total.amount > this.hold.total.amount;
     this.keep(hold);
+    if (isRaised) this.notice = raisedNotice(hold.total);
     if (hold.state === "paying") return void this.wait();
     const failed = this.phase === "pending" || hold.decline_code || hold.error_code;
     const reason =
@@ -631,6 +636,7 @@ export class Checkout {
 
   /** @param {Hold} hold */
   keep(hold) {
+    if (this.isRaised() && hold.total.amount !== this.hold?.total.amount) this.notice = null;
     this.hold = hold;
     const { name = stored(this.store, this.place).name } = this.event;
     const { intent, answers } = this;
