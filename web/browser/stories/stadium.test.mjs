@@ -103,7 +103,7 @@ async function buyOnMap(page, link, name) {
   )
     await page.mouse.click(x + width / 2, y + down);
   await see(page, /^1 seat, row/);
-  await see(page, "Block B, €30");
+  await see(page, "Block B · €30");
   await assertAccessible(page);
   return checkOut(page, name);
 }
