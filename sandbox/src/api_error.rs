@@ -43,6 +43,12 @@ impl ApiError {
         Self::new(401, "invalid_request_error", "api_key_invalid", "Invalid API Key provided.")
     }
 
+    /// A restricted key lacks this permission.
+    pub fn forbidden(permission: &str) -> Self {
+        let message = format!("The provided key does not have the permission '{permission}'.");
+        Self::new(403, "invalid_request_error", "more_permissions_required", &message)
+    }
+
     /// The idempotency key was used with other parameters.
     pub fn key_reused() -> Self {
         let message = "Keys for idempotent requests can only be used with the same parameters they \
@@ -92,6 +98,10 @@ impl ApiError {
     pub fn with(mut self, name: &str, value: Value) -> Self {
         self.body[name] = value;
         self
+    }
+
+    pub fn is_about_parameter(&self) -> bool {
+        self.body["code"].as_str().is_some_and(|code| code.starts_with("parameter_"))
     }
 
     /// The body of the response.

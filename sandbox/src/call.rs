@@ -9,7 +9,7 @@ use super::draft::Draft;
 use super::form::Form;
 use super::record::LateRequest;
 use super::state::ProviderState;
-use super::{intents, lists, objects, refunds, tokens};
+use super::{balance, intents, lists, objects, refunds, tokens};
 
 #[derive(Clone, Debug)]
 pub struct Call {
@@ -140,6 +140,7 @@ impl Call {
                 .map(objects::dispute)
                 .ok_or_else(|| ApiError::missing("dispute", id)),
             ("GET", ["v1", "disputes"]) => lists::disputes(draft, &form),
+            ("GET", ["v1", "balance"]) => balance::retrieve(draft.books),
             ("GET", ["v1", "events"]) => lists::events(draft, &form),
             (method, _) => Err(ApiError::unknown_path(method, &self.path)),
         }

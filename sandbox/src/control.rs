@@ -1,5 +1,5 @@
-//! Operations that only the sandbox has: setting faults, simulating an outage, deciding disputes
-//! and refunds, and reading its ledger.
+//! Operations that only the sandbox has: setting faults and balances, simulating an outage,
+//! deciding disputes and refunds, and reading its ledger.
 
 use std::time::Duration;
 
@@ -11,9 +11,9 @@ use super::api_error::ApiError;
 use super::call::{Call, Reply};
 use super::faults::Faults;
 use super::provider::Provider;
-use super::record::{DisputeStatus, Intent, Refund, RefundStatus, Status};
+use super::record::{CaseType, DisputeStatus, Intent, Refund, RefundStatus, Status};
 use super::state::ProviderState;
-use super::{disputes, refunds};
+use super::{balance, disputes, refunds};
 
 /// The longest simulated outage, in seconds.
 const DOWN_S_MAX: u64 = 3600;
@@ -29,6 +29,15 @@ struct OutageBody {
 struct DisputeBody {
     payment_intent: String,
     status: DisputeStatus,
+    #[serde(default)]
+    case_type: CaseType,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct BalanceBody {
+    currency: String,
+    amount: u64,
 }
 
 #[derive(Deserialize)]
@@ -73,10 +82,18 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
             .into(),
         },
         ("POST", "dispute") => match parse::<DisputeBody>(call) {
-            Ok(body) => provider
-                .change(|draft| disputes::set_status(draft, &body.payment_intent, body.status))
+            Ok(DisputeBody { payment_intent, status, case_type }) => provider
+                .change(|draft| disputes::set_status(draft, &payment_intent, status, case_type))
                 .await
                 .into(),
+            Err(error) => error.into(),
+        },
+        ("POST", "balance") => match parse::<BalanceBody>(call) {
+            Ok(BalanceBody { currency, amount }) => {
+                let currency = currency.to_ascii_lowercase();
+                let set = provider.change(|draft| balance::set(draft, &currency, amount)).await;
+                Reply::json(200, &set)
+            }
             Err(error) => error.into(),
         },
         ("POST", "refund") => match parse::<RefundBody>(call) {
@@ -122,9 +139,7 @@ fn line(books: &ProviderState, intent: &Intent) -> String {
         "refunds": books.refunds().of(&intent.id).map(refund_entry).collect::<Vec<_>>(),
         "disputed": dispute.is_some(),
         "dispute": dispute.map(|dispute| dispute.status),
-        "charged_back": dispute.filter(
-            |dispute| dispute.status == DisputeStatus::Lost,
-        ).map_or(0, |dispute| dispute.amount),
+        "charged_back": dispute.filter(|one| one.has_repaid_buyer()).map_or(0, |one| one.amount),
         "faults": intent.quirks,
         "method": intent.method,
         "created_ms": intent.created_ms,
@@ -142,6 +157,7 @@ fn refund_entry(refund: &Refund) -> Value {
         "id": refund.id,
         "amount": refund.amount,
         "status": refund.status,
+        "cause": refund.cause,
         "refund": refund.metadata.get("refund"),
         "created_ms": refund.created_ms,
         "failed_ms": refund.failed_ms,

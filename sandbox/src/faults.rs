@@ -38,6 +38,15 @@ pub struct Faults {
     pub late_ms: u64,
     /// Every creation of an intent is refused with this code, such as `testmode_charges_only`.
     pub account_error: Option<String>,
+    /// Whether every intent that lists PayPal is refused.
+    pub paypal_inactive: bool,
+    /// Whether the key may not read the balance.
+    pub restricted_key: bool,
+    /// Whether a PayPal refund that the balance does not cover is created as a failed one, instead
+    /// of being refused. Stripe documents only that it fails.
+    pub creates_unfunded_refunds: bool,
+    /// How long a card's refund waits for the balance before it fails.
+    pub refund_held_ms: u64,
     /// How long idempotency keys are kept. It also applies to those that are stored already.
     pub key_ttl_ms: u64,
     /// How long events are listed.
@@ -88,6 +97,10 @@ impl Default for Faults {
             error_late: 0.0,
             late_ms: 2_000,
             account_error: None,
+            paypal_inactive: false,
+            restricted_key: false,
+            creates_unfunded_refunds: false,
+            refund_held_ms: 45 * DAY_MS,
             key_ttl_ms: DAY_MS,
             event_ttl_ms: 30 * DAY_MS,
             paypal_refund_ms: 180 * 86_400_000,

@@ -9,7 +9,7 @@ use super::draft::{Draft, ResponseMode};
 use super::form::Form;
 use super::methods::{self, ConfirmResult, Quirk};
 use super::objects;
-use super::record::{Intent, Status};
+use super::record::{CaseType, DisputeStatus, Intent, Status};
 use super::tokens;
 
 /// The delay of the response for `pm_test_slow`, in milliseconds.
@@ -49,6 +49,12 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     let amount = form.amount("amount")?.unwrap_or_default();
     let currency = form.required("currency")?.to_ascii_lowercase();
     let allows_paypal = form.all("payment_method_types[]").any(|kind| kind == "paypal");
+    if allows_paypal && draft.books.faults().paypal_inactive {
+        let message = "The payment method type \"paypal\" is invalid. Please ensure the provided \
+                       type is activated in your dashboard.";
+        return Err(ApiError::invalid("payment_intent_invalid_parameter", message)
+            .with_param("payment_method_types"));
+    }
     amounts::check_total(&currency, amount, allows_paypal)?;
     check_descriptions(form)?;
     let manual = match form.get("capture_method") {
@@ -321,7 +327,7 @@ fn take(draft: &mut Draft<'_>, intent: &mut Intent) -> Value {
     intent.status = Status::Succeeded;
     let object = draft.put_intent(intent, intent.status.event());
     if intent.quirks.contains(&Quirk::Dispute) {
-        disputes::open(draft, intent);
+        disputes::open(draft, intent, DisputeStatus::NeedsResponse, CaseType::Chargeback);
     }
     object
 }

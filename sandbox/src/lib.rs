@@ -18,6 +18,7 @@
 
 pub mod amounts;
 mod api_error;
+mod balance;
 mod call;
 mod control;
 mod disputes;

@@ -95,7 +95,10 @@ fn refusal(intent: &Intent) -> Value {
 }
 
 pub fn refund(refund: &Refund) -> Value {
-    let reason = (refund.status == RefundStatus::Failed).then_some("expired_or_canceled_card");
+    let cause = |usual: &str| refund.cause.map_or(json!(usual), |cause| json!(cause));
+    let failure =
+        (refund.status == RefundStatus::Failed).then(|| cause("expired_or_canceled_card"));
+    let pending = (refund.status == RefundStatus::Pending).then(|| cause("processing"));
     json!({
         "id": refund.id,
         "object": "refund",
@@ -103,14 +106,26 @@ pub fn refund(refund: &Refund) -> Value {
         "charge": charge_id(&refund.intent),
         "created": refund.created_ms / 1000,
         "currency": refund.currency,
-        "failure_reason": reason,
+        "failure_reason": failure,
         "metadata": refund.metadata,
         "payment_intent": refund.intent,
+        "pending_reason": pending,
         "status": refund.status,
     })
 }
 
 pub fn dispute(dispute: &Dispute) -> Value {
+    let withdrawal = json!({"amount": -(dispute.amount as i64), "currency": dispute.currency});
+    let mut object = dispute_in_event(dispute);
+    object["balance_transactions"] =
+        dispute.is_withdrawn().then_some(withdrawal).into_iter().collect();
+    object["payment_method_details"] =
+        json!({"type": "card", "card": {"case_type": dispute.case_type}});
+    object
+}
+
+/// Events have the API version of the account, which can be older than the case types.
+pub fn dispute_in_event(dispute: &Dispute) -> Value {
     json!({
         "id": dispute.id,
         "object": "dispute",

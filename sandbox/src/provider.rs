@@ -253,16 +253,18 @@ impl Provider {
         let of_method =
             form.get("payment_method").and_then(methods::find).and_then(|method| method.quirk);
         let error = key.and_then(|key| inner.books.faults().error(key, nth, of_method));
-        let reply = match error {
-            Some(error) => fail(&mut draft, call, error),
-            None => call.run(&mut draft).into(),
+        let result = match error {
+            Some(error) => Err(fail(&mut draft, call, error)),
+            None => call.run(&mut draft),
         };
+        let is_malformed = result.as_ref().is_err_and(ApiError::is_about_parameter);
+        let reply = Reply::from(result);
         let after = draft.after;
         let mut records = draft.records;
 
-        // A refusal that changes nothing is not stored: a retry gets the same response, or succeeds
-        // if that is possible by then.
-        if let Some(key) = key.filter(|_| error.is_some() || !records.is_empty()) {
+        // A refusal is stored too, so a retry is refused although it could succeed by then. Only a
+        // request that fails validation has not begun.
+        if let Some(key) = key.filter(|_| !is_malformed) {
             let body = String::from_utf8_lossy(&reply.body).into_owned();
             records.push(Record::Key(Key {
                 key: key.clone(),
@@ -335,7 +337,7 @@ impl Provider {
 
 /// Responds with 500. The kind of error decides whether the request is executed now, later or
 /// never.
-fn fail(draft: &mut Draft<'_>, call: &Call, error: Quirk) -> Reply {
+fn fail(draft: &mut Draft<'_>, call: &Call, error: Quirk) -> ApiError {
     if error == Quirk::ErrorAfter {
         let _ = call.run(draft);
     } else if error == Quirk::ErrorLate {
@@ -348,5 +350,5 @@ fn fail(draft: &mut Draft<'_>, call: &Call, error: Quirk) -> Reply {
         };
         draft.records.push(Record::Late(request));
     }
-    ApiError::internal().into()
+    ApiError::internal()
 }

@@ -32,6 +32,8 @@ pub enum Record {
     /// Removes the keys and events that have expired at this time, in milliseconds since the Unix
     /// epoch.
     Expire(u64),
+    /// The available balance in a currency, in minor units.
+    Balance(String, u64),
     /// The active faults.
     Faults(Box<Faults>),
 }
@@ -134,12 +136,29 @@ pub struct Refund {
     /// Set by the caller.
     pub metadata: BTreeMap<String, String>,
     pub status: RefundStatus,
+    /// Why it has failed, or is held, if that is not its card.
+    pub cause: Option<RefundCause>,
     /// Whether it is going to fail after its success.
     pub fails_later: bool,
     /// When its status changes next, in milliseconds since the Unix epoch.
     pub settles_ms: Option<u64>,
     /// When it failed, in milliseconds since the Unix epoch.
     pub failed_ms: Option<u64>,
+}
+
+impl Refund {
+    /// Whether it is pending until the balance covers it.
+    pub fn is_held(&self) -> bool {
+        self.status == RefundStatus::Pending && self.cause == Some(RefundCause::InsufficientFunds)
+    }
+}
+
+/// With Stripe's names for `failure_reason`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RefundCause {
+    InsufficientFunds,
+    ChargeForPendingRefundDisputed,
 }
 
 /// The status of a dispute, with Stripe's names.
@@ -152,6 +171,20 @@ pub enum DisputeStatus {
     Won,
     /// The buyer's bank has taken the money back.
     Lost,
+    /// Dispute prevention has ended it before a chargeback.
+    Prevented,
+}
+
+/// The kind of a dispute, with Stripe's names.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CaseType {
+    #[default]
+    Chargeback,
+    /// It was prevented by giving the buyer the money back.
+    Resolution,
+    /// It was prevented without that.
+    Block,
 }
 
 /// A buyer's complaint to the bank about a payment.
@@ -170,6 +203,20 @@ pub struct Dispute {
     /// ISO 4217 in lower case.
     pub currency: String,
     pub status: DisputeStatus,
+    #[serde(default)]
+    pub case_type: CaseType,
+}
+
+impl Dispute {
+    /// Whether the buyer has the money for good.
+    pub fn has_repaid_buyer(&self) -> bool {
+        self.status == DisputeStatus::Lost || self.case_type == CaseType::Resolution
+    }
+
+    /// Whether the account lacks the money, for now or for good.
+    pub fn is_withdrawn(&self) -> bool {
+        self.status == DisputeStatus::NeedsResponse || self.has_repaid_buyer()
+    }
 }
 
 /// A POST that failed with 500, and is executed later.

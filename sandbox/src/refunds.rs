@@ -4,11 +4,12 @@ use serde_json::Value;
 
 use super::amounts;
 use super::api_error::ApiError;
+use super::balance;
 use super::draft::Draft;
 use super::form::Form;
 use super::methods::Quirk;
 use super::objects;
-use super::record::{DisputeStatus, Record, Refund, RefundStatus, Status};
+use super::record::{Dispute, Record, Refund, RefundCause, RefundStatus, Status};
 
 /// `POST /v1/refunds`.
 pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
@@ -22,7 +23,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
             "This PaymentIntent does not have a successful charge to refund.",
         ));
     }
-    if books.dispute_of(id).is_some_and(|dispute| dispute.status != DisputeStatus::Won) {
+    if books.dispute_of(id).is_some_and(Dispute::is_withdrawn) {
         return Err(ApiError::invalid(
             "charge_disputed",
             "The charge has been charged back; cannot issue a refund.",
@@ -54,9 +55,15 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
     amounts::check_decimals(&intent.currency, amount)
         .map_err(|error| error.with_param("amount"))?;
     let has = |quirk: Quirk| intent.quirks.contains(&quirk);
-    let status = if has(Quirk::RefundFails) {
+    let is_unfunded =
+        !has(Quirk::RefundFails) && !balance::withdraw(draft, &intent.currency, amount);
+    if is_unfunded && intent.is_paypal() && !books.faults().creates_unfunded_refunds {
+        let message = "Insufficient funds in your Stripe balance to refund this amount.";
+        return Err(ApiError::invalid("balance_insufficient", message));
+    }
+    let status = if has(Quirk::RefundFails) || (is_unfunded && intent.is_paypal()) {
         RefundStatus::Failed
-    } else if has(Quirk::RefundPending) {
+    } else if has(Quirk::RefundPending) || is_unfunded {
         RefundStatus::Pending
     } else {
         RefundStatus::Succeeded
@@ -70,6 +77,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
         currency: intent.currency.clone(),
         metadata: form.metadata(),
         status,
+        cause: is_unfunded.then_some(RefundCause::InsufficientFunds),
         fails_later: has(Quirk::RefundFailsLater) && books.refunds().of(id).next().is_none(),
         settles_ms: None,
         failed_ms: None,
@@ -91,10 +99,9 @@ pub fn set_status(
     id: &str,
     status: RefundStatus,
 ) -> Result<Value, ApiError> {
-    let mut refund =
-        draft.books.refunds().get(id).cloned().ok_or_else(|| ApiError::missing("refund", id))?;
+    let refund = draft.books.refunds().get(id).ok_or_else(|| ApiError::missing("refund", id))?;
     if refund.status == status {
-        return Ok(objects::refund(&refund));
+        return Ok(objects::refund(refund));
     }
     if refund.status == RefundStatus::Failed || status == RefundStatus::Pending {
         return Err(ApiError::invalid(
@@ -102,20 +109,26 @@ pub fn set_status(
             "A refund cannot become pending again, and a failed one stays failed.",
         ));
     }
-    refund.status = status;
-    Ok(put(draft, &mut refund, "refund.updated"))
+    Ok(update(draft, refund, status, None))
 }
 
-/// Changes a refund that is due: a pending one succeeds, and one that has succeeded fails.
+/// Changes a refund that is due: a pending one succeeds. One that is held, or has succeeded, fails.
 pub fn settle(draft: &mut Draft<'_>, id: &str) {
-    if let Some(mut refund) = draft.books.refunds().get(id).cloned() {
-        refund.status = if refund.status == RefundStatus::Pending {
-            RefundStatus::Succeeded
-        } else {
-            RefundStatus::Failed
-        };
-        put(draft, &mut refund, "refund.updated");
+    if let Some(refund) = draft.books.refunds().get(id) {
+        let succeeds = refund.status == RefundStatus::Pending && !refund.is_held();
+        let status = if succeeds { RefundStatus::Succeeded } else { RefundStatus::Failed };
+        update(draft, refund, status, refund.cause);
     }
+}
+
+/// Moves a refund to another status. Returns its JSON.
+pub fn update(
+    draft: &mut Draft<'_>,
+    refund: &Refund,
+    status: RefundStatus,
+    cause: Option<RefundCause>,
+) -> Value {
+    put(draft, &mut Refund { status, cause, ..refund.clone() }, "refund.updated")
 }
 
 /// Records a refund that has reached a status, its events, and when it changes next. Returns its
@@ -123,6 +136,7 @@ pub fn settle(draft: &mut Draft<'_>, id: &str) {
 fn put(draft: &mut Draft<'_>, refund: &mut Refund, kind: &str) -> Value {
     let books = draft.books;
     let lasts_ms = match refund.status {
+        RefundStatus::Pending if refund.is_held() => Some(books.faults().refund_held_ms),
         RefundStatus::Pending => Some(books.faults().refund_pending_ms),
         RefundStatus::Succeeded if refund.fails_later => Some(books.faults().refund_fails_after_ms),
         RefundStatus::Succeeded | RefundStatus::Failed => None,

@@ -30,6 +30,7 @@ pub struct ProviderState {
     undelivered: BTreeSet<(u64, u64)>,
     settling: BTreeSet<(u64, Settling)>,
     keys: HashMap<String, Key>,
+    balances: BTreeMap<String, u64>,
     faults: Faults,
     newest: u64,
 }
@@ -57,6 +58,7 @@ impl ProviderState {
                 self.track_settling(due_ms, None, Settling::Request(seq));
             }
             Record::Expire(now_ms) => self.expire(now_ms),
+            Record::Balance(currency, amount) => drop(self.balances.insert(currency, amount)),
             Record::Faults(faults) => self.faults = *faults,
         }
     }
@@ -70,6 +72,7 @@ impl ProviderState {
             .chain(self.events.all().cloned().map(Record::Event))
             .chain(self.late.values().cloned().map(Record::Late))
             .chain(self.keys.values().cloned().map(Record::Key))
+            .chain(self.balances.iter().map(|(code, sum)| Record::Balance(code.clone(), *sum)))
     }
 
     /// The next sequence number.
@@ -80,6 +83,11 @@ impl ProviderState {
     /// The active faults.
     pub fn faults(&self) -> &Faults {
         &self.faults
+    }
+
+    /// The balances that were set, by currency, in minor units.
+    pub fn balances(&self) -> &BTreeMap<String, u64> {
+        &self.balances
     }
 
     pub fn intents(&self) -> &Table<Intent> {

@@ -165,3 +165,47 @@ async fn a_declined_intent_can_be_cancelled() {
     let path = format!("/v1/payment_intents/{}/cancel", id(&body["error"]["payment_intent"]));
     assert_eq!(bench.post(&path, "cancel", "").await.1["status"], "canceled");
 }
+
+#[tokio::test]
+async fn a_cards_refund_is_held_until_the_balance_covers_it_and_fails_after_a_while() {
+    let bench = Bench::new();
+    let intent = bench.sell("key", "pm_test_ok").await;
+    assert_eq!(bench.get("/v1/balance").await["available"][0]["amount"], 1200);
+    bench.control("balance", json!({"currency": "EUR", "amount": 100})).await;
+    assert_eq!(bench.refund(&intent, 500).await["pending_reason"], "insufficient_funds");
+    let bench = bench.restarted();
+    bench.control("balance", json!({"currency": "eur", "amount": 600})).await;
+    assert_eq!(amounts(&bench).await, [500, 0, 0]);
+    assert_eq!(bench.get("/v1/balance").await["available"][0]["amount"], 100);
+
+    bench.set_faults(json!({"refund_held_ms": 0, "restricted_key": true})).await;
+    let held = bench.refund(&intent, 500).await;
+    let expired = bench.get(&format!("/v1/refunds/{}", id(&held))).await;
+    assert_eq!(expired["failure_reason"], "insufficient_funds");
+    assert_eq!(bench.get("/v1/balance").await["error"]["code"], "more_permissions_required");
+}
+
+#[tokio::test]
+async fn a_refusal_is_replayed_although_its_cause_is_gone() {
+    let bench = Bench::new();
+    let intent = bench.sell("key", "pm_test_ok").await;
+    let form = format!("payment_intent={intent}&amount=500");
+    bench.control("dispute", json!({"payment_intent": intent, "status": "needs_response"})).await;
+    assert_eq!(bench.post("/v1/refunds", "first", &form).await.0, 400);
+    bench.control("dispute", json!({"payment_intent": intent, "status": "won"})).await;
+    assert_eq!(bench.post("/v1/refunds", "first", &form).await.0, 400);
+    assert_eq!(bench.post("/v1/refunds", "second", &form).await.0, 200);
+}
+
+#[tokio::test]
+async fn a_dispute_that_takes_the_money_fails_pending_refunds() {
+    for (case_type, expected) in [("resolution", [0, 0, 1200]), ("block", [0, 500, 0])] {
+        let bench = Bench::new();
+        bench.set_faults(json!({"refund_pending_ms": DAY_MS})).await;
+        let intent = bench.sell("key", "pm_test_refund_pending").await;
+        bench.refund(&intent, 500).await;
+        let body = json!({"payment_intent": intent, "status": "prevented", "case_type": case_type});
+        assert_eq!(bench.control("dispute", body).await, 200);
+        assert_eq!(amounts(&bench).await, expected, "{case_type}");
+    }
+}

@@ -1,7 +1,9 @@
 //! Payments and refunds recover from a crash after any step without manual work, and buyers return
 //! from their bank.
 
+mod account;
 mod crashes;
+mod disputes;
 mod going_live;
 mod leaders;
 mod provider_faults;
@@ -16,6 +18,8 @@ use serde_json::{Value, json};
 
 /// The price of a ticket, in cents.
 const PRICE: u64 = 2_500;
+
+const HOUSE: &str = "help@example.net";
 
 /// The number of seats of the event.
 const SEATS: u32 = 20;
@@ -43,6 +47,21 @@ impl Shop {
         };
         let event = shop::put_on_sale(&coordinator, &terms).await;
         Self { cluster, event, coordinator, buyer }
+    }
+
+    /// A shop whose house gets its e-mails at [`HOUSE`].
+    async fn open_with_contact(nodes: u64) -> Self {
+        let environment = vec![("BOXOFFICE_SITE__CONTACT_EMAIL", HOUSE.into())];
+        Self::open_with(Options { nodes, environment, ..Options::default() }).await
+    }
+
+    /// The state of the event's sale, once `is_right` accepts it.
+    async fn sale(&self, what: &str, is_right: impl Fn(&Value) -> bool) -> Value {
+        let path = format!("/event/{}/sale", self.event);
+        shop::eventually(what, TIMEOUT, async || {
+            Some(self.coordinator.get(&path).await.body).filter(&is_right)
+        })
+        .await
     }
 
     /// Restarts the node with an armed crash point.

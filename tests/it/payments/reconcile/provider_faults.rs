@@ -20,7 +20,7 @@ use crate::backup::{config_of, write_config};
 impl Shop {
     /// Buys two seats, and waits for the capture. Returns the order's id and the provider's id of
     /// its payment.
-    async fn buy_two(&self, first: u32, method: &str) -> (String, String) {
+    pub(super) async fn buy_two(&self, first: u32, method: &str) -> (String, String) {
         let held = shop::hold(&self.buyer, &self.event, &[first, first + 1]).await.expect(201);
         let order = shop::id(&self.pay(&shop::id(&held), method, &new_key()).await.expect(200));
         let payment = self.captured(&order).await["attempts"][0]["provider_id"]
@@ -30,7 +30,7 @@ impl Shop {
         (order, payment)
     }
 
-    async fn control(&self, what: &str, body: Value) {
+    pub(super) async fn control(&self, what: &str, body: Value) {
         let _ = self
             .cluster
             .provider()
@@ -56,7 +56,7 @@ impl Shop {
     }
 
     /// The tickets of an order that gates refuse.
-    async fn revoked(&self, order: &Value) -> usize {
+    pub(super) async fn revoked(&self, order: &Value) -> usize {
         let gate = self.coordinator.get(&format!("/event/{}/gate", self.event)).await.expect(200);
         let tickets = order["tickets"].as_array().expect("tickets");
         gate["revoked"]

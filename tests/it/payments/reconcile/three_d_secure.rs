@@ -12,7 +12,7 @@ use super::{PRICE, Shop};
 const AUTHENTICATION_TIMEOUT_S: u64 = 8;
 const PAYPAL: &str = "pm_test_paypal_ada";
 
-async fn at_the_bank(shop: &Shop, seat: u32, method: &str) -> (String, String, String) {
+pub(super) async fn at_the_bank(shop: &Shop, seat: u32, method: &str) -> (String, String, String) {
     let hold = shop.hold(seat).await;
     let key = new_key();
     let waits = shop.pay(&hold, method, &key).await.expect(202);
