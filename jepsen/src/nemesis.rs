@@ -136,8 +136,10 @@ pub enum Fault {
     FailedRefunds,
     /// Payments are refunded at the provider, in part or in full.
     ProviderRefunds,
-    /// Payments are disputed, and the disputes are won or lost.
+    /// Payments are disputed, also while a refund is pending, and the disputes are won or lost.
     Disputes,
+    /// The account's balance is paid out and topped up in turn, and held refunds expire.
+    EmptyBalance,
     /// Archive past events again and again, while their orders are read and refunded.
     ArchiveNow,
     /// Delete the archive files of all nodes but one.
@@ -315,6 +317,7 @@ impl Fault {
                 | Self::FailedRefunds
                 | Self::ProviderRefunds
                 | Self::Disputes
+                | Self::EmptyBalance
         )
     }
 
@@ -481,6 +484,7 @@ impl Nemesis<'_> {
             | Fault::FailedRefunds
             | Fault::ProviderRefunds
             | Fault::Disputes
+            | Fault::EmptyBalance
             | Fault::ArchiveNow
             | Fault::Grow => {
                 anyhow::bail!(

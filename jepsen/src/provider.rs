@@ -49,6 +49,8 @@ pub struct Refund {
     pub amount: u64,
     /// `pending`, `succeeded` or `failed`.
     pub status: String,
+    /// Why it has failed or is held, if that is not the card. The names are Stripe's.
+    pub cause: Option<String>,
     pub created_ms: u64,
     pub failed_ms: Option<u64>,
     /// When its status changes next.
@@ -73,6 +75,11 @@ impl Intent {
 impl Refund {
     pub fn has_failed(&self) -> bool {
         self.failed_ms.is_some()
+    }
+
+    /// Whether the balance did not cover it in time. The cluster sends its own ones again.
+    pub fn has_expired(&self) -> bool {
+        self.has_failed() && self.cause.as_deref() == Some("insufficient_funds")
     }
 
     /// Whether it was never pending, and never succeeded.

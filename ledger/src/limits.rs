@@ -93,6 +93,9 @@ pub const PAYMENT_CODE_BYTES_MAX: usize = 64;
 /// The longest URL of a bank's confirmation page (3-D Secure), in bytes.
 pub const PAYMENT_URL_BYTES_MAX: usize = 2048;
 
+/// Most orders that one command refunds.
+pub const REFUND_ORDERS_MAX: usize = 200;
+
 /// Most refunds that one command reports.
 pub const REPORTS_MAX: usize = 50;
 

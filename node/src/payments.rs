@@ -16,6 +16,7 @@ pub mod unknown_methods;
 
 use std::sync::Arc;
 
+use boxoffice_api::backend::Funds;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::{PaymentMethod, ProviderKind};
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
@@ -99,6 +100,9 @@ pub struct Charge {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewRefund<'a> {
     pub id: RefundId,
+    /// From 0. Each number has its own idempotency key, so it may rise only after a definite
+    /// refusal.
+    pub try_number: u32,
     pub origin: Origin,
     /// The provider's id of the payment.
     pub reference: &'a str,
@@ -113,7 +117,9 @@ pub struct NewRefund<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refunding {
     Created(RefundReport),
-    /// It was not created, for the reason with this code.
+    /// It was not created, for the reason with this code. That is
+    /// [`INSUFFICIENT_FUNDS`](boxoffice_ledger::model::orders::INSUFFICIENT_FUNDS) if the account's
+    /// balance is too low.
     Refused(String),
     /// An earlier request for it ended with an error of the provider, which may still create it.
     /// The provider repeats that error until it forgets the key. Another key could pay twice.
@@ -244,6 +250,21 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// these events, the next pages describe every object that can have changed since then instead.
     /// `since_s` is before the cluster's first payment. Times are seconds since the Unix epoch.
     async fn events(&self, cursor: &str, since_s: u64, now_s: u64) -> Result<Events, NoResponse>;
+
+    /// What the account has available for refunds. `None` if the provider does not say, as to a
+    /// restricted key.
+    async fn balance(&self) -> Option<Vec<Funds>> {
+        None
+    }
+
+    /// A total for each currency in which the provider has refused to offer PayPal to this node.
+    /// [`PaymentProvider::offers`] leaves PayPal out there.
+    fn paypal_refusals(&self) -> Vec<Money> {
+        Vec::new()
+    }
+
+    /// Finds out whether a payment of this total may offer PayPal. It moves no money.
+    async fn check_paypal(&self, _total: Money) {}
 
     /// A cheap read that shows whether the provider responds and accepts the key. A 429 is a
     /// response. The caller paces it.

@@ -23,6 +23,8 @@ pub enum Kind {
     ProviderUnreachable,
     CardTesting,
     RefundFailed,
+    RefundsWaiting,
+    PaypalInactive,
     EmailFailing,
     EmailGivenUp,
     StartShifted,
@@ -93,6 +95,14 @@ impl Kind {
                 "Refund again, or pay these buyers in another way. The console lists their orders. \
                  `boxoffice check payments` lists payments that have no order."
             }
+            Self::RefundsWaiting => {
+                "Top up the balance in the provider's dashboard. The refunds are then paid by \
+                 themselves. Do not pay these buyers in another way."
+            }
+            Self::PaypalInactive => {
+                "Activate PayPal in the provider's dashboard, or remove it from payment.methods. \
+                 Buyers can pay by card meanwhile."
+            }
             Self::EmailFailing => {
                 "Check the mail server, its quota and the section [mail]. The e-mails are retried; \
                  refused ones for three days."
@@ -154,6 +164,8 @@ impl Kind {
             Self::ProviderUnreachable => "a-node-cannot-reach-the-provider",
             Self::CardTesting => "somebody-tests-stolen-cards",
             Self::RefundFailed => "a-refund-has-failed",
+            Self::RefundsWaiting => "refunds-wait-for-the-balance",
+            Self::PaypalInactive => "paypal-is-not-active",
             Self::EmailFailing | Self::EmailGivenUp => "e-mails-do-not-arrive",
             Self::StartShifted => "an-event-shows-the-wrong-time",
             Self::WorkStuck => "background-work-is-stuck",
@@ -182,6 +194,8 @@ impl Kind {
             Self::CardTesting
             | Self::UnknownPaymentMethods
             | Self::RefundFailed
+            | Self::RefundsWaiting
+            | Self::PaypalInactive
             | Self::EmailGivenUp
             | Self::StartShifted
             | Self::WalletCertificate => false,

@@ -233,6 +233,7 @@ async fn money_and_tickets_follow_the_provider_through_errors_refunds_disputes_a
         Fault::FailedRefunds,
         Fault::ProviderRefunds,
         Fault::Disputes,
+        Fault::EmptyBalance,
     ];
     let (_folder, plan) = plan(
         Workload::Sale,

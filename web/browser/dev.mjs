@@ -11,7 +11,7 @@ import { createInterface } from "node:readline";
 /** The first admin of an empty cluster. */
 export const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 
-/** Returns what `dev` prints when it is ready, `stop` and `providerSums`. */
+/** Returns what `dev` prints when it is ready, `stop`, `control` and `providerSums`. */
 export async function startDev(
   staff = { email: "", password: "" },
   { environment = {}, hasDemo = false } = {},
@@ -40,15 +40,22 @@ export async function startDev(
     await exited;
     await rm(folder, { recursive: true, force: true });
   };
-  return { ...ready, stop, providerSums: () => providerSums(ready.provider) };
+  /** Sets a fault, a balance or a dispute at the sandbox provider. */
+  const control = (what, body) =>
+    askProvider(ready.provider, what, { method: "POST", body: JSON.stringify(body) });
+  return { ...ready, stop, control, providerSums: () => providerSums(ready.provider) };
+}
+
+async function askProvider({ url, key_file: keyFile }, what, options = {}) {
+  const headers = { Authorization: `Bearer ${(await readFile(keyFile, "utf8")).trim()}` };
+  const response = await fetch(`${url}/sandbox/${what}`, { headers, ...options });
+  if (!response.ok) throw new Error(await response.text());
+  return response.text();
 }
 
 /** What the sandbox provider has captured and refunded in all, in minor units. */
-async function providerSums({ url, key_file: keyFile }) {
-  const headers = { Authorization: `Bearer ${(await readFile(keyFile, "utf8")).trim()}` };
-  const lines = (await (await fetch(`${url}/sandbox/ledger`, { headers })).text())
-    .trim()
-    .split("\n");
+async function providerSums(provider) {
+  const lines = (await askProvider(provider, "ledger")).trim().split("\n");
   const sum = (name) => lines.reduce((total, line) => total + JSON.parse(line)[name], 0);
   return { captured: sum("captured"), refunded: sum("refunded") };
 }

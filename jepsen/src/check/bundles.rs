@@ -230,7 +230,7 @@ fn check_money(books: &Books, season: &Season, verdict: &mut Verdict) {
             let mut due: u64 = tickets.map(worth).sum();
             // The provider refunds nothing during a dispute.
             if books.payments(id).any(Intent::has_open_dispute) {
-                due += cents(&order["owed"]);
+                due += cents(&order["owed"]) + cents(&order["withheld"]);
             }
 
             let kept: u64 = books.payments(id).map(|one| one.captured - one.refunded()).sum();

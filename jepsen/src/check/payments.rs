@@ -200,8 +200,14 @@ impl Case<'_> {
             "succeeded" => "done",
             _ => "failed",
         };
+        // An order keeps only the last try of a refund.
+        let is_kept = |refund: &&Refund| {
+            let mut known = items(&self.order["refunds"]).map(|one| text(&one["provider_id"]));
+            !(refund.has_expired() && refund.refund.is_some()) || known.any(|id| id == refund.id)
+        };
         let mut theirs: Vec<_> = self
             .refunds()
+            .filter(is_kept)
             .map(|refund| (refund.id.as_str(), refund.amount, state(refund)))
             .collect();
         let mut ours = Vec::new();

@@ -85,6 +85,7 @@ impl Fault {
             | Self::ForgottenKeys
             | Self::FailedRefunds
             | Self::ProviderRefunds
+            | Self::EmptyBalance
             | Self::Disputes => Err("it has no lasting form, because it affects a majority"),
             Self::RollingRestart | Self::ArchiveNow | Self::GrowAndShrink | Self::Grow => {
                 Err("it has no lasting form, because it is an operator's procedure")

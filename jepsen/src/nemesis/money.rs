@@ -23,6 +23,10 @@ const KEY_TTL_MS: u64 = 6_000;
 const PAUSE: Duration = Duration::from_millis(400);
 /// Victims are among this many of the newest payments, which their buyers refund too.
 const HOT: usize = 30;
+/// The balance is empty for this many steps, and then full for as many.
+const BALANCE_STEPS: u64 = 10;
+/// A balance that covers all refunds of a run, in cents.
+const TOP_UP: u64 = 1_000_000_000;
 
 /// The faults of money in a run.
 pub struct MoneyFaults<'a> {
@@ -38,6 +42,7 @@ pub struct MoneyFaults<'a> {
     counts: BTreeMap<String, u64>,
     /// The faults that have shown all their required effects.
     effective: BTreeSet<Fault>,
+    steps: u64,
 }
 
 impl<'a> MoneyFaults<'a> {
@@ -68,6 +73,7 @@ impl<'a> MoneyFaults<'a> {
             from: recorder.now(),
             counts: BTreeMap::new(),
             effective: BTreeSet::new(),
+            steps: 0,
         })
     }
 
@@ -96,6 +102,7 @@ impl<'a> MoneyFaults<'a> {
             .control("faults", &calm)
             .await
             .context("cannot disable the provider's faults")?;
+        self.set_balance(TOP_UP).await.context("cannot top up the balance")?;
         let intents = self.observe().await?;
         let report = |&fault: &Fault| {
             self.recorder.fault(&format!("disable {}", fault.name()), Value::Null);
@@ -118,7 +125,15 @@ impl<'a> MoneyFaults<'a> {
         Ok(self.faults.iter().map(report).collect())
     }
 
+    async fn set_balance(&self, amount: u64) -> anyhow::Result<()> {
+        self.provider.control("balance", &json!({"currency": "eur", "amount": amount})).await
+    }
+
     async fn step(&mut self) -> anyhow::Result<()> {
+        if self.faults.contains(&Fault::EmptyBalance) {
+            self.steps += 1;
+            self.set_balance(self.steps / BALANCE_STEPS % 2 * TOP_UP).await?;
+        }
         let mut captured = self.observe().await?;
         captured.retain(|intent| intent.captured > 0);
         let hot = &captured[captured.len().saturating_sub(HOT)..];
@@ -129,9 +144,13 @@ impl<'a> MoneyFaults<'a> {
             // Some disputes stay open until the end.
             let open: Vec<&Intent> =
                 captured.iter().filter(|intent| intent.has_open_dispute()).collect();
+            let is_refunding = |intent: &&Intent| {
+                intent.dispute.is_none() && intent.refunds.iter().any(|one| one.status == "pending")
+            };
+            let refunding = captured.iter().rfind(is_refunding).filter(|_| self.draw.chance(30));
             let (intent, status) = match open.len() > 2 {
                 true => (*self.draw.pick(&open), *self.draw.pick(&["won", "lost"])),
-                false => (self.draw.pick(hot), "needs_response"),
+                false => (refunding.unwrap_or(self.draw.pick(hot)), "needs_response"),
             };
             if intent.dispute.is_none() || intent.has_open_dispute() {
                 self.provider
@@ -201,7 +220,11 @@ impl<'a> MoneyFaults<'a> {
                 ("failed at once", refunds(&|_, refund| refund.has_failed_at_once())),
                 (
                     "failed after their success",
-                    refunds(&|_, refund| refund.has_failed() && !refund.has_failed_at_once()),
+                    refunds(&|_, refund| {
+                        refund.has_failed()
+                            && !refund.has_failed_at_once()
+                            && refund.cause.is_none()
+                    }),
                 ),
             ],
             Fault::ProviderRefunds => vec![
@@ -223,12 +246,21 @@ impl<'a> MoneyFaults<'a> {
                 ("won", payments(&|intent| intent.dispute.as_deref() == Some("won"))),
                 ("lost", payments(&|intent| intent.charged_back > 0)),
                 (
+                    "pending refunds that they failed",
+                    refunds(&|_, refund| {
+                        refund.cause.as_deref() == Some("charge_for_pending_refund_disputed")
+                    }),
+                ),
+                (
                     "without webhooks",
                     payments(&|intent| {
                         intent.dispute.is_some() && intent.has_fault("lost_webhook")
                     }),
                 ),
             ],
+            Fault::EmptyBalance => {
+                vec![("expired refunds that were sent again and paid", refunds(&is_paid_later))]
+            }
             _ => Vec::new(),
         };
         let further = match fault {
@@ -240,6 +272,12 @@ impl<'a> MoneyFaults<'a> {
         };
         (required, further)
     }
+}
+
+/// Whether a refund of the cluster has expired, and a later try of it has succeeded.
+fn is_paid_later(intent: &Intent, expired: &Refund) -> bool {
+    let is_paid = |one: &Refund| one.refund == expired.refund && one.status == "succeeded";
+    expired.has_expired() && expired.refund.is_some() && intent.refunds.iter().any(is_paid)
 }
 
 type Effects = Vec<(&'static str, u64)>;
@@ -272,7 +310,9 @@ fn settings(fault: Fault) -> Value {
                 "lost_webhook": 0.5,
             })
         }
-        Fault::ProviderRefunds | Fault::Disputes => json!({"lost_webhook": 0.5}),
+        Fault::ProviderRefunds => json!({"lost_webhook": 0.5}),
+        Fault::Disputes => json!({"lost_webhook": 0.5, "refund_pending": 0.4}),
+        Fault::EmptyBalance => json!({"refund_held_ms": 1_500}),
         _ => json!({}),
     }
 }

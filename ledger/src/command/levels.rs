@@ -81,7 +81,12 @@ levels!(SaleAction { 2: Open Pause Resume Close Cancel; });
 levels!(PaymentCommand {
     2: Note Queue Voided CaptureFailed Refund RefundRefused RefundsReported RefundNext
        RefundReplaced Dispute CloseDebt SellInPerson EndExchange;
+    3: RepeatRefunds;
 } else {
+    Self::RefundRefused { try_number: Some(_), .. } => FeatureLevel::THIRD,
+    Self::RefundsReported { refunds, .. } if refunds.iter().any(|one| one.try_number.is_some()) => {
+        FeatureLevel::THIRD
+    }
     Self::SellInPerson { expect_total: Some(_), .. } => FeatureLevel::THIRD,
 });
 levels!(BlockAction { 2: Block Unblock Kill; });

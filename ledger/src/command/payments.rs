@@ -216,7 +216,8 @@ pub enum PaymentCommand {
         #[n(2)]
         refunds: Vec<RefundReport>,
     },
-    /// The provider refused to create a refund. The tickets stay void, and staff can try again.
+    /// The provider refused to create a refund. The tickets stay void. It is sent again if the
+    /// house lacked the funds. Otherwise it fails, and staff can repeat it.
     #[n(6)]
     RefundRefused {
         #[n(0)]
@@ -232,6 +233,21 @@ pub enum PaymentCommand {
         /// The provider's code, at most 64 bytes.
         #[n(4)]
         code: String,
+        /// Which try was refused, from 0; `None` below feature level 3.
+        #[n(5)]
+        try_number: Option<u32>,
+    },
+    /// Staff send again what these orders owe, and their refunds that wait for the house's balance.
+    /// An order that the provider cannot refund is left as it is.
+    #[n(23)]
+    RepeatRefunds {
+        #[n(0)]
+        event: EventId,
+        /// At most [`REFUND_ORDERS_MAX`](crate::limits::REFUND_ORDERS_MAX).
+        #[n(1)]
+        orders: Vec<OrderId>,
+        #[n(2)]
+        staff: UserId,
     },
     /// Staff close what an order owes, without the provider. Recorded as a refund of zero.
     #[n(1)]
@@ -360,6 +376,7 @@ impl PaymentCommand {
             | Self::Refund { event, .. }
             | Self::RefundsReported { event, .. }
             | Self::RefundRefused { event, .. }
+            | Self::RepeatRefunds { event, .. }
             | Self::CloseDebt { event, .. }
             | Self::RefundNext { event, .. }
             | Self::SellInPerson { event, .. }
@@ -383,6 +400,7 @@ impl PaymentCommand {
             | Self::CaptureFailed { .. }
             | Self::RefundsReported { .. }
             | Self::RefundRefused { .. }
+            | Self::RepeatRefunds { .. }
             | Self::RefundNext { .. }
             | Self::EndExchange { .. }
             | Self::Dispute { .. } => None,

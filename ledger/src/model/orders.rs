@@ -10,7 +10,7 @@
 //! attempt  Created -> [Unknown ->] [RequiresAction ->] Authorized -> Captured
 //!          Created | Unknown -> Queued, which continues like Created
 //!          live states -> Failed                       Authorized -> Voided | CaptureFailed
-//! refund   Requested -> [Done ->] Failed
+//! refund   Requested -> [Done ->] Failed; it stays Requested while the house lacks the funds
 //! ```
 //! The entry that confirms the order sets `Authorized`, which is the decision to capture. `Failed`
 //! is the decision never to capture, so it frees the seats without waiting for the provider.
@@ -20,6 +20,7 @@
 
 mod dispute;
 mod exchange;
+mod funds;
 mod movements;
 mod receipt;
 mod refund;
@@ -33,6 +34,7 @@ pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
 pub use exchange::{
     EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, RefundFees, SEAT_CHANGES_MAX,
 };
+pub use funds::{INSUFFICIENT_FUNDS, REFUND_TRIES_MAX};
 pub use movements::{Movement, Takings};
 pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};

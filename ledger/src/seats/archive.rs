@@ -48,6 +48,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         SeatCommand::Payment(command) => match command {
             PaymentCommand::Refund { .. }
             | PaymentCommand::RefundNext { .. }
+            | PaymentCommand::RepeatRefunds { .. }
             | PaymentCommand::EndExchange { .. }
             | PaymentCommand::Queue { .. } => false,
             PaymentCommand::Note { .. }

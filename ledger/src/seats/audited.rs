@@ -163,6 +163,11 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
                 if *is_paid { "paid in another way" } else { "written off" }
             ),
         ),
+        PaymentCommand::RepeatRefunds { event, orders, .. } => (
+            AuditAction::OrderRefunded,
+            text(*event),
+            format!("orders whose refunds were repeated: {}", orders.len()),
+        ),
         PaymentCommand::SellInPerson { order, sale, .. } => {
             (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender))
         }

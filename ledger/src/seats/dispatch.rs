@@ -132,8 +132,11 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
         PaymentCommand::RefundsReported { order, refunds, .. } => {
             tx.record_refunds(*order, refunds)
         }
-        PaymentCommand::RefundRefused { order, refund, amount, code, .. } => {
-            tx.record_refusal(*order, *refund, *amount, code)
+        PaymentCommand::RefundRefused { order, refund, amount, code, try_number, .. } => {
+            tx.record_refusal(*order, *refund, *amount, code, *try_number)
+        }
+        PaymentCommand::RepeatRefunds { orders, staff, .. } => {
+            Ok(tx.repeat_refunds(orders, *staff))
         }
         PaymentCommand::CloseDebt { order, refund, staff, reason, is_paid, .. } => {
             new(tx.close_debt(*order, *refund, *staff, reason, *is_paid))

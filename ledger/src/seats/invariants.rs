@@ -122,7 +122,10 @@ impl SeatLedger {
             fresh.give_ups == schedule.give_ups,
             "the deadlines of attempts do not match the orders"
         );
-        must!(fresh.refunds == schedule.refunds, "the open refunds do not match the orders");
+        must!(
+            (&fresh.refunds, &fresh.unfunded) == (&schedule.refunds, &schedule.unfunded),
+            "the open refunds do not match the orders"
+        );
         must!(
             fresh.pending_refunds == schedule.pending_refunds,
             "the pending refunds do not match the orders"

@@ -8,4 +8,5 @@ pub mod receipts;
 pub mod refund;
 pub mod refund_progress;
 pub mod refund_quote;
+mod repeat;
 pub mod report;

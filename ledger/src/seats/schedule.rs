@@ -29,6 +29,9 @@ pub(crate) struct Schedule {
     pub(crate) give_ups: BTreeSet<AttemptDeadline>,
     /// Refunds to request from the provider.
     pub(crate) refunds: BTreeSet<OrderPart<RefundId>>,
+    /// Refunds that wait for the house's balance. They are not in `refunds`, so that they hold up
+    /// none of those.
+    pub(crate) unfunded: BTreeMap<OrderPart<RefundId>, Unfunded>,
     /// Refunds that are pending at the provider.
     pub(crate) pending_refunds: BTreeSet<OrderPart<RefundId>>,
     /// Orders whose buyers lack money because a refund failed.
@@ -62,6 +65,14 @@ pub(crate) struct AttemptDeadline {
     pub(crate) at: Steady,
     pub(crate) event: EventId,
     pub(crate) order: OrderId,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Unfunded {
+    /// In minor units.
+    pub(crate) amount: u64,
+    /// Otherwise the provider holds it.
+    pub(crate) is_unsent: bool,
 }
 
 /// An attempt or a refund, and where to find it. Sorts by its id.
@@ -144,14 +155,20 @@ impl Schedule {
     pub(crate) fn note_refunds(&mut self, event: EventId, order: &Order) {
         for refund in &order.refunds {
             let key = OrderPart { id: refund.id, event, order: order.id };
-            set(&mut self.refunds, key, refund.is_unsent());
+            let is_unsent = refund.is_unsent();
+            set(&mut self.refunds, key, is_unsent && !refund.waits_for_funds());
+            if refund.waits_for_funds() {
+                self.unfunded.insert(key, Unfunded { amount: refund.amount, is_unsent });
+            } else {
+                self.unfunded.remove(&key);
+            }
             set(
                 &mut self.pending_refunds,
                 key,
                 refund.state == RefundState::Requested && !refund.is_unsent(),
             );
         }
-        set(&mut self.owing, (event, order.id), order.owed() > 0);
+        set(&mut self.owing, (event, order.id), order.due() > 0);
         set(&mut self.disputed, (event, order.id), order.has_undecided_dispute());
     }
 }

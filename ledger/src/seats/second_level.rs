@@ -17,3 +17,8 @@ pub(super) fn omits_hold_ends(feature_level: FeatureLevel) -> bool {
 pub(super) fn omits_new_refunds(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
 }
+
+/// Whether staff can close a debt that the buyer may still get from their bank.
+pub(super) fn closes_disputed_debts(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}

@@ -231,6 +231,7 @@ fn money() -> Vec<PaymentCommand> {
         state: RefundState::Done,
         code: String::new(),
         parts: None,
+        try_number: None,
     };
     vec![
         given(201, vec![TicketId::of_order(order, 0)], Some(2000), Actor::Staff(USER)),
@@ -242,6 +243,7 @@ fn money() -> Vec<PaymentCommand> {
             refund: RefundId::new(5, SLOT, 202),
             amount: 1,
             code: code.clone(),
+            try_number: None,
         },
         PaymentCommand::Dispute {
             event,

@@ -11,6 +11,7 @@ use crate::command::Delivery;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Slot, TicketId, UserId};
 use crate::model::orders::{OpenAttempt, OpenRefund, Order};
 use crate::model::tickets::TicketRecord;
+use crate::money::Money;
 use crate::outbox::Outbox;
 use crate::outcome::HoldInfo;
 use crate::states::AttemptState;
@@ -185,6 +186,27 @@ impl SeatLedger {
     /// captured.
     pub fn open_refunds(&self, max: usize) -> Vec<OpenRefund> {
         self.with_schedule(|schedule| self.refunds_of(&schedule.refunds, RefundId(0), max))
+    }
+
+    /// The refunds that the provider has turned down for lack of funds.
+    pub fn unfunded_refunds(&self) -> Vec<OpenRefund> {
+        self.with_schedule(|schedule| {
+            let unsent = schedule.unfunded.iter().filter(|(_, refund)| refund.is_unsent);
+            unsent.filter_map(|(key, _)| self.open_refund(key.event, key.order, key.id)).collect()
+        })
+    }
+
+    /// The amount of each refund that waits for funds, here or at the provider.
+    pub fn unfunded_amounts(&self) -> Vec<Money> {
+        self.with_schedule(|schedule| {
+            let amounts = schedule.unfunded.iter().filter_map(|(key, refund)| {
+                Some(Money {
+                    amount: refund.amount,
+                    currency: self.event(key.event)?.terms.currency,
+                })
+            });
+            amounts.collect()
+        })
     }
 
     /// At most `max` of the exchanges whose old tickets must be refunded.

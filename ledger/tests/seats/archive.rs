@@ -88,6 +88,7 @@ fn settle(ledger: &mut SeatLedger) {
             state,
             code: String::new(),
             parts: None,
+            try_number: None,
         }];
         apply(
             ledger,

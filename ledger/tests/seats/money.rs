@@ -4,13 +4,16 @@
 //! `reported o1 r1:5000:Done ...`. Reported refunds that are named `x1`, `x2`, ... were made at the
 //! provider. A fourth part, as in `r1:5000:Done:0`, is a ticket.
 //!
+//! `r1~2:5000:Failed!` is the try with the number 2, and `!` says that it lacks funds. So does
+//! `norefund o1 r1 amount=N try=2 code=insufficient_funds`. `repeat o1 o2` repeats their refunds.
+//!
 //! A refund of a bundle takes `dates=1+2`. The report `r1:5000:Done@1+2/-/2` carries a return's
 //! parts: dates 1 and 2 of the first ticket, none of the second, and date 2 of the third.
 
 use boxoffice_ledger::command::PaymentCommand;
 use boxoffice_ledger::ids::{RefundId, Request};
 use boxoffice_ledger::model::bundles::DateSet;
-use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::model::orders::{DisputeState, INSUFFICIENT_FUNDS, RefundReport};
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::states::RefundState;
 
@@ -77,8 +80,22 @@ pub fn command(
         "norefund" => {
             let refund = refund_of(sale, names[0], names[1]);
             let amount = words.number("amount").unwrap_or(0);
-            PaymentCommand::RefundRefused { event, order: order(), refund, amount, code: code() }
+            let try_number = words.number("try").map(|number| number as u32);
+            let code = code();
+            PaymentCommand::RefundRefused {
+                event,
+                order: order(),
+                refund,
+                amount,
+                code,
+                try_number,
+            }
         }
+        "repeat" => PaymentCommand::RepeatRefunds {
+            event,
+            orders: names.iter().map(|name| order_id(name)).collect(),
+            staff: user_id(9),
+        },
         "elsewhere" => PaymentCommand::CloseDebt {
             request,
             event,
@@ -121,13 +138,16 @@ fn report(sale: &EventSale, order: &str, text: &str) -> RefundReport {
         _ => sale.bundle().unwrap().date_set(&Vec::from_iter(numbers(text).map(event_of))),
     };
     let parts: Vec<&str> = text.split(':').collect();
+    let name = parts[0].split('~').next().unwrap();
+    let state = parts[2].trim_end_matches('!');
     RefundReport {
         reference: format!("re_{}", parts[0]),
-        refund: (!parts[0].starts_with('x')).then(|| refund_of(sale, order, parts[0])),
+        refund: (!name.starts_with('x')).then(|| refund_of(sale, order, name)),
+        try_number: parts[0].split_once('~').map(|(_, number)| number.parse().unwrap()),
         tickets: parts[3..].iter().map(|ordinal| ordinal.parse().unwrap()).collect(),
         amount: parts[1].parse().unwrap(),
-        state: named([RefundState::Requested, RefundState::Done, RefundState::Failed], parts[2]),
-        code: String::new(),
+        state: named([RefundState::Requested, RefundState::Done, RefundState::Failed], state),
+        code: if state == parts[2] { "" } else { INSUFFICIENT_FUNDS }.into(),
         parts: returned.map(|text| text.split('/').map(date_set).collect()),
     }
 }

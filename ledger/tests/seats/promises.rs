@@ -26,14 +26,17 @@ use coverage::Coverage;
 use generator::Generator;
 use theatre::{Action, Theatre};
 
-const SEEDS: u64 = 24;
+/// The fixed seeds go on beyond the first number until the rarest situations have occurred. Every
+/// change of the generator moves those to other seeds.
+const SEEDS_MIN: u64 = 24;
+const SEEDS_MAX: u64 = 100;
 const ACTIONS_PER_SEED: usize = 200;
 
 #[test]
 fn no_fan_loses_a_ticket_or_money() {
     let setting = |name| std::env::var(name).ok().map(|text| text.parse::<u64>().unwrap());
     match (setting("PROMISES_SEED"), setting("PROMISES_SECONDS")) {
-        (None, None) => coverage::check((0..SEEDS).flat_map(play).collect()),
+        (None, None) => play_fixed_seeds(),
         (first, seconds) => {
             let first = first.unwrap_or_else(|| UNIX_EPOCH.elapsed().unwrap().as_secs() * 1000);
             explore(first, seconds.unwrap_or(0));
@@ -46,6 +49,17 @@ fn a_history_is_a_case_for_the_tables() {
     let mut theatre = Theatre::new();
     Generator::new(1).play(&mut theatre, &mut Vec::new()).ok();
     assert_eq!(crate::tables::run(&theatre.case("any"), "history").1, [""; 0]);
+}
+
+fn play_fixed_seeds() {
+    let mut covered: Coverage = (0..SEEDS_MIN).flat_map(play).collect();
+    for seed in SEEDS_MIN..SEEDS_MAX {
+        if coverage::missing(covered.clone()).is_empty() {
+            return println!("{seed} seeds have covered everything");
+        }
+        covered.extend(play(seed));
+    }
+    panic!("{:?} never succeeded: generate them, or give a reason", coverage::missing(covered));
 }
 
 fn explore(first: u64, seconds: u64) {

@@ -11,7 +11,7 @@ use boxoffice_ledger::ids::{
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::Actor;
-use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::model::orders::{DisputeState, INSUFFICIENT_FUNDS, RefundReport};
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::model::tickets::{
     Claim, Direction, Doors, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState,
@@ -291,13 +291,20 @@ fn money(
                 tickets: vec![],
                 amount: 1000 * (small % 6),
                 state,
-                code: String::new(),
+                code: if small.is_multiple_of(2) {
+                    INSUFFICIENT_FUNDS.into()
+                } else {
+                    String::new()
+                },
                 parts: None,
+                try_number: flag.then_some(seat % 2),
             };
             PaymentCommand::RefundsReported { event, order, refunds: vec![report] }
         }
         31 => {
-            PaymentCommand::RefundRefused { event, order, refund, amount: 5000, code: "no".into() }
+            let code = if flag { INSUFFICIENT_FUNDS } else { "no" }.into();
+            let try_number = Some(seat % 2);
+            PaymentCommand::RefundRefused { event, order, refund, amount: 5000, code, try_number }
         }
         32 if flag => PaymentCommand::RefundNext { event, limit: seat % 4, step: 0 },
         _ => {

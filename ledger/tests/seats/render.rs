@@ -380,13 +380,16 @@ pub fn refunds(sale: &EventSale, order: &Order) -> String {
             name => name,
         };
         let Refund { state, amount, tickets, .. } = refund;
-        format!("{name}={state:?} {amount} {tickets:?}{}", parts(sale, refund))
+        let try_number = refund.try_number.map(|number| format!("~{number}")).unwrap_or_default();
+        let waits = if refund.waits_for_funds() { "!" } else { "" };
+        format!("{name}{try_number}={state:?}{waits} {amount} {tickets:?}{}", parts(sale, refund))
     });
     let disputes = order
         .disputes
         .iter()
         .map(|dispute| format!("{}={:?} {}", dispute.id, dispute.state, dispute.amount));
-    let owed = (order.owed() > 0).then(|| format!("owed {}", order.owed()));
+    let owed = [("owed", order.due()), ("withheld", order.withheld())];
+    let owed = owed.iter().filter(|(_, sum)| *sum > 0).map(|(name, sum)| format!("{name} {sum}"));
     let exchange =
         order.replaces.iter().map(|old| format!("exchange {:?} {}", old.state, old.refund()));
     refunds.chain(disputes).chain(exchange).chain(owed).collect::<Vec<_>>().join(", ")

@@ -9,14 +9,17 @@ use super::Email;
 use super::notices::about_event;
 use crate::texts::{Texts, args};
 
+/// `is_disputed` is about the order as it is now.
 pub fn render(
     texts: &Texts,
     to: String,
     event: &EventView,
     incident: Incident,
+    is_disputed: bool,
     base_url: &str,
 ) -> Email {
     let id = match incident.kind {
+        IncidentKind::RefundFailed if is_disputed => "incident-refund-disputed",
         IncidentKind::RefundFailed => "incident-refund",
         IncidentKind::ExchangeRefused => "incident-exchange",
         IncidentKind::Dispute(DisputeState::Inquiry) => "incident-inquiry",

@@ -3,7 +3,7 @@
 
 use boxoffice_ledger::model::orders::RefundReport;
 
-use super::{DisputeReport, Origin, ProviderStatus};
+use super::{Origin, ProviderStatus};
 
 /// Something that happened to a payment. It may be late or repeated.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,7 +25,9 @@ pub enum Subject {
     Refund(RefundReport),
     /// This much of the payment was refunded in total, in minor units.
     Refunded(u64),
-    Dispute(DisputeReport),
+    /// A dispute has begun or changed. An event has the API version of the account, in which a
+    /// status can mean something else, so the provider must be asked for it.
+    Dispute,
 }
 
 /// A page of the provider's list of events.

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use boxoffice_api::backend::Funds;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::model::orders::{RefundReport, failure};
-use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_macros::async_trait;
 
 use super::events::{Events, ProviderEvent};
@@ -88,6 +89,18 @@ impl PaymentProvider for ObservedProvider {
 
     async fn events(&self, cursor: &str, since_s: u64, now_s: u64) -> Result<Events, NoResponse> {
         self.reachability.observe(self.inner.events(cursor, since_s, now_s), response).await
+    }
+
+    async fn balance(&self) -> Option<Vec<Funds>> {
+        self.inner.balance().await
+    }
+
+    fn paypal_refusals(&self) -> Vec<Money> {
+        self.inner.paypal_refusals()
+    }
+
+    async fn check_paypal(&self, total: Money) {
+        self.inner.check_paypal(total).await;
     }
 
     async fn probe(&self) -> Result<(), NoResponse> {

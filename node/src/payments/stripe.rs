@@ -1,6 +1,7 @@
 //! The adapter for Stripe, and for the sandbox provider, which has the same API at another address.
 //!
-//! The idempotency key of a creation is the attempt's id, that of a refund its id and amount.
+//! The idempotency key of a creation is the attempt's id, that of a refund its id, amount and
+//! try.
 //! Captures and cancellations have no key: they cannot happen twice, and Stripe repeats a stored
 //! failure under the same key for a day, which would hide that they have become possible.
 //! `docs/payments.md` lists the behaviour of Stripe that this relies on.
@@ -10,6 +11,7 @@ pub mod checklist;
 mod descriptions;
 mod events;
 mod parts;
+mod paypal;
 mod reading;
 mod wire;
 
@@ -18,9 +20,10 @@ mod tests;
 
 use std::sync::Arc;
 
+use boxoffice_api::backend::Funds;
 use boxoffice_cluster_config::payment::PaymentMethod;
-use boxoffice_ledger::model::orders::{RefundReport, failure};
-use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::model::orders::{REFUND_TRIES_MAX, RefundReport, failure};
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_macros::async_trait;
 use serde_json::Value;
 use tokio::sync::Semaphore;
@@ -43,6 +46,9 @@ use crate::standby::Standby;
 const INTENTS: &str = "/v1/payment_intents";
 const REFUNDS: &str = "/v1/refunds";
 const DISPUTES: &str = "/v1/disputes";
+const BALANCE: &str = "/v1/balance";
+
+const METHOD_TYPES: &str = "payment_method_types[]";
 
 /// The start of the id of a confirmation token, which Stripe.js creates from what the buyer
 /// entered.
@@ -64,8 +70,9 @@ const SEARCHES_MAX: usize = 4;
 /// Stripe's rate limit allows in the 30 s of an attempt.
 const SPENT_KEY_PAGES_MAX: usize = 100;
 
-/// The most pages of refunds or disputes of one payment.
-const PAGES_MAX: usize = 20;
+/// The most pages of refunds or disputes of one payment, with 100 on each. That is room for every
+/// try of four refunds.
+const PAGES_MAX: usize = 4 * REFUND_TRIES_MAX as usize / 100;
 
 /// Stripe's limit for a value in metadata, in characters.
 const METADATA_MAX: usize = 500;
@@ -100,6 +107,7 @@ pub struct StripeProvider {
     cluster: String,
     webhook_secrets: Vec<Vec<u8>>,
     searches: Semaphore,
+    paypal: paypal::Refusals,
 }
 
 impl StripeProvider {
@@ -117,6 +125,7 @@ impl StripeProvider {
             cluster: access.cluster,
             webhook_secrets,
             searches: Semaphore::new(SEARCHES_MAX),
+            paypal: Default::default(),
         })
     }
 
@@ -213,6 +222,29 @@ impl StripeProvider {
         Ok(None)
     }
 
+    /// Sends the creation of an intent, with the kinds of payment that the provider accepts.
+    async fn create(
+        &self,
+        charge: &Charge,
+        form: &[(&str, &str)],
+    ) -> Result<ApiResponse, NoResponse> {
+        // The checkout page must give Stripe.js the same types and the same capture method.
+        let post = async |key: &str, methods: &[PaymentMethod]| {
+            let types = methods.iter().map(|kind| (METHOD_TYPES, kind.into_str()));
+            let form = Vec::from_iter(form.iter().copied().chain(types));
+            self.wire.post(INTENTS, Some(key), &form).await
+        };
+        let key = charge.origin.attempt.to_string();
+        if !self.paypal.has(charge.total.currency) {
+            let response = post(&key, &charge.methods).await?;
+            let lists_paypal = charge.methods.contains(&PaymentMethod::Paypal);
+            if !(lists_paypal && self.paypal.record(charge.total, &response)) {
+                return Ok(response);
+            }
+        }
+        post(&format!("{key}-card"), &[PaymentMethod::Card]).await
+    }
+
     /// The result of a creation that the provider refused.
     fn refused_attempt(&self, charge: &Charge, error: &Value) -> ProviderAttempt {
         let code = reading::failure_code(error);
@@ -256,6 +288,7 @@ impl PaymentProvider for StripeProvider {
             PaymentMethod::Card => amounts::is_charged(currency),
             PaymentMethod::Paypal => {
                 "AUD CAD CHF CZK DKK EUR GBP HKD NOK NZD PLN SEK SGD USD".contains(currency.code())
+                    && !self.paypal.has(currency)
             }
         }
     }
@@ -265,7 +298,6 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        let key = charge.origin.attempt.to_string();
         let amount = amounts::write(charge.total);
         let currency = charge.total.currency.code().to_ascii_lowercase();
         let metadata = self.metadata(charge.origin);
@@ -290,8 +322,6 @@ impl PaymentProvider for StripeProvider {
             ("description", &description),
             EXPAND,
         ];
-        // The checkout page must give Stripe.js the same types and the same capture method.
-        form.extend(charge.methods.iter().map(|kind| ("payment_method_types[]", kind.into_str())));
         // If the first try had another setting, Stripe refuses the key, and the search finds it.
         if self.request_three_d_secure {
             form.push(("payment_method_options[card][request_three_d_secure]", "any"));
@@ -303,7 +333,7 @@ impl PaymentProvider for StripeProvider {
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         let provider_error =
             || (ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }, String::new());
-        match self.wire.post(INTENTS, Some(&key), &form).await? {
+        match self.create(charge, &form).await? {
             // A replayed response has the state at creation. If the current one is not available,
             // the reference is still worth returning.
             ApiResponse::Object { object, replayed: true } => {
@@ -377,9 +407,18 @@ impl PaymentProvider for StripeProvider {
         );
         form.extend(parts.as_deref().map(|parts| ("metadata[parts]", parts)));
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
-        match self.wire.post(REFUNDS, Some(&format!("{id}-{amount}")), &form).await? {
+        let try_number = (refund.try_number > 0).then(|| refund.try_number.to_string());
+        form.extend(try_number.as_deref().map(|number| ("metadata[try]", number)));
+        let key =
+            Vec::from_iter([&*id, &amount].into_iter().chain(try_number.as_deref())).join("-");
+        match self.wire.post(REFUNDS, Some(&key), &form).await? {
             ApiResponse::Object { object, .. } => reading::refund(&object).map(Refunding::Created),
-            ApiResponse::Refused(error) => Ok(Refunding::Refused(reading::code(&error))),
+            ApiResponse::Refused(error) => {
+                reading::refusal_of_refund(&error).map(Refunding::Refused).ok_or_else(|| {
+                    self.wire.record_account_error(REFUNDS, &error);
+                    NoResponse
+                })
+            }
             ApiResponse::Denied(_) | ApiResponse::RateLimited => Err(NoResponse),
             ApiResponse::KeySpent => Ok(Refunding::Undecided),
         }
@@ -407,6 +446,18 @@ impl PaymentProvider for StripeProvider {
 
     async fn events(&self, cursor: &str, since_s: u64, now_s: u64) -> Result<Events, NoResponse> {
         events::after(&self.wire, &self.cluster, cursor, since_s, now_s).await
+    }
+
+    async fn balance(&self) -> Option<Vec<Funds>> {
+        reading::funds(&self.wire.get_if_allowed(BALANCE).await?)
+    }
+
+    fn paypal_refusals(&self) -> Vec<Money> {
+        self.paypal.totals()
+    }
+
+    async fn check_paypal(&self, total: Money) {
+        self.try_paypal(total).await;
     }
 
     async fn probe(&self) -> Result<(), NoResponse> {

@@ -60,6 +60,8 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     all.start(Worker::AfterRestore, backup::after_restore_worker::run);
     all.start(Worker::ProviderReports, payments::provider_reports_worker::run);
     all.start(Worker::Payments, payments::reachability_worker::run);
+    all.start_as("funds", Worker::Payments, payments::funds_worker::run);
+    all.start_as("PayPal", Worker::Payments, payments::paypal_worker::run);
     all.start(Worker::CatalogNews, mail::catalog_news_worker::run);
     all.start(Worker::Views, catalog::views_worker::run);
     all.start(Worker::JoinLists, queue::join_lists_worker::run);

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, Slot};
-use boxoffice_ledger::model::orders::{DisputeState, failure};
+use boxoffice_ledger::model::orders::failure;
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::states::RefundState;
 use boxoffice_node::payments::events::Subject;
@@ -128,6 +128,7 @@ impl Bench {
         let amount = Money { amount, ..charge.total };
         let refund = NewRefund {
             id: RefundId(number),
+            try_number: 0,
             origin: charge.origin,
             reference: &reference,
             amount,
@@ -311,8 +312,8 @@ async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
     for (is_early, in_days, payments) in [(true, 20, 0), (true, 60, 0), (false, 40, 211)] {
         let cursor = if is_early { &mut early } else { &mut late };
         let swept = bench.follow(cursor, in_days).await;
-        assert!(matches!(&swept[payments..], [Subject::Refund(refund), Subject::Dispute(dispute)]
-            if refund.amount == 700 && dispute.state == DisputeState::Open));
+        assert!(matches!(&swept[payments..], [Subject::Refund(refund), Subject::Dispute]
+            if refund.amount == 700));
         assert_eq!(bench.follow(cursor, in_days).await, [], "only once");
     }
 }
@@ -584,12 +585,7 @@ async fn webhooks_are_signed_and_repeated_until_accepted_even_after_a_crash() {
             && abouts[1..].contains(&Subject::Attempt(CAPTURED)),
         "{abouts:?}"
     );
-    assert!(
-        abouts
-            .iter()
-            .any(|about| matches!(about, Subject::Dispute(dispute) if dispute.amount == TOTAL)),
-        "{abouts:?}"
-    );
+    assert!(abouts.contains(&Subject::Dispute), "{abouts:?}");
 }
 
 #[tokio::test]

@@ -252,6 +252,7 @@ impl PaymentProvider for Provider {
             payment.refunds.push(RefundReport {
                 reference: format!("{}-{}", new.reference, payment.refunds.len()),
                 refund: Some(new.id),
+                try_number: Some(new.try_number),
                 tickets: new.tickets.to_vec(),
                 parts: new.parts.clone(),
                 amount: new.amount.amount,

@@ -48,8 +48,8 @@ addEventListener("message", async ({ data, ports }) =>
 );
 form.addEventListener("input", () => emit("change"));
 new ResizeObserver(() => emit("resize")).observe(form);
-if (settings.get("key").startsWith("pk_test_")) emit("ready");
-else
-  emit("loaderror", {
-    error: { type: "invalid_request_error", message: "Invalid API Key provided." },
-  });
+const refuse = (message) =>
+  emit("loaderror", { error: { type: "invalid_request_error", message } });
+if (!settings.get("key").startsWith("pk_test_")) refuse("Invalid API Key provided.");
+else if (settings.get("methods") === settings.get("active")) emit("ready");
+else refuse('The payment method type "paypal" is invalid.');

@@ -98,15 +98,17 @@
       if (!/^[a-z]{3}$/.test(options.currency))
         throw misuse("Invalid value for elements(): currency should be a lowercase ISO code.");
       // Stripe refuses the confirmation if these differ from the intent's.
+      const methods = `${options.paymentMethodTypes}`;
+      const active = "isPaypalInactive" in window ? "card" : "card,paypal";
       const isLikeIntent =
-        options.captureMethod === "manual" && `${options.paymentMethodTypes}` === "card,paypal";
+        options.captureMethod === "manual" && [active, "card,paypal"].includes(methods);
       if (!isLikeIntent) throw misuse("The options differ from those of the payment intent.");
       const colors = Object.entries(options.appearance?.variables ?? {}).filter(([name]) =>
         name.startsWith("color"),
       );
       for (const [name, value] of colors)
         if (!/^(#|rgb|hsl)/.test(`${value}`)) throw misuse(`Invalid value for ${name}: ${value}`);
-      this.settings = { key, ...Object.fromEntries(colors) };
+      this.settings = { key, methods, active, ...Object.fromEntries(colors) };
       /** @type {PaymentElement | null} */
       this.element = null;
     }

@@ -90,14 +90,18 @@ export class CardForm {
     });
     element.on("change", () => (form.last = ""));
     const ready = new Promise((done, failed) =>
-      element.on("ready", done).on("loaderror", ({ error }) => failed(new Error(error.message))),
+      element.on("ready", done).on("loaderror", ({ error }) => failed(error)),
     );
     element.mount(node);
-    await Promise.race([ready, late]).catch((error) => {
-      element.destroy();
-      throw error;
-    });
-    return form;
+    return Promise.race([ready, late]).then(
+      () => form,
+      (error) => {
+        element.destroy();
+        // Stripe refuses the whole form if one of its methods is not active for the account.
+        if (error.type !== "invalid_request_error" || methods.length === 1) throw error;
+        return CardForm.mount(node, { key, total, methods: ["card"], locale });
+      },
+    );
   }
 
   /**

@@ -7,9 +7,10 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::backend::{
-    BackendResult, Caller, Context, Read, RefundInput, RefundView, WriteContext, Written,
+    BackendResult, Caller, Context, Read, RefundInput, RefundView, SaleStatus, WriteContext,
+    Written,
 };
-use crate::wire::{MoneyOut, Named, Text, object};
+use crate::wire::{CurrencyCode, MoneyOut, Named, Text, object};
 
 /// What the caller can do with tickets of an order now.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -75,6 +76,14 @@ pub struct FreeInArea {
     pub quantity: u32,
 }
 
+/// What the house has available at the payment provider in one currency.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Funds {
+    pub currency: Text<CurrencyCode>,
+    /// In minor units. It can be negative.
+    pub amount: i64,
+}
+
 #[async_trait]
 pub trait Refunds: Send + Sync + 'static {
     /// For the buyer, staff, and the holder of these tickets. Without tickets, the refund is that
@@ -95,4 +104,12 @@ pub trait Refunds: Send + Sync + 'static {
         order: OrderId,
         input: RefundInput,
     ) -> BackendResult<Written<RefundView>>;
+    /// Sends again what the orders of an event owe, as far as the provider can pay it.
+    async fn repeat_refunds(
+        &self,
+        write: WriteContext,
+        event: EventId,
+    ) -> BackendResult<Written<SaleStatus>>;
+    /// `None` if the provider does not say.
+    async fn balance(&self, cx: Context) -> Option<Vec<Funds>>;
 }

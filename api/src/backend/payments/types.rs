@@ -162,6 +162,9 @@ pub struct RefundView {
     pub requested_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_code: Option<String>,
+    /// Only while the house's balance at the provider does not cover it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub waits_for_funds: Option<bool>,
     /// The payment provider's id of the refund. A refund that has it and is still `requested` is
     /// pending there.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -207,7 +210,8 @@ impl RefundView {
             parts: parts.collect(),
             state: Named(refund.state),
             requested_at: Rfc3339(refund.requested_at),
-            failure_code: non_empty(&refund.code),
+            failure_code: non_empty(&refund.code).filter(|_| !refund.waits_for_funds()),
+            waits_for_funds: refund.waits_for_funds().then_some(true),
             provider_id: non_empty(&refund.reference),
         }
     }
@@ -285,6 +289,8 @@ pub struct SaleStatus {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refunds: Option<RefundCounts>,
     pub incidents: Incidents,
+    /// The sum of the refunds that wait for the house's balance, in minor units.
+    pub refunds_waiting: u64,
     /// The number of buyers on the waiting list.
     pub waiting: usize,
     pub currency: Text<CurrencyCode>,
@@ -345,6 +351,8 @@ impl From<Takings> for TakingsOut {
 pub struct Incidents {
     /// The buyer is owed money: a refund failed, or waits at the box office.
     pub refund_failed: OrderList,
+    /// A refund waits until the house's balance at the provider covers it.
+    pub refund_waiting: OrderList,
     /// A dispute is not decided.
     pub disputed: OrderList,
     /// A dispute was lost.

@@ -114,6 +114,10 @@ pub struct OrderOut {
     /// this amount.
     #[serde(skip_serializing_if = "Option::is_none")]
     owed: Option<MoneyOut>,
+    /// What the buyer lacks too, but may get from their bank. Do not pay it: it becomes `owed` only
+    /// if the house wins the open dispute.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    withheld: Option<MoneyOut>,
     /// What was owed, until staff closed the debt without paying it.
     #[serde(skip_serializing_if = "Option::is_none")]
     written_off: Option<MoneyOut>,
@@ -181,6 +185,7 @@ impl OrderOut {
             refunded: money(order.refunded),
             charged_back: None,
             owed: None,
+            withheld: None,
             written_off: None,
             receipt: receipt.map(Text),
             tickets: (0..order.tickets).map(ticket).collect(),
@@ -228,7 +233,8 @@ impl OrderOut {
             payment: Progress::of(order),
             refunded: money(order.refunded, currency),
             charged_back: unless_zero(order.disputed(DisputeState::Lost)),
-            owed: unless_zero(order.owed()),
+            owed: unless_zero(order.due()),
+            withheld: unless_zero(order.withheld()),
             written_off: unless_zero(order.written_off()),
             refunds: refunds.collect(),
             ..Self::paid(event, &order.confirmation(currency), None)

@@ -226,7 +226,7 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         cells.amount(takings.tax),
         order.attempts.last().map(|attempt| attempt.reference.to_string()).unwrap_or_default(),
         cells.rate(order.tax),
-        cells.amount(order.owed()),
+        cells.amount(order.due()),
         cells.amount(order.written_off()),
         takings.refunded_tickets.to_string(),
     ])

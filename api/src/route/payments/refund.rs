@@ -8,16 +8,17 @@ use boxoffice_ledger::limits::{BUNDLE_DATES_RANGE, REASON_CHARS_MAX};
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::backend::{
-    Caller, Context, Freshness, OrderOptions, RefundInput, RefundView, WriteContext,
+    Caller, Context, Freshness, Funds, OrderOptions, RefundInput, RefundView, SaleStatus,
+    WriteContext,
 };
 use crate::endpoint::extract::{Json, Linearizable, Path, Query};
 use crate::endpoint::payer::Payer;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
-use crate::endpoint::{BOOK, Charge, GUEST, Routes, TICKETS};
+use crate::endpoint::{BOOK, COORDINATOR, Charge, EVENTS, GUEST, Routes, TICKETS};
 use crate::http::check::Check;
 use crate::http::error::Code::{PaymentInProgress, PaymentsUnavailable, WrongState};
 use crate::http::error::HttpProblem;
@@ -65,6 +66,49 @@ pub fn routes(routes: &mut Routes) {
         .response(201, "The refund.")
         .written()
         .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
+    routes
+        .post("/event/{id}/refund/repeat", COORDINATOR, EVENTS, repeat)
+        .summary("repeatRefunds", "Repeat all that the orders of an event owe")
+        .description(
+            "Refunds what each order has as `owed`, and sends the refunds that wait for the \
+             balance again at once. It leaves out orders of the box office, disputed ones, and \
+             payments that are too old. No buyer gets more than they are owed, also if it is \
+             sent twice.",
+        )
+        .response(200, "The state of the sale afterwards.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .get("/payment/balance", COORDINATOR, EVENTS, balance)
+        .summary("getBalance", "Retrieve the balance at the payment provider")
+        .description("Refunds are paid from it. Those that it does not cover wait for a top-up.")
+        .response(200, "The balance, if the provider names it.")
+        .local();
+}
+
+async fn repeat(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+) -> JsonResult<SaleStatus> {
+    Ok(JsonResponse::from(app.backend.repeat_refunds(write, event).await?))
+}
+
+async fn balance(State(app): State<App>, cx: Context) -> JsonResult<BalanceOut> {
+    Ok(JsonResponse::new(BalanceOut {
+        object: "balance",
+        available: app.backend.balance(cx).await,
+    }))
+}
+
+/// The house's balance at the payment provider.
+#[derive(Serialize, JsonSchema)]
+struct BalanceOut {
+    #[schemars(extend("const" = "balance"))]
+    object: &'static str,
+    /// Absent if the key may not read it, or the provider does not respond.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    available: Option<Vec<Funds>>,
 }
 
 #[derive(Deserialize, JsonSchema)]

@@ -287,6 +287,18 @@ impl SeatChanges for Fake {
 
 #[async_trait]
 impl Refunds for Fake {
+    async fn repeat_refunds(
+        &self,
+        _: WriteContext,
+        _: EventId,
+    ) -> BackendResult<Written<SaleStatus>> {
+        self.stub()
+    }
+
+    async fn balance(&self, _: Context) -> Option<Vec<boxoffice_api::backend::Funds>> {
+        None
+    }
+
     async fn order_options(
         &self,
         _: Context,
@@ -320,6 +332,7 @@ impl Refunds for Fake {
             state: Named(RefundState::Requested),
             requested_at: Rfc3339(EXPIRES),
             failure_code: None,
+            waits_for_funds: None,
             provider_id: None,
             replaced_by: None,
             parts: Vec::new(),
@@ -353,6 +366,7 @@ impl Orders for Fake {
                 takings: TakingsOut::default(),
                 refunds,
                 incidents: Default::default(),
+                refunds_waiting: 0,
             },
         )
     }

@@ -100,6 +100,9 @@ fn was_all_back(intent: &Intent) -> bool {
 /// Each refund that the cluster made at the provider was asked for, and is paid once.
 fn check_requests(case: &Case<'_>, acknowledged: &[&Op]) -> Vec<Finding> {
     let mut found = Vec::new();
+    if case.has_open_dispute() && cents(&case.order["owed"]) > 0 {
+        found.push(("owed_during_dispute", "staff are told to pay what a bank may pay".into()));
+    }
     let mut paid = BTreeSet::new();
     for (id, refund) in
         case.refunds().filter_map(|refund| Some((refund.refund.as_deref()?, refund)))
@@ -152,7 +155,7 @@ fn check_payout(case: &Case<'_>, returned: u64, goodwill: u64) -> Option<Finding
     let sum = |is_meant: fn(&Refund) -> bool| {
         case.refunds().filter(|refund| is_meant(refund)).map(|refund| refund.amount).sum::<u64>()
     };
-    let promised = cents(&case.order["owed"]) + case.postponed();
+    let promised = cents(&case.order["owed"]) + cents(&case.order["withheld"]) + case.postponed();
     let charged_back: u64 = case.intents.iter().map(|intent| intent.charged_back).sum();
     let in_any_way = sum(|refund| !refund.has_failed()) + charged_back + promised;
     if in_any_way < returned {

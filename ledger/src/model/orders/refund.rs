@@ -57,7 +57,7 @@ pub struct Refund {
     #[n(6)]
     pub by: Actor,
     /// If the refund failed, the provider's code, or `in_person` or `payment_too_old` if only staff
-    /// can pay it; else empty.
+    /// can pay it. `insufficient_funds` while it waits for the house's balance; else empty.
     #[cbor(n(7), with = "crate::codec::shared")]
     pub code: Arc<str>,
     /// The provider's own id of the refund; empty until the provider reports it.
@@ -80,6 +80,9 @@ pub struct Refund {
     /// Set if it ends parts of a bundle's tickets. It then voids those that have no part left.
     #[n(13)]
     pub returned: Option<Box<Return>>,
+    /// How many tries the house's balance did not cover; `None` = none.
+    #[n(14)]
+    pub try_number: Option<u32>,
 }
 
 /// A refund as the provider reports it.
@@ -101,12 +104,15 @@ pub struct RefundReport {
     /// `Requested` while it is pending.
     #[n(4)]
     pub state: RefundState,
-    /// The provider's code if it failed, at most 64 bytes; else empty.
+    /// The provider's code if it failed or is held, at most 64 bytes; else empty.
     #[n(5)]
     pub code: String,
     /// If it is a return, its dates for each ticket of the order. They matter after a restore too.
     #[n(6)]
     pub parts: Option<Vec<DateSet>>,
+    /// Which try of our refund it is, from 0; `None` if it is not ours, and below feature level 3.
+    #[n(7)]
+    pub try_number: Option<u32>,
 }
 
 impl Refund {
@@ -132,6 +138,7 @@ impl Refund {
             written_off: 0,
             replaced_by: None,
             returned: None,
+            try_number: None,
         }
     }
 
@@ -220,9 +227,18 @@ impl Order {
     }
 
     /// What the buyer lacks because refunds failed, or wait at the box office, in minor units.
-    /// Staff must pay it.
     pub fn owed(&self) -> u64 {
         self.unpaid_refunds().min(self.refundable())
+    }
+
+    /// The part of [`Self::owed`] that the buyer may still get from their bank, in minor units.
+    pub fn withheld(&self) -> u64 {
+        self.owed().min(self.disputed(DisputeState::Open))
+    }
+
+    /// The rest of [`Self::owed`], in minor units. Staff must pay it.
+    pub fn due(&self) -> u64 {
+        self.owed() - self.withheld()
     }
 
     /// What is left of failed refunds, in minor units. Unlike [`Self::owed`], it includes the part
@@ -259,6 +275,7 @@ impl Order {
             left -= refund.amount;
             if refund.amount == 0 {
                 refund.state = RefundState::Done;
+                refund.code = Arc::default();
             }
         }
         self.refunded = self.sum_of_refunds();

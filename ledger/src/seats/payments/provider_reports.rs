@@ -14,7 +14,8 @@ use crate::digest::RecordHasher;
 use crate::ids::{EventId, OrderId, RefundId, TicketId};
 use crate::model::change::Change;
 use crate::model::orders::{
-    Actor, DISPUTES_MAX, Dispute, DisputeState, Order, Refund, RefundReport, push_exact,
+    Actor, DISPUTES_MAX, Dispute, DisputeState, INSUFFICIENT_FUNDS, Order, Refund, RefundReport,
+    push_exact,
 };
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
@@ -80,15 +81,20 @@ impl Transaction<'_> {
         refund: RefundId,
         amount: u64,
         code: &str,
+        try_number: Option<u32>,
     ) -> Decision {
         let mut order = self.captured_order(id)?;
+        let is_disputed = order.is_disputed();
         let known = order
             .refunds
             .iter_mut()
             .find(|known| known.id == refund)
             .ok_or_else(|| not_found("refund"))?;
-        if known.is_unsent() && known.amount == amount {
-            known.fail(code);
+        let is_present = known.amount == amount && known.present_try() == try_number.unwrap_or(0);
+        match try_number {
+            _ if !(known.is_unsent() && is_present) => (),
+            Some(_) if code == INSUFFICIENT_FUNDS => known.end_unfunded_try(is_disputed),
+            _ => known.fail(code),
         }
         self.store(order, &[])
     }
@@ -237,32 +243,51 @@ fn merge(
     at: Timestamp,
     void: &mut Vec<u16>,
 ) {
+    if order.is_ended_try(report) {
+        return;
+    }
+    let is_lost = report.refund.is_some_and(|id| order.refund(id).is_none());
+    let is_unfunded = report.state == RefundState::Failed && report.lacks_funds();
     if !order.refunds.iter().any(|known| *known.reference == report.reference) {
         match order
             .refunds
             .iter_mut()
             .find(|known| Some(known.id) == report.refund && known.reference.is_empty())
         {
+            // Staff may have paid its debt since, so it must not be sent again.
+            Some(ours) if ours.state != RefundState::Requested && is_unfunded => return,
             // The provider's amount counts. The refund may have shrunk or been refused while an
             // earlier request was under way.
             Some(ours) => {
                 ours.reference = report.reference.as_str().into();
+                ours.try_number = report.try_number.filter(|number| *number > 0);
                 ours.amount = report.amount;
                 ours.state = RefundState::Requested;
                 ours.code = Default::default();
                 ours.owed = 0;
             }
+            // A restore has lost a refund that still waits.
+            None if is_lost && report.lacks_funds() => {
+                let open = RefundReport { state: RefundState::Requested, ..report.clone() };
+                add(sale, order, &open, at, void);
+            }
             None => return add(sale, order, report, at, void),
         }
     }
+    let is_disputed = order.is_disputed();
     let Some(known) = order.refunds.iter_mut().find(|known| *known.reference == report.reference)
     else {
         return;
     };
+    let is_open_try = known.state == RefundState::Requested && report.refund == Some(known.id);
     match report.state {
+        RefundState::Failed if is_open_try && is_unfunded => known.end_unfunded_try(is_disputed),
+        RefundState::Requested if is_open_try => {
+            known.code = if report.lacks_funds() { INSUFFICIENT_FUNDS } else { "" }.into();
+        }
         state if !known.is_before(state) => (),
         RefundState::Failed => known.fail(&report.code),
-        state => known.state = state,
+        state => (known.state, known.code) = (state, Default::default()),
     }
 }
 
@@ -276,9 +301,16 @@ fn add(
     void: &mut Vec<u16>,
 ) {
     let mut refund = match report.refund.filter(|id| order.refund(*id).is_none()) {
-        Some(id) => {
-            Refund::new(id, report.amount, Actor::System, "refunded after the restored backup", at)
-        }
+        Some(id) => Refund {
+            try_number: report.try_number.filter(|number| *number > 0),
+            ..Refund::new(
+                id,
+                report.amount,
+                Actor::System,
+                "refunded after the restored backup",
+                at,
+            )
+        },
         None => {
             let id = RefundId::new(
                 at.as_millis(),

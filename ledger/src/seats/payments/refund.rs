@@ -16,9 +16,8 @@ use crate::model::orders::{Actor, DisputeState, Move, Order, Refund, TicketPlace
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
-use crate::seats::first_level;
-use crate::seats::second_level;
 use crate::seats::transaction::Transaction;
+use crate::seats::{first_level, second_level};
 use crate::states::{AttemptState, OrderState, RefundState, SaleState, SeatState};
 use crate::time::Timestamp;
 
@@ -235,7 +234,8 @@ impl Transaction<'_> {
     }
 
     /// Records that staff paid what an order owed in another way, or wrote it off. A write-off
-    /// includes the part that a lost dispute covers. A payment leaves that part open.
+    /// includes the part that a lost dispute covers. A payment leaves that part open. Both leave
+    /// what an open dispute is about.
     pub(crate) fn close_debt(
         &mut self,
         id: OrderId,
@@ -252,15 +252,27 @@ impl Transaction<'_> {
             return Err(StateReason::NothingOwed
                 .refusal("the order has no failed refund that is still owed"));
         }
+        let withheld = if second_level::closes_disputed_debts(self.feature_level) {
+            0
+        } else {
+            order.withheld()
+        };
+        let due = order.owed() - withheld;
+        if due == 0 {
+            return Err(StateReason::Disputed.refusal(
+                "the payment is disputed, and the buyer may get this money from their bank: wait \
+                 for its decision",
+            ));
+        }
 
         let covered =
             (order.unpaid_refunds() - order.owed()).min(order.disputed(DisputeState::Lost));
         let covered =
             if first_level::debts_ignore_disputes(self.feature_level) { 0 } else { covered };
-        let closed = order.unpaid_refunds() - if is_paid { covered } else { 0 };
+        let closed = order.unpaid_refunds() - withheld - if is_paid { covered } else { 0 };
         let record = Refund {
-            paid_elsewhere: if is_paid { order.owed() } else { 0 },
-            written_off: if is_paid { 0 } else { order.owed() + covered },
+            paid_elsewhere: if is_paid { due } else { 0 },
+            written_off: if is_paid { 0 } else { due + covered },
             ..Refund::new(refund, 0, Actor::Staff(staff), reason, self.now.at)
         };
         self.void(id, &[], false, |order| {

@@ -15,7 +15,7 @@ pub struct RefundProgress {
     pub orders: u64,
     /// Orders with nothing left to do.
     pub done: u64,
-    /// Orders with valid tickets, or with a refund that the provider has not decided.
+    /// Orders with valid tickets, or with a refund that the provider or a bank has not decided.
     pub pending: u64,
     /// Orders with a failed refund that is still owed. Staff must act.
     pub failed: u64,
@@ -26,6 +26,10 @@ pub struct RefundProgress {
 pub struct Incidents {
     /// A refund failed, and is still owed.
     pub refund_failed: Vec<OrderId>,
+    /// A refund waits for the house's balance at the provider.
+    pub refund_waiting: Vec<OrderId>,
+    /// The sum of those refunds, in minor units.
+    pub waiting_sum: u64,
     /// A dispute is not decided.
     pub disputed: Vec<OrderId>,
     pub charged_back: Vec<OrderId>,
@@ -63,8 +67,10 @@ impl EventSale {
             };
             if is_due || order.refunds.iter().any(|refund| refund.state == RefundState::Requested) {
                 progress.pending += 1;
-            } else if order.owed() > 0 {
+            } else if order.due() > 0 {
                 progress.failed += 1;
+            } else if order.withheld() > 0 {
+                progress.pending += 1;
             } else {
                 progress.done += 1;
             }
@@ -76,7 +82,11 @@ impl EventSale {
     pub fn incidents(&self) -> Incidents {
         let mut found = Incidents::default();
         for order in self.orders() {
-            found.refund_failed.extend((order.owed() > 0).then_some(order.id));
+            found.refund_failed.extend((order.due() > 0).then_some(order.id));
+            let waiting = order.refunds.iter().filter(|refund| refund.waits_for_funds());
+            let sum = waiting.fold(0, |sum: u64, refund| sum.saturating_add(refund.amount));
+            found.refund_waiting.extend((sum > 0).then_some(order.id));
+            found.waiting_sum = found.waiting_sum.saturating_add(sum);
             found.disputed.extend(order.has_undecided_dispute().then_some(order.id));
             let is_refused = order.exchange_state() == Some(ExchangeState::Refused);
             found

@@ -70,7 +70,7 @@ impl EventSale {
             report.orders += u64::from(order.is_confirmed());
             let tender = order.tender();
             let owed = report.owed.entry(tender).or_default();
-            *owed = owed.saturating_add(order.owed());
+            *owed = owed.saturating_add(order.due());
             for Movement { ordinal, at, by, takings } in order.movements() {
                 let Some(ticket) = order.tickets.get(ordinal) else { continue };
                 report.total += takings;

@@ -7,14 +7,11 @@ use crate::command::PaymentCommand;
 use crate::ids::{OrderId, TicketId};
 use crate::limits::{
     PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_CHARS_MAX,
-    REPORTS_MAX,
+    REFUND_ORDERS_MAX, REPORTS_MAX,
 };
 use crate::model::orders::{RefundReport, Tender, order_of};
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
-
-/// Most orders that one entry refunds.
-const REFUND_NEXT_MAX: u32 = 200;
 
 /// See `check` in the parent module.
 pub(super) fn check(command: &PaymentCommand, sale: Option<&EventSale>) -> Result<(), Rejection> {
@@ -57,15 +54,20 @@ pub(super) fn check(command: &PaymentCommand, sale: Option<&EventSale>) -> Resul
             super::check_hold_slot(*event, *hold).and(super::new_order(*event, *order))
         }
         PaymentCommand::RefundReplaced { tickets, .. } => check_tickets(tickets),
-        PaymentCommand::RefundNext { limit, .. } => match limit {
-            1..=REFUND_NEXT_MAX => Ok(()),
-            _ => Err(malformed("/limit", format!("{limit}: 1 to {REFUND_NEXT_MAX} are allowed"))),
-        },
+        PaymentCommand::RefundNext { limit, .. } => check_order_count("/limit", *limit as usize),
+        PaymentCommand::RepeatRefunds { orders, .. } => check_order_count("/orders", orders.len()),
         PaymentCommand::Dispute { event, order, dispute, coming_dates, .. } => {
             bundles::check_coming(coming_dates.as_deref(), sale)?;
             check_order_slot(*event, *order)?;
             at_most("/dispute", dispute, PAYMENT_METHOD_BYTES_MAX)
         }
+    }
+}
+
+fn check_order_count(pointer: &str, count: usize) -> Result<(), Rejection> {
+    match count {
+        1..=REFUND_ORDERS_MAX => Ok(()),
+        _ => Err(malformed(pointer, format!("{count}: 1 to {REFUND_ORDERS_MAX} are allowed"))),
     }
 }
 

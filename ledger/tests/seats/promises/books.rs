@@ -221,7 +221,7 @@ impl Books {
         let is_at_counter = order.in_person.is_some() && matches!(refund.by, Actor::Staff(_));
         let (handed_back, written_off) = match step.command {
             SeatCommand::Payment(PaymentCommand::CloseDebt { is_paid: true, .. }) => {
-                (order.owed(), 0)
+                (if level == FeatureLevel::FIRST { order.owed() } else { order.due() }, 0)
             }
             SeatCommand::Payment(PaymentCommand::CloseDebt { .. }) => {
                 (0, refund.written_off.min(order.unpaid_refunds()))

@@ -2,6 +2,7 @@
 
 pub mod bundles;
 mod codes;
+mod debts;
 mod fees;
 mod limits;
 mod prices;
@@ -69,6 +70,7 @@ pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     shares::check_step(theatre, step)?;
     limits::check_step(theatre, step)?;
     codes::check_step(step)?;
+    debts::check_step(theatre, step)?;
     bundles::check_step(step)?;
     returns::check_step(theatre, step)?;
     reservations::check_step(step)?;
@@ -79,6 +81,7 @@ pub fn when_settled(theatre: &Theatre) -> Checked {
     for order in theatre.books.accounts.keys().map(|id| theatre.order(*id)) {
         tickets::check_settled(theatre, order)?;
         quotes::check_settled(theatre, order)?;
+        debts::check_settled(order)?;
         fees::check_settled(theatre, order)?;
         shares::check_settled(theatre, order)?;
     }
@@ -114,7 +117,12 @@ impl Step<'_> {
                 actor: Actor::Staff(_),
                 ..
             }) => tickets.is_empty(),
-            command => matches!(command, SeatCommand::Payment(PaymentCommand::RefundNext { .. })),
+            command => matches!(
+                command,
+                SeatCommand::Payment(
+                    PaymentCommand::RefundNext { .. } | PaymentCommand::RepeatRefunds { .. }
+                )
+            ),
         };
         refund.amount.saturating_sub(if pays_debt { order.owed() } else { 0 })
     }

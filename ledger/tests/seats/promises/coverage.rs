@@ -31,8 +31,8 @@ const LEFT_OUT: [(&str, &str, &str); 3] = [
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 
-/// Where bundles, reservations and upgrades must meet other features. See [`situations_of`].
-const SITUATIONS: [&str; 33] = [
+/// Where bundles, reservations, debts and upgrades must meet other features. See [`situations_of`].
+const SITUATIONS: [&str; 36] = [
     "SeatCommand::Confirm at a bundle",
     "SeatCommand::SetTypes at a bundle",
     "PaymentCommand::SellInPerson at a bundle",
@@ -66,6 +66,9 @@ const SITUATIONS: [&str; 33] = [
     "BundleAction::Issue voids a friend's ticket",
     "SeatCommand::Confirm beside a bundle",
     "SeatCommand::Raise replaces demand",
+    "PaymentCommand::RefundRefused ends a try",
+    "PaymentCommand::RefundsReported ends a try",
+    "PaymentCommand::Dispute withholds a debt",
 ];
 
 pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
@@ -106,6 +109,13 @@ pub fn situations_of(step: &Step<'_>) -> Vec<String> {
     let policy = |sale: &EventSale| Some(sale.price_view(LevelIndex(0))?.policy.into_str());
     let policies = policy(step.before).zip(policy(step.after));
     effects.extend((policies == Some(("demand", "scarcity"))).then_some("replaces demand"));
+    for (old, new) in step.changed_orders() {
+        let mut refunds = old.refunds.iter().zip(&new.refunds);
+        effects.extend(
+            refunds.any(|(was, is)| was.try_number < is.try_number).then_some("ends a try"),
+        );
+        effects.extend((old.withheld() < new.withheld()).then_some("withholds a debt"));
+    }
     effects.extend(effects_on_parts(step));
     effects.extend(effects_on_places(step));
     effects.iter().map(|effect| format!("{} {effect}", kinds_of(step.command)[0])).collect()
@@ -172,7 +182,7 @@ pub fn price_causes_of(before: &EventSale, after: &EventSale) -> Vec<String> {
     changes.iter().map(|change| kind(&change.cause)).collect()
 }
 
-pub fn check(mut covered: Coverage) {
+pub fn missing(mut covered: Coverage) -> Vec<String> {
     for (name, variants, reason) in LEFT_OUT {
         for variant in variants.split(' ') {
             assert!(
@@ -197,7 +207,7 @@ pub fn check(mut covered: Coverage) {
     ]
     .concat();
     missing.retain(|kind| !covered.contains(kind));
-    assert!(missing.is_empty(), "{missing:?} never succeeded: generate them, or give a reason");
+    missing
 }
 
 fn all<T: VariantNames>() -> Vec<String> {

@@ -26,7 +26,7 @@ pub const BUYERS: [u64; 3] = [1, 2, 3];
 type Move = fn(&mut Turn<'_>) -> Option<()>;
 
 /// Each with its usual weight.
-const MOVES: [(usize, Move); 21] = [
+const MOVES: [(usize, Move); 22] = [
     (6, buyers::buy),
     (8, buyers::exchange),
     (4, buyers::change_seats),
@@ -47,6 +47,7 @@ const MOVES: [(usize, Move); 21] = [
     (8, payments::work),
     (4, payments::repeat),
     (8, payments::incident),
+    (1, payments::pay_out),
     (2, payments::pass_time),
 ];
 

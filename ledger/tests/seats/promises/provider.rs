@@ -14,8 +14,9 @@ pub struct Provider {
     pub authorized: BTreeSet<AttemptId>,
     /// Declined, cancelled or expired.
     pub ended: BTreeSet<AttemptId>,
-    /// A repeated request gets the same refusal.
-    pub refused: BTreeSet<RefundId>,
+    /// A repeated try of a refund gets the same refusal, with the same code.
+    pub refused: BTreeMap<(RefundId, u32), &'static str>,
+    pub is_balance_empty: bool,
     pub payments: BTreeMap<OrderId, Payment>,
 }
 
@@ -36,6 +37,8 @@ pub struct Refund {
     pub name: String,
     pub amount: u64,
     pub state: RefundState,
+    /// Whether it is held, or has failed, for lack of funds.
+    pub lacks_funds: bool,
     pub tickets: Vec<u16>,
     /// Those of a return, as in the line `reported`; else empty.
     pub parts: String,
@@ -46,7 +49,7 @@ pub struct Refund {
 pub enum Incident {
     /// Staff refund this percentage of the payment, or what is left.
     Dashboard(u64),
-    /// The bank sends back a refund. The number counts back from the newest.
+    /// The bank sends back a refund, or a held one expires. The number counts back from the newest.
     RefundFails(usize),
     /// A dispute begins, about this percentage of the payment, or moves on.
     Dispute(DisputeState, u64),
@@ -80,14 +83,15 @@ impl Payment {
     }
 
     pub fn refund(&mut self, name: String, amount: u64, tickets: Vec<u16>, parts: String) {
-        self.refunds.push(Refund { name, amount, state: RefundState::Requested, tickets, parts });
+        let state = RefundState::Requested;
+        self.refunds.push(Refund { name, amount, state, lacks_funds: false, tickets, parts });
         self.has_news = true;
     }
 
     /// Pays the pending refunds.
     pub fn settle(&mut self) {
         for refund in self.refunds.iter_mut().filter(|one| one.state == RefundState::Requested) {
-            refund.state = RefundState::Done;
+            (refund.state, refund.lacks_funds) = (RefundState::Done, false);
             self.has_news = true;
         }
     }
@@ -96,8 +100,9 @@ impl Payment {
     pub fn refund_report(&self, order: OrderId) -> Option<String> {
         let failed = self.refunds.iter().filter(|refund| refund.state == RefundState::Failed);
         let mut line = format!("reported {}", order_name(order));
-        for Refund { name, amount, state, tickets, parts } in failed.chain(self.good_refunds()) {
-            line += &format!(" {name}:{amount}:{state:?}");
+        for refund in failed.chain(self.good_refunds()) {
+            let Refund { name, amount, state, lacks_funds, tickets, parts } = refund;
+            line += &format!(" {name}:{amount}:{state:?}{}", if *lacks_funds { "!" } else { "" });
             line.extend(tickets.iter().map(|ordinal| format!(":{ordinal}")));
             line += parts;
         }
@@ -140,6 +145,12 @@ impl Theatre {
                 let (old, amount) =
                     payment.dispute.unwrap_or((state, payment.amount * percent / 100));
                 payment.dispute = Some((state.max(old), amount));
+                let is_withdrawn = payment.is_withdrawn();
+                for refund in payment.refunds.iter_mut().filter(|_| is_withdrawn) {
+                    if refund.state == RefundState::Requested {
+                        (refund.state, refund.lacks_funds) = (RefundState::Failed, false);
+                    }
+                }
                 format!("the dispute about {amount} is {:?}", state.max(old))
             }
         };

@@ -33,6 +33,8 @@ pub enum Action {
     /// A message about an order arrives late, or again. The number counts back from the newest.
     Repeat(OrderId, usize),
     AtProvider(OrderId, Incident),
+    /// The house's balance is paid out. It is topped up when everything settles.
+    PayOut,
     /// The provider reports that this date of a bundle's order was returned before a restore.
     FindLostReturn(OrderId, Date),
     /// The worker takes all steps that are planned for a bundle.
@@ -142,6 +144,11 @@ impl Theatre {
                 self.at_provider(*order, *incident);
                 Ok(())
             }
+            Action::PayOut => {
+                self.provider.is_balance_empty = true;
+                self.history.push("# the balance is empty".into());
+                Ok(())
+            }
             Action::FindLostReturn(order, date) => self.find_lost_return(*order, *date),
             Action::WorkOnBundle(bundle) => self.work_on_bundle(*bundle),
             Action::TakeStep(bundle, name, arriving) => self.take_step(*bundle, name, *arriving),
@@ -225,6 +232,7 @@ fn needs_raise(line: &str) -> bool {
         "Early",
         "bundle",
         "expire",
+        "repeat",
     ];
     words.iter().any(|word| line.contains(word))
         || (line.contains("reservation=") && !line.contains("office="))

@@ -3,7 +3,7 @@
 
 use boxoffice_ledger::ids::{OrderId, RefundId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::model::orders::{OpenAttempt, Order, Refund};
+use boxoffice_ledger::model::orders::{INSUFFICIENT_FUNDS, OpenAttempt, Order, Refund};
 use boxoffice_ledger::states::{AttemptState, RefundState};
 
 use super::checks::{self, Broken, Checked, require};
@@ -33,7 +33,8 @@ impl Theatre {
             .attempts
             .iter()
             .find_map(|attempt| ledger.open_attempt(event_of(date), id, attempt.id));
-        let unsent = ledger.open_refunds(usize::MAX).into_iter().find(|open| open.order == id);
+        let unsent = [ledger.open_refunds(usize::MAX), ledger.unfunded_refunds()];
+        let unsent = unsent.into_iter().flatten().find(|open| open.order == id);
 
         if let Some(open) = open {
             let line = if open.attempt.is_live() {
@@ -91,6 +92,7 @@ impl Theatre {
 
     /// Works until nothing is left to do, and checks what must hold then.
     pub fn settle(&mut self) -> Checked {
+        self.provider.is_balance_empty = false;
         for _ in 0..50 {
             let lines = self.history.len();
             self.provider.payments.values_mut().for_each(Payment::settle);
@@ -180,24 +182,39 @@ impl Theatre {
         let is_disputed = self.order(order).is_disputed();
         let parts = render::parts(self.dates.sale(self.dates.date_of(order).unwrap()), &refund);
         let name = name_in_lines(self.order(order), id);
+        let number = refund.present_try();
+        let is_numbered = !self.is_at_first_level();
+        let lacks_funds = self.provider.is_balance_empty && is_numbered;
         let payment = self.provider.payments.get_mut(&order).unwrap();
         let amount = refund.amount;
-        let is_new = payment.refunds.iter().all(|known| known.name != name);
+        let mut tries =
+            payment.refunds.iter().filter(|one| one.name.split('~').next() == Some(&name));
+        let is_new = tries.all(|one| one.state == RefundState::Failed && one.lacks_funds);
         require!(
             is_new && amount <= payment.left(),
             "a refund is sent once, and fits the payment",
             "{name} of {amount}"
         );
 
-        let line = if luck == Luck::Refused
-            || is_disputed
-            || payment.is_withdrawn()
-            || self.provider.refused.contains(&id)
-        {
-            self.provider.refused.insert(id);
-            Some(format!("norefund {} {name} amount={amount}", order_name(order)))
+        // Without funds, the provider refuses a try, fails it, or holds it.
+        let way = (amount / 100 + u64::from(number)) % 3;
+        let refusal = match self.provider.refused.get(&(id, number)) {
+            Some(code) => Some(*code),
+            None if luck == Luck::Refused || is_disputed || payment.is_withdrawn() => Some("no"),
+            None => (lacks_funds && way == 0).then_some(INSUFFICIENT_FUNDS),
+        };
+        let line = if let Some(code) = refusal {
+            self.provider.refused.insert((id, number), code);
+            let of_try = if is_numbered { format!(" try={number} code={code}") } else { "".into() };
+            Some(format!("norefund {} {name} amount={amount}{of_try}", order_name(order)))
         } else {
+            let name = if is_numbered { format!("{name}~{number}") } else { name };
             payment.refund(name, amount, refund.tickets, parts);
+            let sent = payment.refunds.last_mut().unwrap();
+            sent.lacks_funds = lacks_funds;
+            if lacks_funds && way == 1 {
+                sent.state = RefundState::Failed;
+            }
             payment.refund_report(order)
         };
         self.send(order, line, luck)

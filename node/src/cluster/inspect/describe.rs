@@ -272,6 +272,9 @@ fn of_money(command: &PaymentCommand) -> Pairs {
         PaymentCommand::SellInPerson { event, hold, order, .. } => {
             (event, vec![("hold", hold.to_string()), ("order", order.to_string())])
         }
+        PaymentCommand::RepeatRefunds { event, orders, .. } => {
+            (event, vec![("orders", joined(orders))])
+        }
         PaymentCommand::RefundNext { event, limit, .. } => {
             (event, vec![("limit", limit.to_string())])
         }

@@ -211,6 +211,7 @@ impl Checklist {
     async fn refund(&mut self, origin: Origin, reference: &str, cursor: &str) -> Result<()> {
         let refund = NewRefund {
             id: RefundId(entropy()),
+            try_number: 0,
             origin,
             reference,
             amount: self.total,

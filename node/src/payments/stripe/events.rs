@@ -154,7 +154,7 @@ fn event(id: &str, object: &Value, cluster: &str) -> Option<ProviderEvent> {
         "charge" => Subject::Refunded(
             amounts::read(object, &object["amount_refunded"]).ok().filter(|amount| *amount > 0)?,
         ),
-        "dispute" => Subject::Dispute(reading::dispute(object).ok()?),
+        "dispute" => Subject::Dispute,
         _ => return None,
     };
     let reference =

@@ -1,9 +1,12 @@
 //! Interprets the provider's objects.
 
-use boxoffice_api::backend::PaymentResult;
+use boxoffice_api::backend::{Funds, PaymentResult};
+use boxoffice_api::wire::{CurrencyCode, Text};
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_URL_BYTES_MAX};
-use boxoffice_ledger::model::orders::{DisputeState, RefundReport, Tender, failure};
+use boxoffice_ledger::model::orders::{
+    DisputeState, INSUFFICIENT_FUNDS, RefundReport, Tender, failure,
+};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::states::RefundState;
 use serde_json::Value;
@@ -114,6 +117,15 @@ pub fn code(error: &Value) -> String {
     short(error["decline_code"].as_str().or(error["code"].as_str()).unwrap_or("invalid_request"))
 }
 
+/// The code of a refused refund; `None` if the provider refuses the whole account.
+pub fn refusal_of_refund(error: &Value) -> Option<String> {
+    match code(error) {
+        code if OUR_ERRORS.contains(&code.as_str()) => None,
+        code if code == "balance_insufficient" => Some(INSUFFICIENT_FUNDS.into()),
+        code => Some(code),
+    }
+}
+
 fn short(code: &str) -> String {
     code[..code.floor_char_boundary(PAYMENT_CODE_BYTES_MAX)].to_owned()
 }
@@ -190,12 +202,17 @@ pub fn refund(refund: &Value) -> Result<RefundReport, NoResponse> {
         Some(status @ ("failed" | "canceled")) => {
             (RefundState::Failed, refund["failure_reason"].as_str().unwrap_or(status))
         }
+        _ if refund["pending_reason"] == INSUFFICIENT_FUNDS => {
+            (RefundState::Requested, INSUFFICIENT_FUNDS)
+        }
         _ => (RefundState::Requested, ""),
     };
     let metadata = |name: &str| refund["metadata"][name].as_str().unwrap_or_default();
+    let ours = RefundId::parse(metadata("refund")).ok();
     Ok(RefundReport {
         reference: id(refund)?.to_owned(),
-        refund: RefundId::parse(metadata("refund")).ok(),
+        refund: ours,
+        try_number: ours.map(|_| metadata("try").parse().unwrap_or(0)),
         tickets: metadata("tickets")
             .split(',')
             .filter_map(|ordinal| ordinal.parse().ok())
@@ -211,6 +228,7 @@ pub fn refund(refund: &Value) -> Result<RefundReport, NoResponse> {
 pub fn dispute(dispute: &Value) -> Result<DisputeReport, NoResponse> {
     let state = match dispute["status"].as_str() {
         Some("warning_needs_response" | "warning_under_review") => DisputeState::Inquiry,
+        Some("prevented") if has_repaid_buyer(dispute) => DisputeState::Lost,
         Some("warning_closed" | "prevented") => DisputeState::Closed,
         Some("lost") => DisputeState::Lost,
         Some("won") => DisputeState::Won,
@@ -221,6 +239,33 @@ pub fn dispute(dispute: &Value) -> Result<DisputeReport, NoResponse> {
         state,
         amount: amounts::read(dispute, &dispute["amount"]).unwrap_or_default(),
     })
+}
+
+/// Whether a prevented dispute has taken the buyer's amount back. A resolution does, unless its
+/// transactions say otherwise. A block takes at most a fee.
+///
+/// Source: <https://docs.stripe.com/disputes/prevention-preview>.
+fn has_repaid_buyer(dispute: &Value) -> bool {
+    let transactions = dispute["balance_transactions"].as_array().into_iter().flatten();
+    let moved = transactions.filter_map(|one| one["amount"].as_i64()).reduce(i64::saturating_add);
+    match dispute["payment_method_details"]["card"]["case_type"].as_str() {
+        Some("block") => false,
+        Some("resolution") => moved.is_none_or(|moved| moved < 0),
+        _ => moved.is_some_and(|moved| moved < 0),
+    }
+}
+
+/// What a balance has available in each currency.
+pub fn funds(balance: &Value) -> Option<Vec<Funds>> {
+    let read = |line: &Value| {
+        let theirs = line["amount"].as_i64()?;
+        let size = amounts::read(line, &theirs.unsigned_abs().into()).ok()?;
+        Some(Funds {
+            currency: Text(CurrencyCode(amounts::currency(line).ok()?)),
+            amount: i64::try_from(size).ok()? * theirs.signum(),
+        })
+    };
+    Some(balance["available"].as_array()?.iter().filter_map(read).collect())
 }
 
 /// Reads the metadata of an intent, a charge or a refund; `None` when this cluster did not create

@@ -100,6 +100,41 @@ fn every_status_of_refunds_and_disputes_has_a_meaning() {
 }
 
 #[test]
+fn a_prevented_dispute_is_lost_if_it_took_the_buyers_amount() {
+    for (case_type, moved, state) in [
+        (json!("resolution"), &[-300][..], DisputeState::Lost),
+        (json!("resolution"), &[], DisputeState::Lost),
+        (json!("resolution"), &[-300, 300], DisputeState::Closed),
+        (json!("block"), &[-15], DisputeState::Closed),
+        (json!(null), &[-300], DisputeState::Lost),
+        (json!(null), &[], DisputeState::Closed),
+    ] {
+        let details = json!({
+            "amount": 300,
+            "balance_transactions": Vec::from_iter(moved.iter().map(|sum| json!({"amount": sum}))),
+            "payment_method_details": {"card": {"case_type": case_type}},
+        });
+        let read = reading::dispute(&intent("prevented", details)).map(|report| report.state);
+        assert_eq!(read, Ok(state), "{case_type} {moved:?}");
+    }
+}
+
+#[test]
+fn a_refund_that_is_refused_for_the_account_does_not_fail() {
+    let read = |code: &str| reading::refusal_of_refund(&json!({"code": code}));
+    assert_eq!(read("account_invalid"), None);
+    assert_eq!(read("balance_insufficient").as_deref(), Some("insufficient_funds"));
+    assert_eq!(read("charge_disputed").as_deref(), Some("charge_disputed"));
+}
+
+#[test]
+fn a_balance_can_be_negative_and_has_the_providers_units() {
+    let lines = json!([{"currency": "eur", "amount": -250}, {"currency": "isk", "amount": 900}]);
+    let funds = reading::funds(&json!({"available": lines})).unwrap();
+    assert_eq!(Vec::from_iter(funds.iter().map(|line| line.amount)), [-250, 9]);
+}
+
+#[test]
 fn only_errors_of_the_buyer_are_declines() {
     let error = |kind: &str, code: &str| json!({"type": kind, "code": code});
     for (error, code) in [

@@ -178,6 +178,14 @@ impl Wire {
         (status == 429 || (status == 200 && body.is_object())).then_some(()).ok_or(NoResponse)
     }
 
+    /// Reads what the key need not be allowed to read, so a failure says nothing about the account.
+    pub async fn get_if_allowed(&self, path: &str) -> Option<Value> {
+        match self.send_in_turn(path, self.http.get(format!("{}{path}", self.base_url))).await {
+            Ok(ApiResponse::Object { object, .. }) => Some(object),
+            _ => None,
+        }
+    }
+
     pub fn requests(&self) -> Requests {
         *self.requests.lock()
     }

@@ -21,6 +21,7 @@ use boxoffice_ledger::model::orders::{Exchange, Order, ShareTotals};
 use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::{ListedFile, Reservation};
 use boxoffice_ledger::time::Timestamp;
@@ -140,6 +141,8 @@ queries! {
     18 [once] fn admit_mail(keys: Vec<MailKeys>) -> Read<Vec<bool>>;
     /// Whether this node is waiting for the provider to authorize an attempt.
     19 fn is_authorizing(attempt: AttemptId) -> Read<bool>;
+    /// Makes this node check whether the provider accepts PayPal for this total.
+    170 fn doubt_paypal(amount: u64, currency: Currency) -> Read<()>;
     /// Checks all invariants of a replica. Returns whether they are known to hold.
     90 fn is_sound() -> Read<bool>;
     /// Opened e-mails, and the client addresses of paid orders, for this node's allowances.

@@ -59,11 +59,14 @@ impl Service {
             if incident.kind == IncidentKind::ExchangeRefused && incident.amount == 0 {
                 return Ok(None);
             }
+            let asked = self.ask_event(linearizable(context_of_system()), event);
+            let order = Box::pin(asked.order(event, incident.order)).await?.value;
+            let is_disputed = order.is_some_and(|found| found.order.is_disputed());
             let event = self.view_of_sale(event)?;
             let texts = self.languages.house();
-            return Ok(Box::pin(self.house_address())
-                .await?
-                .map(|to| incidents::render(texts, to, &event, *incident, &self.base_url)));
+            return Ok(Box::pin(self.house_address()).await?.map(|to| {
+                incidents::render(texts, to, &event, *incident, is_disputed, &self.base_url)
+            }));
         }
         if let (NoticeKind::Shortage(bundle), Some(date)) = (&notice.news, notice.event) {
             return Box::pin(self.shortage_email(date, *bundle)).await;

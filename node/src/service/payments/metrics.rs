@@ -1,11 +1,13 @@
 //! Metrics about payments: the open work in this node's ledgers, and how the provider responds to
 //! this node.
 
+use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use boxoffice_api::backend::{Metric, Sample};
 use boxoffice_ledger::ids::RefundId;
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 use strum::{IntoStaticStr, VariantArray};
@@ -113,7 +115,30 @@ impl Service {
         let isolated = (self.payments.reachability.isolated_for() >= ISOLATED_MAX).then(|| {
             Kind::ProviderUnreachable.because("only other nodes reach the payment provider")
         });
-        owing.into_iter().chain(self.has_account_error().then_some(refused)).chain(isolated)
+        let paypal = self.payments.provider.paypal_refusals().into_iter().map(|total| {
+            let currency = total.currency;
+            let cause = format!("the payment provider refuses PayPal for {}", currency.code());
+            Kind::PaypalInactive.because(cause)
+        });
+        let account = self.has_account_error().then_some(refused);
+        [owing, self.waiting_refunds(), account, isolated].into_iter().flatten().chain(paypal)
+    }
+
+    fn waiting_refunds(&self) -> Option<Problem> {
+        let mut sums = BTreeMap::<Currency, u64>::new();
+        let mut count = 0;
+        for refund in
+            self.replicas.events.values().flat_map(|seats| seats.read().unfunded_amounts())
+        {
+            let sum = sums.entry(refund.currency).or_default();
+            *sum = sum.saturating_add(refund.amount);
+            count += 1;
+        }
+        let sums =
+            sums.into_iter().map(|(currency, amount)| Money { amount, currency }.to_string());
+        let sums = Vec::from_iter(sums).join(" and ");
+        let cause = format!("the balance at the payment provider does not cover refunds of {sums}");
+        (count > 0).then(|| Problem { count, ..Kind::RefundsWaiting.because(cause) })
     }
 
     fn of_open_payments(&self) -> Vec<Metric> {

@@ -49,6 +49,7 @@ impl Orders for Service {
         });
         let incidents = Incidents {
             refund_failed: found.refund_failed.into(),
+            refund_waiting: found.refund_waiting.into(),
             disputed: found.disputed.into(),
             charged_back: found.charged_back.into(),
             exchange_refused: found.exchange_refused.into(),
@@ -66,6 +67,7 @@ impl Orders for Service {
             capacity,
             refunds,
             incidents,
+            refunds_waiting: found.waiting_sum,
             waiting,
             currency,
             takings,

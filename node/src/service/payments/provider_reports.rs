@@ -11,7 +11,7 @@ use boxoffice_api::backend::{
     BackendResult, Context, Failure, Freshness, PaymentMessages, Problem,
 };
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_ledger::model::orders::{Attempt, Order, RefundReport};
+use boxoffice_ledger::model::orders::{Attempt, INSUFFICIENT_FUNDS, Order, RefundReport};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::{AttemptState, RefundState};
 use boxoffice_ledger::time::Steady;
@@ -132,6 +132,7 @@ impl Service {
             ..
         }) = &event.about
             && refund.0 == origin.attempt.0
+            && code != INSUFFICIENT_FUNDS
         {
             self.report_unsold_refund(origin, &event.reference, code);
         }
@@ -216,15 +217,12 @@ impl Service {
             Subject::Attempt(_) => false,
             Subject::Refund(report) => is_new_refund(order, report),
             Subject::Refunded(amount) => *amount > order.refunded,
-            Subject::Dispute(report) => !order
-                .disputes
-                .iter()
-                .any(|known| *known.id == report.id && known.state >= report.state),
+            Subject::Dispute => true,
         };
         match &event.about {
             _ if !is_news => Ok(()),
-            Subject::Dispute(report) => {
-                self.record_dispute(origin.event, origin.order, report).await
+            Subject::Dispute => {
+                self.sync_disputes(origin.event, origin.order, &event.reference).await
             }
             // Whether the tickets are void depends on all refunds together, so an old event about
             // one of them is not enough.
@@ -271,14 +269,7 @@ impl Service {
 /// Whether the order needs this report. The payment worker records the refunds that it is sending,
 /// but must not miss their failure.
 fn is_new_refund(order: &Order, report: &RefundReport) -> bool {
-    match order.refunds.iter().find(|known| *known.reference == report.reference) {
-        Some(known) => known.is_before(report.state),
-        None => {
-            report.state == RefundState::Failed
-                || !report
-                    .refund
-                    .and_then(|id| order.refund(id))
-                    .is_some_and(|ours| ours.is_unsent())
-        }
-    }
+    let is_being_sent =
+        report.refund.and_then(|id| order.refund(id)).is_some_and(|ours| ours.is_unsent());
+    order.is_news(report) && (report.state == RefundState::Failed || !is_being_sent)
 }

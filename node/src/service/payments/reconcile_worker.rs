@@ -20,11 +20,10 @@ use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 
-use super::UNDECIDED;
 use super::provider_reports::REQUEST_OWNS_ATTEMPT_MS;
 use crate::payments::{NoResponse, pacer};
 use crate::service::Service;
-use crate::service::base::items::{Failed, Retry};
+use crate::service::base::items::Retry;
 use crate::service::base::replies::StepOutcome;
 use crate::service::base::workers::{PAUSE, Worker, leads};
 
@@ -143,15 +142,13 @@ impl Job {
         let work = async {
             let step = match self {
                 Self::Attempt(open) => service.reconcile(open).await,
-                Self::Refund(open) => service.send_refund(open).await,
+                Self::Refund(open) => {
+                    service.send_refund(open).await.map(|()| StepOutcome::Moved)?
+                }
                 Self::Exchange(open) => Box::pin(service.complete_exchange(open)).await?,
                 Self::Backlog(event) => service.refund_next(*event, REFUND_NEXT).await,
             };
-            match (step, self) {
-                (StepOutcome::NoResponse, _) => Err(NoResponse.into()),
-                (StepOutcome::Waits, Self::Refund(_)) => Err(Failed::fault(UNDECIDED)),
-                _ => Ok(step),
-            }
+            if step == StepOutcome::NoResponse { Err(NoResponse.into()) } else { Ok(step) }
         };
         service.run_item(Worker::Payments, id, work).await
     }

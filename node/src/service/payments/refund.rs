@@ -1,35 +1,30 @@
-//! Accepts requests for refunds, sends them to the provider, and records the refunds and disputes
-//! that the provider has.
-//!
-//! Every request for a refund starts by listing the payment's refunds. So a refund that the
-//! provider has already is never created again, even if the provider has forgotten its key, and
-//! refunds that others made there are taken into account. The key only has to protect requests that
-//! overlap.
+//! Accepts requests for refunds. `refund_steps.rs` sends them to the provider.
+
+use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, OrderOptions, Problem, Read, RefundInput, RefundView,
-    Refunds, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, Funds, OrderOptions, Orders, Problem, Read,
+    RefundInput, RefundView, Refunds, SaleStatus, WriteContext, Written,
 };
 use boxoffice_ledger::command::{PaymentCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
-use boxoffice_ledger::limits::REPORTS_MAX;
-use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, Order, RefundReport};
-use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_ledger::limits::REFUND_ORDERS_MAX;
+use boxoffice_ledger::model::orders::{Actor, Order};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
-use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 
 use super::refund_target::RefundTarget;
 use crate::new_id;
-use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
 use crate::service::Service;
-use crate::service::base::context::{context_of_system, linearizable};
-use crate::service::base::replies::StepOutcome;
+use crate::service::base::context::linearizable;
 use crate::service::base::writes::audited;
 use crate::service::views::records::FoundOrder;
+
+/// How long staff wait for the provider to name the balance.
+const BALANCE_TIME: Duration = Duration::from_secs(3);
 
 #[async_trait]
 impl Refunds for Service {
@@ -109,6 +104,42 @@ impl Refunds for Service {
         });
         Ok(applied.written(view.ok_or(Failure::Unknown)?))
     }
+
+    /// If it is interrupted, a retry finds the orders that are left.
+    async fn repeat_refunds(
+        &self,
+        write: WriteContext,
+        event: EventId,
+    ) -> BackendResult<Written<SaleStatus>> {
+        let caller = write.caller;
+        let cx = linearizable(write.cx);
+        self.event_to_manage(cx, caller, event).await?;
+        let sale = self.frozen_sale(cx, event).await?.value;
+        let clock = self.clock();
+        let find = move || {
+            let orders = sale.orders().filter(|order| order.has_refund_to_repeat(clock));
+            Vec::from_iter(orders.map(|order| order.id))
+        };
+        for orders in self.scan_sale(cx, find).await?.chunks(REFUND_ORDERS_MAX) {
+            let repeat = PaymentCommand::RepeatRefunds {
+                event,
+                orders: orders.to_vec(),
+                staff: caller.user,
+            };
+            let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Payment(repeat)));
+            let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+            if applied.outcome != SeatOutcome::Done {
+                return Err(applied.failure());
+            }
+        }
+        let status = self.sale_status(cx, caller, event).await.ok().ok_or(Failure::Unknown)?;
+        Ok(Written { value: status.value, revision: status.revision, replayed: false })
+    }
+
+    async fn balance(&self, cx: Context) -> Option<Vec<Funds>> {
+        let deadline = cx.deadline.min(Instant::now() + BALANCE_TIME);
+        tokio::time::timeout_at(deadline.into(), self.payments.provider.balance()).await.ok()?
+    }
 }
 
 /// The id of the refund that a request starts. It is derived from the request's id, so a retry
@@ -159,234 +190,4 @@ impl Service {
             .event(event)
             .and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
     }
-
-    /// Runs the next step of a refund that the provider is not known to have.
-    pub(super) async fn send_refund(&self, open: &OpenRefund) -> StepOutcome {
-        self.try_refund(open).await.unwrap_or(StepOutcome::NoResponse)
-    }
-
-    async fn try_refund(&self, open: &OpenRefund) -> Result<StepOutcome, NoResponse> {
-        let event = open.event;
-        let order = open.order;
-        let id = open.refund.id;
-        let reports = self.payments.provider.refunds(&open.reference).await?;
-        let is_sent = reports.iter().any(|report| report.refund == Some(id));
-        self.record_refunds(event, order, reports).await?;
-
-        // The refund may have shrunk or ended meanwhile, also under another leader.
-        self.barrier(context_of_system(), self.event_group(event))
-            .await
-            .map_err(ledger_unavailable)?;
-        let current =
-            self.seats(event).ok().and_then(|seats| seats.read().open_refund(event, order, id));
-        let Some(open) = current.filter(|open| open.refund.is_unsent()) else {
-            return Ok(StepOutcome::Moved);
-        };
-        let reference = &*open.reference;
-        let amount = Money { amount: open.refund.amount, currency: open.currency };
-        let new = NewRefund {
-            id,
-            origin: Origin { event, order, attempt: open.attempt },
-            reference,
-            amount,
-            tickets: &open.refund.tickets,
-            parts: open
-                .refund
-                .returned
-                .as_ref()
-                .map(|returned| returned.tickets.iter().map(|parts| parts.dates).collect()),
-        };
-        let sent = match (is_sent, open.is_disputed) {
-            (true, _) => Refunding::Undecided,
-            (false, true) => Refunding::Refused("charge_disputed".into()),
-            (false, false) => self.payments.provider.refund(&new).await?,
-        };
-        crash_point!("payment.after_refund_sent");
-        match sent {
-            // A refund in the provider's dashboard may have been made, or have failed, since the
-            // list above. Whether it voids tickets depends on the order of both.
-            Refunding::Created(_) => {
-                self.sync_refunds(event, order, reference).await.map(|()| StepOutcome::Moved)
-            }
-            Refunding::Undecided => Ok(StepOutcome::Waits),
-            Refunding::Refused(code) => {
-                // If a refund at the provider was faster, this one shrinks instead of failing.
-                self.sync_refunds(event, order, reference).await?;
-                tracing::warn!(
-                    %event,
-                    %order,
-                    refund = %id,
-                    code,
-                    "the payment provider refused a refund"
-                );
-                let amount = amount.amount;
-                let refused =
-                    PaymentCommand::RefundRefused { event, order, refund: id, amount, code };
-                Ok(self.write_step(event, &SeatCommand::Payment(refused)).await)
-            }
-        }
-    }
-
-    /// Refunds the next orders of a cancelled event, or of a bundle with a cancelled date.
-    pub(super) async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
-        let currency = self
-            .seats(event)
-            .ok()
-            .and_then(|seats| Some(seats.read().event(event)?.terms().currency));
-        let step = currency.map_or(0, |currency| self.payable_totals(currency).total_step);
-        let outcome = self
-            .write_step(
-                event,
-                &SeatCommand::Payment(PaymentCommand::RefundNext { event, limit, step }),
-            )
-            .await;
-        crash_point!("payment.after_refund_next");
-        outcome
-    }
-
-    /// Asks the provider for the refunds of an order's payment, and records them.
-    pub(super) async fn sync_refunds(
-        &self,
-        event: EventId,
-        order: OrderId,
-        reference: &str,
-    ) -> Result<(), NoResponse> {
-        self.record_refunds(event, order, self.payments.provider.refunds(reference).await?).await
-    }
-
-    async fn record_refunds(
-        &self,
-        event: EventId,
-        order: OrderId,
-        mut reports: Vec<RefundReport>,
-    ) -> Result<(), NoResponse> {
-        let known = self.ask_event(context_of_system(), event).order(event, order).await;
-        let known = known.ok().and_then(|found| found.value).ok_or(NoResponse)?.order.refunds;
-        reports.retain(|report| {
-            known
-                .iter()
-                .all(|known| *known.reference != report.reference || known.is_before(report.state))
-        });
-
-        // Failed refunds free the money that later ones have taken. The others stay oldest first.
-        reports.sort_by_key(|report| report.state != RefundState::Failed);
-        for report in reports.iter().filter(|report| report.state == RefundState::Failed) {
-            tracing::error!(
-                %event,
-                %order,
-                refund = report.reference,
-                code = report.code,
-                "a refund failed"
-            );
-        }
-
-        for refunds in reports.chunks(REPORTS_MAX).map(<[RefundReport]>::to_vec) {
-            self.record(PaymentCommand::RefundsReported { event, order, refunds }).await?;
-        }
-        Ok(())
-    }
-
-    pub(super) async fn record_dispute(
-        &self,
-        event: EventId,
-        order: OrderId,
-        report: &DisputeReport,
-    ) -> Result<(), NoResponse> {
-        let DisputeReport { id: dispute, state, amount } = report.clone();
-        let outcome = if state == DisputeState::Lost { ", its tickets are void" } else { "" };
-        tracing::warn!(
-            %event,
-            %order,
-            dispute,
-            state = state.into_str(),
-            amount,
-            "a payment is disputed{outcome}"
-        );
-        let coming_dates =
-            self.coming_dates(context_of_system(), event).await.map_err(ledger_unavailable)?;
-        self.record(PaymentCommand::Dispute { event, order, dispute, state, amount, coming_dates })
-            .await
-    }
-
-    /// Writes a report of the provider. A refusal is only logged: it would be repeated for ever,
-    /// and hold up all later reports.
-    async fn record(&self, report: PaymentCommand) -> Result<(), NoResponse> {
-        let event = report.event();
-        let written = self
-            .write::<SeatLedger>(
-                context_of_system(),
-                self.event_group(event),
-                &SeatCommand::Payment(report),
-            )
-            .await;
-        crash_point!("payment.after_record");
-        if let SeatOutcome::Rejected(rejection) = written.map_err(ledger_unavailable)?.outcome {
-            tracing::error!(
-                %event,
-                ?rejection,
-                "the ledger refused a report of the payment provider; run `boxoffice \
-                 check payments`"
-            );
-        }
-        Ok(())
-    }
-
-    /// Ensures that the provider neither reserves nor keeps money of a payment for which nothing is
-    /// sold. Returns false if it is too early for that.
-    pub async fn end_at_provider(
-        &self,
-        origin: Origin,
-        reference: &str,
-        currency: Currency,
-    ) -> Result<bool, NoResponse> {
-        match self.payments.provider.cancel(reference).await? {
-            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => Ok(true),
-            ProviderStatus::Captured { amount, .. } => {
-                self.refund_unsold(origin, reference, Money { amount, currency }).await
-            }
-            _ => Ok(false),
-        }
-    }
-
-    /// Refunds what is left of a captured payment without tickets.
-    async fn refund_unsold(
-        &self,
-        origin: Origin,
-        reference: &str,
-        captured: Money,
-    ) -> Result<bool, NoResponse> {
-        let id = RefundId(origin.attempt.0);
-        let reports = self.payments.provider.refunds(reference).await?;
-        let refunded: u64 = reports
-            .iter()
-            .filter(|report| report.state != RefundState::Failed)
-            .map(|report| report.amount)
-            .sum();
-        let amount = Money { amount: captured.amount.saturating_sub(refunded), ..captured };
-        let sent = match reports.into_iter().find(|report| report.refund == Some(id)) {
-            Some(earlier) => Refunding::Created(earlier),
-            None if amount.amount == 0 => return Ok(true),
-            None => {
-                self.payments
-                    .provider
-                    .refund(&NewRefund { id, origin, reference, amount, tickets: &[], parts: None })
-                    .await?
-            }
-        };
-        match sent {
-            Refunding::Undecided => return Ok(false),
-            Refunding::Refused(code)
-            | Refunding::Created(RefundReport { state: RefundState::Failed, code, .. }) => {
-                self.report_unsold_refund(origin, reference, &code);
-            }
-            Refunding::Created(_) => {}
-        }
-        Ok(true)
-    }
-}
-
-/// The worker then repeats the step, as it does when the provider is silent.
-fn ledger_unavailable(failure: Failure) -> NoResponse {
-    tracing::debug!(?failure, "refund waits for its group");
-    NoResponse
 }

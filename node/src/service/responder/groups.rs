@@ -14,6 +14,7 @@ use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{AttemptId, MediaHash, Request};
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::journal::JournalRow;
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::requests::{Lookup, Requests};
 use boxoffice_raft::group::membership::{MembershipStep, TargetMembers};
 use boxoffice_raft::group::status::Role;
@@ -234,6 +235,11 @@ impl Local<'_> {
 
     pub async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {
         self.done(self.service.is_authorizing_here(attempt))
+    }
+
+    pub async fn doubt_paypal(self, amount: u64, currency: Currency) -> BackendResult<Read<()>> {
+        Box::pin(self.service.doubt_paypal(Money { amount, currency })).await;
+        self.done(())
     }
 
     pub async fn missing_copies(self, images: Vec<MediaHash>) -> BackendResult<Read<Vec<String>>> {

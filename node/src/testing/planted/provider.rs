@@ -8,10 +8,11 @@
 
 use std::sync::Arc;
 
+use boxoffice_api::backend::Funds;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::ids::AttemptId;
 use boxoffice_ledger::model::orders::RefundReport;
-use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::testing::planted::has;
 
@@ -93,6 +94,18 @@ impl PaymentProvider for PlantedProvider {
         let mut page = self.0.events(cursor, since_s, now_s).await?;
         page.events.retain(|_| !has("events-ignored"));
         Ok(page)
+    }
+
+    async fn balance(&self) -> Option<Vec<Funds>> {
+        self.0.balance().await
+    }
+
+    fn paypal_refusals(&self) -> Vec<Money> {
+        self.0.paypal_refusals()
+    }
+
+    async fn check_paypal(&self, total: Money) {
+        self.0.check_paypal(total).await;
     }
 
     async fn probe(&self) -> Result<(), NoResponse> {

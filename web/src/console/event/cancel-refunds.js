@@ -1,5 +1,6 @@
 // What cancelling an event would refund, and who must pay it.
 
+import { listOf } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
@@ -28,6 +29,23 @@ const notices = (lines, currency, name = "") =>
         html`<p class="notice">${t(text, { name, amount: sum(amount, currency) })}</p>`,
     );
 
+/** @param {Schema<"SalesReport">} report */
+const hasOnline = ({ by_payment: payments }) =>
+  payments.some(({ key, takings }) => (key === "online" || key === "paypal") && takings.net > 0);
+
+/** Online refunds are paid from the house's balance at the provider. */
+function Balance() {
+  /** @type {import("../data.js").Read<Schema<"Balance">>} */
+  const { data, isFresh } = useRead("/payment/balance");
+  const funds = (isFresh && data?.available) || [];
+  const amount = listOf(funds.map((line) => sum(line.amount, line.currency)));
+  return html`
+    <p class="notice">
+      ${funds.length > 0 && t("c-balance", { amount })}${" "}${t("c-balance-text")}
+    </p>
+  `;
+}
+
 /** @param {Props} props */
 function OfDate({ event, report }) {
   /** @type {import("../data.js").Read<Schema<"Shares">>} */
@@ -41,6 +59,9 @@ function OfDate({ event, report }) {
   return html`
     ${notices(eventRefunds(report, api.now()), report.currency)}
     ${isFresh && data?.bundles.map(ofBundle)}
+    ${(hasOnline(report) || data?.bundles.some((line) => line.online.amount > 0)) && html`
+      <${Balance} />
+    `}
     <${Failure} error=${error} retry=${reload} />
     <p>${t("c-cancel-text")}</p>
   `;
@@ -60,6 +81,7 @@ function OfBundle({ event, report }) {
   return html`
     <p>${t("c-cancel-bundle-dates", { count, played: dates.length - coming.length })}</p>
     ${isFresh && data && notices(bundleRefunds(data, report), report.currency)}
+    ${hasOnline(report) && html`<${Balance} />`}
     ${!isFresh && html`<p class="soft" role="status">${t("c-takings-loading")}</p>`}
     <${Failure} error=${error} retry=${reload} />
     <p>${t("c-cancel-bundle-text")}</p>

@@ -22,13 +22,14 @@ import { ReplaceCodes } from "./reissue.js";
 
 const REFRESH_MS = 5000;
 /**
- * The texts for the reasons in ledger/src/seats/bundles/returns.rs.
+ * The texts for the reasons that the ledger gives its own refunds.
  * @type {Map<string | undefined, string>}
  */
 const RETURN_REASONS = new Map([
   ["a date is cancelled", "c-reason-date-cancelled"],
   ["the bundle is cancelled", "c-reason-bundle-cancelled"],
   ["a dispute is lost", "c-dispute-lost"],
+  ["a failed refund is repeated", "c-reason-repeated"],
 ]);
 
 const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });
@@ -47,6 +48,13 @@ const returned = ({ refunded, refunds = [] }) =>
 /** @param {Schema<"Order">} order */
 export const paymentOf = (order) =>
   t(`c-payment-${order.bundle ? "bundle" : (order.in_person ?? order.payment_method ?? "online")}`);
+
+/** @param {Schema<"Order">} order */
+export function stateOf({ state, owed, withheld, refunds = [] }) {
+  if (withheld && !owed) return t("c-order-withheld");
+  const waits = state === "refunded" && refunds.some((one) => one.waits_for_funds);
+  return t(waits ? "c-order-waiting" : `c-order-${state}`);
+}
 
 /** @param {{event: FullEvent, id: string}} props */
 export function Order({ event, id }) {
@@ -69,7 +77,7 @@ export function Order({ event, id }) {
   const figures = [
     [t("c-total"), exact(order.total), taxText(order)],
     [t("c-refunded"), exact({ ...order.total, amount: returned(order) })],
-    [t("c-state"), t(`c-order-${order.state}`)],
+    [t("c-state"), stateOf(order)],
     [
       t("c-by-payment"),
       paymentOf(order),
@@ -100,6 +108,12 @@ export function Order({ event, id }) {
       ${said && html`<p class="notice good">${said}</p>`} ${failure}
       ${order.owed && (order.in_person || session.hasRole("coordinator")) && html`
         <${Owed} order=${order} owed=${order.owed} />
+      `}
+      ${order.withheld && html`
+        <p class="notice">${t("c-withheld", { amount: exact(order.withheld) })}</p>
+      `}
+      ${order.refunds?.some((one) => one.waits_for_funds) && html`
+        <p class="notice">${t("c-waits-for-funds")}</p>
       `}
       ${order.replaces && html`<${Replaced} ...${order.replaces} />`}
       ${order.bundle
@@ -398,6 +412,7 @@ function Movements({ order, event: { bundle, time_zone: zone } }) {
   const labelOf = (/** @type {Schema<"Refund">} */ refund) => {
     if (refund.written_off) return "c-order-refund_written_off";
     if (refund.paid_elsewhere) return "c-refund-elsewhere";
+    if (refund.waits_for_funds) return "c-refund-waiting";
     if (refund.parts && refund.amount.amount === 0) return "c-returned-for-nothing";
     return isPaidToStaff(order) ? "c-refund-by-staff" : `c-refund-${refund.state}`;
   };

@@ -9,7 +9,7 @@ import { read, useList, useLoad } from "../data.js";
 import { saveCsv } from "../export.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
-import { Order, paymentOf } from "./order.js";
+import { Order, paymentOf, stateOf } from "./order.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
@@ -155,7 +155,7 @@ const cellsOf = (event, order) => [
   `,
   html`<span class="soft">${order.buyer.email}</span>`,
   order.confirmed_at && shortDate(order.confirmed_at, event.time_zone),
-  t(`c-order-${order.state}`),
+  stateOf(order),
   paymentOf(order),
   order.tickets.length,
   money(order.total, { exact: true }),

@@ -8,9 +8,9 @@ import { html } from "../../vendor/preact.js";
 import { Differences } from "../bundles/differences.js";
 import { Loans } from "../bundles/loans.js";
 import { Chart } from "../chart.js";
-import { useRead } from "../data.js";
+import { useRead, write } from "../data.js";
 import { netTickets } from "../month.js";
-import { Figures, sum, Table } from "../parts.js";
+import { Action, Figures, sum, Table } from "../parts.js";
 import { DAY, moneyOf } from "../values.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -55,6 +55,7 @@ export function Overview({ event, status }) {
   return html`
     <div class="stack roomy">
       <${Incidents} event=${event.id} incidents=${status.incidents} />
+      <${Debts} status=${status} report=${report} />
       ${refunds && html`<${Refunds} refunds=${refunds} report=${report} />`}
       <${Differences} event=${event} />
       <${Figures} items=${figures} />
@@ -84,6 +85,27 @@ function Refunds({ refunds, report }) {
         byStaff.map((key) => html`
           <p>${t(`c-hand-back-${key}`, { amount: sum(report.owed[key], report.currency) })}</p>
         `)}
+    </div>
+  `;
+}
+
+/**
+ * What the payment provider has yet to pay back.
+ * @param {{status: Schema<"SaleStatus">, report?: Report}} props
+ */
+function Debts({ status: { event, currency, incidents, refunds_waiting: waiting }, report }) {
+  const isOnline = Boolean(report?.owed.online || report?.owed.paypal);
+  const hasFailed = incidents.refund_failed.count > 0 && isOnline;
+  if (!waiting && !hasFailed) return null;
+  const args = { count: incidents.refund_waiting.count, amount: sum(waiting, currency) };
+  return html`
+    <div class="stack">
+      ${waiting > 0 && html`<p class="notice error">${t("c-refunds-waiting", args)}</p>`}
+      <div class="actions">
+        <${Action} run=${() => write("POST", `/event/${event}/refund/repeat`)}>
+          ${t("c-repeat-refunds")}
+        <//>
+      </div>
     </div>
   `;
 }

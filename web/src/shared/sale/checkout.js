@@ -390,6 +390,8 @@ export class Checkout {
   async noticeOf(error) {
     /** @type {Problem[]} */
     const problems = (error instanceof ApiError && error.problem.errors) || [];
+    if (problems.some(({ pointer }) => pointer === "/payment_method"))
+      return { id: "pay-other-method" };
     if (!problems.some(({ pointer }) => /^\/(order|tickets)\b/.test(pointer))) return { error };
     try {
       const event = await this.api.get(`/event/${this.event.id}?consistency=linearizable`);

@@ -22,6 +22,7 @@ function refundText({ state, amount }, order) {
   const args = { amount: money(amount, { exact: true }) };
   if (amount.amount === 0) return order.total.amount > 0 ? t("my-return-unpaid") : "";
   if (state !== "failed") return t("my-return-refunded", args);
+  if (order.withheld) return t("my-return-disputed", args);
   // Staff have paid a failed refund in another way, or closed it.
   if (!order.owed) return "";
   return t(order.in_person ? "my-return-in-person" : "my-return-owed", args);

@@ -228,6 +228,7 @@ pay-failed = Die Zahlung hat nicht geklappt. Deine Tickets bleiben reserviert. V
 pay-raised = Die Summe ist jetzt { $total }: Die Ticketarten wurden geändert, vielleicht in einem anderen Fenster. Prüfe sie, bevor du bezahlst.
 pay-unavailable = { error-payments_unavailable }
 pay-impossible = Dieser Shop nimmt keine Zahlungen an. Frag den Veranstalter, wie du diese Tickets kaufen kannst.
+pay-other-method = So kannst du gerade nicht bezahlen. Es wurde nichts abgebucht. Bitte wähle einen anderen Weg.
 pay-declined-last = Zu viele Zahlungen sind fehlgeschlagen, deshalb ist deine Reservierung beendet.
 pay-log-in = Melde dich mit dem Konto an, das diese Tickets reserviert hat.
 hold-ended = Deine Reservierung ist beendet.

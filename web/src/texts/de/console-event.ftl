@@ -186,6 +186,19 @@ c-refund-by-hand = Das wurde an der Kasse verkauft, daher musst du { $amount } s
 } ungültig.
 c-keep-off-sale = Die Plätze nicht wieder verkaufen
 c-owed = Eine Erstattung ist fehlgeschlagen, { $amount } stehen noch aus. Versuche es erneut, oder zahle auf anderem Weg.
+c-order-withheld = Bank entscheidet
+c-order-waiting = Erstattung wartet
+c-withheld = Die Zahlung ist angefochten, und die Bank zahlt { $amount } vielleicht zurück. Zahle den Betrag nicht aus. Warte auf ihre Entscheidung: Wenn du gewinnst, ist er wieder offen.
+c-refund-waiting = Erstattung wartet auf dein Guthaben
+c-waits-for-funds = Dein Guthaben beim Zahlungsanbieter reicht für eine Erstattung noch nicht. Lade es dort auf, dann wird sie von selbst gezahlt. Zahle sie nicht auf anderem Weg.
+c-refunds-waiting = Erstattungen von { $amount } für { $count ->
+    [one] 1 Bestellung
+   *[other] { $count } Bestellungen
+} warten auf dein Guthaben beim Zahlungsanbieter. Lade es dort auf, dann werden sie von selbst gezahlt. Zahle sie nicht auf anderem Weg.
+c-repeat-refunds = Alle offenen Erstattungen erneut senden
+c-reason-repeated = Nach einem Fehlschlag wiederholt
+c-balance = Dein Guthaben beim Zahlungsanbieter beträgt { $amount }.
+c-balance-text = Online-Erstattungen werden aus deinem Guthaben gezahlt. Reicht es nicht, warten sie, bis du es beim Anbieter auflädst.
 c-refund-part = Betrag erstatten
 c-refund-part-text = Bis zu { $amount } können auf dem Zahlungsweg zurückgehen. Kein Ticket wird dadurch ungültig.
 c-refund-part-by-hand = Du gibst das Geld selbst zurück, bis zu { $amount }. Kein Ticket wird dadurch ungültig.

@@ -575,11 +575,16 @@ incident-refund =
 
     Den Grund zeigt die Bestellung in der Konsole. Dort kannst du noch einmal erstatten oder vermerken, dass du auf anderem Weg gezahlt hast.
     .subject = Eine Erstattung ist fehlgeschlagen
+incident-refund-disputed =
+    Eine Erstattung von { $amount } ist nicht angekommen, und die Zahlung ist angefochten. Stornierte Tickets bleiben ungültig.
+
+    Warte auf die Entscheidung der Bank, und zahle nicht auf anderem Weg: Sonst fließt das Geld vielleicht doppelt. Danach zeigt die Bestellung in der Konsole, ob noch etwas offen ist.
+    .subject = { incident-refund.subject }
 incident-inquiry = Eine Bank hat eine Rückfrage zu einer Zahlung von { $amount }. { incident-respond }
     .subject = Rückfrage einer Bank
 incident-closed = Die Bank hat ihre Rückfrage zu { $amount } abgeschlossen. Du musst nichts tun.
     .subject = Eine Rückfrage ist erledigt
-incident-disputed = Eine Zahlung von { $amount } ist angefochten, und die Bank hat das Geld eingezogen. { incident-respond }
+incident-disputed = Eine Zahlung von { $amount } ist angefochten, und die Bank hat das Geld eingezogen. Warte auf ihre Entscheidung, bevor du etwas davon zurückzahlst, auch nach einer fehlgeschlagenen Erstattung. { incident-respond }
     .subject = Eine Zahlung ist angefochten
 incident-lost = Die Bank hat { $amount } zurückgebucht. Die Tickets der Bestellung sind ungültig, und ihre Plätze sind frei.
     .subject = Eine Zahlung wurde zurückgebucht

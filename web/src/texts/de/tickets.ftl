@@ -129,6 +129,7 @@ my-return-unpaid = Keine Erstattung.
 my-return-refunded = Deine Erstattung: { $amount }.
 my-return-in-person = Hol dir deine Erstattung von { $amount } an der Kasse ab.
 my-return-owed = Wir konnten dir { $amount } nicht erstatten. Wende dich an den Veranstalter.
+my-return-disputed = Du hast die Zahlung angefochten. Über die { $amount } entscheidet deshalb deine Bank.
 open-next-date = Nächsten Termin anzeigen
 link-sent-to = Ein Link zu deinen Tickets ist unterwegs an { $email }.
 ticket-part-of = Enthalten in { $name }

@@ -228,6 +228,7 @@ pay-failed = The payment did not go through. Your tickets are still held. Try ag
 pay-raised = The total is now { $total }: the ticket types were changed, perhaps in another window. Check them before you pay.
 pay-unavailable = { error-payments_unavailable }
 pay-impossible = This shop cannot take payments. Ask the organiser how to buy these tickets.
+pay-other-method = You cannot pay in this way right now, and nothing was charged. Please choose another way.
 pay-declined-last = Too many payments failed, so your hold has ended.
 pay-log-in = Log in with the account that holds these tickets.
 hold-ended = Your hold has ended.

@@ -186,6 +186,19 @@ c-refund-by-hand = This was sold at the box office, so you must hand back { $amo
 }
 c-keep-off-sale = Do not put the places back on sale
 c-owed = A refund failed, and the buyer is still owed { $amount }. Try again, or pay it in another way.
+c-order-withheld = Bank decides
+c-order-waiting = Refund waits
+c-withheld = The buyer has disputed the payment, and may get { $amount } from their bank. Do not pay it. Wait for the bank’s decision: if you win, it is owed again.
+c-refund-waiting = Refund waits for your balance
+c-waits-for-funds = Your balance at the payment provider does not cover a refund yet. Top it up there, and the refund is paid by itself. Do not pay it in another way.
+c-refunds-waiting = Refunds of { $amount } for { $count ->
+    [one] 1 order
+   *[other] { $count } orders
+} wait for your balance at the payment provider. Top it up there, and they are paid by themselves. Do not pay them in another way.
+c-repeat-refunds = Send all open refunds again
+c-reason-repeated = Repeated after a failure
+c-balance = Your balance at the payment provider is { $amount }.
+c-balance-text = Online refunds are paid from your balance. Those that it does not cover wait until you top it up at the provider.
 c-refund-part = Refund an amount
 c-refund-part-text = Up to { $amount } can go back the way the buyer paid. This voids no tickets.
 c-refund-part-by-hand = You hand the money back yourself, up to { $amount }. This voids no tickets.

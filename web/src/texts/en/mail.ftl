@@ -561,11 +561,16 @@ incident-refund =
 
     The order in the console shows the reason. There you can refund it again, or record that you paid it in another way.
     .subject = A refund failed
+incident-refund-disputed =
+    A refund of { $amount } did not reach the buyer, who has disputed the payment. Tickets that were void stay void.
+
+    Wait for the bank's decision, and do not pay in another way: the buyer could get the money twice. Afterwards, the order in the console shows whether anything is owed.
+    .subject = { incident-refund.subject }
 incident-inquiry = The buyer's bank asks about a payment of { $amount }. { incident-respond }
     .subject = A bank asks about a payment
 incident-closed = The bank has closed its inquiry about { $amount }. There is nothing to do.
     .subject = An inquiry was closed
-incident-disputed = The buyer disputes { $amount }, and their bank has withdrawn it. { incident-respond }
+incident-disputed = The buyer disputes { $amount }, and their bank has withdrawn it. Wait for its decision before you pay any of it back, also for a refund that has failed. { incident-respond }
     .subject = A payment is disputed
 incident-lost = The buyer's bank has reversed { $amount }. The order's tickets are void, and its places are free.
     .subject = A dispute was lost

@@ -129,6 +129,7 @@ my-return-unpaid = No refund.
 my-return-refunded = Your refund: { $amount }.
 my-return-in-person = Collect your refund of { $amount } at the box office.
 my-return-owed = We could not send your refund of { $amount }. Ask the organiser.
+my-return-disputed = You have disputed this payment, so your bank decides about the { $amount }.
 open-next-date = Show the next date
 link-sent-to = A link to your tickets is on its way to { $email }.
 ticket-part-of = Part of { $name }

@@ -4,6 +4,7 @@ use boxoffice_ledger::model::orders::DisputeState::{Lost, Won};
 use boxoffice_ledger::model::orders::{Order, TicketPlace};
 use boxoffice_ledger::states::SeatState;
 
+use super::buyers::number_of;
 use super::{
     ACTIONS_PER_SEED, Action, BUNDLES, DATES, Move, Turn, buyers, payments, reservations, staff,
 };
@@ -225,7 +226,12 @@ fn interrupt(turn: &mut Turn<'_>) -> Option<()> {
 /// Mostly, the bundles first return their seats. Then the events are cancelled in any order.
 pub(super) fn end_season(turn: &mut Turn<'_>) -> Option<()> {
     turn.actions.push(Action::Settle);
-    if !turn.one_in(3) {
+    if turn.one_in(3) {
+        // The bundle is cancelled after a date was played, and while a friend has a ticket.
+        give_to_friend(turn);
+        play_date(turn);
+        turn.actions.push(Action::Cancel(BUNDLES[0]));
+    } else if !turn.one_in(4) {
         turn.actions.extend([Action::Wait(200_000), Action::Settle]);
         turn.actions.extend([DATES[0], BUNDLES[0]].map(Action::Archive));
         move_subscriber(turn);
@@ -235,6 +241,17 @@ pub(super) fn end_season(turn: &mut Turn<'_>) -> Option<()> {
     turn.rng.shuffle(&mut events);
     turn.actions.extend(events.into_iter().map(Action::Cancel));
     turn.actions.push(Action::Restart);
+    Some(())
+}
+
+fn give_to_friend(turn: &mut Turn<'_>) -> Option<()> {
+    turn.date = DATES[0];
+    turn.is_from_bundle = true;
+    let order = turn.order(Order::has_valid_ticket)?;
+    let ticket = turn.tickets(order).pop()?;
+    let user = number_of(order.user)?;
+    turn.request(format!("offer {ticket} user={user} to=friend@x"));
+    turn.request(format!("claim {ticket} user={} email=friend@x", user % 3 + 1));
     Some(())
 }
 

@@ -24,6 +24,7 @@ pub(super) fn incident(turn: &mut Turn<'_>) -> Option<()> {
     let order = turn.order(|order| payments.contains_key(&order.id))?.id;
     let incident = match turn.rng.u8(..6) {
         0..=2 if payments[&order].is_withdrawn() => Incident::Dispute(turn.pick([Lost, Won]), 100),
+        0 | 1 if turn.sale().bundle().is_some() => Incident::Dashboard(100),
         0..=2 => Incident::Dashboard(turn.pick([7, 25, 50, 50, 100])),
         3 | 4 => Incident::RefundFails(turn.rng.choice(0..payments[&order].refunds.len())?),
         _ => Incident::Dispute(
@@ -33,6 +34,11 @@ pub(super) fn incident(turn: &mut Turn<'_>) -> Option<()> {
     };
     turn.actions.push(Action::AtProvider(order, incident));
     follow_up(turn, order, 1);
+    Some(())
+}
+
+pub(super) fn pay_out(turn: &mut Turn<'_>) -> Option<()> {
+    turn.actions.push(Action::PayOut);
     Some(())
 }
 

@@ -146,7 +146,8 @@ pub(super) fn refund(turn: &mut Turn<'_>) -> Option<()> {
 pub(super) fn close_debt(turn: &mut Turn<'_>) -> Option<()> {
     let order = turn.order(|order| order.owed() > 0)?;
     let close = format!("elsewhere {} r{}", order_name(order.id), turn.number);
-    match turn.rng.u8(..4) {
+    match turn.rng.u8(..5) {
+        4 => turn.request(format!("repeat {}", order_name(order.id))),
         0 => turn.request(close),
         1 => turn.request(close + " unpaid"),
         2 => refund_of(turn, order, ""),
