@@ -82,6 +82,53 @@ async fn a_write_that_was_sent_is_never_repeated() {
     }
 }
 
+#[tokio::test]
+#[ignore = "long campaign"]
+async fn a_shed_read_is_repeated_at_most_once_and_keeps_its_retry_after() {
+    boxoffice_tests::budget::start_stopwatch();
+    let heard = Arc::new(AtomicU32::new(0));
+    let shedding = async || {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let address = listener.local_addr().expect("an address").to_string();
+        let heard = Arc::clone(&heard);
+        tokio::spawn(async move {
+            while let Ok((mut stream, _)) = listener.accept().await {
+                let mut request = [0; 4096];
+                let _ = stream.read(&mut request).await;
+                let is_shed = String::from_utf8_lossy(&request).contains(" /event");
+                heard.fetch_add(is_shed.into(), Relaxed);
+                let status = if is_shed { "503 Overloaded\r\nretry-after: 1" } else { "200 OK" };
+                let rest = "connection: close\r\ncontent-length: 0\r\n\r\n";
+                let _ = stream.write_all(format!("HTTP/1.1 {status}\r\n{rest}").as_bytes()).await;
+            }
+        });
+        address
+    };
+    let alive = [shedding().await, shedding().await, shedding().await];
+    let dead = free_ports(2).expect("ports").into_iter().map(|port| format!("127.0.0.1:{port}"));
+    let last_alive = Vec::from_iter(alive[..1].iter().cloned().chain(dead));
+    for program in
+        ["haproxy", "caddy", "nginx"].into_iter().filter(|one| balancer::is_installed(one))
+    {
+        for nodes in [&alive[..], &last_alive] {
+            let balancer = Balancer::start(program, nodes);
+            let client = client_at(&balancer, "127.0.0.1");
+            for (method, sent_max) in [("GET", 2), ("GET", 2), ("POST", 1)].repeat(7) {
+                let url = balancer.url() + "/event";
+                let request = client.request(method.parse().expect("a method"), url);
+                let response = request.send().await.expect("a response");
+                let seen = (response.status().as_u16(), response.headers().get("retry-after"));
+                let sent = heard.swap(0, Relaxed);
+                let is_right = seen.0 == 503 && seen.1.is_some() && sent <= sent_max;
+                assert!(
+                    is_right,
+                    "{method} through {program} to {nodes:?}: {seen:?}, {sent} times"
+                );
+            }
+        }
+    }
+}
+
 #[test]
 #[ignore = "long campaign"]
 fn no_proxy_keeps_huge_or_unfinished_headers() {
