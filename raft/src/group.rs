@@ -9,6 +9,7 @@ pub(crate) mod digests;
 pub(crate) mod freshness;
 pub(crate) mod halts;
 pub(crate) mod install;
+mod lease_gaps;
 pub(crate) mod log_store;
 pub mod membership;
 mod network;

@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep};
 use super::adapter::GroupContext;
 use super::adapter::Raft;
 use super::freshness::{Freshness, Report};
+use super::lease_gaps::LeaseGaps;
 use super::progress::Progress;
 use super::queue::Queue;
 use super::readers::ReadRounds;
@@ -81,6 +82,8 @@ pub struct GroupCore {
     /// Milliseconds since the last message of a leader that has a quorum, counted only while this
     /// node runs. So a pause of this node is not mistaken for silence.
     pub silence_ms: AtomicU64,
+    /// Those of the present leader.
+    pub lease_gaps: Mutex<LeaseGaps>,
     /// See [`Self::set_silenced`].
     is_silenced: AtomicBool,
     raft: RwLock<Option<Raft>>,
@@ -153,6 +156,7 @@ impl GroupCore {
             has_halted_for_all: AtomicBool::new(false),
             is_rolled_back: AtomicBool::new(false),
             silence_ms: AtomicU64::new(0),
+            lease_gaps: Mutex::default(),
             is_silenced: AtomicBool::new(false),
             raft: RwLock::new(None),
             leadership: watch::Sender::new(Leadership::default()),
@@ -397,6 +401,7 @@ impl GroupCore {
             if new.leader.is_some() && (old.leader, old.term) != (new.leader, new.term) {
                 self.leader_changes.fetch_add(1, Relaxed);
                 self.silence_ms.store(0, Relaxed);
+                *self.lease_gaps.lock() = LeaseGaps::default();
             }
             if new.is_leader && self.led_term.swap(new.term, Relaxed) != new.term {
                 tracing::info!(group = %self.id, term = new.term, "elected as leader");

@@ -1,5 +1,5 @@
-//! Replaces a leader that has died, gone silent, lost its quorum or failed to yield to fitter
-//! nodes, without waiting for its lease to expire.
+//! Replaces a leader that has died, gone silent, lost its quorum, is too far away to keep its lease
+//! or has failed to yield to fitter nodes, without waiting for its lease to expire.
 //!
 //! A follower that suspects the leader ends its own lease, and asks for pre-votes. It wins only if
 //! a majority suspects the same, so one mistaken follower changes nothing. Safety does not depend
@@ -26,6 +26,9 @@ const STAGGER: Duration = Duration::from_millis(50);
 /// Time for an election to store its votes before the next one may interrupt it. It doubles with
 /// each election, so that a slow disk gets enough.
 const ELECTION_TIME: Duration = Duration::from_millis(300);
+
+/// Two gaps in a leader's lease within this many leases are no hiccup.
+const GAPS_WITHIN: u32 = 4;
 
 /// The resolution with which silence is measured.
 const TICK_MS: u64 = 50;
@@ -61,6 +64,21 @@ fn is_suspect(core: &GroupCore, leader: u64) -> bool {
     core.peers.is_refusing(leader)
         || core.silence_ms.load(Relaxed) > core.tuning.election_min_ms
         || core.peers.outranked.lock().contains(&NodeId(leader))
+        || is_too_far(core, leader)
+}
+
+/// Whether a leader keeps losing its lease, while this node has a majority nearby. If all nodes are
+/// far apart, its successor would have the same gaps.
+fn is_too_far(core: &GroupCore, leader: u64) -> bool {
+    let lease = Duration::from_millis(core.tuning.election_max_ms);
+    if !core.lease_gaps.lock().has_two_within(lease * GAPS_WITHIN) || !core.peers.is_slow(leader) {
+        return false;
+    }
+    // A peer is slow from its first late ping on, but only until most peers are as late.
+    let is_near =
+        |voter: u64| !core.peers.is_slow(voter) && core.peers.round_trip(voter) < lease / 3;
+    let voters = core.voters();
+    voters.iter().filter(|voter| is_near(**voter)).count() > voters.len() / 2
 }
 
 /// Records a message of the leader, whose quorum last responded `quorum_age_ms` before.
@@ -69,6 +87,7 @@ fn is_suspect(core: &GroupCore, leader: u64) -> bool {
 /// do hold off openraft's own timeout, so the silence must stay recent.
 pub fn record_message(core: &GroupCore, quorum_age_ms: u32) {
     let has_lease = u64::from(quorum_age_ms) <= core.tuning.election_max_ms;
+    core.lease_gaps.lock().record(has_lease);
     core.silence_ms.fetch_min(if has_lease { 0 } else { core.tuning.election_min_ms + 1 }, Relaxed);
 }
 

@@ -43,6 +43,30 @@ async fn a_distant_node_gives_up_leading_and_is_named() {
 
 #[tokio::test(start_paused = true)]
 #[ignore = "campaign"]
+async fn a_distant_leader_is_replaced_at_the_second_gap_of_its_lease() {
+    for time in [400, 450, 500, 600] {
+        let cluster = balanced().await;
+        set_round_trips(&cluster, [time, time, 0]);
+        sleep(Duration::from_secs(4)).await;
+        assert!(!leaders(&cluster).contains(&1), "{time} ms");
+        let before = terms(&cluster);
+        assert_eq!(failed_writes(&cluster, &[2, 3], 4).await, 0, "{time} ms");
+        assert_eq!(terms(&cluster), before, "{time} ms");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
+async fn gaps_that_every_leader_would_have_move_none() {
+    let cluster = balanced().await;
+    let before = terms(&cluster);
+    set_round_trips(&cluster, [450; 3]);
+    sleep(Duration::from_secs(25)).await;
+    assert_eq!(terms(&cluster), before);
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "campaign"]
 async fn zones_and_a_shared_distance_move_no_leader() {
     for times in [[80, 80, 2], [30, 60, 80], [200, 200, 200]] {
         let cluster = balanced().await;
