@@ -113,7 +113,8 @@ impl RaftLogReader<Config> for LogStore {
     ) -> Result<Vec<RaftEntry>, io::Error> {
         match self.log.read(start..end, self.read_bytes_max) {
             // An error would stop the core and discard its state, which the repair needs. Without
-            // entries, openraft sends heartbeats until a snapshot has replaced them.
+            // entries, openraft sends heartbeats until a snapshot has replaced them. Its contract
+            // forbids that result, so a test in `tests/nodes/snapshots.rs` pins it.
             Err(LogError::Damaged { .. } | LogError::Io { .. }) => Ok(Vec::new()),
             read => decode(read.map_err(to_io)?),
         }

@@ -343,6 +343,8 @@ async fn a_scrub_replaces_deleted_files_so_that_all_nodes_still_start() {
     assert_eq!(sum(&cluster.add(1, 0, 1).await.expect("healthy")), MARKER + 1);
 }
 
+/// The log store returns no entries in place of the damaged one, which openraft's contract forbids.
+/// This fails once a version of openraft stops its core for that, or no longer sends the snapshot.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_sends_a_snapshot_in_place_of_a_damaged_entry() {
     let mut cluster = Cluster::new(1, quick()).await;
@@ -361,5 +363,8 @@ async fn a_leader_sends_a_snapshot_in_place_of_a_damaged_entry() {
 
     cluster.start(3);
     eventually("node 3 to catch up", || cluster.state(3, 0).sum == MARKER + 3).await;
+    let has_met_damage = |node| !cluster.nodes[&node].take_damaged_files().is_empty();
+    assert!((1..=2).any(has_met_damage), "the entry was not read from a disk");
+    assert_eq!(sum(&cluster.add(3, 0, 1).await.expect("healthy")), MARKER + 4);
     assert!((1..=2).all(|node| cluster.group(node, 0).status().reopened == 0));
 }
