@@ -35,11 +35,16 @@ pub struct Behaviour {
     pub latency: Duration,
     /// Further connections get a 421.
     pub connections_max: Option<usize>,
+    /// While this is set, the server does not respond to recipients.
+    pub is_stalled: bool,
+    /// The server keeps each e-mail, and hangs up instead of confirming it.
+    pub hangs_up: bool,
 }
 
 #[derive(Default)]
 struct State {
     behaviour: Behaviour,
+    stalled: usize,
     messages: Vec<String>,
     arrivals: Vec<(String, Instant)>,
     readers: HashMap<String, oneshot::Sender<Vec<u8>>>,
@@ -78,6 +83,11 @@ impl MailServer {
         format!("smtp://{}", self.address)
     }
 
+    /// How many e-mails have met [`Behaviour::is_stalled`].
+    pub fn stalled(&self) -> usize {
+        self.state.lock().stalled
+    }
+
     /// The first accepted e-mails, with their headers.
     pub fn messages(&self) -> Vec<String> {
         self.state.lock().messages.clone()
@@ -113,10 +123,15 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
             "DATA" => {
                 stream.write_all(b"354 go on\r\n").await?;
                 count += 1;
-                receive(&mut stream, &state, &to).await?
+                let reply = receive(&mut stream, &state, &to).await?;
+                if state.lock().behaviour.hangs_up {
+                    return Ok(());
+                }
+                reply
             }
             "RCPT" => {
                 to = line.split(['<', '>']).nth(1).unwrap_or_default().to_owned();
+                stall(&state).await;
                 match state.lock().behaviour.quota {
                     _ if to.starts_with(NOBODY) => "550 no such mailbox\r\n",
                     Some(0) if to.len().is_multiple_of(2) || to.starts_with("postmaster@") => {
@@ -128,6 +143,16 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
             "QUIT" => return stream.write_all(b"221 bye\r\n").await,
             _ => "250 ok\r\n",
         };
+    }
+}
+
+async fn stall(state: &Mutex<State>) {
+    let is_stalled = || state.lock().behaviour.is_stalled;
+    if is_stalled() {
+        state.lock().stalled += 1;
+    }
+    while is_stalled() {
+        tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
 

@@ -8,6 +8,7 @@ mod html;
 pub mod incidents;
 mod message;
 pub mod notices;
+pub mod outdated;
 mod pool;
 mod refusals;
 mod smtp;
@@ -188,11 +189,20 @@ impl From<Failure> for SendError {
     }
 }
 
+/// Whether an e-mail that was written earlier is still true.
+pub type IsCurrent<'a> = &'a (dyn Fn() -> bool + Sync);
+
 #[async_trait]
 pub trait Mailer: Send + Sync {
     /// Sends an e-mail, or stores it for sending. Once this returns, a crash of this node does not
     /// lose it.
     async fn send(&self, email: Email) -> Result<(), SendError>;
+
+    /// Like [`Self::send`], unless the e-mail is outdated by the time that the server is ready for
+    /// it. Returns whether it was sent.
+    async fn send_if(&self, email: Email, _is_current: IsCurrent<'_>) -> Result<bool, SendError> {
+        self.send(email).await.map(|()| true)
+    }
 
     /// Prepares an e-mail for [`Self::send_rendered`], on any node.
     fn render(&self, email: &Email) -> Result<RenderedEmail, SendError>;

@@ -2,6 +2,8 @@
 //! dates, cancellations, refunds, offers, new passwords. No e-mail is lost when a leader crashes or
 //! the mail server refuses e-mails temporarily.
 
+mod outdated;
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -242,7 +244,7 @@ async fn buyers_get_an_e_mail_when_a_refund_fails() {
         .email_with(&email, "Your refund for Fidelio\r\n")
         .await
         .expect("an e-mail about the money");
-    says(&promised, &["refunding 20.00 EUR", "seat 1: returned", "seat 2: stays valid"]);
+    says(&promised, &["20.00 EUR", "seat 1: returned", "seat 2: stays valid"]);
     let failed =
         cluster.email_with(&email, "Your refund for Fidelio failed").await.expect("another one");
     says(&failed, &["could not refund 20.00 EUR"]);

@@ -5,8 +5,9 @@ use boxoffice_ledger::command::OrderRecord;
 use boxoffice_ledger::model::orders::{Exchange, ExchangeState, Order, Refund, order_of};
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
+use boxoffice_ledger::states::RefundState;
 
-use super::notices::{amount_with_tax, place, start};
+use super::notices::{amount_with_tax, failure, place, start};
 use crate::texts::{Texts, args};
 
 /// The tickets that an order replaces; `None` if it is, or has become, an ordinary purchase.
@@ -46,6 +47,7 @@ pub(super) fn outcome(
     tickets: &[TicketRecord],
     refund: &Refund,
     tax: u64,
+    sold: Option<&Order>,
 ) -> String {
     let old = tickets.iter().filter(|ticket| refund.tickets.contains(&order_of(ticket.id).1));
     let places = Vec::from_iter(old.map(|ticket| place(texts, event, ticket))).join("\n");
@@ -53,6 +55,9 @@ pub(super) fn outcome(
         return places;
     }
     let amount = amount_with_tax(texts, order, refund.amount, tax);
-    let back = texts.format("exchange-back", &args!(amount));
+    let back = match refund.state {
+        RefundState::Failed => failure(texts, amount, sold),
+        _ => texts.format("exchange-back", &args!(amount)),
+    };
     format!("{places}\n\n{back}")
 }

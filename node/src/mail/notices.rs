@@ -13,6 +13,7 @@ use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::{Reentry, TicketRecord};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::HoldInfo;
+use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::FluentArgs;
 
@@ -111,7 +112,7 @@ pub fn render(
             if let Some(refund) =
                 sold.and_then(|sold| exchanges::refund(sold, amount)).filter(|_| !is_cancelled)
             {
-                let outcome = exchanges::outcome(texts, event, &order, &own, refund, tax);
+                let outcome = exchanges::outcome(texts, event, &order, &own, refund, tax, sold);
                 let dates = exchanges::dates(texts, Some(event), other);
                 ("refunded-exchanged", args!(outcome), dates + &receipt)
             } else {
@@ -120,7 +121,7 @@ pub fn render(
                 let back = if is_unpaid {
                     texts.get("back-nothing")
                 } else {
-                    money_back(texts, &order, amount, tax, sold)
+                    money_back(texts, &order, amount, tax, sold, refund)
                 };
                 let outcome = returned(texts, event, &own, refund, back);
                 let id = match (is_cancelled, is_unpaid) {
@@ -134,12 +135,7 @@ pub fn render(
         }
         NoticeKind::RefundFailed { amount, .. } => {
             let amount = texts.money(Money { amount, currency: event.event.terms.currency });
-            let back = texts.get(if sold.is_some_and(Order::is_disputed) {
-                "back-disputed"
-            } else {
-                "back-owed"
-            });
-            ("refund-failed", args!(amount, back), facts(texts, event))
+            ("refund-failed", args!(amount, back = debt(texts, sold)?), facts(texts, event))
         }
         NoticeKind::PaymentFailed(order) => with_receipt("payment-failed", order)?,
         NoticeKind::ExchangeRefused(order) => with_receipt("exchange-refused", order)?,
@@ -167,7 +163,21 @@ pub fn render(
         // The service composes the other e-mails.
         _ => return None,
     };
-    let email = about_event(texts, account.email.to_string(), event, id, args);
+    let lines = lines + &losses(texts, notice, ledger, event);
+    let mut email = about_event(texts, account.email.to_string(), event, id, args);
+    email.text += &message;
+    Some(with_link(texts, email, account, event, lines, tickets))
+}
+
+/// Ends an e-mail with these lines, and the link to the tickets.
+fn with_link(
+    texts: &Texts,
+    email: Email,
+    account: &Account,
+    event: &EventView,
+    lines: String,
+    tickets: &str,
+) -> Email {
     let link = texts.format(
         if account.role == Role::Guest { "guest-link" } else { "tickets-link" },
         &args!(link = tickets),
@@ -176,7 +186,7 @@ pub fn render(
     // The e-mails of a bundle have no codes, and their list of dates fills a phone's screen.
     let [first, second] =
         if event.event.bundle().is_some() { [link, lines] } else { [lines, link] };
-    Some(Email { text: format!("{}{message}\n{first}\n\n{second}\n", email.text), button, ..email })
+    Email { text: format!("{}\n{first}\n\n{second}\n", email.text), button, ..email }
 }
 
 /// The paragraph with the announcement, or with the reason for a cancellation; empty if this e-mail
@@ -266,7 +276,7 @@ pub fn seats_revoked(texts: &Texts, to: String, event: &EventView) -> Email {
 
 /// The sale is cancelled first. If the node crashes then, the catalog shows the event as cancelled
 /// only after another request.
-fn is_cancelled(event: &EventView) -> bool {
+pub fn is_cancelled(event: &EventView) -> bool {
     event.event.status == EventStatus::Cancelled
         || event.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::Cancelled)
 }
@@ -325,6 +335,7 @@ fn money_back(
     amount: u64,
     tax: u64,
     sold: Option<&Order>,
+    refund: Option<NewRefund<'_>>,
 ) -> String {
     let money = |amount| texts.money(Money { amount, currency: order.currency });
     let (is_in_person, owed) =
@@ -334,8 +345,10 @@ fn money_back(
         sold.refunds.iter().rfind(|refund| refund.by == Actor::System && refund.amount > 0)
     });
     let paid = amount_with_tax(texts, order, amount, tax);
+    let has_failed = |refund: &Refund| refund.state == RefundState::Failed;
     match (amount, unpaid) {
         (0, _) if order.total == 0 => texts.get("back-free"),
+        (0, Some(refund)) if has_failed(refund) && debt(texts, sold).is_none() => String::new(),
         (0, Some(refund)) if is_in_person => {
             texts.format("back-collect", &args!(amount = money(refund.amount.max(owed))))
         }
@@ -344,6 +357,9 @@ fn money_back(
             texts.format("back-by-hand", &args!(amount = money(owed)))
         }
         (0, _) => texts.get("back-nothing"),
+        _ if !is_in_person && refund.is_some_and(|refund| has_failed(refund.new)) => {
+            failure(texts, money(amount), sold)
+        }
         _ if is_in_person && owed > 0 => {
             texts.format("back-partly", &args!(amount = paid, owed = money(owed)))
         }
@@ -354,6 +370,21 @@ fn money_back(
     }
 }
 
+/// The sentence about what a failed refund leaves open; `None` if that is settled by now.
+fn debt(texts: &Texts, sold: Option<&Order>) -> Option<String> {
+    match sold {
+        Some(sold) if sold.is_disputed() => Some(texts.get("back-disputed")),
+        Some(sold) if sold.unpaid_refunds() == 0 => None,
+        _ => Some(texts.get("back-owed")),
+    }
+}
+
+/// Takes the place of the promise of a refund that has failed by now. Empty if it was made up for.
+pub(super) fn failure(texts: &Texts, amount: String, sold: Option<&Order>) -> String {
+    let text = debt(texts, sold).map(|back| texts.format("refund-failed", &args!(amount, back)));
+    text.unwrap_or_default()
+}
+
 /// What a refund does to the tickets of its order. `back` is a sentence about the money.
 fn returned(
     texts: &Texts,
@@ -362,6 +393,10 @@ fn returned(
     refund: Option<NewRefund<'_>>,
     back: String,
 ) -> String {
+    // The cancellation has not reached this order yet, so its tickets only look valid.
+    if is_cancelled(event) && tickets.iter().any(|one| !one.void && !one.moved) {
+        return back;
+    }
     let earlier = refund.map_or(&[][..], |refund| refund.earlier);
     let was_void = |ticket: &TicketRecord| {
         earlier.iter().any(|refund| refund.tickets.contains(&order_of(ticket.id).1))
@@ -396,6 +431,18 @@ fn returned(
         texts.format("returned-some", &args!(back)),
         Vec::from_iter(tickets.iter().map(line)).join("\n")
     )
+}
+
+/// A paragraph for the receipt of an order that has lost tickets since; empty for any other.
+fn losses(texts: &Texts, notice: &Notice, ledger: &AccountLedger, event: &EventView) -> String {
+    let NoticeKind::Ordered(order) = notice.news else { return String::new() };
+    let tickets = ledger.tickets_in(notice.user, order);
+    let lost = tickets.iter().filter(|ticket| ticket.void || ticket.moved).map(|ticket| {
+        let state = if ticket.void { "state-returned" } else { "state-transferred" };
+        format!("\n{}", texts.format(state, &args!(place = place(texts, event, ticket))))
+    });
+    let lines = String::from_iter(lost);
+    if lines.is_empty() { lines } else { format!("\n{lines}") }
 }
 
 /// The receipt of an order. The footer of its e-mail names the seller.

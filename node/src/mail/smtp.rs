@@ -18,7 +18,7 @@ use lettre::transport::smtp::{Error, commands};
 
 use super::message::{Sender, recipient, undeliverable};
 use super::pool::Pool;
-use super::{Email, Mailer, Refusal, RenderedEmail, SendError};
+use super::{Email, IsCurrent, Mailer, Refusal, RenderedEmail, SendError};
 
 /// The time limit of a TCP connection, before the server says anything.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
@@ -80,13 +80,15 @@ impl SmtpMailer {
         Ok(Self { server, tls, hello, credentials, sender, pool: Pool::new(config.connections) })
     }
 
-    /// `message` learns whether the server accepts bytes that are not ASCII.
+    /// `message` learns whether the server accepts bytes that are not ASCII. Returns whether the
+    /// e-mail was still current, and so was sent.
     async fn deliver(
         &self,
         to: &Address,
         is_urgent: bool,
         message: impl Fn(bool) -> Result<Vec<u8>, SendError>,
-    ) -> Result<(), SendError> {
+        is_current: IsCurrent<'_>,
+    ) -> Result<bool, SendError> {
         loop {
             let mut lease = self.pool.lease(is_urgent).await;
             let (mut connection, is_reused) = match lease.connection.take() {
@@ -111,9 +113,12 @@ impl SmtpMailer {
                 Err(SendError::Unavailable(_)) if is_reused => continue,
                 started => started?,
             }
+            if !is_current() {
+                return Ok(false);
+            }
             Self::transmit(&mut connection, &message).await?;
             lease.connection = Some(connection);
-            return Ok(());
+            return Ok(true);
         }
     }
 
@@ -232,9 +237,13 @@ impl SmtpMailer {
 #[async_trait]
 impl Mailer for SmtpMailer {
     async fn send(&self, email: Email) -> Result<(), SendError> {
+        self.send_if(email, &|| true).await.map(drop)
+    }
+
+    async fn send_if(&self, email: Email, is_current: IsCurrent<'_>) -> Result<bool, SendError> {
         let to = recipient(&email)?;
         let message = |allows_8bit| self.sender.message(&to, &email, allows_8bit);
-        self.deliver(&to, email.is_urgent, message).await
+        self.deliver(&to, email.is_urgent, message, is_current).await
     }
 
     fn render(&self, email: &Email) -> Result<RenderedEmail, SendError> {
@@ -243,7 +252,8 @@ impl Mailer for SmtpMailer {
 
     async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError> {
         let to = email.to.parse().map_err(undeliverable)?;
-        self.deliver(&to, email.is_urgent == Some(true), |_| Ok(email.message.to_vec())).await
+        let message = |_| Ok(email.message.to_vec());
+        self.deliver(&to, email.is_urgent == Some(true), message, &|| true).await.map(drop)
     }
 
     async fn check_connection(&self) -> Result<(), SendError> {

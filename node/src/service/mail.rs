@@ -26,7 +26,9 @@ use parking_lot::Mutex;
 
 use super::Service;
 use super::base::workers::context;
-use crate::mail::{Email, Letterhead, MailStats, Mailer, RenderedEmail, SEND_TIME_MAX, SendError};
+use crate::mail::{
+    Email, IsCurrent, Letterhead, MailStats, Mailer, RenderedEmail, SEND_TIME_MAX, SendError,
+};
 use crate::process::blocking::compute;
 use crate::standby::Standby;
 
@@ -91,15 +93,22 @@ impl State {
 }
 
 impl Service {
-    /// Every e-mail of this node leaves here, through another node if only others reach the mail
-    /// server. See [`Mailer::send`].
+    /// See [`Mailer::send`].
     pub async fn send_email(&self, email: Email) -> Result<(), SendError> {
+        self.send_if(email, &|| true).await.map(drop)
+    }
+
+    /// Every e-mail of this node leaves here, through another node if only others reach the mail
+    /// server. See [`Mailer::send_if`].
+    async fn send_if(&self, email: Email, is_current: IsCurrent<'_>) -> Result<bool, SendError> {
         let mail = &self.mail;
         mail.check_active()?;
         match self.stand_in_for(Duty::Mail) {
-            Some(node) => self.send_through(node, mail.mailer.render(&email)?).await,
+            Some(node) => self.send_through(node, mail.mailer.render(&email)?).await.map(|()| true),
             None => tokio::select! {
-                sent = mail.mailer.send(email) => sent.inspect_err(|error| mail.note_error(error)),
+                sent = mail.mailer.send_if(email, is_current) => {
+                    sent.inspect_err(|error| mail.note_error(error))
+                }
                 // A server that never responds would hold up each waiting e-mail in turn.
                 node = self.wait_for_stand_in(Duty::Mail) => {
                     Err(SendError::Unavailable(format!("the next try goes through {node}")))
@@ -122,20 +131,19 @@ impl Service {
         }
     }
 
-    /// Like [`Self::send_email`], with the brand of the house. Returns whether there was an e-mail.
+    /// Like [`Self::send_if`], with the brand of the house.
     async fn send_with_letterhead(
         &self,
-        email: Option<Email>,
+        email: Email,
         kind: Mail,
+        is_current: IsCurrent<'_>,
     ) -> Result<bool, SendError> {
-        let Some(email) = email else { return Ok(false) };
         let brand = self.brand();
         let mut letterhead = Letterhead { brand: brand.view().clone(), logo: None };
         if brand.view().has_logo {
             letterhead.logo = compute(move || brand.paper_logo().cloned()).await?;
         }
-        self.send_email(Email { letterhead, is_urgent: kind == Mail::Urgent, ..email })
+        self.send_if(Email { letterhead, is_urgent: kind == Mail::Urgent, ..email }, is_current)
             .await
-            .map(|()| true)
     }
 }

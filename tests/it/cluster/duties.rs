@@ -88,6 +88,14 @@ async fn tickets_links_and_alerts_arrive_although_one_node_cannot_mail() {
 
     (1..=3).for_each(|node| cluster.set_clock(node, "+5m"));
     await_email("ops@example.net", "email_failing on n1").await;
+
+    // Node 1 sends links itself, so it must learn of their unknown outcome from the other node.
+    let bob = people::register(&visitor, "bob").await.email;
+    server.set(Behaviour { hangs_up: true, ..Behaviour::default() });
+    let _ = visitor.post("/user/password/reset", &json!({"email": bob})).await.expect(202);
+    let is_given_up = async || cluster.log(1).contains("gave up an e-mail").then_some(());
+    eventually("the last try", TIMEOUT, is_given_up).await;
+    assert_eq!(server.messages().iter().filter(|email| email.contains(&bob)).count(), 3);
     drop(silent);
     let _opened = MailServer::listen(&blocked, Behaviour::default()).await.expect("the port");
     await_repair(&cluster, "can_mail").await;

@@ -8,7 +8,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, Mail, Notice, NoticeKind, TransferStep};
 use boxoffice_ledger::command::{Event, EventStatus, IncidentKind, Role};
-use boxoffice_ledger::ids::{EventId, TicketId};
+use boxoffice_ledger::ids::{EventId, TicketId, WebhookId};
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::tickets::{TicketOffer, TicketRecord};
@@ -16,6 +16,7 @@ use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::states::HoldState;
 use fluent_bundle::FluentArgs;
 
+use crate::mail::outdated::{Holdings, is_settled};
 use crate::mail::{
     Compose, Email, MailedTicket, SendError, exchanges, incidents, notices, strangers,
 };
@@ -36,10 +37,24 @@ impl Service {
         number: u64,
         kind: Mail,
     ) -> Result<bool, SendError> {
-        let Some(notice) = self.account_ledger(group)?.read().notices().get(number).cloned() else {
+        let accounts = self.account_ledger(group)?;
+        let Some(notice) = accounts.read().notices().get(number).cloned() else {
             return Ok(false);
         };
-        self.send_with_letterhead(self.render(group, &notice).await?, kind).await
+        let basis = || {
+            let holdings = Holdings::of(&notice, &accounts.read());
+            let catalog = self.replicas.catalog.read();
+            let event = notice.event.and_then(|event| catalog.event(event));
+            (holdings, event.map(|event| (event.status, event.starts_at, event.is_undated)))
+        };
+        // A server may take minutes to get ready. If things change meanwhile, it is written again.
+        loop {
+            let before = basis();
+            let Some(email) = self.render(group, &notice).await? else { return Ok(false) };
+            if self.send_with_letterhead(email, kind, &|| basis() == before).await? {
+                return Ok(true);
+            }
+        }
     }
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
@@ -61,6 +76,9 @@ impl Service {
             }
             let asked = self.ask_event(linearizable(context_of_system()), event);
             let order = Box::pin(asked.order(event, incident.order)).await?.value;
+            if order.as_ref().is_some_and(|found| is_settled(*incident, &found.order)) {
+                return Ok(None);
+            }
             let is_disputed = order.is_some_and(|found| found.order.is_disputed());
             let event = self.view_of_sale(event)?;
             let texts = self.languages.house();
@@ -178,6 +196,12 @@ impl Service {
         event: &EventView,
     ) -> BackendResult<Option<Email>> {
         let accounts = self.account_ledger(group)?;
+        let holdings = Holdings::of(notice, &accounts.read());
+        if holdings.has_outdated(notice, notices::is_cancelled(event))
+            || Box::pin(self.has_left_waitlist(cx, notice)).await?
+        {
+            return Ok(None);
+        }
         let texts = self.texts_about_event(notice, account).await;
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
@@ -255,6 +279,17 @@ impl Service {
                 Ok(email.filter(|_| !is_outdated).map(|email| Email { tickets, ..email }))
             }
         }
+    }
+
+    /// Whether news for a waiting list is addressed to somebody who is no longer on it.
+    async fn has_left_waitlist(&self, cx: Context, notice: &Notice) -> BackendResult<bool> {
+        let (NoticeKind::Changed { is_waiting: true, .. }, Some(event)) =
+            (&notice.news, notice.event)
+        else {
+            return Ok(false);
+        };
+        let entries = self.ask_event(linearizable(cx), event).waitlists(notice.user).await?.value;
+        Ok(entries.iter().all(|entry| entry.event != event))
     }
 
     /// With the event's id, the page can show the event before the recipient logs in.
@@ -430,7 +465,7 @@ impl Service {
             NoticeKind::SecondFactorRemoved => {
                 texts.email(to, "factor-removed", &FluentArgs::new())
             }
-            NoticeKind::WebhookDisabled(webhook) => {
+            NoticeKind::WebhookDisabled(webhook) if self.is_disabled(*webhook) => {
                 texts.email(to, "webhook-disabled", &args!(webhook = webhook.to_string()))
             }
             _ => return Ok(None),
@@ -473,6 +508,11 @@ impl Service {
             .map(|(title, items)| format!("{}\n\n- {}\n\n", texts.get(title), items.join("\n- ")))
             .collect();
         Ok(texts.email(to, "access-ended", &args!(why, lists)))
+    }
+
+    /// False for a webhook that was enabled again, or deleted.
+    fn is_disabled(&self, webhook: WebhookId) -> bool {
+        self.replicas.catalog.read().webhooks().get(webhook).is_some_and(|hook| !hook.active)
     }
 
     /// An account's webhooks that may no longer be called.

@@ -341,7 +341,8 @@ impl Service {
             Some(LinkRequest::Written(message)) => Some(*message),
             None => None,
         };
-        self.send_with_letterhead(message, Mail::Urgent).await
+        let Some(message) = message else { return Ok(false) };
+        self.send_with_letterhead(message, Mail::Urgent, &|| true).await
     }
 }
 

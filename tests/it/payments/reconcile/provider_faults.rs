@@ -195,6 +195,10 @@ async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks()
         "{problems:?}"
     );
 
+    // What is settled is no longer mailed.
+    for subject in ["A refund failed", "A payment is disputed"] {
+        shop.cluster.email_with("help@example.net", subject).await.expect("the house is told");
+    }
     shop.control("dispute", json!({"payment_intent": payment, "status": "lost"})).await;
     let _ =
         shop.coordinator.post(&format!("/order/{failing}/refund"), &json!({})).await.expect(201);
