@@ -5,6 +5,7 @@
 mod bucket;
 pub mod clusters;
 mod drill;
+mod retention_clock;
 mod shards;
 mod survivor;
 mod unattended;

@@ -1,6 +1,7 @@
 //! Where backups are stored: a directory, or a bucket of an S3-compatible service. Several clusters
 //! can share it, each with its own folder.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -156,6 +157,21 @@ pub fn open_own(config: &Backup, data_dir: &Path, cluster_id: ClusterId) -> anyh
         None => location.create(cluster_id)?,
     };
     Ok(target.leaving_room_for(data_dir))
+}
+
+/// The directories in which a node has backups of its cluster: the configured one, and the default
+/// one, which it may have used earlier. Blocks, and creates nothing.
+///
+/// # Errors
+/// When the key cannot be read.
+pub fn open_dirs(
+    config: &Backup,
+    data_dir: &Path,
+    cluster_id: ClusterId,
+) -> anyhow::Result<Vec<Target>> {
+    let dirs = BTreeSet::from_iter(config.dir.clone().into_iter().chain([default_dir(data_dir)]));
+    let used = dirs.iter().filter(|dir| dir.join(cluster_id.to_string()).is_dir());
+    used.map(|dir| Location::at(dir, config.key_file.as_deref())?.open(cluster_id)).collect()
 }
 
 /// The directory of backups if none is configured.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use boxoffice_ledger::ids::BackupId;
+use minicbor::{Decode, Encode};
 use tokio::time::Instant;
 
 use super::format::name;
@@ -13,29 +14,85 @@ use super::target::Target;
 /// A write whose response was lost has taken effect after this long, or never will.
 const IN_FLIGHT_MAX: Duration = Duration::from_secs(10 * 60);
 
-/// Deletes this cluster's oldest backups beyond the configured number, and incomplete ones older
-/// than the newest. The last good backup stays, and so does any later one that may be good.
+/// What a backup is good for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Condition {
+    #[n(0)]
+    Incomplete,
+    /// It may break an invariant.
+    #[n(1)]
+    Suspect,
+    /// It is complete, but cannot be read, or is older than a good one and was not read.
+    #[n(2)]
+    Unknown,
+    #[n(3)]
+    Good,
+}
+
+pub type Inventory = BTreeMap<BackupId, Condition>;
+
+/// The backups of a target, up to `newest`.
+///
+/// # Errors
+/// When the target fails.
+pub async fn inventory(target: &Target, newest: Option<BackupId>) -> anyhow::Result<Inventory> {
+    let mut found = Inventory::new();
+    let mut has_good = false;
+    let all = target.backups().await?.into_iter().rev();
+    for backup in all.filter(|backup| newest.is_none_or(|newest| *backup <= newest)) {
+        let condition = if !target.has(&name::manifest(backup)).await? {
+            Condition::Incomplete
+        } else if has_good {
+            Condition::Unknown
+        } else {
+            match Stored::open(target, backup).await {
+                Ok(stored) if stored.manifest.is_suspect => Condition::Suspect,
+                Ok(_) => Condition::Good,
+                Err(_) => Condition::Unknown,
+            }
+        };
+        has_good |= condition == Condition::Good;
+        found.insert(backup, condition);
+    }
+    Ok(found)
+}
+
+/// The oldest backups beyond `keep`, and incomplete ones older than the newest. The last good
+/// backup stays, and so does any later one that may be good.
+pub fn outdated(all: &Inventory, newest: BackupId, keep: usize) -> Vec<BackupId> {
+    let mut whole = 0;
+    let mut has_good = false;
+    let mut found = Vec::new();
+    for (&backup, &condition) in all.iter().rev() {
+        whole += usize::from(condition != Condition::Incomplete);
+        let is_over = match condition {
+            Condition::Incomplete => backup < newest,
+            Condition::Suspect => whole > keep,
+            Condition::Unknown | Condition::Good => whole > keep && has_good,
+        };
+        has_good |= condition == Condition::Good;
+        found.extend(is_over.then_some(backup));
+    }
+    found
+}
+
+/// Deletes the [`outdated`] backups of a target.
 ///
 /// # Errors
 /// When the target fails.
 pub async fn forget_old(target: &Target, newest: BackupId, keep: usize) -> anyhow::Result<()> {
-    let mut whole = 0;
-    let mut has_good = false;
-    for backup in target.backups().await?.into_iter().rev() {
-        let is_whole = target.has(&name::manifest(backup)).await?;
-        whole += usize::from(is_whole);
-        let mut is_over = if is_whole { whole > keep } else { backup < newest };
-        if is_whole && !has_good {
-            let stored = Stored::open(target, backup).await;
-            let is_suspect = stored.ok().map(|stored| stored.manifest.is_suspect);
-            has_good = is_suspect == Some(false);
-            is_over &= is_suspect == Some(true);
-        }
-        if is_over {
-            target.remove(backup).await?;
-            tracing::info!(%backup, "removed an old backup");
-        }
+    for backup in outdated(&inventory(target, None).await?, newest, keep) {
+        forget(target, backup).await?;
     }
+    Ok(())
+}
+
+/// # Errors
+/// When the target fails.
+pub async fn forget(target: &Target, backup: BackupId) -> anyhow::Result<()> {
+    target.remove(backup).await?;
+    tracing::info!(%backup, "removed an old backup");
     Ok(())
 }
 
@@ -76,6 +133,24 @@ mod tests {
 
     use super::*;
     use crate::backup::target::fresh_id;
+
+    #[test]
+    fn the_last_good_backup_outlasts_any_number_of_doubtful_ones() {
+        use Condition::{Good, Incomplete, Suspect, Unknown};
+        let ids = [1, 2, 3, 4].map(fresh_id);
+        // Oldest first. Two are kept.
+        for (conditions, deleted) in [
+            ([Good, Good, Good, Good], vec![1, 0]),
+            ([Good, Suspect, Suspect, Suspect], vec![1]),
+            ([Good, Unknown, Suspect, Suspect], vec![]),
+            ([Unknown, Good, Suspect, Suspect], vec![0]),
+            ([Good, Incomplete, Good, Incomplete], vec![1]),
+        ] {
+            let all = ids.into_iter().zip(conditions).collect();
+            let deleted = Vec::from_iter(deleted.into_iter().map(|at: usize| ids[at]));
+            assert_eq!(outdated(&all, ids[3], 2), deleted, "{conditions:?}");
+        }
+    }
 
     #[tokio::test(start_paused = true)]
     async fn an_attempt_is_deleted_once_it_cannot_complete() {

@@ -11,6 +11,7 @@ pub mod jobs_worker;
 mod original;
 pub mod reachability_worker;
 mod remote_history;
+pub mod retention_worker;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -37,6 +38,8 @@ pub struct State {
     broken: Mutex<BTreeMap<GroupId, Vec<Violation>>>,
     /// The newest backup that this node has found damaged.
     damage: Mutex<Option<damage::Found>>,
+    /// Held while the directories with backups are opened to list them.
+    dirs_turn: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl State {
@@ -48,6 +51,7 @@ impl State {
             secret: fingerprint(secret),
             broken: Mutex::default(),
             damage: Mutex::default(),
+            dirs_turn: Arc::default(),
         }
     }
 

@@ -36,6 +36,7 @@ pub fn start(service: &Arc<Service>) {
     all.start_as("proofs", Worker::Mail, mail::proofs_worker::run);
     all.start_as("probes", Worker::Mail, mail::reachability_worker::run);
     all.start_as("probes", Worker::Backups, backup::reachability_worker::run);
+    all.start_as("retention", Worker::Backups, backup::retention_worker::run);
     all.start_as("public_url", Worker::Alerts, cluster::public_url_worker::run);
     for group in service.followable_groups().filter(|group| service.has_group(*group)) {
         all.start_in(group, Worker::Webhooks, changes::webhooks_worker::run);

@@ -254,3 +254,36 @@ async fn a_flipped_bit_in_the_newest_backup_is_reported_and_a_full_backup_follow
     let is_valid = async || backup(&verify).status.success().then_some(());
     shop::eventually("a valid backup", TIMEOUT, is_valid).await;
 }
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_node_deletes_its_own_backups_once_other_nodes_have_enough_newer_ones() {
+    let backup = Backup { enabled: false, keep: 2, ..Backup::default() };
+    let cluster = Cluster::start(Options { backup, ..Options::default() }).expect("it starts");
+    let kept = || {
+        let list = |dir: PathBuf| std::fs::read_dir(dir).into_iter().flatten().flatten();
+        let clusters = (1..=3).flat_map(|node| list(cluster.data_dir(node).join("backups")));
+        let names = clusters.flat_map(|one| list(one.path())).map(|one| one.file_name());
+        let mut names = Vec::from_iter(names.filter_map(|name| name.into_string().ok()));
+        names.retain(|name| name.starts_with("bck_"));
+        names.sort();
+        json!(names)
+    };
+    let await_kept = async |ids: Value| {
+        shop::eventually("the newest two", TIMEOUT, async || (kept() == ids).then_some(())).await;
+    };
+    create(&cluster);
+    let second = create(&cluster);
+    let first_leader = cluster.leader(0).await.expect("a leader");
+    let create_elsewhere = async || {
+        cluster.stop(first_leader).expect("it stops");
+        cluster.leader(0).await.expect("another leader");
+        let id = create(&cluster);
+        cluster.spawn(first_leader).and_then(|()| cluster.wait_ready()).expect("it starts");
+        id
+    };
+    let third = create_elsewhere().await;
+    await_kept(json!([second, third])).await;
+    let fourth = create_elsewhere().await;
+    await_kept(json!([third, fourth])).await;
+}

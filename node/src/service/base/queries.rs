@@ -10,8 +10,8 @@ use boxoffice_ledger::accounts::{Account, ClusterIdentity};
 use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{
-    AttemptId, EventId, HoldId, MediaHash, OrderId, PersonId, PlanHash, RefundId, Request,
-    SessionId, TicketId, UserId,
+    AttemptId, BackupId, EventId, HoldId, MediaHash, OrderId, PersonId, PlanHash, RefundId,
+    Request, SessionId, TicketId, UserId,
 };
 use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::change::ChangeId;
@@ -38,6 +38,7 @@ use super::replies::{
 };
 use super::wire;
 use super::wire::Streamed;
+use crate::backup::retention::Condition;
 use crate::changes::journal::JournalRows;
 use crate::cluster::inspect::check::{Compared, Expected};
 use crate::mail::{Refusal, RenderedEmail};
@@ -151,6 +152,10 @@ queries! {
     /// the mail server has refused it.
     125 [once] fn send_rendered_email(email: RenderedEmail)
         -> Read<Result<(), (String, Option<Refusal>)>>;
+    /// The backups up to this one in the node's directories.
+    160 fn stored_backups(last: BackupId) -> Read<Vec<(BackupId, Condition)>>;
+    /// See [`Service::trusted_lead_us`].
+    161 fn trusted_lead_us() -> Read<i64>;
 
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;

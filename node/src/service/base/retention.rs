@@ -3,7 +3,8 @@
 //!
 //! Steady time cannot jump, but it falls behind whenever the cluster is down. So this is steady
 //! time, plus as much of the lead of wall time as this node has seen for a whole day. A file
-//! keeps what it has seen, because the lead of an old outage lasts for ever.
+//! keeps what it has seen, because the lead of an old outage lasts for ever. A new node begins
+//! with what its peers trust, and a restored one at the time of the cut.
 
 use std::fs;
 use std::sync::Arc;
@@ -11,8 +12,11 @@ use std::time::Duration;
 
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::time::{Steady, Timestamp};
+use futures::future::join_all;
 use tokio::time::Instant;
 
+use super::context::linearizable;
+use super::workers::{PAUSE, context};
 use crate::process::blocking::blocking;
 use crate::service::Service;
 
@@ -68,8 +72,18 @@ pub async fn keep(service: Arc<Service>) {
     if let Some(clock) = stored.ok().as_deref().and_then(RetentionClock::from_text) {
         *service.base.retention.lock() = clock;
     }
+    // Until then, the catalog may lack members, and its steady time may be old.
+    while service.barrier(linearizable(context()), CATALOG).await.is_err() {
+        tokio::time::sleep(PAUSE).await;
+    }
+    let mut ticks = tokio::time::interval(SAVE_EVERY);
+    ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
-        tokio::time::sleep(SAVE_EVERY).await;
+        ticks.tick().await;
+        if service.trusted_lead_us() == 0 {
+            let inherited_us = inherited_lead_us(&service).await;
+            service.base.retention.lock().trusted_us = inherited_us;
+        }
         service.retention_clock();
         let Some(text) = service.base.retention.lock().to_text() else { continue };
         let file = service.base.retention_file.clone();
@@ -81,7 +95,22 @@ pub async fn keep(service: Arc<Service>) {
     }
 }
 
+/// The largest lead that this node need not see for itself: one that a peer trusts, or the one that
+/// reaches the cut of a restore. That time has passed, or the restore would have been refused.
+async fn inherited_lead_us(service: &Service) -> i64 {
+    let recovery = service.replicas.catalog.read().backup_status().recovery;
+    let of_cut = recovery.map(|one| one.cut_at.0 as i64 - service.steady(CATALOG).0 as i64);
+    let ask = |node| service.ask_node(context(), CATALOG, node).trusted_lead_us();
+    let responses = join_all(service.settled_replicas(CATALOG).into_iter().map(ask)).await;
+    responses.into_iter().flatten().map(|read| read.value).chain(of_cut).fold(0, i64::max)
+}
+
 impl Service {
+    /// How far the retention clock may be ahead of steady time, in microseconds.
+    pub fn trusted_lead_us(&self) -> i64 {
+        self.base.retention.lock().trusted_us
+    }
+
     /// Use this instead of [`Service::clock`] to decide that something is old enough to be deleted,
     /// or ends for good. It is never later.
     pub fn retention_clock(&self) -> Timestamp {

@@ -11,7 +11,7 @@ use boxoffice_api::limits::proofs::{OpenedKeys, ProofBatch};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::feature_level::FeatureLevel;
-use boxoffice_ledger::ids::{AttemptId, MediaHash, Request};
+use boxoffice_ledger::ids::{AttemptId, BackupId, MediaHash, Request};
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::journal::JournalRow;
 use boxoffice_ledger::money::{Currency, Money};
@@ -27,6 +27,7 @@ use prost::Message;
 
 use super::Local;
 use crate::backup::chain::{Snapshot, Source};
+use crate::backup::retention::Condition;
 use crate::changes::journal::JournalRows;
 use crate::mail::{Refusal, RenderedEmail, SendError};
 use crate::process::blocking::blocking;
@@ -231,6 +232,18 @@ impl Local<'_> {
             Err(other) => Err((other.to_string(), None)),
         };
         self.done(sent)
+    }
+
+    pub async fn stored_backups(
+        self,
+        last: BackupId,
+    ) -> BackendResult<Read<Vec<(BackupId, Condition)>>> {
+        let found = self.service.stored_backups(last).await;
+        self.done(found.map_err(|error| Failure::NotReady(format!("{error:#}")))?)
+    }
+
+    pub async fn trusted_lead_us(self) -> BackendResult<Read<i64>> {
+        self.done(self.service.trusted_lead_us())
     }
 
     pub async fn is_authorizing(self, attempt: AttemptId) -> BackendResult<Read<bool>> {
