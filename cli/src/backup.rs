@@ -17,7 +17,7 @@ use boxoffice_ledger::ids::BackupId;
 use boxoffice_node::process::settings;
 use clap::{Args, Subcommand};
 
-use super::convert::steps::quote;
+use super::convert::steps::quote_path;
 use super::terminal::output::Output;
 use boxoffice_node::backup::location::{Location, default_dir};
 use boxoffice_node::backup::reading::{self, Listed, Stored};
@@ -113,7 +113,7 @@ impl LocationArgs {
         let config = self.config.clone().or_else(crate::connection::default_config);
         let config = config.filter(|_| self.from.is_none());
         let all = [("--from", &self.from), ("--key-file", &self.key_file), ("--config", &config)];
-        let given = all.iter().filter_map(|(name, path)| Some((name, quote(path.as_ref()?))));
+        let given = all.iter().filter_map(|(name, path)| Some((name, quote_path(path.as_ref()?))));
         Vec::from_iter(given.map(|(name, path)| format!("{name} {path}"))).join(" ")
     }
 

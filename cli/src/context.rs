@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::bail;
+use boxoffice_cluster_config::shell::quote;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
@@ -154,7 +155,8 @@ fn set(contexts: &mut Contexts, args: SetArgs) -> anyhow::Result<()> {
         true => eprintln!("context {} is set, and is the current one", args.name),
         false => eprintln!(
             "context {} is set; to make it the current one: boxoffice context use {}",
-            args.name, args.name
+            args.name,
+            quote(&args.name)
         ),
     }
     Ok(())

@@ -18,6 +18,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::auth::TTL_MAX;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_ledger::command::Role;
 use boxoffice_node::process::stderr;
 use clap::Args;
@@ -222,7 +223,7 @@ impl Ready<'_> {
     }
 
     fn details(&self) -> Vec<String> {
-        let data = self.cluster.dir.display();
+        let data = quote(self.cluster.dir.display());
         let provider = self.cluster.provider.url();
         let mut lines: Vec<String> =
             self.urls.iter().map(|url| format!("  Node   {url}")).collect();

@@ -6,6 +6,8 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
+use crate::live::Need;
+
 /// The payment provider.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, IntoStaticStr, VariantNames,
@@ -76,6 +78,10 @@ pub struct Payment {
     /// The key with which the checkout page calls Stripe, `pk_...`. Every visitor can read it.
     /// Required with Stripe.
     pub publishable_key: Option<String>,
+    /// What this shop does without, although its key is live. Otherwise it needs `mail.smtp`,
+    /// `public_url`, and backups outside `data_dir`: a new cluster is refused without them, and a
+    /// running one reports a problem. Default: nothing is waived.
+    pub live_without: Option<Vec<Need>>,
     /// The ways to pay that the checkout offers. The list must have `card`, which includes Apple
     /// Pay and Google Pay. It must be the same on every node. Default: only `card`.
     pub methods: Option<Vec<PaymentMethod>>,
@@ -133,6 +139,11 @@ const SECRETS_MAX: usize = 4;
 const AUTHENTICATION_TIMEOUT_S_MAX: u64 = 600;
 
 impl Payment {
+    /// Whether the publishable key is one of Stripe's live mode.
+    pub fn has_live_key(&self) -> bool {
+        self.publishable_key.as_deref().is_some_and(|key| key.starts_with("pk_live_"))
+    }
+
     /// All mistakes in the section.
     pub(crate) fn errors(&self) -> Vec<String> {
         if self.provider == ProviderKind::None {

@@ -43,12 +43,13 @@ const OF_TOOLS: [&str; 9] = [
 ];
 
 /// The settings that are lists. In a variable, commas separate their items.
-const LISTS: [&str; 7] = [
+const LISTS: [&str; 8] = [
     "allowed_origins",
     "beacon.endpoints",
     "limits.exempt",
     "limits.metrics_readers",
     "limits.proxies",
+    "payment.live_without",
     "payment.methods",
     "payment.webhook_secret_files",
 ];

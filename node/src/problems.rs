@@ -28,6 +28,7 @@ pub enum Kind {
     EmailFailing,
     EmailGivenUp,
     StartShifted,
+    SetupIncomplete,
     WorkStuck,
     RequestsFailing,
     PaymentsFailing,
@@ -63,8 +64,8 @@ impl Kind {
                 "This node sells nothing. See BoxofficeNotReady in docs/operations.md."
             }
             Self::NodeDown => {
-                "Start that node, or run `boxoffice cluster replace`: see \"A dead node\" in \
-                 docs/members.md."
+                "If other nodes reach that node, repair the link to it. If not, start it, or do \
+                 what `boxoffice cluster status` advises."
             }
             Self::ReplicasDiffer => "See \"Replicas that differ\" in docs/operations.md.",
             Self::DiskFilling => {
@@ -114,6 +115,10 @@ impl Kind {
             Self::StartShifted => {
                 "This version has newer rules for the venue's time zone. Open each event in the \
                  console, and choose its start."
+            }
+            Self::SetupIncomplete => {
+                "The shop takes real money, and sales go on. Change the configuration of each \
+                 node, and restart them one by one."
             }
             Self::RequestsFailing => {
                 "Search the node's log for \"request failed\". Status 500 is a bug: report it. For \
@@ -168,6 +173,7 @@ impl Kind {
             Self::PaypalInactive => "paypal-is-not-active",
             Self::EmailFailing | Self::EmailGivenUp => "e-mails-do-not-arrive",
             Self::StartShifted => "an-event-shows-the-wrong-time",
+            Self::SetupIncomplete => "the-setup-is-incomplete",
             Self::WorkStuck => "background-work-is-stuck",
             Self::RequestsFailing => "requests-fail",
             Self::PaymentsFailing | Self::UnknownPaymentMethods => "nobody-can-pay",
@@ -187,8 +193,8 @@ impl Kind {
         Self::VARIANTS.iter().copied().find(|kind| kind.into_str() == name)
     }
 
-    /// False for work of the staff, and for what strangers cause. That can last for days, during
-    /// which a monitor that is already alarmed would hide a dead server.
+    /// False for work of the staff, gaps in the setup, and what strangers cause. These can last for
+    /// days, during which a monitor that is already alarmed would hide a dead server.
     pub fn stops_ping(self) -> bool {
         match self {
             Self::CardTesting
@@ -198,6 +204,7 @@ impl Kind {
             | Self::PaypalInactive
             | Self::EmailGivenUp
             | Self::StartShifted
+            | Self::SetupIncomplete
             | Self::WalletCertificate => false,
             Self::GroupHalted
             | Self::BrokenInvariant

@@ -351,7 +351,10 @@ impl PeerClient {
 
     /// Expels this node for good, also after a restart, because a peer has shown that it lost data.
     pub fn expel_as_stale(&self, peer: u64, detail: &str) {
-        let replace = format!("replace it with `boxoffice cluster replace {}`", self.node);
+        let replace = format!(
+            "if a majority is left, replace it with `boxoffice cluster replace {}`",
+            self.node
+        );
         let reason = format!("n{peer} refuses this node: {detail}; {replace}");
         if let Err(error) = self.identity.record_refusal(&reason) {
             tracing::warn!(%error, "failed to record the refusal in the data directory");

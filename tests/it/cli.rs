@@ -7,6 +7,7 @@ mod context;
 pub mod dev;
 mod files;
 mod help;
+mod live;
 mod operators;
 mod queues;
 pub mod run;

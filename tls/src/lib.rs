@@ -57,7 +57,7 @@ pub enum TlsError {
     },
     /// All users of the machine can access a private key.
     #[error(
-        "{path} is readable by other users: run chmod 600 {path}, and consider replacing the key",
+        "{path} is readable by other users: run chmod 600 on it, and consider replacing the key",
         path = path.display()
     )]
     Exposed { path: PathBuf },

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::shell::quote;
 use clap::{Args, Subcommand};
 use serde_json::json;
 
@@ -180,7 +181,7 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
                 print_object(args.common.output, &made);
                 eprintln!(
                     "next: boxoffice user login --email {} --password-file FILE",
-                    args.person.email
+                    quote(&args.person.email)
                 );
             }
             UserCommand::Login(args) => {

@@ -74,11 +74,10 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
         "force": args.force,
         "accept_lost_sales": args.accept_lost_sales,
     });
-    if args.consent.is_dry_run() {
-        let mut rehearsal = body.clone();
-        rehearsal["dry_run"] = true.into();
-        client.post("/restore/activate", &rehearsal, &format!("rehearse-{incarnation}")).await?;
-    }
+    // An objection, such as a newer backup, must come before the question about refunds.
+    let mut rehearsal = body.clone();
+    rehearsal["dry_run"] = true.into();
+    client.post("/restore/activate", &rehearsal, &format!("rehearse-{incarnation}")).await?;
     if args.consent.confirm(&format!(
         "activate the cluster as of {}, and {}",
         cell(&recovery["cut_at"]),

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use boxoffice_api::client::{ClientError, without_nulls};
+use boxoffice_cluster_config::shell::quote;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
@@ -182,8 +183,9 @@ async fn pay(args: PayArgs) -> anyhow::Result<()> {
         match paid["next_action"]["url"].as_str() {
             Some(url) => eprintln!("next: the buyer confirms the payment at {url}"),
             None => eprintln!(
-                "next: the payment is pending; repeat the command with --idempotency-key {key} to \
-                 see its result"
+                "next: the payment is pending; repeat the command with --idempotency-key {} to \
+                 see its result",
+                quote(&key)
             ),
         }
     }

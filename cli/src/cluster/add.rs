@@ -8,6 +8,7 @@ use boxoffice_api::backend::{MemberView, NodeView};
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::addresses::{check_node_url, check_peer_address, check_reachable};
 use boxoffice_cluster_config::groups::Shard;
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_ledger::model::members::{ADDRESS_BYTES_MAX, MemberState};
 use boxoffice_node::cluster::certificates::host;
 use clap::Args;
@@ -119,6 +120,7 @@ pub async fn run(args: &AddArgs) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     };
     template.write(&invitation, &addresses, &members).with_context(|| {
+        let key = quote(&key);
         format!("the node is invited: to write its folder, repeat with --idempotency-key {key}")
     })?;
     template.print_next_steps(invitation.node, &addresses)?;

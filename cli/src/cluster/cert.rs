@@ -6,6 +6,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_tls::certificate::Certificate;
 use boxoffice_tls::files::KeyFiles;
@@ -133,7 +134,7 @@ fn make_ca(args: &CaArgs) -> anyhow::Result<ExitCode> {
     print(&args.place, None, &folder.ca(), &folder.read_ca()?);
     eprintln!(
         "next: boxoffice cluster cert node --dir {} --cluster {} --node 1",
-        args.place.dir.display(),
+        quote(args.place.dir.display()),
         args.place.cluster
     );
     eprintln!(

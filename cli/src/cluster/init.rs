@@ -11,6 +11,7 @@ use std::process::ExitCode;
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_cluster_config::sources::Sources;
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_node::process::secret;
@@ -18,7 +19,7 @@ use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, NODE_DAYS, Validity};
 use clap::Args;
 use serde_json::{Value, json};
 
-use self::production::{Production, absolute, quoted};
+use self::production::{Production, absolute, check_needs, quoted};
 use crate::terminal::output::{Output, table_without};
 
 /// The folder with the CA, beside those of the nodes.
@@ -220,10 +221,11 @@ fn config(args: &InitArgs, nodes: &[Node], node: &Node) -> anyhow::Result<String
 
     let text = lines.join("\n") + "\n";
     let checked = Sources::new("the options", &text, []).configs();
-    checked.context(
+    let configs = checked.context(
         "the options give a configuration that cannot work; `boxoffice cluster init --help` names \
          the option of each setting",
     )?;
+    configs.iter().try_for_each(check_needs)?;
     Ok(text)
 }
 
@@ -317,20 +319,21 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
     let variable = if args.shared { "BOXOFFICE_NODE=N " } else { "" };
     match &args.config_dir {
         Some(at) => eprintln!(
-            "next: copy each node's files to {0} on its machine, as ops/install does, and \
+            "next: copy each node's files to {} on its machine, as ops/install does, and \
              run there:\n  \
-             {variable}boxoffice serve --config {0}/node.toml",
-            at.display()
+             {variable}boxoffice serve --config {}",
+            at.display(),
+            quote(at.join("node.toml").display())
         ),
         None => folders.iter().for_each(|folder| {
-            eprintln!("  {variable}boxoffice serve --config {}", config(folder))
+            eprintln!("  {variable}boxoffice serve --config {}", quote(config(folder)))
         }),
     }
     if let Some(first) = folders.first() {
         eprintln!(
             "then create the cluster, once, from here or from a node:\n  boxoffice cluster \
              bootstrap --config {}",
-            config(first)
+            quote(config(first))
         );
     }
     eprintln!(

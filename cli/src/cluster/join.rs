@@ -11,6 +11,7 @@ use boxoffice_api::backend::Joined;
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_raft::disk::{Disk, RealDisk};
 use boxoffice_raft::peers::address_book::{self, AddressBook};
@@ -138,7 +139,7 @@ pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
         "node {} has joined {}; next: boxoffice serve --config {}",
         joined.node,
         joined.cluster,
-        args.config.display()
+        quote(args.config.display())
     );
     Ok(ExitCode::SUCCESS)
 }

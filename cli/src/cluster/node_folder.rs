@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, ensure};
 use boxoffice_api::backend::MemberView;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_ledger::ids::Hex;
 use boxoffice_node::cluster::shared_settings::hex_fingerprints;
 use boxoffice_node::process::{files, secret};
@@ -154,10 +155,11 @@ impl Template {
             eprintln!("next, start it with these files and an empty data directory:");
             eprintln!("  BOXOFFICE_NODE={node} boxoffice serve");
         } else if self.config.data_dir.starts_with(self.home()) {
-            eprintln!("next:\n  boxoffice serve --config {folder}/node.toml");
+            eprintln!("next:\n  boxoffice serve --config {}/node.toml", quote(&folder));
         } else {
             let program = std::env::current_exe()?;
-            eprintln!("next:\n  ops/install root@{host} {folder} {}", program.display());
+            let words = [quote(format!("root@{host}")), quote(&folder), quote(program.display())];
+            eprintln!("next:\n  ops/install {}", words.join(" "));
         }
         for file in self.files().1 {
             eprintln!("it also needs {}, which is not in that folder", file.display());

@@ -6,6 +6,7 @@ use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
+use boxoffice_cluster_config::shell::quote;
 use serde::{Deserialize, Serialize};
 
 /// The environment variable with the path of the file, if it is not the default.
@@ -96,8 +97,9 @@ impl Contexts {
             format!("known contexts: {}", known.join(", "))
         };
         bail!(
-            "there is no context {name:?} ({known}); create it with `boxoffice context set {name} \
-             --endpoint URL`"
+            "there is no context {name:?} ({known}); create it with `boxoffice context set {} \
+             --endpoint URL`",
+            quote(name)
         )
     }
 

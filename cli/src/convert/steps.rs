@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{anyhow, bail};
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::restore::format_time;
 use boxoffice_node::backup::target::Target;
@@ -64,7 +65,7 @@ pub struct Restore<'a> {
 impl Restore<'_> {
     fn options(&self) -> String {
         let mut words = vec![format!("--into {}", quote_list(self.into.iter()))];
-        words.extend(self.out.map(|out| format!("--out {}", quote(out))));
+        words.extend(self.out.map(|out| format!("--out {}", quote_path(out))));
         words.extend(self.flags.iter().filter(|flag| flag.1).map(|flag| flag.0.into()));
         words.join(" ")
     }
@@ -87,8 +88,8 @@ pub fn explain(error: anyhow::Error, file: &Path) -> anyhow::Error {
         Writer::Restore => {
             let mut steps = Steps::default();
             steps.step("Convert it, and the directories of the other nodes:");
-            steps.run(&format!("{} convert data {}", this_binary(), quote(&old.dir)));
-            steps.activate(&quote(file), Loss::None);
+            steps.run(&format!("{} convert data {}", this_binary(), quote_path(&old.dir)));
+            steps.activate(&quote_path(file), Loss::None);
             steps.text
         }
         writer => steps_for_nodes(&nodes, writer, old.commit),
@@ -117,8 +118,8 @@ pub async fn check_backup(target: &Target, stored: &Stored, call: Call<'_>) -> a
     steps.step(&stop_and_set_old(None));
     let (into, dirs, config) = match &restore {
         Some(restore) => {
-            let dirs = Vec::from_iter(restore.dirs.iter().copied().map(quote));
-            (restore.options(), dirs.join(" "), quote(&restore.into[0]))
+            let dirs = Vec::from_iter(restore.dirs.iter().copied().map(quote_path));
+            (restore.options(), dirs.join(" "), quote_path(&restore.into[0]))
         }
         None => {
             steps.note(SET_CONFIGS);
@@ -170,8 +171,8 @@ fn steps_for_nodes(nodes: &[Node], writer: Writer, commit: Option<&str>) -> Stri
     let (configs, first, work, from_copies) = match nodes.first() {
         Some(first) => {
             steps.note("Run the commands as the node's user, with its BOXOFFICE_ variables.");
-            let work = format!("{}/", quote(&first.config.data_dir.join(KEPT)));
-            (quote_list(nodes.iter().map(|node| &node.file)), quote(&first.file), work, "")
+            let work = format!("{}/", quote_path(&first.config.data_dir.join(KEPT)));
+            (quote_list(nodes.iter().map(|node| &node.file)), quote_path(&first.file), work, "")
         }
         None => {
             steps.note("Copy their data directories to copies/n1, copies/n2... on one machine.");
@@ -248,9 +249,9 @@ impl Steps {
 
     /// The data directory itself stays, because it may be a mount point.
     fn install(&mut self, node: &Node, work: &str) {
-        let dir = quote(&node.config.data_dir);
+        let dir = quote_path(&node.config.data_dir);
         let kept = format!("{KEPT}/data");
-        let names = Vec::from_iter(state_files(node).iter().map(|name| quote_text(name))).join(" ");
+        let names = Vec::from_iter(state_files(node).iter().map(quote)).join(" ");
         let restored = format!("{work}restored/n{}", node.config.node.0);
         self.run(&format!(
             "(cd {dir} && test -e {restored}/converted && mkdir -p {KEPT} && mkdir {kept} && \
@@ -329,11 +330,14 @@ fn state_files(Node { file, config }: &Node) -> Vec<String> {
 }
 
 fn key_option(settings: &Backup) -> String {
-    settings.key_file.as_ref().map_or(String::new(), |key| format!(" --key-file {}", quote(key)))
+    settings
+        .key_file
+        .as_ref()
+        .map_or(String::new(), |key| format!(" --key-file {}", quote_path(key)))
 }
 
 fn this_binary() -> String {
-    std::env::current_exe().map_or("boxoffice".into(), |path| quote(&path))
+    std::env::current_exe().map_or("boxoffice".into(), |path| quote_path(&path))
 }
 
 fn absolute(path: &Path) -> String {
@@ -341,19 +345,10 @@ fn absolute(path: &Path) -> String {
 }
 
 /// The absolute path, as one word of a shell.
-pub fn quote(path: &Path) -> String {
-    quote_text(&absolute(path))
+pub fn quote_path(path: &Path) -> String {
+    quote(absolute(path))
 }
 
 fn quote_list<'a>(paths: impl Iterator<Item = &'a PathBuf>) -> String {
-    quote_text(&Vec::from_iter(paths.map(|path| absolute(path))).join(","))
-}
-
-fn quote_text(text: &str) -> String {
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
-    if text.chars().all(is_plain) {
-        text.into()
-    } else {
-        format!("'{}'", text.replace('\'', r"'\''"))
-    }
+    quote(Vec::from_iter(paths.map(|path| absolute(path))).join(","))
 }

@@ -3,21 +3,22 @@
 
 use boxoffice_cluster_config::addresses::{MOVE_ADVICE, is_on_this_machine};
 use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::live::Need;
 use boxoffice_cluster_config::payment::ProviderKind;
 
 use super::{Check, Finding, Verdict};
 
 /// One finding for each gap, or one finding that there is none.
 pub fn check(config: &Config) -> Vec<Finding> {
-    let Config { backup, limits, mail, payment, site, .. } = config;
+    let Config { limits, payment, site, .. } = config;
     let is_test_key =
         payment.publishable_key.as_deref().is_some_and(|key| key.starts_with("pk_test_"));
     let is_pretend = payment.provider == ProviderKind::Sandbox
         || (payment.provider == ProviderKind::Stripe && is_test_key);
-    let has_backup_target = backup.enabled && (backup.dir.is_some() || backup.s3.is_some());
+    let of_need = |need: Need| (!need.is_met(config), need.harm(), need.advice());
     let is_on_loopback = config.members.iter().any(|member| is_on_this_machine(&member.peer));
     let gaps = [
-        (config.public_url.is_none(), "links in e-mails lead to a single node", "set public_url"),
+        of_need(Need::PublicUrl),
         (
             !config.public_url_base().starts_with("https://"),
             "buyers come without TLS",
@@ -29,8 +30,8 @@ pub fn check(config: &Config) -> Vec<Finding> {
             "fill in [payment]",
         ),
         (is_pretend, "payments move no money", "put Stripe's live keys into [payment]"),
-        (mail.smtp.is_none(), "buyers get no e-mails", "fill in [mail]"),
-        (!has_backup_target, "no backup leaves the nodes", "fill in [backup]"),
+        of_need(Need::Mail),
+        of_need(Need::Backups),
         (
             site.terms_url.is_none() || site.privacy_url.is_none(),
             "the shop lacks its terms or its privacy policy",

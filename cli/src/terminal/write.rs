@@ -5,6 +5,7 @@ use std::io::{IsTerminal as _, Write as _};
 
 use anyhow::bail;
 use boxoffice_api::client::ClientError;
+use boxoffice_cluster_config::shell::quote;
 use clap::Args;
 
 use boxoffice_node::new_id;
@@ -30,7 +31,10 @@ impl Attempt {
 /// The error of the write.
 pub fn definite_result<T>(key: &str, written: Result<T, ClientError>) -> anyhow::Result<T> {
     if matches!(written, Err(ClientError::Unknown)) {
-        eprintln!("hint: to retry safely, repeat the command with --idempotency-key {key}");
+        eprintln!(
+            "hint: to retry safely, repeat the command with --idempotency-key {}",
+            quote(key)
+        );
     }
     Ok(written?)
 }

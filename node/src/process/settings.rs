@@ -67,8 +67,7 @@ fn file_error(config: &Config, setting: &str, file: &Path) -> Option<String> {
         .base_url
         .as_deref()
         .is_some_and(|url| url.starts_with("https://api.stripe.com"));
-    let is_live =
-        config.payment.publishable_key.as_deref().is_some_and(|key| key.starts_with("pk_live_"));
+    let is_live = config.payment.has_live_key();
     let starts: &[&str] = match setting {
         "payment.key_file" if is_stripe && is_live => &["sk_live_", "rk_live_"],
         "payment.key_file" if is_stripe => &["sk_test_", "rk_test_"],

@@ -180,8 +180,9 @@ pub enum LogError {
     #[error(
         "log damaged in segment {segment} at byte {offset}: {detail}; groups with state here: \
          {groups:?}. The node must not continue with an incomplete log, because it may have \
-         forgotten a vote: restore the undamaged file, or replace the node with `boxoffice cluster \
-         replace`"
+         forgotten a vote: keep this data directory, and restore the undamaged file if you can. If \
+         not, `boxoffice cluster status` says whether a majority is left, and what to do. Without \
+         one, see docs/emergencies.md#the-logs-of-a-majority-are-damaged"
     )]
     Damaged {
         /// Number of the segment; its file is `<number as 16 hex digits>.log`.

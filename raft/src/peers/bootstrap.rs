@@ -188,7 +188,8 @@ impl Bootstrap {
         self.peers.cluster_id().is_none().then(|| {
             format!(
                 "n{peer} belongs to cluster {cluster_id}, but this node's data directory is new: \
-                 start the node on its own data, or replace it with `boxoffice cluster replace {}`",
+                 start the node on its own data, or, if a majority is left, replace it with \
+                 `boxoffice cluster replace {}`",
                 self.node()
             )
         })

@@ -172,7 +172,7 @@ impl House {
             );
         }
 
-        let unconfirmed = copy.command(&["backup", "activate"]);
+        let unconfirmed = copy.command(&["backup", "activate", "--force"]);
         let said = String::from_utf8_lossy(&unconfirmed.stdout)
             + String::from_utf8_lossy(&unconfirmed.stderr);
         assert!(

@@ -49,6 +49,8 @@ async fn a_stale_survivor_is_refused_and_the_named_backup_or_a_current_survivor_
     stale.spawn(1).and_then(|()| stale.wait_ready()).expect("it starts");
     let said = assert_refused(&stale, &[], "log entries that the restored state lacks");
     println!("{said}");
+    let unasked = String::from_utf8(stale.command(&["backup", "activate"]).stderr).expect("text");
+    assert!(unasked.contains("--backup bck_"), "it is named before any question: {unasked}");
     let rehearsal = stale.command(&["backup", "activate", "--dry-run"]);
     assert!(!rehearsal.status.success(), "{rehearsal:?}");
 

@@ -118,7 +118,9 @@ fn lifecycle_routes(routes: &mut Routes) {
         .summary("bootstrapCluster", "Create the cluster")
         .description(
             "Used by `boxoffice cluster bootstrap`. Every configured member must respond, and none \
-             may belong to a cluster. A repeated request is refused, and changes nothing.",
+             may belong to a cluster. A repeated request is refused, and changes nothing. A node \
+             with a live key refuses with 422 while its settings lack mail, `public_url` or \
+             backups, unless `payment.live_without` waives them.",
         )
         .response(201, "The new cluster.")
         .problems(&[WrongState, NotReady]);

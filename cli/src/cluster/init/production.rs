@@ -5,6 +5,8 @@ use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use boxoffice_cluster_config::file::Config;
+use boxoffice_cluster_config::live::Need;
 use clap::Args;
 
 /// Options for production.
@@ -84,6 +86,15 @@ pub struct Production {
     /// Stripe's publishable key, pk_... (payment.publishable_key).
     #[arg(long, value_name = "KEY", requires = "payment", required_if_eq("payment", "stripe"))]
     payment_publishable_key: Option<String>,
+    /// Take real money without these, comma separated: mail, public_url, backups
+    /// (payment.live_without).
+    #[arg(
+        long,
+        value_name = "NEED",
+        value_delimiter = ',',
+        value_parser = |name: &str| Need::try_from(name.to_owned())
+    )]
+    live_without: Vec<Need>,
     /// The name in the header of pages and e-mails (site.name).
     #[arg(long, value_name = "NAME")]
     site_name: Option<String>,
@@ -116,6 +127,21 @@ pub fn quoted(text: impl Display) -> String {
 /// directory.
 pub fn absolute(path: &str) -> Result<PathBuf, &'static str> {
     if path.starts_with('/') { Ok(path.into()) } else { Err("write an absolute path on the nodes") }
+}
+
+/// Refuses a live key in a configuration that lacks something, and names the options for that.
+pub fn check_needs(config: &Config) -> anyhow::Result<()> {
+    let line = |need: Need| {
+        let options = match need {
+            Need::Mail => "--smtp and --mail-from",
+            Need::PublicUrl => "--public-url",
+            Need::Backups => "--backup-bucket, or --backup-dir outside the data directory",
+        };
+        format!("\n  {}: add {options}, or --live-without {}", need.harm(), need.into_str())
+    };
+    let lines: String = config.unmet_needs().into_iter().map(line).collect();
+    anyhow::ensure!(lines.is_empty(), "with a live key, the shop takes real money, but{lines}");
+    Ok(())
 }
 
 /// The line of a setting: active with `value`, or else a comment with `example`.
@@ -185,6 +211,7 @@ impl Production {
         let pays = self.payment.is_some();
         let has_bucket = self.backup_bucket.is_some();
         let has_tls = self.https_key_file.is_some();
+        let waived = Vec::from_iter(self.live_without.iter().map(|need| need.into_str()));
         let comment = |is_active: bool| if is_active { "" } else { "# " };
         [
             "# Where buyers reach the shop. https:// needs limits.proxies or [tls.clients]."
@@ -215,6 +242,7 @@ impl Production {
                 &quoted(self.payment_url.as_deref().unwrap_or("https://api.stripe.com")),
             ),
             text("publishable_key", self.payment_publishable_key.as_ref(), "pk_live_replace_me"),
+            line(!waived.is_empty(), "live_without", &toml::Value::from(waived).to_string()),
             file(pays, "key_file", "payment-key"),
             line(
                 pays,

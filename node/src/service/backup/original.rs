@@ -7,6 +7,7 @@ use anyhow::{Context as _, bail, ensure};
 use boxoffice_api::backend::Waiver;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::shell::quote;
 use boxoffice_ledger::model::backup::Recovery;
 use tokio::time::timeout;
 
@@ -189,10 +190,10 @@ impl Service {
 
 /// The options with which `backup restore` reads this location.
 fn options_for(config: &Backup) -> String {
-    match (&config.dir, &config.key_file) {
-        (Some(dir), None) => format!("--from {}", dir.display()),
-        (Some(dir), Some(key)) => format!("--from {} --key-file {}", dir.display(), key.display()),
-        (None, _) => "--config FILE".into(),
+    match [&config.dir, &config.key_file].map(|path| Some(quote(path.as_ref()?.display()))) {
+        [Some(dir), None] => format!("--from {dir}"),
+        [Some(dir), Some(key)] => format!("--from {dir} --key-file {key}"),
+        [None, _] => "--config FILE".into(),
     }
 }
 

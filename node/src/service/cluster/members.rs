@@ -43,6 +43,14 @@ const REPLICA_TIME: Duration = Duration::from_millis(1_500);
 impl Membership for Service {
     async fn bootstrap(&self, caller: Caller) -> BackendResult<Bootstrapped> {
         check_role(caller, Role::Admin)?;
+        let unmet = self.cluster.config.unmet_needs();
+        // Scripts take a conflict to mean that the cluster exists, so this is none.
+        if !unmet.is_empty() && self.cluster_id().is_none() {
+            let lines =
+                String::from_iter(unmet.iter().map(|need| format!("; {}", need.complaint())));
+            let detail = format!("with a live key, the shop takes real money{lines}");
+            return Err(invalid("/payment/live_without", "setup_incomplete", &detail));
+        }
         let cluster_id = self.raft.bootstrap().await.map_err(|error| match error {
             BootstrapError::Refused(why) => wrong_state(self.groups.get(&CATALOG), why),
             BootstrapError::Unavailable(why) => Failure::NotReady(why),

@@ -2,7 +2,9 @@
 //! the alerts read it.
 
 use boxoffice_api::backend::{Metric, ProblemView, Sample};
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::live::Need;
 use boxoffice_tls::certificate::{Certificate, format_duration};
 use strum::VariantArray;
 
@@ -38,6 +40,7 @@ impl Service {
         problems.extend(self.shop_certificate_problem());
         problems.extend(self.wallet_problem());
         problems.extend(self.shifted_starts());
+        problems.extend(self.setup_problems());
         problems.extend(self.past_failures(now));
         problems.sort_by_key(|problem| problem.kind);
         problems
@@ -99,6 +102,13 @@ impl Service {
             }
         }
         problems
+    }
+
+    fn setup_problems(&self) -> impl Iterator<Item = Problem> {
+        let needs = self.cluster.config.unmet_needs().into_iter();
+        // A front node makes no backups.
+        let own = needs.filter(|need| *need != Need::Backups || self.shard != Shard::FRONT);
+        own.map(|need| Kind::SetupIncomplete.because(need.complaint()))
     }
 
     fn shop_certificate_problem(&self) -> Option<Problem> {

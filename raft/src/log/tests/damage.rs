@@ -126,9 +126,10 @@ fn the_refusal_says_where_and_what_to_do() {
         "{error}"
     );
 
-    for part in ["segment 2", "[1, 2, 3]", "cluster replace"] {
+    for part in ["segment 2", "[1, 2, 3]", "cluster status"] {
         assert!(error.to_string().contains(part), "{error}");
     }
+    assert!(!error.to_string().contains("replace"), "it cannot know whether a majority is left");
     let after: Vec<_> =
         segment_paths(&rig.disk).iter().map(|path| rig.disk.content(path)).collect();
     assert!(before == after, "a refused log is left as it was");
