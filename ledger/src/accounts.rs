@@ -12,13 +12,16 @@ mod first_level;
 mod forgetting;
 mod guests;
 mod holdings;
+mod joining;
 mod keys;
 mod notice_queues;
 mod notices;
 mod order_search;
 mod passwords;
+mod proofs;
 mod purchase;
 mod questions;
+mod second_level;
 mod sessions;
 mod store;
 mod till_names;
@@ -32,7 +35,7 @@ use alloc::vec::Vec;
 
 use crate::audit::{AuditAction, Trail, Trails};
 use crate::codec::{self, CodecError};
-use crate::command::{AccountCommand, Audited, Role};
+use crate::command::{AccountCommand, Audited, ProofState, Role};
 use crate::cow::{CowMap, CowSet};
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
 use crate::feature_level::FeatureLevel;
@@ -56,11 +59,13 @@ pub use erasure::Erasure;
 pub use forgetting::{Idle, REVIEWS_MAX};
 pub use guests::GUEST_LINK_TTL;
 use holdings::Holdings;
+pub use joining::Joined;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
 pub use notice_queues::{Mail, Notices, QueuedNotice};
 pub use notices::{AccessEnded, Notice, NoticeKind, TransferStep};
 pub use passwords::{RESET_TTL, RESETS_MAX};
+pub use proofs::Proof;
 pub use sessions::{ROTATION_REPEAT, SESSION_TTL, SESSIONS_MAX};
 pub use wrong_passwords::{FREE_GUESSES, GuessLog};
 
@@ -91,6 +96,9 @@ pub struct Pointer {
     /// The value of the account's `email_changes` that reserved the address.
     #[n(1)]
     pub change: u32,
+    /// What the account last announced about the address.
+    #[n(2)]
+    pub proof: Option<ProofState>,
 }
 
 /// The state of a user group.
@@ -103,12 +111,14 @@ pub struct AccountLedger {
     emails: CowMap<Arc<str>, UserId>,
     /// All other addresses.
     pointers: CowMap<Arc<str>, Pointer>,
-    /// Accounts with an e-mail change in progress.
+    /// Accounts with an e-mail change in progress, or a proof to announce.
     moving: BTreeSet<UserId>,
     /// Guests who bought nothing, by the time their account was created.
     guests: BTreeSet<(Steady, UserId)>,
     /// Guests who bought something, by e-mail address; ascending.
     buyers: CowMap<Arc<str>, Arc<[UserId]>>,
+    /// Each account, which may be in another group, with each guest who has joined it.
+    joined: CowSet<(UserId, UserId)>,
     /// Guests and accounts that may be forgotten, by the time of their next review.
     reviews: CowSet<(Steady, UserId)>,
     /// Accounts with an erasure in progress.
@@ -182,7 +192,7 @@ impl AccountLedger {
         &self.guesses
     }
 
-    /// Accounts with an e-mail change in progress.
+    /// Accounts with an e-mail change in progress, or a proof to announce.
     pub fn pending_email_changes(&self) -> impl Iterator<Item = UserId> {
         self.moving.iter().copied()
     }

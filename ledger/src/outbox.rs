@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use crate::command::Delivery;
 use crate::ids::UserId;
+use crate::model::tickets::TicketRecord;
 
 /// Records per chunk. Snapshots share whole chunks.
 const CHUNK: usize = 64;
@@ -140,6 +141,20 @@ impl Outbox {
             .filter(|record| record.user() == user)
             .cloned()
             .collect()
+    }
+
+    /// The tickets that wait for any of these users. It reads each of their targets once.
+    pub fn undelivered_tickets(&self, mut users: Vec<UserId>) -> Vec<TicketRecord> {
+        let mut targets = Vec::from_iter(users.iter().copied().map(target_of));
+        targets.sort_unstable();
+        targets.dedup();
+        users.sort_unstable();
+        let records = targets.into_iter().flat_map(|target| self.records(target));
+        let tickets = records.filter_map(|(_, record)| match record {
+            Delivery::Ticket(ticket) if users.binary_search(&ticket.user).is_ok() => Some(ticket),
+            _ => None,
+        });
+        tickets.cloned().collect()
     }
 
     /// All targets that ever had records, ascending.

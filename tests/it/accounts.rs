@@ -5,6 +5,7 @@ pub mod audit;
 mod erasure;
 mod forgetting;
 mod guests;
+mod joining;
 mod keys;
 mod language;
 mod second_factor;

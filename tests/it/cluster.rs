@@ -19,6 +19,6 @@ mod shards;
 mod tls;
 #[cfg(feature = "campaign")]
 mod traces;
-mod upgrade;
+pub mod upgrade;
 mod wrong_clock;
 mod years;

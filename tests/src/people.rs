@@ -105,11 +105,15 @@ pub async fn register_confirmed(cluster: &Cluster, name: &str) -> Person {
 /// Confirms an account's e-mail address, or changes it to a new one, with the link that is sent
 /// there.
 pub async fn confirm(cluster: &Cluster, person: &Client, email: &str) {
+    // An earlier account with the address may have got a link, too.
+    let links = || cluster.emails_to(email).into_iter().filter_map(|one| token(&one, "email"));
+    let earlier = links().count();
     let asked = person
         .post("/user/email", &serde_json::json!({"email": email, "password": PASSWORD}))
         .await;
     assert_eq!(asked.status, 202, "{}", asked.text);
-    let token = link(cluster, email, "email").await;
+    let newest = async || (links().count() > earlier).then(|| links().next()).flatten();
+    let token = crate::shop::eventually("the link", crate::http::TIMEOUT, newest).await;
     let _ =
         person.post("/user/email/confirm", &serde_json::json!({"token": token})).await.expect(200);
 }

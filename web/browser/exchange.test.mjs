@@ -286,7 +286,7 @@ scenario("phone: a fan at her limit changes seats, and the old code is refused",
   await sees(page, "Stalls, row 1, seat 6");
   await page.tap(`a[href="/tickets/${order.tickets[0]}"]`);
   const newCode = await scan(page);
-  const stored = await page.evaluate(() => localStorage.getItem("boxoffice.tickets"));
+  const stored = await page.evaluate(() => Object.values(localStorage).join());
   assert.ok(stored.includes(newCode) && !stored.includes(oldCode));
   assert.deepEqual(
     requests.filter((path) => /^\/checkout|\/hold/.test(path)),

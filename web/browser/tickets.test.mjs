@@ -5,11 +5,13 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer, request } from "node:http";
 
-import { continueAsGuest, PAY } from "./buying.mjs";
+import { CONTINUE, continueAsGuest, PAY, typeGuest } from "./buying.mjs";
 import {
+  asStaff,
   BASE_URL,
   buy,
   call,
+  confirmEmail,
   createEvent,
   createPerson,
   eventually,
@@ -275,7 +277,7 @@ scenario("a guest creates an account, and later resets its password", async (dev
   await press(page, "Show my tickets");
   await heading(page, "Midnight Radio");
   await page.goto("/login");
-  await press(page, "Lost your password or tickets?");
+  await press(page, "Lost your password?");
   await heading(page, "Lost your password");
   await page.fill("input[name=email]", guest.email);
   await press(page, "Send link");
@@ -339,3 +341,164 @@ scenario(
     assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
   },
 );
+
+/** Buys two seats of a new event on the page, as a guest. */
+async function buyAsGuest(page, email, name = "Midnight Radio") {
+  await page.goto(`/e/${(await createEvent({ name })).id}/seats`);
+  await page.locator(".offers .offer").first().click();
+  await page.click(CONTINUE);
+  await typeGuest(page, email);
+  await page.click("dialog .button");
+  await page.click(PAY);
+  await page.locator(".stub", { hasText: name }).getByText("Valid").nth(1).waitFor();
+}
+
+async function buyElsewhere(email, name) {
+  const { access_token: token } = await call("POST", "/user/guest", { body: { email } });
+  await buy({ token }, await createEvent({ name }), [0]);
+}
+
+const isValid = (page, name) =>
+  page.locator(".stub", { hasText: name }).getByText("Valid").first().waitFor();
+
+async function setPassword(page, submit) {
+  await page.fill("input[name=password]", PASSWORD);
+  await assertAccessible(page);
+  await press(page, submit);
+}
+
+async function proveAddress(page, email) {
+  await press(page, "E-mail me a link");
+  await page.locator("main").getByText(`Open the link that we sent to ${email}`).waitFor();
+  await page.goto(await mailedLink(email, "confirm"));
+  await heading(page, "Confirm your e-mail");
+  await assertAccessible(page);
+  await press(page, "Confirm");
+  await press(page, "Show my tickets");
+}
+
+for (const [name, options] of Object.entries({ phone: PHONE, desktop: DESKTOP })) {
+  scenario(`${name}: a guest registers, keeps her tickets, and brings them in`, async (device) => {
+    const email = newEmail();
+    const page = await device(options);
+    await buyAsGuest(page, email);
+    await page.goto("/login");
+    await press(page, "Create an account");
+    for (const [name, value] of Object.entries({ name: "Kay", email, password: PASSWORD }))
+      await page.fill(`input[name=${name}]`, value);
+    assert.doesNotMatch(await page.locator("main").innerText(), /delete/);
+    await press(page, "Create an account");
+    await page.getByText("Some tickets are only on this device").waitFor();
+    await assertAccessible(page);
+    await press(page, "Show 2 tickets");
+    const code = await scan(page);
+    await assertAccessible(page);
+    await press(page, "Close");
+
+    await proveAddress(page, email);
+    await isValid(page, "Midnight Radio");
+    assert.equal(await page.getByText("only on this device").count(), 0);
+    await press(page, "Show 2 tickets");
+    assert.equal(await scan(page), code);
+    await press(page, "Transfer");
+    await page.fill("input[name=to]", newEmail("ben"));
+    await press(page, "Send ticket");
+    await page.getByText("Offered to ben-").waitFor();
+  });
+}
+
+scenario("an account from a mailed link has the orders of both devices", async (device) => {
+  const email = newEmail();
+  await buyElsewhere(email, "Salome");
+  const page = await device(PHONE);
+  await buyAsGuest(page, email);
+  await press(page, "Create an account");
+  await press(page, "E-mail me a link");
+  await page.goto(await mailedLink(email, "create"));
+  await setPassword(page, "Create account");
+  await press(page, "Show my tickets");
+  await isValid(page, "Midnight Radio");
+  await isValid(page, "Salome");
+});
+
+scenario("an account from an order's link gets the other order after a proof", async (device) => {
+  const email = newEmail();
+  await buyElsewhere(email, "Salome");
+  const link = await mailedLink(email, "guest");
+  await buyElsewhere(email, "Tosca");
+  const page = await device(PHONE);
+  await page.goto(link);
+  await press(page, "Create an account");
+  await setPassword(page, "Create account");
+  await press(page, "Show my tickets");
+  await page.getByText("Bought as a guest, too?").waitFor();
+  await assertAccessible(page);
+  assert.equal(await page.getByText("Tosca").count(), 0);
+  await proveAddress(page, email);
+  await isValid(page, "Tosca");
+});
+
+scenario("a fan buys while logged out, logs in, and has the ticket", async (device) => {
+  const fan = await createPerson();
+  await confirmEmail(fan);
+  const page = await device(PHONE);
+  await buyAsGuest(page, fan.email);
+  await logIn(page, fan);
+  await isValid(page, "Midnight Radio");
+  assert.equal(await page.getByText("only on this device").count(), 0);
+});
+
+scenario("a fan who asks for her tickets gets them, and no new password", async (device) => {
+  const fan = await createPerson();
+  await buyElsewhere(fan.email, "Salome");
+  await mailedLink(fan.email, "guest");
+  const page = await device(PHONE);
+  await page.goto("/tickets");
+  await press(page, "We’ll send your link again.");
+  await page.fill("input[name=email]", fan.email);
+  await press(page, "Send link");
+  const { input } = await mailed(fan.email, /Subject: (Your tickets|Reset your password)\r\n/);
+  assert.match(input, /Subject: Your tickets\r\n[^]*\/#\/guest\//);
+  assert.doesNotMatch(input, /\/#\/reset\//);
+});
+
+scenario("a fan takes over the account that a stranger has registered", async (device) => {
+  const email = newEmail();
+  await call("POST", "/user", { body: { email, name: "Eve", password: "an unknown phrase" } });
+  const page = await device(PHONE);
+  await buyAsGuest(page, email);
+  await press(page, "Create an account");
+  await press(page, "E-mail me a link");
+  await page.goto(await mailedLink(email, "confirm"));
+  await page.getByText("did not create the account yourself?").waitFor();
+  await assertAccessible(page);
+  await press(page, "Set a new password");
+  await setPassword(page, "Set password");
+  await page.locator("main").getByText("Your password is set").waitFor();
+  await logIn(page, { email });
+  await isValid(page, "Midnight Radio");
+});
+
+scenario("the next person at the device finds nothing of a fan in a queue", async (device) => {
+  const event = await createEvent();
+  const closes_at = new Date(Date.now() + 3_600_000).toISOString();
+  const terms = { closes_at, active_max: 50, rate_max: 50, identities: ["account", "mail"] };
+  await asStaff("POST", `/event/${event.id}/queue`, terms);
+  const fan = await createPerson();
+  await confirmEmail(fan);
+  const page = await device(PHONE);
+  await logIn(page, fan);
+  const waiting = await page.context().newPage();
+  await waiting.goto(`/event/${event.id}/wait`);
+  await waiting.click("#go");
+  await heading(waiting, "You are in the queue");
+
+  await page.goto("/account");
+  await page.evaluate(() => sessionStorage.setItem("boxoffice.member", "hers"));
+  await page.locator(".account-head button").click();
+  await page.waitForURL("/");
+  const keys = () => [localStorage, sessionStorage].flatMap((store) => Object.keys(store));
+  assert.deepEqual(await page.evaluate(keys), []);
+  await waiting.locator("#email").waitFor();
+  assert.ok(!(await waiting.locator("body").innerText()).includes(fan.email));
+});

@@ -2,6 +2,7 @@
 
 import "./shared/polyfills.js";
 import { followLink, loadAsset, mailedLink, match, withAssets } from "./shared/router.js";
+import { LOGGED_OUT } from "./shared/session.js";
 import { Shell, Unavailable } from "./shared/shell.js";
 import { api, session } from "./shared/shop.js";
 import { language } from "./shared/texts.js";
@@ -82,5 +83,6 @@ document.documentElement.lang = language;
 addEventListener("click", followLink);
 addEventListener("navigated", show);
 addEventListener("popstate", show);
+addEventListener("storage", ({ key }) => key === LOGGED_OUT && session.leaveTab());
 for (const name of ["storage", "pageshow"]) addEventListener(name, () => session.follow());
 show();

@@ -11,13 +11,14 @@ import "./seeded.mjs";
 
 const ADA = { id: "usr_1" };
 const BEN = { id: "usr_2" };
+const TICKETS = JSON.stringify({ user: ADA.id });
 const sessionOf = (user) => [200, { access_token: "new", user }];
 
 /** Ada's device after a reload, with scripted responses. */
 function scripted(...answers) {
   const store = new Store({
     "boxoffice.user": JSON.stringify(ADA),
-    "boxoffice.tickets": "{}",
+    "boxoffice.tickets": TICKETS,
     "boxoffice.hold.evt_1": "{}",
     "boxoffice.language": "de",
   });
@@ -63,19 +64,39 @@ test("without a quorum the user stays logged in, and is not asked to log in", as
   const { session, api, store } = scripted(down, [401, { code: "unauthenticated" }], down);
   await session.restore();
   await assert.rejects(api.get("/user/ticket"), { code: "no_quorum" });
-  assert.deepEqual([session.user, store.getItem("boxoffice.tickets")], [ADA, "{}"]);
+  assert.deepEqual([session.user, store.getItem("boxoffice.tickets")], [ADA, TICKETS]);
 });
 
-test("tickets and holds leave the device with their owner", async () => {
-  const ended = scripted([401, {}]);
-  await ended.session.restore();
-  const left = scripted([200, {}]);
-  await left.session.logOut();
-  for (const { store, session } of [ended, left])
-    assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
+test("a logout leaves only what is known to be nobody's", async () => {
+  const { session, store } = scripted([200, {}]);
+  for (const name of ["queue.evt_1", "tickets.usr_3", "new", "console.usr_1.new"])
+    store.setItem(`boxoffice.${name}`, "{}");
+  await session.logOut();
+  assert.deepEqual(store.keys(), ["boxoffice.language", "boxoffice.console.usr_1.new"]);
+});
+
+test("a logout from another device removes the account's tickets and places", async () => {
+  const { session, store } = scripted([401, {}]);
+  store.setItem("boxoffice.queue.evt_1", "{}");
+  store.setItem("boxoffice.tickets.usr_3", JSON.stringify({ user: "usr_3" }));
+  await session.restore();
+  assert.deepEqual(store.keys(), ["boxoffice.language", "boxoffice.tickets.usr_3"]);
+});
+
+test("tickets stay after a login, an expiry, and the end of a guest's session", async () => {
   const other = scripted(sessionOf(BEN));
   await other.session.logIn("ben@example.com", "secret");
-  assert.deepEqual(Object.keys(other.store).sort(), ["boxoffice.language", "boxoffice.user"]);
+  const expired = scripted([401, {}]);
+  expired.store.setItem("boxoffice.renewed", String(Date.now() - 31 * 86_400_000));
+  await expired.session.restore();
+  const guest = scripted([401, {}]);
+  guest.session.set({ ...ADA, role: "guest" });
+  await guest.session.restore();
+  for (const { store } of [other, expired, guest])
+    assert.deepEqual(
+      ["tickets", "hold.evt_1"].map((name) => store.getItem(`boxoffice.${name}`)),
+      [TICKETS, null],
+    );
 });
 
 test("a logout counts only if the server says that the session is over", async () => {

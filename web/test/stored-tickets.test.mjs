@@ -10,6 +10,7 @@ import {
   bySeat,
   comingOfSeat,
   fetchTickets,
+  keptTickets,
   PATIENCE,
   storedTickets,
   storeTickets,
@@ -53,7 +54,22 @@ test("a moved ticket has no code until the list has the new one, or for a minute
   assert.equal(await codeAt(PATIENCE, old), "old");
 });
 
-test("stored tickets are only shown to their owner", () => {
+test("the device keeps a guest's tickets until the account has them", () => {
+  const [a, b] = ["a", "b"].map((id) => ticket(id, undefined, { epoch: 1 }));
+  // Earlier builds stored the tickets of one user, without their id in the key.
+  const store = new Store({
+    "boxoffice.tickets": JSON.stringify({ user: "gus", tickets: [a, b] }),
+  });
+  storeTickets(store, "ada", []);
+  assert.deepEqual(ids(keptTickets(store, "ada", [])), ["a", "b"]);
+  storeTickets(store, "ada", [{ ...a, state: "void", epoch: 2 }]);
+  assert.deepEqual(ids(keptTickets(store, "", [])), ["b"]);
+  assert.deepEqual(ids(storedTickets(store, "gus")), ["b"]);
+  storeTickets(store, "ada", [a, b]);
+  assert.deepEqual(store.keys(), ["boxoffice.tickets.ada"]);
+});
+
+test("stored tickets are only updated for their owner", () => {
   const store = new Store();
   assert.equal(storeTickets(store, "usr_1", [ticket("a")]), true);
   assert.deepEqual(
@@ -192,7 +208,7 @@ test("the tickets of a bundle share their stored events", () => {
   const dates = [eventOn(MAY[0], { name: "Derby", description: "" })];
   const family = [..."abcd"].map((seat) => season(dates, seat)[1]);
   storeTickets(store, "ada", family);
-  assert.equal(store.getItem("boxoffice.tickets").match(/Derby/g).length, 1);
+  assert.equal(store.getItem("boxoffice.tickets.ada").match(/Derby/g).length, 1);
   assert.deepEqual(storedTickets(store, "ada"), family);
 });
 

@@ -489,6 +489,8 @@ pub struct Account {
     pub is_suspended: bool,
     /// Of its e-mails and tickets; `None` = the house's.
     pub language: Option<Language>,
+    /// Whether the guests with its address join it; `None` for a guest, and below feature level 3.
+    pub is_proved: Option<bool>,
 }
 
 /// Whether an account has a second factor.
@@ -512,6 +514,7 @@ impl Account {
             version: 0,
             second_factor: SecondFactor::None,
             is_suspended: false,
+            is_proved: None,
             language: None,
         }
     }

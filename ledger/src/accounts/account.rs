@@ -1,10 +1,11 @@
 //! The record of an account.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{Erasure, Idle};
+use super::{Erasure, Idle, Joined, Proof};
 use crate::command::{Role, Scopes, Totp};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, SessionId, UserId};
@@ -53,7 +54,7 @@ pub struct Account {
     #[n(12)]
     pub email_change: Option<EmailChange>,
     /// Whether the owner has opened a link that was mailed to the address. Anybody can register
-    /// with any address, so only this proves that the mailbox is theirs.
+    /// with any address. The link may have been forwarded, so this is less than a [`Proof`].
     #[n(13)]
     pub email_confirmed: bool,
     /// When the owner last revoked all other access; zero = never. Actions that were started in
@@ -89,6 +90,12 @@ pub struct Account {
     /// The language in which its owner last used the shop; `None` = the house's.
     #[n(25)]
     pub language: Option<Language>,
+    /// `None` if it has never proved an address, and so has no guests.
+    #[n(26)]
+    pub proof: Option<Box<Proof>>,
+    /// Only for a guest.
+    #[n(27)]
+    pub joined: Option<Box<Joined>>,
 }
 
 /// An address that an account has left. It got a link that undoes the change.

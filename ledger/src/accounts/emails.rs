@@ -21,11 +21,11 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::check;
 use super::{
     Account, AccountLedger, EmailChange, EmailStep, FormerAddress, Notice, NoticeKind, Pointer,
     not_found,
 };
+use super::{check, second_level};
 use crate::audit::AuditAction;
 use crate::command::EmailCommand;
 use crate::ids::SecretHash;
@@ -60,6 +60,7 @@ impl Account {
     fn move_to(&mut self, email: Arc<str>, at: Timestamp) -> bool {
         let place = self.former_addresses.iter().position(|former| former.email == email);
         self.former_addresses.truncate(place.unwrap_or(usize::MAX));
+        self.end_proof();
         self.email = email;
         self.address_since = at;
         self.moved = true;
@@ -111,6 +112,11 @@ impl AccountLedger {
                 account.email_confirmed |= *account.email == **email;
                 Ok(AccountOutcome::Done)
             }),
+            EmailCommand::Prove { token } => self.prove_by_link(user, *token, changes),
+            EmailCommand::Announce { email, state } => {
+                Ok(self.announce(user, email, *state, changes))
+            }
+            EmailCommand::Announced { revision } => self.end_announcing(user, *revision, changes),
         })
     }
 
@@ -183,7 +189,7 @@ impl AccountLedger {
             None if self.emails.contains(email) => return Err(Rejection::EmailTaken),
             _ => {}
         }
-        self.put_pointer(Arc::from(email), Pointer { user, change });
+        self.put_pointer(Arc::from(email), Pointer { user, change, proof: None });
         Ok(AccountOutcome::Done)
     }
 
@@ -201,10 +207,14 @@ impl AccountLedger {
         let link = at.0.wrapping_add(change.into());
         // An unconfirmed address may be a stranger's. It gets a link only if tickets are at stake.
         let mut can_undo = before.has_trusted_address() || !self.purchases(user).is_empty();
+        let is_proof = !second_level::records_no_proof(self.level);
         self.change(user, changes, |account| {
             account.forget_expired_addresses(at);
             // An owner who goes back to their address must not hand the thief a link.
             can_undo &= !account.move_to(Arc::clone(&new), at);
+            if is_proof {
+                account.prove();
+            }
             if can_undo {
                 account.former_addresses.push(FormerAddress {
                     email: Arc::clone(&before.email),
@@ -221,7 +231,7 @@ impl AccountLedger {
         // The first address belongs to this group, and had no pointer.
         if !before.moved {
             self.emails.remove(&*before.email);
-            self.put_pointer(Arc::clone(&before.email), Pointer { user, change });
+            self.put_pointer(Arc::clone(&before.email), Pointer { user, change, proof: None });
         }
         if can_undo {
             let news = NoticeKind::EmailChanged { email: (*new).into(), link };

@@ -1,6 +1,6 @@
 //! Guests: buyers with an e-mail address and no password. They access their tickets with their
 //! session and with links that are mailed to the address. With such a link, the guest can become a
-//! customer.
+//! customer. Or they join an account: see `joining.rs`.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -58,11 +58,15 @@ impl AccountLedger {
             GuestCommand::Ask { token } => {
                 super::reply_of(self.request_guest_link(user, *token, changes))
             }
-            GuestCommand::Claim { request, token, hash } => {
+            GuestCommand::Claim { request, token, hash, is_proved } => {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
-                    ledger.claim_guest(user, *token, hash, changes)
+                    ledger.claim_guest(user, *token, hash, *is_proved == Some(true), changes)
                 })
             }
+            GuestCommand::TakeOver { account } => {
+                super::reply_of(self.take_over(user, *account, changes))
+            }
+            GuestCommand::Leave { account } => super::reply_of(self.leave(user, *account, changes)),
         }
     }
 
@@ -112,6 +116,9 @@ impl AccountLedger {
     ) -> Result<AccountOutcome, Rejection> {
         let asked_at = self.now.at;
         self.change_guest(user, changes, |account| {
+            if account.is_taken_over() {
+                return Err(not_found("user"));
+            }
             account.resets.retain(|reset| reset.token != token);
             if account.resets.len() >= RESETS_MAX {
                 account.resets.remove(0);
@@ -126,24 +133,29 @@ impl AccountLedger {
         user: UserId,
         token: SecretHash,
         hash: &str,
+        is_proved: bool,
         changes: &mut Vec<Change>,
     ) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
         let known = self.user(user).filter(|account| account.is_guest_link(token, at));
-        let email: Arc<str> = Arc::clone(&known.ok_or_else(|| not_found("link"))?.email);
-        if self.emails.contains(&*email) || self.pointers.contains(&*email) {
+        let Account { email, joined, .. } = known.ok_or_else(|| not_found("link"))?;
+        if joined.is_some() || self.emails.contains(&**email) || self.pointers.contains(&**email) {
             return Err(Rejection::EmailTaken);
         }
 
         let done = self.change(user, changes, |account| {
             account.role = Role::Customer;
             account.email_confirmed = true;
+            if is_proved {
+                account.prove();
+            }
             account.sessions.clear();
             account.resets.clear();
             account.password_hash = hash.into();
             account.version = account.version.saturating_add(1);
             Ok(AccountOutcome::VersionRaised { version: account.version })
         })?;
+        self.join_guests_of(user, changes);
         self.add_audit_entry(
             user,
             None,
@@ -198,9 +210,11 @@ impl AccountLedger {
         self.guests_at(email).chain(idle).collect()
     }
 
-    /// The guests with orders or tickets, each with the events of these. Reads all accounts.
+    /// The guests with orders or tickets who have joined no account, each with the events of these.
+    /// Reads all accounts.
     pub fn buying_guests(&self) -> impl Iterator<Item = (UserId, Vec<EventId>)> {
-        let guests = self.accounts.sorted_where(|account| account.role == Role::Guest).into_iter();
+        let is_alone = |guest: &Arc<Account>| guest.role == Role::Guest && guest.joined.is_none();
+        let guests = self.accounts.sorted_where(is_alone).into_iter();
         let with_events = guests.map(|(user, _)| {
             (*user, self.purchases(*user).iter().map(Packed::event).collect::<Vec<_>>())
         });
@@ -214,17 +228,17 @@ impl AccountLedger {
 
     /// Adds a guest to the buyers of an address, or removes them.
     pub(super) fn index_buyer(&mut self, email: &Arc<str>, user: UserId, is_buyer: bool) {
-        let listed = self.buyers.get(email).map(|users| users.to_vec()).unwrap_or_default();
+        let listed = self.buyers.get(email).map_or(&[][..], |users| users);
         match (listed.binary_search(&user), is_buyer) {
             (Ok(_), true) | (Err(_), false) => {}
             (Ok(_), false) if listed.len() == 1 => _ = self.buyers.remove(email),
             (Ok(place), false) => {
-                let mut users = listed;
+                let mut users = listed.to_vec();
                 users.remove(place);
                 self.buyers.insert(Arc::clone(email), users.into());
             }
             (Err(place), true) => {
-                let mut users = listed;
+                let mut users = listed.to_vec();
                 users.insert(place, user);
                 self.buyers.insert(Arc::clone(email), users.into());
             }

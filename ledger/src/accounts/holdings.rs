@@ -160,6 +160,7 @@ impl AccountLedger {
             // copied.
             if has_changed && let Some(packed) = purchase.pack() {
                 self.store_purchase(user, packed);
+                self.join(user);
                 touched.insert(user);
             }
         }

@@ -512,14 +512,16 @@ impl AccountLedger {
         }
     }
 
-    /// Who gets news of an event: one ticket holder for each e-mail address, which several guests
-    /// may share. Scans all purchases.
+    /// Who gets news of an event: one ticket holder for each e-mail address or proved account,
+    /// which several guests may share. Scans all purchases.
     pub fn recipients_of(&self, event: EventId) -> BTreeSet<UserId> {
         let mut users = self.holders_of(event);
         let mut seen = BTreeSet::new();
         users.retain(|user| {
-            self.user(*user)
-                .is_some_and(|account| !account.email.is_empty() && seen.insert(&*account.email))
+            self.user(*user).is_some_and(|account| {
+                !account.email.is_empty()
+                    && seen.insert(account.proved_recipient().ok_or(&*account.email))
+            })
         });
         users
     }

@@ -3,8 +3,8 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::check;
 use super::{Account, AccountLedger, NoticeKind, Reset, not_found};
+use super::{check, second_level};
 use crate::audit::AuditAction;
 use crate::command::PasswordCommand;
 use crate::ids::SecretHash;
@@ -20,7 +20,7 @@ pub const RESET_TTL: Millis = Millis::from_mins(30);
 pub const RESETS_MAX: usize = 3;
 
 impl Reset {
-    fn is_valid_for(&self, token: SecretHash, at: Timestamp) -> bool {
+    pub(super) fn is_valid_for(&self, token: SecretHash, at: Timestamp) -> bool {
         self.token == token && at < self.asked_at.plus(RESET_TTL)
     }
 }
@@ -78,14 +78,19 @@ impl AccountLedger {
             PasswordCommand::Reset { request, token, hash } => {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
                     let at = ledger.now.at;
+                    let is_proof = !second_level::records_no_proof(ledger.level);
                     let done = ledger.end_access(user, None, true, changes, |account| {
                         if !account.resets.iter().any(|reset| reset.is_valid_for(*token, at)) {
                             return Err(not_found("link"));
                         }
                         account.password_hash.clone_from(hash);
                         account.email_confirmed = true;
+                        if is_proof {
+                            account.prove();
+                        }
                         Ok(())
                     })?;
+                    ledger.join_guests_of(user, changes);
                     ledger.add_audit_entry(user, None, AuditAction::PasswordReset, text(user), "");
                     Ok(done)
                 })

@@ -160,7 +160,7 @@ fn open(
     if account.sessions.iter().any(|session| session.id == new.id) {
         return Ok(AccountOutcome::Done);
     }
-    if account.is_suspended {
+    if account.is_suspended || account.is_taken_over() {
         return Err(not_found("user"));
     }
     account.use_totp_step(totp_step)?;

@@ -62,11 +62,18 @@ impl Account {
             demoted_at: Timestamp(0),
             idle: None,
             language: None,
+            proof: None,
+            joined: None,
         }
     }
 
     pub(super) fn is_changing_email(&self) -> bool {
         self.email_change.as_ref().is_some_and(|change| change.step == EmailStep::Reserving)
+    }
+
+    /// Whether the group of an address must still learn something from it.
+    fn has_steps_left(&self) -> bool {
+        self.is_changing_email() || self.has_unannounced_proof()
     }
 
     /// Whether the account is found by its first e-mail address.
@@ -136,12 +143,16 @@ impl AccountLedger {
         self.cancel_review(account.id);
         if let Some(old) = self.accounts.get(&account.id).cloned() {
             self.digest.remove(hash_account(&old));
+            self.unindex_joined(&old);
+        }
+        if let Some(owner) = account.joined_account() {
+            self.joined.insert((owner, account.id));
         }
         self.digest.add(hash_account(&account));
         if account.has_first_address() {
             self.emails.insert(Arc::clone(&account.email), account.id);
         }
-        if account.is_changing_email() {
+        if account.has_steps_left() {
             self.moving.insert(account.id);
         } else {
             self.moving.remove(&account.id);
@@ -168,9 +179,16 @@ impl AccountLedger {
             self.emails.remove(&*old.email);
         }
         self.index_buyer(&old.email, user, false);
+        self.unindex_joined(&old);
         self.guests.remove(&(old.opened, user));
         for index in [&mut self.moving, &mut self.erasing] {
             index.remove(&user);
+        }
+    }
+
+    fn unindex_joined(&mut self, guest: &Account) {
+        if let Some(owner) = guest.joined_account() {
+            self.joined.remove((owner, guest.id));
         }
     }
 
@@ -251,7 +269,7 @@ impl AccountLedger {
                 return Err(format!("account {id} has too many sessions, keys or links"));
             }
             first_addresses += usize::from(account.has_first_address());
-            if account.is_changing_email() {
+            if account.has_steps_left() {
                 moving.insert(*id);
             }
         }
@@ -262,6 +280,7 @@ impl AccountLedger {
             ));
         }
         self.check_guests()?;
+        self.check_joined()?;
         self.check_erasures()?;
         self.check_reviews()?;
         self.erased.sorted().into_iter().for_each(|(user, ())| digest.add(hash_erased(*user)));

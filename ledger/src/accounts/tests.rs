@@ -7,6 +7,7 @@ mod first_level;
 mod forgetting;
 mod guests;
 mod identity;
+mod joining;
 mod notices;
 mod questions;
 mod rare;

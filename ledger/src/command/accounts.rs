@@ -268,6 +268,7 @@ impl AccountCommand {
     /// The account that it creates or acts for; `None` for deliveries and other background work.
     pub(crate) fn used_account(&self) -> Option<UserId> {
         match self {
+            Self::Guest { command: GuestCommand::Leave { .. }, .. } => None,
             Self::Email { user, command } if !command.is_about_an_address() => Some(*user),
             Self::Register { user, .. }
             | Self::Rename { user, .. }
@@ -331,7 +332,7 @@ pub enum GuestCommand {
         token: SecretHash,
     },
     /// Turn the guest into a customer with a password, using the mailed link. Refused if the e-mail
-    /// address has an account.
+    /// address has an account, or the guest has joined one.
     #[n(4)]
     Claim {
         #[n(0)]
@@ -342,6 +343,22 @@ pub enum GuestCommand {
         /// The password hash in PHC form.
         #[n(2)]
         hash: String,
+        /// Whether the link was a short-lived one, which proves the address.
+        #[n(3)]
+        is_proved: Option<bool>,
+    },
+    /// The account that the guest has joined is about to change something of theirs. End the
+    /// guest's sessions and links for good. Refused for another account, and a suspended guest.
+    #[n(5)]
+    TakeOver {
+        #[n(0)]
+        account: UserId,
+    },
+    /// The account that the guest has joined is being erased, and the guest is still needed.
+    #[n(6)]
+    Leave {
+        #[n(0)]
+        account: UserId,
     },
 }
 
@@ -531,12 +548,45 @@ pub enum EmailCommand {
         #[n(2)]
         hash: String,
     },
+    /// In the account's group: the owner is logged in, and opened the link of a
+    /// [`PasswordCommand::AskReset`]. That proves the address.
+    #[n(9)]
+    Prove {
+        /// Hash of the token in the link.
+        #[n(0)]
+        token: SecretHash,
+    },
+    /// In the group of an address that points to the account: whether its guests join the account.
+    #[n(10)]
+    Announce {
+        #[n(0)]
+        email: String,
+        #[n(1)]
+        state: ProofState,
+    },
+    /// In the account's group: the groups of its addresses have this revision of its proof.
+    #[n(11)]
+    Announced {
+        #[n(0)]
+        revision: u32,
+    },
+}
+
+/// An account's proof of an address.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct ProofState {
+    /// Rises with each change of the account's address or proof.
+    #[n(0)]
+    pub revision: u32,
+    /// Whether the account has the address, and has proved it.
+    #[n(1)]
+    pub is_proved: bool,
 }
 
 impl EmailCommand {
     /// Whether it concerns an address of the group, not one of its accounts.
     pub(crate) fn is_about_an_address(&self) -> bool {
-        matches!(self, Self::Reserve { .. } | Self::Release { .. })
+        matches!(self, Self::Reserve { .. } | Self::Release { .. } | Self::Announce { .. })
     }
 }
 

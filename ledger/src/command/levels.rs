@@ -108,10 +108,15 @@ levels!(BundleAction {
 levels!(ArchiveCommand { 2: Archive Recall Fence; });
 levels!(SessionCommand { 1: Open Rotate End EndAll; });
 levels!(PasswordCommand { 1: Rehash; 2: Set AskReset Reset; });
-levels!(EmailCommand { 2: Ask Confirm Reserve Switch Abandon Release Own Expire Undo; });
+levels!(EmailCommand {
+    2: Ask Confirm Reserve Switch Abandon Release Own Expire Undo;
+    3: Prove Announce Announced;
+});
 levels!(GuestCommand {
     2: Ask Claim;
+    3: TakeOver Leave;
 } else {
+    Self::Claim { is_proved: Some(_), .. } => FeatureLevel::THIRD,
     Self::Open { session, .. } => {
         session.iter().map(SessionCommand::feature_level).fold(FeatureLevel::SECOND, Ord::max)
     }

@@ -25,7 +25,10 @@ impl AccountCommand {
                 command: EmailCommand::Switch { .. } | EmailCommand::Undo { .. },
                 ..
             }
-            | Self::Guest { command: GuestCommand::Claim { .. }, .. }
+            | Self::Guest {
+                command: GuestCommand::Claim { .. } | GuestCommand::TakeOver { .. },
+                ..
+            }
             | Self::Key { command: KeyCommand::Revoke { .. }, .. }
             | Self::Erasure { command: ErasureCommand::Close { .. }, .. } => true,
             _ => false,

@@ -36,6 +36,9 @@ pub enum Kind {
     Device = 7,
     /// A link that undoes a change of the e-mail address. Its object identifies the change.
     Undo = 8,
+    /// A short-lived link with which a guest becomes an account. Its object is the guest's version,
+    /// and the time when it expires.
+    NewAccount = 9,
 }
 
 /// The subject of a credential.
@@ -250,7 +253,8 @@ fn prefix(kind: Kind) -> &'static str {
         | Kind::Address
         | Kind::Guest
         | Kind::Device
-        | Kind::Undo => "",
+        | Kind::Undo
+        | Kind::NewAccount => "",
     }
 }
 

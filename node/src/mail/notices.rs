@@ -178,15 +178,21 @@ fn with_link(
     lines: String,
     tickets: &str,
 ) -> Email {
-    let link = texts.format(
-        if account.role == Role::Guest { "guest-link" } else { "tickets-link" },
-        &args!(link = tickets),
-    );
+    let link = texts.format(link_text(account), &args!(link = tickets));
     let button = Some(Button { label: texts.get("view-tickets"), url: tickets.to_owned() });
     // The e-mails of a bundle have no codes, and their list of dates fills a phone's screen.
     let [first, second] =
         if event.event.bundle().is_some() { [link, lines] } else { [lines, link] };
     Email { text: format!("{}\n{first}\n\n{second}\n", email.text), button, ..email }
+}
+
+/// The id of the text around the link to a user's tickets.
+pub fn link_text(account: &Account) -> &'static str {
+    match account.joined {
+        _ if account.role != Role::Guest || account.is_taken_over() => "tickets-link",
+        Some(_) => "joined-guest-link",
+        None => "guest-link",
+    }
 }
 
 /// The paragraph with the announcement, or with the reason for a cancellation; empty if this e-mail

@@ -11,7 +11,8 @@ use boxoffice_ledger::states::OrderState;
 /// Whether the account has neither opened a mailed link nor paid for an order.
 pub fn is_stranger(ledger: &AccountLedger, account: &Account) -> bool {
     let has_opened_link = account.role == Role::Guest
-        && account.sessions.iter().any(|session| session.id != unproved_session(account.id));
+        && (account.is_taken_over()
+            || account.sessions.iter().any(|session| session.id != unproved_session(account.id)));
     !(account.has_trusted_address() || has_opened_link || has_paid(ledger, account))
 }
 

@@ -15,6 +15,7 @@ mod keys;
 mod language;
 mod passwords;
 mod personal_data;
+mod proofs;
 mod questions;
 mod sessions;
 mod staff;

@@ -8,6 +8,7 @@ pub mod duties;
 pub mod groups;
 pub mod input;
 pub mod items;
+pub mod joined_guests;
 pub mod levels;
 pub mod links;
 pub mod pages;

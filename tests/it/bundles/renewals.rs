@@ -96,6 +96,25 @@ async fn a_subscriber_is_found_by_name_and_gets_the_new_season_in_their_account(
 }
 
 #[tokio::test]
+#[ignore = "campaign"]
+async fn a_guest_who_has_joined_an_account_renews_as_that_account() {
+    let staff = coordinator();
+    let (ada, email) = people::confirmed(cluster(), &cluster().anonymous_client(1), "ada").await;
+    let old = Season::on_sale(&staff).await;
+    let order = old.sell_for_cash(json!({"seats": [0]}), json!({"email": email})).await;
+    let ticket = old.tickets(&ada).await.remove(1);
+    assert_eq!(ticket["bundle"]["order"], order["id"]);
+    let reissue = format!("/user/ticket/{}/reissue?all_dates=true", id(&ticket));
+    let _ = ada.post(&reissue, &json!({})).await.expect(200);
+
+    let new = Season::of(&staff, dates(&staff).await, json!({"open_sale": false})).await;
+    let _ = new.renew(&old.bundle).await.expect(200);
+    let choice = json!({"seats": [0], "reservation": new.reservations("").await["data"][0]["id"]});
+    let renewed = new.sell_for_cash(choice, json!({"email": email})).await;
+    assert_eq!(renewed["buyer"]["id"], ada.get("/user").await.expect(200)["id"]);
+}
+
+#[tokio::test]
 async fn subscribers_get_one_link_each_and_renew_online_before_the_opening() {
     let staff = coordinator();
     let old = Season::on_sale(&staff).await;

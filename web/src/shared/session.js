@@ -2,15 +2,25 @@
 // reload, the HttpOnly refresh cookie gets a new one.
 
 import { ApiError, newKey } from "./api.js";
-import { hasLoginCookie, removeLoginCookie, stored, tabStore, USER } from "./storage.js";
+import { hasLoginCookie, removeLoginCookie, stored, tabStore, TICKETS, USER } from "./storage.js";
 import { t } from "./texts.js";
 
 /** @import { Schema } from "../types.js" */
 
-/**
- * What the device stores for one user. It is deleted when they log out, or another user logs in.
- */
-const PERSONAL = /^boxoffice\.(user$|tickets$|transfer$|hold\.)/;
+/** All that a log-out leaves on the device: the language, and the house's unsaved events. */
+const STAYS = /^boxoffice\.(language$|console\.)/;
+
+/** What only works in the session that stored it. */
+const OF_SESSION = /^boxoffice\.(user$|renewed$|transfer$|hold\.)/;
+
+/** When the session was last renewed, in milliseconds since the epoch. */
+const RENEWED = "boxoffice.renewed";
+
+/** A session that is not renewed for this long expires. */
+const SESSION_TTL = 30 * 86_400_000;
+
+/** A log-out sets and removes it, so that the other tabs get a `storage` event. */
+export const LOGGED_OUT = "boxoffice.logged-out";
 
 /** The transfer that a guest continues from their mailed link, as `{ticket, to, dates}`. */
 export const TRANSFER = "boxoffice.transfer";
@@ -111,7 +121,7 @@ export class Session {
       if (!(error instanceof ApiError)) throw error;
       // The request that waits for the token has not been sent, whatever became of this one.
       if (error.status !== 401) throw Object.assign(error, { unknown: false });
-      if (this.user === user) this.set(null);
+      if (this.user === user) this.end();
     }
     return this.user !== null;
   }
@@ -120,6 +130,26 @@ export class Session {
   enter(answer) {
     this.api.token = answer.access_token;
     this.set(answer.user);
+    this.store.setItem(RENEWED, String(Date.now()));
+  }
+
+  /**
+   * The server has ended the session. If that is an account's and has not expired, its owner has
+   * logged this device out from another one. The tickets of other users stay.
+   */
+  end() {
+    const { user } = this;
+    const age = Date.now() - Number(this.store.getItem(RENEWED) ?? Date.now());
+    const isOthers = (/** @type {string} */ key) =>
+      key.startsWith(TICKETS) && stored(this.store, key).user !== user?.id;
+    if (user && user.role !== "guest" && age < SESSION_TTL)
+      this.remove((key) => !STAYS.test(key) && !isOthers(key));
+    this.set(null);
+  }
+
+  /** @param {(key: string) => boolean} fits */
+  remove(fits) {
+    for (const key of this.store.keys().filter(fits)) this.store.removeItem(key);
   }
 
   /**
@@ -189,9 +219,13 @@ export class Session {
     this.leave();
   }
 
-  /** @param {string} email */
-  async askReset(email) {
-    await this.api.post("/user/password/reset", { email });
+  /**
+   * Asks for an e-mail with a link.
+   * @param {string} email
+   * @param {"password" | "tickets" | "account"} purpose
+   */
+  async askLink(email, purpose) {
+    await this.api.post("/user/password/reset", { email, purpose });
   }
 
   /**
@@ -229,30 +263,37 @@ export class Session {
     this.leave();
   }
 
-  /**
-   * Forgets the user, and the mailed links that this tab has opened: they would let the next person
-   * at the device back in.
-   */
+  /** Deletes all that is personal, so that the next person at the device finds nothing. */
   leave() {
-    for (const key of tabStore.keys())
-      if (key.startsWith("boxoffice.link.")) tabStore.removeItem(key);
+    this.store.setItem(LOGGED_OUT, "1");
+    this.remove((key) => !STAYS.test(key));
+    this.leaveTab();
     this.set(null);
   }
 
-  /** Follows a login or logout in another tab. */
+  /** Forgets what only this tab has, such as the mailed links that it has opened. */
+  leaveTab() {
+    for (const key of tabStore.keys()) tabStore.removeItem(key);
+    this.api.member = "";
+    for (const listener of this.listeners) listener();
+  }
+
+  /** Follows a login, a logout or a change of the account in another tab. */
   follow() {
     const user = stored(this.store, USER, null);
-    if (user?.id === this.user?.id) return;
-    this.api.token = null;
-    this.user = user;
+    if (JSON.stringify(user) === JSON.stringify(this.user)) return;
+    // A running refresh takes another object for another login.
+    if (this.user && user?.id === this.user.id) Object.assign(this.user, user);
+    else {
+      this.api.token = null;
+      this.user = user;
+    }
     for (const listener of this.listeners) listener();
   }
 
   /** @param {Schema<"Account"> | null} user */
   set(user) {
-    if (user?.id !== this.user?.id) {
-      for (const key of this.store.keys()) if (PERSONAL.test(key)) this.store.removeItem(key);
-    }
+    if (user?.id !== this.user?.id) this.remove((key) => OF_SESSION.test(key));
     if (user) this.store.setItem(USER, JSON.stringify(user));
     else {
       this.api.token = null;

@@ -224,7 +224,7 @@ function Footer() {
   return html`
     <footer class="bottom">
       <span class="brand">${site.name}</span>
-      <a href="/account#forgot">${t("lost-tickets")}</a>
+      <a href="/account#lost">${t("lost-tickets")}</a>
       ${site.terms_url && html`<a href=${site.terms_url}>${t("site-terms")}</a>`}
       ${site.privacy_url && html`<a href=${site.privacy_url}>${t("site-privacy")}</a>`}
       ${site.legal_notice_url && html`

@@ -4,13 +4,16 @@
 /** The user of the last visit, so that pages are drawn without waiting for the server. */
 export const USER = "boxoffice.user";
 
+/** The start of the place of each user's tickets in `deviceStore`. */
+export const TICKETS = "boxoffice.tickets";
+
 /** The token of the personal link with which this tab buys. */
 export const MEMBER = "boxoffice.member";
 
 /** The place in a store of an event's hold, as `{hold, intent, name, answers}`. */
 export const holdPlace = (/** @type {string} */ event) => `boxoffice.hold.${event}`;
 
-/** The place in `tabStore` of the link of a reservation. A log-out deletes it. */
+/** The place in `tabStore` of the link of a reservation. */
 export const reservationPlace = (/** @type {string} */ event) =>
   `boxoffice.link.reservation.${event}`;
 
@@ -75,7 +78,9 @@ export class Store {
 
   keys() {
     const kept = attempt(() => Object.keys(this.open())) ?? [];
-    return [...new Set([...kept, ...this.refused.keys()])];
+    const cookies = attempt(() => document.cookie.split("; ").map((pair) => pair.split("=")[0]));
+    const needed = cookies?.filter((name) => name.startsWith(queuePlace(""))) ?? [];
+    return [...new Set([...kept, ...needed, ...this.refused.keys()])];
   }
 
   /** @param {string} key */

@@ -51,14 +51,14 @@ export default function Login({ query, fragment }) {
               />
             `}
         ${needsCode && !isNew && html`<${CodeField} />`}
-        ${isNew && html`<small class="soft">${t("account-idle")}</small>`}
       <//>
       ${needsCode && !isNew && html`<p>${t("factor-lost")}</p>`}
       <p>
         ${t(isNew ? "have-account" : "new-here")}${" "}
         <a class="link" href=${other}>${t(isNew ? "log-in" : "create-account")}</a>
       </p>
-      ${!isNew && html`<p><a class="link" href="/account#forgot">${t("forgot-title")}</a></p>`}
+      <p><a class="link" href="/account#forgot">${t("forgot-title")}</a></p>
+      ${!isNew && html`<p><a class="link" href="/account#lost">${t("lost-title")}</a></p>`}
     <//>
   `;
 }

@@ -7,11 +7,12 @@ import { Announcement } from "../shared/prose.js";
 import { loginUrl, mailedToken } from "../shared/router.js";
 import { Unavailable } from "../shared/shell.js";
 import { api, session, useGet, useTitle, useUser } from "../shared/shop.js";
+import { deviceStore } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
 import { Failure, Lazy, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useTickets } from "./tickets/load.js";
-import { byEvent, isOwned } from "./tickets/stored.js";
+import { byEvent, isOwned, keptTickets } from "./tickets/stored.js";
 
 /** @import { Schema, ViewProps } from "../types.js" */
 /** @import { MyTickets } from "./tickets/load.js" */
@@ -28,6 +29,9 @@ export default function Tickets(props) {
   const [offer] = useState(() => mailedToken("offer"));
   useTitle(t("your-tickets"));
   if (user) return html`<${Own} key=${user.id} user=${user} offer=${offer} ...${props} />`;
+  const isPlain = !session.isUnknown && !offer && !props.query.has("order");
+  if (isPlain && keptTickets(deviceStore, "", []).length > 0)
+    return html`<${Own} key="kept" user=${null} offer="" ...${props} />`;
   const page = session.isUnknown
     ? html`<${Unavailable} />`
     : html`<${LoggedOut} query=${props.query} hasOffer=${Boolean(offer)} />`;
@@ -98,12 +102,12 @@ export const StubHead = ({ event, venue, tickets = [] }) => html`
 `;
 
 const GuestHint = () => html`
-  <p>${t("bought-as-guest")} <a class="link" href="/account#forgot">${t("send-link-again")}</a></p>
+  <p>${t("bought-as-guest")} <a class="link" href="/account#lost">${t("send-link-again")}</a></p>
 `;
 
-/** @param {ViewProps & {user: Schema<"Account">, offer: string}} props */
+/** @param {ViewProps & {user: Schema<"Account"> | null, offer: string}} props */
 function Own({ user, offer, params, query }) {
-  const mine = useTickets(user.id);
+  const mine = useTickets(user?.id ?? "");
   const { groups } = mine;
   if (params.id) {
     const has = (/** @type {Group} */ { tickets }, id = params.id) =>
@@ -125,7 +129,7 @@ function Own({ user, offer, params, query }) {
       `;
     return html`
       <main id="main" tabindex="-1" class="page empty">
-        ${(mine.isFresh || mine.error) && html`
+        ${(mine.isFresh || mine.error || !user) && html`
           <h1>${t("no-such-ticket")}</h1>
           <${Failure} error=${mine.error} retry=${mine.reload} />
         `}
@@ -139,6 +143,15 @@ function Own({ user, offer, params, query }) {
   const title = t(isEmpty ? "no-tickets" : "your-tickets");
   const coming = groups.filter(({ isPast }) => !isPast);
   const past = groups.filter(({ isPast }) => isPast);
+  // The account may have them, until the server says otherwise.
+  const hasKept =
+    mine.isFresh && coming.some(({ tickets }) => tickets.some(({ isKept }) => isKept));
+  const isUnproved = user?.email_proved === false;
+  const others =
+    (hasKept || isUnproved || !user) &&
+    !order &&
+    html`<${Lazy} load=${() => import("./tickets/guest.js")} name="OtherTickets" hasKept=${hasKept} />`;
+  const isAccount = user !== null && user.role !== "guest";
   const item = (/** @type {Group} */ group) => html`
     <${group.dates ? BundleTickets : EventTickets}
       key=${group.event.id}
@@ -162,11 +175,12 @@ function Own({ user, offer, params, query }) {
         <${order ? "h2" : "h1"}>${title}<//>
         ${moved > 0 && html`<p class="notice good">${t("seats-changed", { count: moved })}</p>`}
         <${Status} mine=${mine} />
-        ${isEmpty && html`<${GuestHint} />`}
-        ${user.role === "guest" && html`<${LogOut} />`}
+        ${(hasKept || isEmpty || !user) && others}
+        ${isEmpty && !isUnproved && html`<${GuestHint} />`}
+        ${!isAccount && html`<${LogOut} />`}
       </div>
-      ${user.role === "guest" && offer && !order && html`<${OfferedEvent} query=${query} />`}
-      ${(user.role !== "guest" || offer) && html`
+      ${!isAccount && offer && !order && html`<${OfferedEvent} query=${query} />`}
+      ${(isAccount || offer) && html`
         <${Lazy}
           load=${() => import("./tickets/inbox.js")}
           name="Inbox"
@@ -177,6 +191,7 @@ function Own({ user, offer, params, query }) {
         />
       `}
       ${coming.map(item)}
+      ${user && !hasKept && groups.length > 0 && others}
       ${past.length > 0 && html`<h2 class="soft">${t("past-events")}</h2>`}
       ${past.map(item)}
     </div>
@@ -248,10 +263,11 @@ export const placeOf = ({ seat, area }) =>
     : areaText(area?.area) || t("general-admission");
 
 /** @param {Ticket} ticket */
-export const stateOf = ({ pending, state, offer, code }) =>
-  pending || (state === "issued" && !code)
-    ? t("ticket-pending")
-    : t(`ticket-${state}`, { to: offer?.to ?? "" });
+export function stateOf({ pending, state, offer, code, isKept }) {
+  if (isKept && state === "issued") return t("ticket-kept");
+  if (pending || (state === "issued" && !code)) return t("ticket-pending");
+  return t(`ticket-${state}`, { to: offer?.to ?? "" });
+}
 
 /** @param {object} props */
 const BundleTickets = (props) => html`

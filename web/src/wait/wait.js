@@ -433,9 +433,13 @@ async function start() {
   };
   $("check").onclick = check;
   $("waitlist").href = withExchange(`/e/${id}`);
+  // A log-out deletes the pass. The page may also have an address in its fields.
+  const leaveIfLoggedOut = () => own.pass && !deviceStore.getItem(KEY) && location.reload();
+  addEventListener("pageshow", leaveIfLoggedOut);
   // Another tab has changed something.
   addEventListener("storage", ({ key }) => {
     if (key !== KEY || !queue) return;
+    leaveIfLoggedOut();
     own = stored(deviceStore, KEY);
     render();
   });

@@ -1,4 +1,4 @@
-//! Guests: people who buy with an e-mail address and without a password (`docs/decisions/0010`).
+//! Guests: people who buy with an e-mail address and without a password (`docs/decisions/0038`).
 
 use boxoffice_ledger::ids::{Request, SessionId, UserId};
 use boxoffice_macros::async_trait;

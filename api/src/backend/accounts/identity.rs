@@ -52,6 +52,16 @@ pub struct TokenCheck {
     pub email_confirmed: Option<bool>,
 }
 
+/// What somebody who asks for a link by e-mail wants.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum LinkPurpose {
+    Password,
+    Tickets,
+    /// To prove the address, for its account or for a new one.
+    Account,
+}
+
 /// The client that logs in, for the list of sessions.
 #[derive(Clone, Debug, Default)]
 pub struct Visitor {
@@ -226,9 +236,14 @@ pub trait Identity: Send + Sync + 'static {
         old: String,
         new: String,
     ) -> BackendResult<Written<Account>>;
-    /// E-mails a link to set a new password, if the account exists. Returns at once, whether or not
+    /// E-mails a link, if the address has an account or an order. Returns at once, whether or not
     /// it does. `from` is the client, unless its address is trusted.
-    fn request_password_reset(&self, email: String, from: Option<std::net::IpAddr>);
+    fn request_password_reset(
+        &self,
+        email: String,
+        purpose: LinkPurpose,
+        from: Option<std::net::IpAddr>,
+    );
     /// Sets a new password, given the token of a mailed link. Returns the new device credential.
     async fn reset_password(
         &self,

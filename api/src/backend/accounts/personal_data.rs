@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::OrderRecord;
-use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
+use boxoffice_ledger::ids::{EventId, HoldId, TicketId, UserId};
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
@@ -22,6 +22,7 @@ pub struct Export {
     pub email_confirmed: bool,
     /// Addresses that the account has left, and the one that it is about to get.
     pub other_emails: Vec<String>,
+    pub guests: Vec<ExportedGuest>,
     pub sessions: Vec<SessionView>,
     pub keys: Vec<KeyView>,
     pub orders: Vec<OrderRecord>,
@@ -30,6 +31,14 @@ pub struct Export {
     pub answers: Vec<ExportedAnswer>,
     /// What the audit trails of the account's group have recorded of its owner.
     pub audit: Vec<AuditEntry>,
+}
+
+/// What was entered for a purchase as a guest that has joined the account.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct ExportedGuest {
+    pub id: Text<UserId>,
+    pub email: String,
+    pub name: String,
 }
 
 /// An answer that the account gave at a checkout, or for a ticket that it received.

@@ -1,5 +1,5 @@
 //! Guests: buying with an e-mail address and no password, and the links that guests get by e-mail
-//! (`docs/decisions/0010`). Responses are the same whether or not the address has an account. Only
+//! (`docs/decisions/0038`). Responses are the same whether or not the address has an account. Only
 //! the recipient of a link learns that.
 
 use axum::extract::State;
@@ -25,7 +25,8 @@ use crate::state::App;
 const ABOUT_ERASURE: &str = "Refused while the guest has tickets for a coming event, held seats or \
                              an open refund. Other guests with the same e-mail address are erased \
                              too, unless that is true of them. Orders stay with their events, \
-                             without name and address.";
+                             without name and address. A guest who has joined an account is \
+                             refused with `wrong_state`, and is erased with that account.";
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -56,7 +57,9 @@ pub fn routes(routes: &mut Routes) {
         .summary("claimGuest", "Turn a guest into an account")
         .description(
             "Fails with `email_taken` if the e-mail address already has an account. The link then \
-             keeps working.",
+             keeps working. The link of an order does not prove the address, so the account gets \
+             only that guest's orders. With the link that `requestPasswordReset` mails for the \
+             purpose `account`, it gets those of all guests with the address.",
         )
         .request(json!({"token": "from-the-link", "password": "correct horse battery"}))
         .response(204, "The account is created, and its guest sessions are ended.")
@@ -71,7 +74,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link"}))
         .response(204, "The guest is erased.")
         .header("Boxoffice-Revision", true)
-        .problems(&[LinkExpired, NotFound, VersionMismatch, ErasureRefused]);
+        .problems(&[LinkExpired, NotFound, WrongState, VersionMismatch, ErasureRefused]);
     routes
         .post("/user/{id}/erase", ADMIN, NO_SCOPE, erase)
         .no_idempotency_key()

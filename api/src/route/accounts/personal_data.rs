@@ -12,7 +12,8 @@ use super::admin::AuditEntryOut;
 use super::sessions::clear_cookies;
 use super::users::AccountOut;
 use crate::backend::{
-    Caller, Context, Export, ExportedAnswer, KeyView, RefundView, SessionView, WriteContext,
+    Caller, Context, Export, ExportedAnswer, ExportedGuest, KeyView, RefundView, SessionView,
+    WriteContext,
 };
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -124,6 +125,8 @@ struct ExportOut<'a> {
     email_confirmed: bool,
     /// Addresses that the account has left, and the one that it is about to get.
     other_emails: &'a [String],
+    /// The guests who have joined the account. The other lists include what they have.
+    guests: &'a [ExportedGuest],
     sessions: &'a [SessionView],
     keys: &'a [KeyView],
     orders: Vec<OrderOut>,
@@ -144,6 +147,7 @@ impl<'a> ExportOut<'a> {
             created_at: Rfc3339(export.created_at),
             email_confirmed: export.email_confirmed,
             other_emails: &export.other_emails,
+            guests: &export.guests,
             sessions: &export.sessions,
             keys: &export.keys,
             orders: export.orders.iter().map(OrderOut::new).collect(),

@@ -14,7 +14,9 @@ use strum::VariantNames;
 
 use super::sessions::{SessionOut, set_device, token_response};
 use crate::auth::password;
-use crate::backend::{Account, Caller, Context, NewAccount, Revision, SecondFactor, WriteContext};
+use crate::backend::{
+    Account, Caller, Context, LinkPurpose, NewAccount, Revision, SecondFactor, WriteContext,
+};
 use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
@@ -84,10 +86,11 @@ fn password_routes(routes: &mut Routes) {
         .post("/user/password/reset", PUBLIC, NO_SCOPE, request_reset)
         .no_idempotency_key()
         .charges(&[Charge::Email])
-        .summary("requestPasswordReset", "Request a password reset")
+        .summary("requestPasswordReset", "Request a link to a password, tickets or an account")
         .description(
-            "Mails a link to set a new password. Guests get a link to their tickets instead. The \
-             response is the same whether or not the account exists.",
+            "Mails a link to set a new password, or for another `purpose`. Without an account, \
+             guests get a link to their tickets instead of one to a password. The response is the \
+             same whether or not the address has an account or an order.",
         )
         .request(json!({"email": "ada@example.com"}))
         .response(202, "The link is mailed if the account exists.");
@@ -95,6 +98,7 @@ fn password_routes(routes: &mut Routes) {
         .post("/user/password/reset/confirm", PUBLIC, NO_SCOPE, reset_password)
         .charges(&[Charge::Hashing])
         .summary("resetPassword", "Set a new password with a mailed link")
+        .description("This also proves the account's e-mail address.")
         .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
         .response(204, "The password is changed, and all sessions are ended.")
         .header("Boxoffice-Revision", true)
@@ -122,7 +126,8 @@ fn email_routes(routes: &mut Routes) {
         .summary("changeEmail", "Confirm an e-mail address with a mailed link")
         .description(
             "Confirms the current address, or changes it to the new one. Only accounts with a \
-             confirmed address can accept offered tickets.",
+             confirmed address can accept offered tickets. A link that was mailed for this purpose \
+             also proves the address. That of an offered ticket does not.",
         )
         .request(json!({"token": "from-the-link"}))
         .response(200, "The account.")
@@ -212,13 +217,14 @@ async fn request_reset(
 ) -> JsonResult<PasswordResetOut> {
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
+    let purpose = check.variant("/purpose", body.purpose).unwrap_or(LinkPurpose::Password);
     check.done()?;
     app.limits.mail_for("reset", &email, from)?;
     app.limits.proofs.mailed(&email, from);
-    // If others have just requested links for this address, the link in those e-mails is still
-    // valid.
-    if app.limits.mail(&email).is_ok() {
-        app.backend.request_password_reset(email, app.limits.stranger(from));
+    // If others have just requested links for this address and purpose, the link in those e-mails
+    // is still valid.
+    if app.limits.mail(&format!("{purpose:?} {email}")).is_ok() {
+        app.backend.request_password_reset(email, purpose, app.limits.stranger(from));
     }
     Ok(JsonResponse::new(PasswordResetOut::default()).status(StatusCode::ACCEPTED))
 }
@@ -367,6 +373,10 @@ struct PasswordBody {
 struct ResetBody {
     #[schemars(email, length(max = 254))]
     email: String,
+    /// By default `password`. With `tickets`, the e-mail has the links to the address's tickets.
+    /// With `account`, it has a link that proves the address within 30 minutes: for `changeEmail`
+    /// or `resetPassword` if the address has an account, and otherwise for `claimGuest`.
+    purpose: Option<Variant<LinkPurpose>>,
 }
 
 /// Body of `POST /user/password/reset/confirm` and `POST /user/email/undo`.
@@ -401,6 +411,10 @@ pub struct AccountOut<'a> {
     object: &'static str,
     id: Text<UserId>,
     email: &'a str,
+    /// Whether the address is proved, so that the account also has the orders of guests with that
+    /// address. Absent for a guest, and until the cluster has feature level 3.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    email_proved: Option<bool>,
     name: &'a str,
     role: Named<Role>,
     /// While it is `required`, the account has only the rights of a customer.
@@ -419,6 +433,7 @@ impl<'a> AccountOut<'a> {
             object: "user",
             id: Text(account.user),
             email: &account.email,
+            email_proved: account.is_proved,
             name: &account.name,
             role: Named(account.role),
             second_factor: Named(account.second_factor),

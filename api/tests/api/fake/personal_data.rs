@@ -18,6 +18,7 @@ impl PersonalData for Fake {
             created_at: Timestamp(0),
             email_confirmed: true,
             other_emails: vec!["ada@old.example".into()],
+            guests: Vec::new(),
             sessions: self.sessions(cx, caller.user).await?.value,
             keys: self.keys(cx, caller.user).await?.value,
             orders: Vec::new(),

@@ -54,7 +54,7 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
     Some(AccountCommand::Erasure { user, command })
 }
 
-fn run(bench: &mut Bench, line: &Line<'_>) -> String {
+pub(super) fn run(bench: &mut Bench, line: &Line<'_>) -> String {
     let ledger = &bench.ledger;
     let user = UserId(line.number("user", 0).into());
     let list =

@@ -10,7 +10,7 @@ pub fn parse(line: &Line<'_>) -> Option<AccountCommand> {
         ids.map(|id| UserId(id.parse().unwrap())).collect()
     };
     match line.verb {
-        "upgrade" => Some(AccountCommand::Raise(FeatureLevel::SECOND)),
+        "upgrade" => Some(AccountCommand::Raise(FeatureLevel(line.number("level", 2) as u32))),
         "review" => Some(AccountCommand::Forget {
             due_at: Steady(line.number("due_s", u64::MAX).saturating_mul(1_000_000)),
             unneeded: users("unneeded"),

@@ -15,6 +15,7 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
     };
     let user = UserId(line.number("user", 0).into());
     let token = hash(line.text("token").unwrap_or("t"));
+    let account = || UserId(line.number("account", 0).into());
     let command = match line.verb {
         "guest" => GuestCommand::Open {
             email: line.repeated("email", "g@b"),
@@ -25,8 +26,11 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
         },
         "guest-ask" => GuestCommand::Ask { token },
         "guest-claim" => {
-            GuestCommand::Claim { request, token, hash: line.repeated("hash", "$new") }
+            let is_proved = line.text("proved").map(|_| true);
+            GuestCommand::Claim { request, token, hash: line.repeated("hash", "$new"), is_proved }
         }
+        "take-over" => GuestCommand::TakeOver { account: account() },
+        "leave" => GuestCommand::Leave { account: account() },
         _ => return None,
     };
     Some(AccountCommand::Guest { user, command })

@@ -134,6 +134,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             }
         }
         _ => super::guests::parse(line, step)
+            .or_else(|| super::joining::parse(line))
             .or_else(|| super::forgetting::parse(line))
             .or_else(|| super::questions::parse(line, step))
             .or_else(|| super::erasure::parse(line, step))

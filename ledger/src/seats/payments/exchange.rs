@@ -36,7 +36,8 @@ pub struct OpenExchange {
     pub event: EventId,
     pub order: OrderId,
     pub old: Arc<Exchange>,
-    buyer: UserId,
+    /// Who bought the old tickets. By default, the buyer of the new ones.
+    pub buyer: UserId,
     has_new_tickets: bool,
 }
 

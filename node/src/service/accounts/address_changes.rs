@@ -26,7 +26,7 @@ use crate::texts::args;
 /// needs more.
 const STEPS_MAX: usize = 4;
 
-/// Lifetime of a link that proves access to a mailbox: the same as that of an offered ticket.
+/// Lifetime of a link that confirms an address: the same as that of an offered ticket.
 const ADDRESS_LINK_TTL: Millis = Millis::from_mins(7 * 24 * 60);
 
 impl Service {
@@ -42,15 +42,8 @@ impl Service {
         let user = account.id;
         let claim = Some(MailClaim::new("confirm", &email, cx.from));
         if *account.email == *email {
-            let link = format!("{}/#/email/{}", self.base_url, self.address_token(&email));
-            return self.mail_soon(
-                LinkRequest::Written(Box::new(self.languages.of(account.language).email(
-                    email,
-                    "confirm-email",
-                    &args!(link),
-                ))),
-                claim,
-            );
+            let email = self.proof_email(cx, &account, "email").await?;
+            return self.mail_soon(LinkRequest::Written(Box::new(email)), claim);
         }
 
         let token = self.credentials.draw(Kind::Email, Named { user, object: 0 });
@@ -71,7 +64,8 @@ impl Service {
         )
     }
 
-    /// The token of a link that is mailed to an address. It proves access to that mailbox.
+    /// The token of a link that is mailed to an address. It confirms the address, but may have been
+    /// forwarded, so it is no proof.
     pub fn address_token(&self, email: &str) -> String {
         self.credentials.of_address(email, self.clock().0 / 1000 + ADDRESS_LINK_TTL.0)
     }
@@ -92,6 +86,12 @@ impl Service {
             }
             return self.own_email(cx, caller, token).await;
         }
+        if let Some(Named { user, .. }) = self.credentials.read(Kind::Reset, token) {
+            if user != caller.user {
+                return Err(Failure::LinkOfOtherAccount);
+            }
+            return self.prove_email(cx, caller, token).await;
+        }
         let user = self.credentials.read(Kind::Email, token).ok_or(Failure::LinkExpired)?.user;
         if user != caller.user {
             return Err(Failure::LinkOfOtherAccount);
@@ -101,7 +101,9 @@ impl Service {
             self.write_account(cx, user, &AccountCommand::Email { user, command }).await?,
         )?;
         boxoffice_raft::crash_point!("email.after_confirm");
-        self.resume_email_change(cx, user).await
+        let account = self.resume_email_change(cx, user).await?;
+        self.try_to_announce(cx, user).await;
+        Ok(account)
     }
 
     async fn own_email(

@@ -1,5 +1,5 @@
-//! Completes changes of e-mail addresses that were interrupted, such as by a crash. Runs on the
-//! leader of each user group.
+//! Completes changes and proofs of e-mail addresses that were interrupted, such as by a crash. Runs
+//! on the leader of each user group.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -31,9 +31,10 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
                 let work = async {
                     match service.resume_email_change(context(), user).await {
                         // A taken address completes the change, too: it is abandoned.
-                        Ok(_) | Err(Failure::Rejected(..)) => Ok(()),
-                        Err(failure) => Err(failure.into()),
+                        Ok(_) | Err(Failure::Rejected(..)) => {}
+                        Err(failure) => return Err(failure.into()),
                     }
+                    Ok(service.announce_proof(context(), user).await?)
                 };
                 let _ = service.run_item(Worker::AddressChanges, user, work).await;
             }

@@ -9,8 +9,8 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, AccountLedger, Erasure};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
-    AccountCommand, CatalogCommand, EmailCommand, ErasureCommand, Event, EventStatus, QueueCommand,
-    Role, SeatCommand,
+    AccountCommand, CatalogCommand, EmailCommand, ErasureCommand, Event, EventStatus, GuestCommand,
+    QueueCommand, Role, SeatCommand,
 };
 use boxoffice_ledger::ids::{EventId, OrderId, Request, RequestId, UserId};
 use boxoffice_ledger::machine::Machine;
@@ -60,7 +60,7 @@ impl Service {
         if let Some(obstacle) = self.find_obstacle(cx, guest).await? {
             return self.refuse_erasure(cx, guest.id, obstacle).await;
         }
-        let mut others = self.all_guests_at(cx, &guest.email).await?;
+        let mut others = self.unjoined_guests_at(cx, &guest.email).await?;
         others.retain(|other| other.id != guest.id);
         self.erase_unneeded_guests(cx, &others).await.map_err(unconfirmed)?;
         Ok(Written { value: (), revision: self.erase(cx, guest, admin).await?, replayed: false })
@@ -76,12 +76,48 @@ impl Service {
         if let Some(account) = self.decide_erasure(cx, user).await? {
             // Only a confirmed address proves that its guests are the same person.
             if account.role != Role::Guest && account.email_confirmed {
-                let guests = self.all_guests_at(cx, &account.email).await?;
+                let guests = self.guests_to_erase_with(cx, &account).await?;
                 self.erase_unneeded_guests(cx, &guests).await?;
             }
             self.remove_traces(cx, &account).await?;
+            // No address points to the account any more, so no further guest joins it.
+            self.erase_joined_guests(cx, &account).await?;
         }
         Ok(self.erasure_step(cx, user, ErasureCommand::Finish).await?.revision)
+    }
+
+    /// The guests of its address who have not joined it. If it has proved the address, those with
+    /// orders have just left it, because they are still needed.
+    async fn guests_to_erase_with(
+        &self,
+        cx: Context,
+        account: &Account,
+    ) -> BackendResult<Vec<Account>> {
+        let mut guests = self.unjoined_guests_at(cx, &account.email).await?;
+        if account.is_proved() {
+            let group = self.user_slot_group(new_id::slot_of_email(&account.email));
+            let asked = self.ask(linearizable(cx), group);
+            let buyers = asked.guests_at(account.email.to_string(), usize::MAX).await?.value;
+            let buyers = BTreeSet::from_iter(buyers.iter().map(|guest| guest.id));
+            guests.retain(|guest| !buyers.contains(&guest.id));
+        }
+        Ok(guests)
+    }
+
+    /// Each guest is erased or leaves, so the next attempt continues with the others.
+    async fn erase_joined_guests(&self, cx: Context, account: &Account) -> BackendResult<()> {
+        for guest in self.guests_of(cx, account).await? {
+            match self.erase_one_guest(cx, &guest).await {
+                Err(Failure::Rejected(..)) => {
+                    let command = GuestCommand::Leave { account: account.id };
+                    let command = AccountCommand::Guest { user: guest.id, command };
+                    let group = self.user_group(guest.id);
+                    self.write_after_reads::<AccountLedger>(cx, group, &command).await?;
+                }
+                erased => erased?,
+            }
+        }
+        Ok(())
     }
 
     async fn erase_unneeded_guests(&self, cx: Context, guests: &[Account]) -> BackendResult<()> {
@@ -262,9 +298,11 @@ impl Service {
         Ok(found)
     }
 
-    async fn all_guests_at(&self, cx: Context, email: &str) -> BackendResult<Vec<Account>> {
+    async fn unjoined_guests_at(&self, cx: Context, email: &str) -> BackendResult<Vec<Account>> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        Ok(self.ask(linearizable(cx), group).all_guests_at(email.into()).await?.value)
+        let mut guests = self.ask(linearizable(cx), group).all_guests_at(email.into()).await?.value;
+        guests.retain(|guest| guest.joined.is_none());
+        Ok(guests)
     }
 
     /// Ends the offers to an account's address. The senders' groups come first: otherwise they

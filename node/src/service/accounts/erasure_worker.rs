@@ -102,9 +102,11 @@ async fn erase_all(service: &Service, group: GroupId, guests: Vec<UserId>) -> bo
 }
 
 async fn erase(service: &Service, user: UserId) -> Result<bool, Failed> {
-    // The guest may have become a customer since the search.
+    // The guest may have become a customer or joined an account since the search.
     let account = service.account_now(context(), user).await?;
-    let Some(guest) = account.filter(|account| account.role == Role::Guest) else {
+    let Some(guest) =
+        account.filter(|account| account.role == Role::Guest && account.joined.is_none())
+    else {
         return Ok(false);
     };
     match service.erase(context(), &guest, None).await {

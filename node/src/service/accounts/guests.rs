@@ -1,8 +1,8 @@
 //! Guests: their accounts, the links that are mailed to them, and what these links do.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, Guests, OpenedSession, Visitor, Written,
-    unproved_session,
+    BackendResult, Caller, Context, Failure, Freshness, Guests, LinkPurpose, OpenedSession,
+    Visitor, Written, unproved_session,
 };
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
@@ -13,6 +13,7 @@ use boxoffice_ledger::time::Millis;
 use boxoffice_macros::async_trait;
 
 use super::passwords::done_by_link;
+use super::proofs::GuestLink;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Compose, Email, notices};
 use crate::new_id;
@@ -54,7 +55,7 @@ impl Guests for Service {
     }
 
     async fn open_guest_link(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
-        let account = self.guest_of_link(cx, token).await?;
+        let account = self.guest_of_link(cx, &self.read_guest_link(token).token).await?;
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
         // A stranger may have created this guest, so the session does not record where the owner of
         // the address is.
@@ -70,23 +71,32 @@ impl Guests for Service {
         token: &str,
         password: String,
     ) -> BackendResult<Written<()>> {
-        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
+        let GuestLink { token: lasting, is_proof } = self.read_guest_link(token);
+        let user = self.credentials.read(Kind::Guest, &lasting).ok_or(Failure::LinkExpired)?.user;
         let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
         let hash = self.hash_new_password(&account, password).await?;
         let is_retry = self.ask_user(linearizable(cx), user).reply_exists(request).await?.value;
         // By the time of a retry the account is not a guest any more, so only the first request
         // checks the link.
         if !is_retry {
-            let guest = self.guest_of_link(cx, token).await?;
+            let guest = self.guest_of_link(cx, &lasting).await?;
             self.credit_opened(&guest.email, token);
             self.free_if_stale(cx, &guest.email).await?;
         }
-        let command = GuestCommand::Claim { request, token: self.credentials.hash(token), hash };
+        let token = self.credentials.hash(&lasting);
+        let is_proved = is_proof.then_some(true);
+        let command = GuestCommand::Claim { request, token, hash, is_proved };
         done_by_link(self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?)
     }
 
     async fn erase_guest_by_link(&self, cx: Context, token: &str) -> BackendResult<Written<()>> {
-        self.erase_guest_on_request(cx, &self.guest_of_link(cx, token).await?, None).await
+        let guest = self.guest_of_link(cx, token).await?;
+        if guest.joined.is_some() {
+            let revision = self.ask_user(cx, guest.id).position().await?.revision;
+            let detail = "these orders are in an account: delete it on its account page".into();
+            return refused(Rejection::WrongState { detail }, revision, false);
+        }
+        self.erase_guest_on_request(cx, &guest, None).await
     }
 
     async fn erase_guest(
@@ -97,7 +107,7 @@ impl Guests for Service {
     ) -> BackendResult<Written<()>> {
         let found = self.ask_user(linearizable(cx), guest).account(guest).await?;
         let guest = found.value.account.ok_or(Failure::NotFound("user"))?;
-        if guest.role != Role::Guest {
+        if guest.role != Role::Guest || guest.joined.is_some() {
             let detail =
                 "this person has an account: ask them to delete it on their account page".into();
             return refused(Rejection::WrongState { detail }, found.revision, false);
@@ -112,26 +122,46 @@ impl Guests for Service {
 }
 
 impl Service {
-    /// The e-mail for somebody who lost their password or tickets. The request is charged for one
-    /// e-mail, so that has all links of the address. Without an account, it is queued as a notice
-    /// to the newest guest, and this returns `None`.
-    pub async fn recovery_email(&self, cx: Context, email: &str) -> BackendResult<Option<Email>> {
-        let guests = self.newest_guests(cx, email).await?;
-        if let Some(mut reset) = self.reset_email(cx, email).await? {
-            let texts = self.languages.of(reset.language);
-            reset.text += &self.guest_links(cx, texts, "guest-links", &guests).await?;
-            return Ok(Some(reset));
-        }
-        if let Some(guest) = guests.first() {
+    /// The e-mail for somebody who lost their password or tickets, or wants them in an account. The
+    /// request is charged for one e-mail, so that has all links of the address. Tickets without an
+    /// account are queued as a notice to the newest guest, and this returns `None`.
+    pub async fn recovery_email(
+        &self,
+        cx: Context,
+        email: &str,
+        purpose: LinkPurpose,
+    ) -> BackendResult<Option<Email>> {
+        let wants_proof = purpose == LinkPurpose::Account && self.has_proofs();
+        let Some(account) = self.account_at(cx, email).await? else {
+            let Some(guest) = self.newest_guests(cx, email, None).await?.into_iter().next() else {
+                return Ok(None);
+            };
+            if wants_proof {
+                return self.new_account_email(cx, &guest).await.map(Some);
+            }
             let command = AccountCommand::MailTickets { user: guest.id, order: None };
-            self.write_account(cx, guest.id, &command).await?;
+            return self.write_account(cx, guest.id, &command).await.map(|_| None);
+        };
+        if wants_proof {
+            return self.proof_email(cx, &account, "confirm").await.map(Some);
         }
-        Ok(None)
+
+        let (id, path) = if purpose == LinkPurpose::Password {
+            ("reset", format!("#/reset/{}", self.reset_token(cx, &account).await?))
+        } else {
+            ("account-tickets", "tickets".into())
+        };
+        let texts = self.languages.of(account.language);
+        let link = format!("{}/{path}", self.base_url);
+        let mut message = texts.email(email.into(), id, &args!(link));
+        let guests = self.newest_guests(cx, email, Some(account.id)).await?;
+        message.text += &self.guest_links(cx, texts, "guest-links", &guests).await?;
+        Ok(Some(message))
     }
 
     /// The e-mail for the notice that [`Self::recovery_email`] queues.
     pub async fn guest_recovery_email(&self, cx: Context, guest: &Account) -> BackendResult<Email> {
-        let mut others = self.newest_guests(cx, &guest.email).await?;
+        let mut others = self.newest_guests(cx, &guest.email, None).await?;
         others.retain(|other| other.id != guest.id);
         let mut email = self.guest_email(cx, guest, "guest-asked").await?;
         let texts = self.languages.of(email.language);
@@ -139,9 +169,21 @@ impl Service {
         Ok(email)
     }
 
-    async fn newest_guests(&self, cx: Context, email: &str) -> BackendResult<Vec<Account>> {
+    /// Those whose links may be mailed to an address, which now has this `account`. The guests of
+    /// an account that has left the address are not among them.
+    async fn newest_guests(
+        &self,
+        cx: Context,
+        email: &str,
+        account: Option<UserId>,
+    ) -> BackendResult<Vec<Account>> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        Ok(self.ask(cx, group).guests_at(email.into(), GUESTS_MAX).await?.value)
+        let asked = self.ask(linearizable(cx), group).guests_at(email.into(), GUESTS_MAX);
+        let mut guests = asked.await?.value;
+        guests.retain(|guest| {
+            !guest.is_taken_over() && guest.joined_account().is_none_or(|to| Some(to) == account)
+        });
+        Ok(guests)
     }
 
     /// The command that creates a guest. It has their link, so that the e-mail about an order needs
@@ -163,7 +205,7 @@ impl Service {
         }
     }
 
-    fn guest_token(&self, user: UserId, version: u32) -> String {
+    pub(super) fn guest_token(&self, user: UserId, version: u32) -> String {
         self.credentials.stable(Kind::Guest, Named { user, object: version.into() })
     }
 
@@ -179,13 +221,17 @@ impl Service {
         let texts = self.languages.of(guest.language);
         let (text, orders) = self.newest_orders(guest)?;
         let tickets = self.mailed_orders(cx, guest, &orders).await?;
-        let args = args!(reason = texts.get(reason), link, orders = text);
+        let closing = texts.format(notices::link_text(guest), &args!(link = link.as_str()));
+        let args = args!(reason = texts.get(reason), link, closing, orders = text);
         Ok(Email { tickets, ..texts.email(guest.email.to_string(), "guest-tickets", &args) })
     }
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all
-    /// access.
+    /// access. Once their account has taken over, the link leads to that.
     pub async fn guest_link(&self, cx: Context, guest: &Account) -> BackendResult<String> {
+        if guest.is_taken_over() {
+            return Ok(format!("{}/tickets", self.base_url));
+        }
         let token = self.guest_token(guest.id, guest.version);
         let hash = self.credentials.hash(&token);
         if !guest.is_guest_link(hash, self.clock().plus(RENEW_BEFORE)) {
@@ -204,7 +250,12 @@ impl Service {
     ) -> BackendResult<String> {
         let guests: Vec<Account> = {
             let accounts = self.account_ledger(self.user_group(account.id))?.read();
-            let others = accounts.guests_at(&account.email).filter(|guest| guest.id != account.id);
+            let owner = account.proved_recipient();
+            let joined = owner.into_iter().flat_map(|owner| accounts.guests_of(owner));
+            let alone = accounts.guests_at(&account.email).filter(|guest| guest.joined.is_none());
+            let others = joined
+                .chain(alone.filter(|_| owner.is_none()))
+                .filter(|guest| guest.id != account.id && !guest.is_taken_over());
             let holders = others.filter(|guest| {
                 let mut tickets = accounts.tickets_of(guest.id, None);
                 tickets.any(|ticket| ticket.event == event && !ticket.void && !ticket.moved)

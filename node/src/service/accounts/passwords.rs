@@ -8,11 +8,9 @@ use boxoffice_ledger::ids::{Request, SessionId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::accounts::credentials::{Kind, Named};
-use crate::mail::{Compose, Email};
 use crate::service::Service;
 use crate::service::base::context::linearizable;
 use crate::service::base::writes::{Applied, refused};
-use crate::texts::args;
 
 impl Service {
     /// Sets a new password, given the old one.
@@ -74,6 +72,7 @@ impl Service {
         let done = done_by_link(applied)?;
         if !done.replayed {
             self.withdraw_all(cx, Caller { user, role: account.role }).await;
+            self.try_to_announce(cx, user).await;
         }
         Ok(Written {
             value: self.new_device(user, version, None),
@@ -82,13 +81,12 @@ impl Service {
         })
     }
 
-    /// The e-mail with a link to set a password; `None` if there is no account with this address.
-    pub(super) async fn reset_email(
+    /// The token of a link that sets a password. It must be mailed to the address in `account`.
+    pub(super) async fn reset_token(
         &self,
         cx: Context,
-        email: &str,
-    ) -> BackendResult<Option<Email>> {
-        let Some(account) = self.account_at(cx, email).await? else { return Ok(None) };
+        account: &Account,
+    ) -> BackendResult<String> {
         let user = account.id;
         // Repeated requests get the same link, so they do not invalidate the one that the owner is
         // about to open.
@@ -98,17 +96,12 @@ impl Service {
         let object =
             u128::from(account.version) << 96 | u128::from(account.email_changes) << 64 | turn;
         let token = self.credentials.stable(Kind::Reset, Named { user, object });
-        let command =
-            PasswordCommand::AskReset { token: self.credentials.hash(&token), email: email.into() };
+        let email = account.email.to_string();
+        let command = PasswordCommand::AskReset { token: self.credentials.hash(&token), email };
         let applied =
             self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
         applied.check()?;
-        let link = format!("{}/#/reset/{token}", self.base_url);
-        Ok(Some(self.languages.of(account.language).email(
-            account.email.to_string(),
-            "reset",
-            &args!(link),
-        )))
+        Ok(token)
     }
 }
 

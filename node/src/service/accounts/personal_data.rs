@@ -2,19 +2,20 @@
 
 use boxoffice_api::backend;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Export, ExportedAnswer, Failure, Freshness, Identity,
-    PersonalData, Read, RefundView, TicketFilter, Tickets, WriteContext, Written,
+    BackendResult, Caller, Context, Export, ExportedAnswer, ExportedGuest, Failure, Freshness,
+    Identity, PersonalData, Read, RefundView, TicketFilter, Tickets, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
-use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
 use boxoffice_ledger::ids::UserId;
-use boxoffice_ledger::model::questions::Occasion;
+use boxoffice_ledger::model::questions::{AnswerSet, Occasion};
 use boxoffice_macros::async_trait;
 
 use crate::mail::Compose;
 use crate::service::Service;
+use crate::service::base::context::linearizable;
 use crate::service::base::links::LinkRequest;
 use crate::service::base::replies::FoundOrder;
 
@@ -53,7 +54,12 @@ impl PersonalData for Service {
                 audit_of(&accounts, user),
             )
         };
-        let orders = Tickets::orders(self, cx, caller, ALL, None).await?.value.items;
+        let orders = Tickets::orders(self, linearizable(cx), caller, ALL, None).await?.value.items;
+        let guests = self.guests_of(cx, &account).await?.into_iter().map(|guest| ExportedGuest {
+            id: Text(guest.id),
+            email: guest.email.to_string(),
+            name: guest.name,
+        });
         let mut refunds = Vec::new();
         for order in &orders {
             // Every refund raises the revision.
@@ -83,12 +89,13 @@ impl PersonalData for Service {
             created_at: account.opened_at,
             email_confirmed: account.email_confirmed,
             other_emails,
+            guests: guests.collect(),
             sessions: Identity::sessions(self, cx, user).await?.value,
             keys: Identity::keys(self, cx, user).await?.value,
             orders,
             refunds,
             tickets: tickets.page.items,
-            answers: self.exported_answers(user)?,
+            answers: self.exported_answers(self.answer_sets_of(cx, &account).await?),
             audit,
         };
         Ok(Read { value, revision, age_ms })
@@ -120,10 +127,22 @@ impl PersonalData for Service {
 }
 
 impl Service {
-    /// All stored answers of an account, also those for transferred tickets and unpaid holds.
-    fn exported_answers(&self, user: UserId) -> BackendResult<Vec<ExportedAnswer>> {
-        let accounts = self.account_ledger(self.user_group(user))?;
-        let sets = Vec::from_iter(accounts.read().answer_sets_of(user).cloned());
+    /// All stored answers of an account and its guests, also those for transferred tickets and
+    /// unpaid holds.
+    async fn answer_sets_of(
+        &self,
+        cx: Context,
+        account: &Account,
+    ) -> BackendResult<Vec<AnswerSet>> {
+        let accounts = self.account_ledger(self.user_group(account.id))?;
+        let mut sets = Vec::from_iter(accounts.read().answer_sets_of(account.id).cloned());
+        for group in self.guest_groups(account) {
+            sets.extend(self.ask(linearizable(cx), group).joined_answers(account.id).await?.value);
+        }
+        Ok(sets)
+    }
+
+    fn exported_answers(&self, sets: Vec<AnswerSet>) -> Vec<ExportedAnswer> {
         let catalog = self.replicas.catalog.read();
         let mut all = Vec::new();
         for set in sets {
@@ -144,7 +163,7 @@ impl Service {
                 });
             }
         }
-        Ok(all)
+        all
     }
 }
 

@@ -1,14 +1,14 @@
 //! Sessions: log-in, refresh, log-out, and whether a token is still valid.
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, Freshness, OpenedSession, Read, SessionView, Visitor,
-    WriteContext, Written, unproved_session,
+    BackendResult, Caller, Context, Failure, Freshness, OpenedSession, Read, SessionView,
+    TicketFilter, Visitor, WriteContext, Written, unproved_session,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_ledger::accounts::{Account, Session};
 use boxoffice_ledger::command::{AccountCommand, PasswordCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{Request, RequestId, SessionId, UserId};
-use boxoffice_ledger::model::tickets::{TicketAction, TicketState};
+use boxoffice_ledger::model::tickets::{TicketAction, TicketRecord, TicketState};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
 use crate::accounts::credentials::{Kind, Named};
@@ -252,20 +252,16 @@ impl Service {
     pub async fn withdraw_all(&self, cx: Context, caller: Caller) {
         let user = caller.user;
         let now = self.clock();
-        let tickets = self
+        let mut tickets = self
             .ask_user(cx, user)
             .tickets_of(user, OFFERS_MAX)
             .await
             .map(|read| read.value)
             .unwrap_or_default();
-        let offered: Vec<_> = tickets
-            .iter()
-            .filter(|ticket| ticket.state(now) == TicketState::Offered)
-            .map(|ticket| {
-                (ticket.event, ticket.id, ticket.offer.as_ref().and_then(|offer| offer.all_dates))
-            })
-            .collect();
-        for (event, ticket, all_dates) in offered {
+        tickets.retain(|ticket| ticket.state(now) == TicketState::Offered);
+        tickets.extend(Box::pin(self.offers_for_guests(cx, user)).await.unwrap_or_default());
+        for TicketRecord { event, id: ticket, user, offer, .. } in tickets {
+            let all_dates = offer.and_then(|offer| offer.all_dates);
             let request = Request { id: RequestId(new_id::entropy()), fingerprint: 0 };
             if self
                 .ticket_write(
@@ -284,6 +280,27 @@ impl Service {
                 );
             }
         }
+    }
+
+    /// The offered tickets of the guests that an account has taken over. It has made no offer for
+    /// any other guest.
+    async fn offers_for_guests(
+        &self,
+        cx: Context,
+        user: UserId,
+    ) -> BackendResult<Vec<TicketRecord>> {
+        let account = self.ask_user(cx, user).account(user).await?.value.account;
+        let Some(account) = account else { return Ok(Vec::new()) };
+        let all = TicketFilter::default();
+        let mut offered = Vec::new();
+        for ticket in self.tickets_of_guests(cx, &account, all, None, OFFERS_MAX).await.items {
+            if ticket.state(self.clock()) == TicketState::Offered
+                && self.account_now(cx, ticket.user).await?.is_some_and(|one| one.is_taken_over())
+            {
+                offered.push(ticket);
+            }
+        }
+        Ok(offered)
     }
 }
 

@@ -37,6 +37,7 @@ impl Service {
             second_factor,
             is_suspended,
             language,
+            is_proved: (role != Role::Guest && self.has_proofs()).then_some(account.is_proved()),
         }
     }
 
@@ -76,7 +77,8 @@ impl Service {
         match &applied.outcome {
             AccountOutcome::Registered { user } => {
                 let account = backend::Account::new(*user, email, name, role);
-                Ok(applied.written(backend::Account { language, ..account }))
+                let is_proved = self.has_proofs().then_some(false);
+                Ok(applied.written(backend::Account { language, is_proved, ..account }))
             }
             _ => Err(applied.failure()),
         }

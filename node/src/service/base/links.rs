@@ -10,7 +10,7 @@ use std::net::IpAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
-use boxoffice_api::backend::{BackendResult, Failure, MailClaim, MailKeys};
+use boxoffice_api::backend::{BackendResult, Failure, LinkPurpose, MailClaim, MailKeys};
 use boxoffice_api::limits::connections::Block;
 use boxoffice_api::limits::proofs::Proofs;
 use parking_lot::Mutex;
@@ -33,8 +33,8 @@ const RETRY_MS: (u64, u64) = (5_000, 120_000);
 /// A request for a link by e-mail.
 #[derive(Clone, Debug)]
 pub enum LinkRequest {
-    /// The links for this address: to set the password of its account, and to its guests' tickets.
-    Password(String),
+    /// What the owner of this address has asked for, from its account or its guests.
+    Recovery(String, LinkPurpose),
     /// A link that was already written.
     Written(Box<Email>),
 }
@@ -199,7 +199,7 @@ mod tests {
     #[test]
     fn refused_addresses_do_not_keep_out_others() {
         let mut links = Links::default();
-        let link = || LinkRequest::Password("a@b".into());
+        let link = || LinkRequest::Recovery("a@b".into(), LinkPurpose::Password);
         assert_eq!(
             (0..=WAITING_MAX).filter(|_| links.add(link(), None).is_ok()).count(),
             WAITING_MAX

@@ -198,6 +198,17 @@ queries! {
     /// The set of a transfer, or else the buyer's set if it is known to belong to this order.
     102 fn answers_of_ticket(transfer: AnswersKey, order: OrderId) -> Read<Option<AnswerSet>>;
     103 fn account_is_erased(user: UserId) -> Read<bool>;
+    /// The guests who have joined an account. This and the next four need feature level 3.
+    176 fn joined_guests(account: UserId) -> Read<Vec<Account>>;
+    171 fn joined_ids(account: UserId) -> Read<Vec<UserId>>;
+    /// A page of their tickets, of one event or all, and of past events, coming ones or both.
+    172 fn joined_tickets(
+        account: UserId, event: Option<EventId>, is_past: Option<bool>, after: Option<TicketId>,
+        limit: usize
+    ) -> Read<Vec<TicketRecord>>;
+    173 fn joined_orders(account: UserId, after: Option<OrderId>, limit: usize)
+        -> Read<Vec<OrderRecord>>;
+    174 fn joined_answers(account: UserId) -> Read<Vec<AnswerSet>>;
 
     40 fn sale(event: EventId) -> Read<Option<SaleFacts>>;
     41 fn figures(event: EventId) -> Read<Figures>;
@@ -225,6 +236,8 @@ queries! {
     51 fn orders_after(event: EventId, after: OrderId, attempts: usize) -> Read<OrderBatch>;
     /// The records for an account that wait in the outbox.
     52 fn undelivered(user: UserId) -> Read<Vec<Delivery>>;
+    /// The tickets for these users that wait in the outbox. It needs feature level 3.
+    175 fn undelivered_tickets(users: Vec<UserId>) -> Read<Vec<TicketRecord>>;
     /// The present states of tickets with these epochs; `None` where the replica has another epoch.
     53 fn ticket_states(tickets: Vec<TicketEpoch>) -> Read<Vec<Option<TicketState>>>;
     /// The state that a ticket had when its event was archived; `None` if the event is back.

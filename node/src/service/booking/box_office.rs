@@ -53,7 +53,8 @@ impl Service {
     }
 
     /// The account whose renewal a hold sells, unless it is closed, or the seller has entered
-    /// another person. An address decides that, or without one the name.
+    /// another person. An address decides that, or without one the name. A guest who has joined an
+    /// account renews as that account.
     async fn subscriber(
         &self,
         cx: Context,
@@ -64,12 +65,19 @@ impl Service {
         let user = self.seats(event)?.read().event(event).and_then(|sale| sale.subscriber_of(hold));
         let Some(user) = user else { return Ok(None) };
         let Some(account) = self.account_now(cx, user).await? else { return Ok(None) };
-        let is_same = if entered.email.is_empty() {
-            entered.name.is_empty() || entered.name == account.name
-        } else {
-            *entered.email == *account.email
+        let owner = match account.joined_account() {
+            Some(owner) => self.account_now(cx, owner).await?,
+            None => None,
         };
-        Ok((is_same && account.erasure.is_none() && !account.is_suspended).then_some(user))
+        let is_same = [&account].into_iter().chain(&owner).any(|known| {
+            if entered.email.is_empty() {
+                entered.name.is_empty() || entered.name == known.name
+            } else {
+                *entered.email == *known.email
+            }
+        });
+        let buyer = owner.unwrap_or(account);
+        Ok((is_same && buyer.erasure.is_none() && !buyer.is_suspended).then_some(buyer.id))
     }
 
     /// Creates a guest. A retry of the request gets the same one.

@@ -99,6 +99,7 @@ impl Service {
         if Box::pin(self.is_withheld(cx, group, notice, &account)).await? {
             return Ok(None);
         }
+        let account = Box::pin(self.with_present_address(cx, account)).await?;
         let mut email = Box::pin(self.email_to(cx, group, notice, &account)).await?;
         if let Some(email) = &mut email
             && outdates_wallet_files(notice)
@@ -107,6 +108,14 @@ impl Service {
             email.add_note(&self.languages.of(email.language).get("wallet-add-again"));
         }
         Ok(email)
+    }
+
+    /// A guest who has joined an account has the address of that account in e-mails. Their own may
+    /// be somebody else's by now, so the e-mail waits for the account's group.
+    async fn with_present_address(&self, cx: Context, user: Account) -> BackendResult<Account> {
+        let Some(joined) = user.joined_account() else { return Ok(user) };
+        let Some(owner) = self.account_now(cx, joined).await? else { return Ok(user) };
+        Ok(Account { email: owner.email, language: user.language.or(owner.language), ..user })
     }
 
     /// Whether a stranger may have caused the notice without a charge.
@@ -276,7 +285,7 @@ impl Service {
                 let is_outdated =
                     matches!(notice.news, NoticeKind::NewCode(_) | NoticeKind::SeatsChanged(_))
                         && tickets.is_empty();
-                Ok(email.filter(|_| !is_outdated).map(|email| Email { tickets, ..email }))
+                Ok(email.filter(|_| !is_outdated).map(|email| Email { to, tickets, ..email }))
             }
         }
     }
@@ -429,6 +438,9 @@ impl Service {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         let texts = self.languages.of(account.language);
         Ok(Some(match &notice.news {
+            NoticeKind::AccessEnded(_) | NoticeKind::LinkAsked if account.is_taken_over() => {
+                return Ok(None);
+            }
             // The links in a guest's earlier e-mails no longer work.
             NoticeKind::AccessEnded(_) if account.role == Role::Guest => {
                 self.guest_email(cx, account, "guest-logged-out").await?
@@ -437,7 +449,15 @@ impl Service {
                 self.guest_recovery_email(cx, account).await?
             }
             NoticeKind::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
-            NoticeKind::OfferMade { receiver } if account.role == Role::Guest => {
+            NoticeKind::OfferMade { receiver }
+                if account.joined.is_some() && !account.is_taken_over() =>
+            {
+                let link = format!("{}/tickets", self.base_url);
+                texts.email(to, "offer-made-by-link", &args!(receiver, link))
+            }
+            NoticeKind::OfferMade { receiver }
+                if account.role == Role::Guest && account.joined.is_none() =>
+            {
                 let link = self.guest_link(cx, account).await?;
                 texts.email(to, "offer-made-by-guest", &args!(receiver, link))
             }

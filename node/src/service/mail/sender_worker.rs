@@ -337,7 +337,9 @@ impl Service {
     async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
         let link = self.links.requests.lock().get(number).cloned();
         let message = match link {
-            Some(LinkRequest::Password(email)) => self.recovery_email(cx, &email).await?,
+            Some(LinkRequest::Recovery(email, purpose)) => {
+                self.recovery_email(cx, &email, purpose).await?
+            }
             Some(LinkRequest::Written(message)) => Some(*message),
             None => None,
         };

@@ -1,11 +1,11 @@
 //! The steps of an exchange that lead from the group of the new tickets to that of the old ones.
 
-use boxoffice_api::backend::{BackendResult, Context, Failure, Read, WriteContext};
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Read, WriteContext};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{Event, SeatCommand};
+use boxoffice_ledger::command::{Event, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, TicketId, UserId};
-use boxoffice_ledger::model::orders::Exchange;
+use boxoffice_ledger::model::orders::{Actor, Exchange};
 use boxoffice_ledger::seats::{OpenExchange, RefundRequest, SeatLedger};
 use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::time::Timestamp;
@@ -81,13 +81,29 @@ impl Service {
             && let Some(old) = held.replaces
             && let Some(fresh) =
                 Box::pin(self.quote_exchange(write, event, old.tickets.clone())).await?
-            && let Err(why) = old.check_against(&fresh)
         {
+            let Err(why) = old.check_against(&fresh) else {
+                let buyer = Box::pin(self.buyer_of_replaced(write.cx, &old, held.user)).await?;
+                return self.take_over(write.cx, write.caller, buyer).await;
+            };
             let refusal = Failure::Rejected(why, revision);
             let group = self.event_group(event);
             Box::pin(self.refuse_if_new(write.cx, group, write.request, refusal)).await?;
         }
         Ok(())
+    }
+
+    /// Who bought the old tickets of an exchange: the `buyer` of the new ones, or a guest who has
+    /// joined that account. The quote has checked that.
+    async fn buyer_of_replaced(
+        &self,
+        cx: Context,
+        old: &Exchange,
+        buyer: UserId,
+    ) -> BackendResult<UserId> {
+        let Some(order) = old.order().filter(|_| self.has_proofs()) else { return Ok(buyer) };
+        let found = self.ask_event(linearizable(cx), old.event).order(old.event, order).await?;
+        Ok(found.value.map_or(buyer, |found| found.order.user))
     }
 
     /// The quote for tickets of a group that this node holds.
@@ -103,6 +119,8 @@ impl Service {
             .await?
             .ok_or(Failure::NotFound("ticket"))?
             .value;
+        let caller = Caller { user: buyer, role: Role::Customer };
+        wanted.actor = Actor::User(self.acting_for(cx, caller, found.order.user).await?.user);
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, found.event).await?;
         wanted.until = self.refunds_until(found.event);
         wanted.step = self.payable_totals(found.currency).total_step;
@@ -129,6 +147,8 @@ impl Service {
     ) -> Result<StepOutcome, Failed> {
         let old = open.old.event;
         self.barrier(workers::context(), CATALOG).await?;
+        let mut open = open.clone();
+        open.buyer = self.buyer_of_replaced(workers::context(), &open.old, open.buyer).await?;
         let refund = SeatCommand::Payment(open.refund(self.view_of_sale(old)?.event.doors().open));
         let outcome =
             workers::write::<SeatLedger>(self, self.event_group(old), &refund).await?.outcome;

@@ -36,13 +36,14 @@ impl Service {
         };
         let bundle = target.as_ref().and_then(|target| self.bundle_terms(target.found.event));
         let step = self.payable_totals(currency).total_step;
-        let own = RefundRequest::of_buyer(caller.user, tickets, self.refunds_until(event), step);
+        let buyer = self.acting_for(cx, caller, known.user).await?;
+        let own = RefundRequest::of_buyer(buyer.user, tickets, self.refunds_until(event), step);
 
         let now = self.times(self.event_group(event));
         let level = self.cluster_level().max(FeatureLevel::OLDEST_SERVED);
         let exchanges_until = self.exchanges_until(event);
         let changes_until = self.seat_changes_until(event);
-        let actor = seat_change_actor(caller, &known);
+        let actor = seat_change_actor(caller, buyer, &known);
         let options = |sale: &EventSale| {
             let quote = target.as_ref().map(|RefundTarget { found, actor, tickets, dates }| {
                 let wanted = RefundRequest {
@@ -77,7 +78,9 @@ impl Service {
                     .map(|(parts, terms)| terms.dates_in(parts.dates()).map(Text).collect()),
                 refund_refusal: quote.as_ref().and_then(reason),
                 refund_warning: is_too_old.then_some(Named(StateReason::PaymentTooOld)),
-                transferable: sale.is_holder(caller.user, &known, tickets)
+                transferable: [caller, buyer]
+                    .iter()
+                    .any(|one| sale.is_holder(one.user, &known, tickets))
                     && tickets.iter().all(is_free),
                 exchangeable: exchange.is_ok(),
                 exchange: exchange.as_ref().ok().map(|old| ExchangeQuote {

@@ -118,7 +118,8 @@ impl Service {
             .find_order(cx, order, Some(caller.user))
             .await?
             .ok_or(Failure::NotFound("order"))?;
-        if found.value.order.user == caller.user || caller.role >= Role::Seller {
+        let buyer = found.value.order.user;
+        if caller.role >= Role::Seller || self.acting_for(cx, caller, buyer).await?.user == buyer {
             Ok(found)
         } else {
             Err(Failure::NotFound("order"))

@@ -180,6 +180,9 @@ impl Service {
     ) -> BackendResult<Written<()>> {
         let user = set.key.user;
         let is_audited = set.order.is_some() && caller.role >= Role::Seller;
+        if caller.role < Role::Seller {
+            self.take_over(cx, caller, user).await?;
+        }
         let mut command =
             AccountCommand::SetAnswers { request: request_for(request, set.key), set };
         if is_audited {

@@ -57,6 +57,9 @@ impl Refunds for Service {
         if let Some(problem) = Problem::of_currency("/amount", input.currency, currency) {
             return Err(Failure::Invalid(vec![problem]));
         }
+        if let Actor::User(user) = actor {
+            self.take_over(cx, caller, user).await?;
+        }
         let refund = refund_of(request, event);
         let command = SeatCommand::Payment(if input.paid_elsewhere || input.write_off {
             PaymentCommand::CloseDebt {
@@ -159,12 +162,12 @@ impl Service {
         tickets: &[TicketId],
     ) -> BackendResult<FoundOrder> {
         let found = self.find_order(cx, id, Some(caller.user)).await?;
-        found
-            .map(|found| found.value)
-            .filter(|found| {
-                caller.role >= Role::Seller || self.is_buyer_or_holder(caller, found, tickets)
-            })
-            .ok_or(Failure::NotFound("order"))
+        let found = found.ok_or(Failure::NotFound("order"))?.value;
+        let buyer = found.order.user;
+        let may_ask = caller.role >= Role::Seller
+            || self.is_buyer_or_holder(caller, &found, tickets)
+            || self.acting_for(cx, caller, buyer).await?.user == buyer;
+        may_ask.then_some(found).ok_or(Failure::NotFound("order"))
     }
 
     pub(super) fn is_buyer_or_holder(

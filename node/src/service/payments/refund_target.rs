@@ -34,10 +34,11 @@ impl Service {
         input: &RefundInput,
     ) -> BackendResult<RefundTarget> {
         let RefundInput { tickets, dates, .. } = input.clone();
-        if self.is_asking_as_buyer(caller, &named, input) {
+        let buyer = self.acting_for(cx, caller, named.order.user).await?;
+        if self.is_asking_as_buyer(buyer, &named, input) {
             return Ok(RefundTarget {
                 found: named,
-                actor: Actor::User(caller.user),
+                actor: Actor::User(buyer.user),
                 tickets,
                 dates,
             });

@@ -44,9 +44,13 @@ impl SeatChanges for Service {
             return Err(Failure::Restoring);
         }
 
-        let actor = seat_change_actor(caller, &found.order);
+        let buyer = self.acting_for(cx, caller, found.order.user).await?;
+        let actor = seat_change_actor(caller, buyer, &found.order);
         if block && !matches!(actor, Actor::Staff(_)) {
             return Err(Failure::Forbidden("Only staff can block seats."));
+        }
+        if let Actor::User(user) = actor {
+            self.take_over(cx, caller, user).await?;
         }
         let block = block.then_some(true);
         let until = self.seat_changes_until(event);
@@ -73,8 +77,9 @@ impl Service {
     }
 }
 
-/// Sellers are staff, except for an order that they have bought themselves.
-pub(super) fn seat_change_actor(caller: Caller, order: &Order) -> Actor {
-    let least = if order.user == caller.user { Role::Coordinator } else { Role::Seller };
-    if caller.role >= least { Actor::Staff(caller.user) } else { Actor::User(caller.user) }
+/// Sellers are staff, except for an order that they have bought themselves. `buyer` is the result
+/// of [`Service::acting_for`].
+pub(super) fn seat_change_actor(caller: Caller, buyer: Caller, order: &Order) -> Actor {
+    let least = if order.user == buyer.user { Role::Coordinator } else { Role::Seller };
+    if caller.role >= least { Actor::Staff(caller.user) } else { Actor::User(buyer.user) }
 }

@@ -359,6 +359,13 @@ impl Local<'_> {
         self.seats(|ledger| ledger.undelivered(user)).await
     }
 
+    pub async fn undelivered_tickets(
+        self,
+        users: Vec<UserId>,
+    ) -> BackendResult<Read<Vec<TicketRecord>>> {
+        self.seats(|ledger| ledger.outbox().undelivered_tickets(users)).await
+    }
+
     pub async fn ticket_states(
         self,
         tickets: Vec<TicketEpoch>,

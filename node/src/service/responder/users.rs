@@ -1,9 +1,10 @@
 //! The responses to the queries for user groups.
 
-use boxoffice_api::backend::{BackendResult, Read};
+use boxoffice_api::backend::{BackendResult, Read, TicketFilter, When};
 use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity};
 use boxoffice_ledger::command::{OrderRecord, Role};
-use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
+use boxoffice_ledger::model::questions::AnswerSet;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
 
@@ -136,6 +137,47 @@ impl Local<'_> {
 
     pub async fn all_guests_at(self, email: String) -> BackendResult<Read<Vec<Account>>> {
         self.accounts(|ledger| ledger.all_guests_at(&email).into_iter().cloned().collect()).await
+    }
+
+    pub async fn joined_guests(self, account: UserId) -> BackendResult<Read<Vec<Account>>> {
+        self.accounts(|ledger| ledger.guests_of(account).cloned().collect()).await
+    }
+
+    pub async fn joined_ids(self, account: UserId) -> BackendResult<Read<Vec<UserId>>> {
+        self.accounts(|ledger| ledger.guest_ids_of(account).collect()).await
+    }
+
+    pub async fn joined_tickets(
+        self,
+        account: UserId,
+        event: Option<EventId>,
+        is_past: Option<bool>,
+        after: Option<TicketId>,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<TicketRecord>>> {
+        let when = is_past.map(|is_past| if is_past { When::Past } else { When::Upcoming });
+        let fits = |ticket: &TicketRecord| self.service.fits(ticket, TicketFilter { when, event });
+        self.accounts(|ledger| {
+            ledger.guest_tickets_of(account, after).filter(fits).take(limit).collect()
+        })
+        .await
+    }
+
+    pub async fn joined_orders(
+        self,
+        account: UserId,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<OrderRecord>>> {
+        self.accounts(|ledger| ledger.guest_orders_of(account, after).take(limit).collect()).await
+    }
+
+    pub async fn joined_answers(self, account: UserId) -> BackendResult<Read<Vec<AnswerSet>>> {
+        self.accounts(|ledger| {
+            let guests = ledger.guest_ids_of(account);
+            guests.flat_map(|guest| ledger.answer_sets_of(guest)).cloned().collect()
+        })
+        .await
     }
 
     pub async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<AddressChange>>> {

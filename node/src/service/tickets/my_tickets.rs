@@ -1,21 +1,25 @@
 //! A user's tickets and orders: from the user's group, and from the event groups as long as their
-//! outboxes have not delivered them.
+//! outboxes have not delivered them. An account also has those of the guests who have joined it.
+
+use std::cmp::Reverse;
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, EventView, Failure, Freshness, Page, Read, TicketFilter,
     TicketFormat, TicketPage, TicketView, Tickets, When,
 };
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::StateReason;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
+use futures::future::join_all;
 
 use crate::service::Service;
 use crate::service::base::context::with_half_the_time;
+use crate::service::base::joined_guests::OfGuests;
 use crate::service::base::pages::{bad_cursor, page_of};
 use crate::service::base::reads::some;
 
@@ -34,7 +38,11 @@ impl Tickets for Service {
         let own = |ledger: &AccountLedger| {
             ledger.orders_of(caller.user, after).take(limit + 1).collect::<Vec<_>>()
         };
-        let orders = self.read(cx, self.account_ledger(group)?, own).await?;
+        let mut orders = self.read(cx, self.account_ledger(group)?, own).await?;
+        if let Some(account) = self.account_with_guests(caller.user)? {
+            orders.value.extend(self.orders_of_guests(cx, &account, after, limit + 1).await?);
+            orders.value.sort_by_key(|order| Reverse(order.id));
+        }
         Ok(orders.map(|orders| page_of(orders, limit, |order| order.id.to_string())))
     }
 
@@ -51,7 +59,7 @@ impl Tickets for Service {
         let after = cursor
             .map(|text| TicketId::parse(text).map_err(|_invalid| bad_cursor()))
             .transpose()?;
-        let Undelivered { tickets: mut waiting, complete } = if after.is_none() {
+        let Undelivered { tickets: mut waiting, mut complete } = if after.is_none() {
             self.undelivered(cx, caller.user).await
         } else {
             Undelivered { tickets: Vec::new(), complete: true }
@@ -59,9 +67,9 @@ impl Tickets for Service {
         let group = self.user_group(caller.user);
         let (revision, age_ms) = self.fresh(cx, group).await?;
         waiting.retain(|ticket| self.fits(ticket, filter));
-        let (delivered, waiting) = {
+        let (mut delivered, mut waiting) = {
             let accounts = self.account_ledger(group)?.read();
-            let delivered = accounts
+            let delivered: Vec<TicketRecord> = accounts
                 .tickets_of(caller.user, after)
                 .filter(|ticket| self.fits(ticket, filter))
                 .take(limit + 1)
@@ -76,6 +84,21 @@ impl Tickets for Service {
                 .collect();
             (delivered, waiting)
         };
+        if let Some(account) = self.account_with_guests(caller.user)? {
+            let groups = self.counts.event_groups().filter(|_| after.is_none() && complete);
+            let sent = Box::pin(self.undelivered_to_guests(cx, &account, groups.collect())).await;
+            let arrived = self.tickets_of_guests(cx, &account, filter, after, limit + 1).await;
+            complete &= sent.failure.is_none() && arrived.failure.is_none();
+            delivered.extend(arrived.items);
+            keep_newest(&mut delivered);
+            let is_newer = |new: &TicketRecord| {
+                delivered.iter().all(|known| known.id != new.id || known.epoch < new.epoch)
+            };
+            waiting.extend(
+                sent.items.into_iter().filter(|new| self.fits(new, filter) && is_newer(new)),
+            );
+            keep_newest(&mut waiting);
+        }
         let Page { items, next } = page_of(delivered, limit, |ticket| ticket.id.to_string());
         let newer: std::collections::BTreeSet<TicketId> =
             waiting.iter().map(|ticket| ticket.id).collect();
@@ -88,7 +111,8 @@ impl Tickets for Service {
         )
         .await;
         let complete = complete && first.is_none() && second.is_none();
-        let items = waiting.into_iter().chain(items).map(|view| self.for_holder(view)).collect();
+        let items =
+            waiting.into_iter().chain(items).map(|view| self.for_holder(caller, view)).collect();
         let items = self.with_names(Context { freshness: Freshness::Local, ..cx }, items).await;
         Ok(Read { value: TicketPage { page: Page { items, next }, complete }, revision, age_ms })
     }
@@ -99,7 +123,10 @@ impl Tickets for Service {
         caller: Caller,
         id: TicketId,
     ) -> BackendResult<Read<TicketView>> {
-        let mut read = self.find_own_ticket(cx, caller, id).await?;
+        let mut read = match self.find_own_ticket(cx, caller, id).await {
+            Err(Failure::NotFound(_)) => Box::pin(self.find_guests_ticket(cx, caller, id)).await?,
+            found => found?,
+        };
         let view = &mut read.value;
         if view.state == TicketState::Past {
             let past = self
@@ -113,7 +140,7 @@ impl Tickets for Service {
                 None => self.ticket_view(cx, view.ticket.clone(), false).await?.state,
             };
         }
-        Ok(read.map(|view| self.for_holder(view)))
+        Ok(read.map(|view| self.for_holder(caller, view)))
     }
 
     async fn draw_ticket(
@@ -158,8 +185,10 @@ impl Tickets for Service {
         order: OrderId,
     ) -> BackendResult<Vec<TicketView>> {
         let found = self.find_order(cx, order, Some(caller.user)).await?;
-        let own = found.filter(|found| found.value.order.user == caller.user);
-        let own = own.ok_or(Failure::NotFound("order"))?.value;
+        let own = found.ok_or(Failure::NotFound("order"))?.value;
+        if self.acting_for(cx, caller, own.order.user).await?.user != own.order.user {
+            return Err(Failure::NotFound("order"));
+        }
         self.printable_tickets(cx, own.event, &own.order).await
     }
 
@@ -184,15 +213,64 @@ pub struct Undelivered {
 }
 
 impl Service {
-    /// Adds what only the holder may see. Runs in the holder's shard.
-    fn for_holder(&self, view: TicketView) -> TicketView {
-        let accounts = self.account_ledger(self.user_group(view.ticket.user));
-        let is_bought = accounts.is_ok_and(|accounts| accounts.read().has_bought(&view.ticket));
+    /// Adds what only the holder may see. Runs in the caller's shard.
+    fn for_holder(&self, caller: Caller, view: TicketView) -> TicketView {
+        let accounts = self.account_ledger(self.user_group(caller.user));
+        // Guests accept no transfers, so they have bought all their tickets.
+        let is_bought = view.ticket.user != caller.user
+            || accounts.is_ok_and(|accounts| accounts.read().has_bought(&view.ticket));
         let shows_bundle_order = is_bought && view.ticket.bundle.is_some();
         self.with_code(TicketView { shows_bundle_order, is_received: !is_bought, ..view })
     }
 
-    fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {
+    /// An account of this shard, if guests may have joined it.
+    fn account_with_guests(&self, user: UserId) -> BackendResult<Option<Account>> {
+        let accounts = self.account_ledger(self.user_group(user))?.read();
+        Ok(accounts.user(user).filter(|account| account.proof.is_some()).cloned())
+    }
+
+    /// The tickets for an account's guests in the outboxes of these event groups.
+    async fn undelivered_to_guests(
+        &self,
+        cx: Context,
+        account: &Account,
+        groups: Vec<GroupId>,
+    ) -> OfGuests<TicketRecord> {
+        let cx = with_half_the_time(cx);
+        let of_guests = self.guest_groups(account).into_iter().filter(|_| !groups.is_empty());
+        let ask = |group| self.ask(with_half_the_time(cx), group).joined_ids(account.id);
+        let guests = OfGuests::from_reads(join_all(of_guests.map(ask)).await);
+        let groups = groups.into_iter().filter(|_| !guests.items.is_empty());
+        let ask = |group| self.ask(cx, group).undelivered_tickets(guests.items.clone());
+        let sent = OfGuests::from_reads(join_all(groups.map(ask)).await);
+        OfGuests { failure: guests.failure.or(sent.failure), ..sent }
+    }
+
+    /// Like [`Service::find_own_ticket`], which has brought the caller's group up to date.
+    async fn find_guests_ticket(
+        &self,
+        cx: Context,
+        caller: Caller,
+        id: TicketId,
+    ) -> BackendResult<Read<TicketView>> {
+        let account = self.account_with_guests(caller.user)?.ok_or(Failure::NotFound("ticket"))?;
+        let issuing = self.counts.of_event_slot(id.slot().number());
+        let sent = self.undelivered_to_guests(cx, &account, vec![issuing]).await;
+        let next = id.0.checked_add(1).map(TicketId);
+        let arrived = self.tickets_of_guests(cx, &account, TicketFilter::default(), next, 1).await;
+        let known = newest_of(id, arrived.items);
+        let is_newer = |new: &TicketRecord| known.as_ref().is_none_or(|old| old.epoch < new.epoch);
+        let newer = newest_of(id, sent.items).filter(is_newer);
+        let pending = newer.is_some();
+        let Some(ticket) = newer.or(known) else {
+            return Err(arrived.failure.or(sent.failure).unwrap_or(Failure::NotFound("ticket")));
+        };
+        let view = self.ticket_view(cx, ticket, pending).await?;
+        let local = Context { freshness: Freshness::Local, ..cx };
+        Ok(self.ask_user(local, caller.user).position().await?.map(|()| view))
+    }
+
+    pub fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {
         if filter.event.is_some_and(|event| event != ticket.event) {
             return false;
         }
@@ -238,15 +316,13 @@ impl Service {
 
     /// The user's tickets in the outboxes of all event groups, newest first.
     pub async fn undelivered(&self, cx: Context, user: UserId) -> Undelivered {
-        let asked = futures::future::join_all(
-            self.counts.event_groups().map(|group| self.undelivered_in(cx, group, user)),
-        )
-        .await;
+        let asked =
+            join_all(self.counts.event_groups().map(|group| self.undelivered_in(cx, group, user)))
+                .await;
         let complete = asked.iter().all(Result::is_ok);
         let mut tickets: Vec<TicketRecord> =
             asked.into_iter().flatten().flat_map(|read| read.value).collect();
-        tickets.sort_by(|left, right| right.id.cmp(&left.id).then(right.epoch.cmp(&left.epoch)));
-        tickets.dedup_by_key(|ticket| ticket.id);
+        keep_newest(&mut tickets);
         Undelivered { tickets, complete }
     }
 
@@ -288,7 +364,14 @@ impl Service {
     }
 }
 
-/// The newest version of a ticket in an outbox.
+/// Sorts tickets, newest first, and keeps the newest version of each. An account may have received
+/// a ticket from its own guest.
+fn keep_newest(tickets: &mut Vec<TicketRecord>) {
+    tickets.sort_by_key(|ticket| Reverse((ticket.id, ticket.epoch, !ticket.moved)));
+    tickets.dedup_by_key(|ticket| ticket.id);
+}
+
+/// The newest version of a ticket in a list.
 fn newest_of(id: TicketId, waiting: Vec<TicketRecord>) -> Option<TicketRecord> {
     waiting.into_iter().filter(|ticket| ticket.id == id).max_by_key(|ticket| ticket.epoch)
 }

@@ -6,9 +6,9 @@ use boxoffice_api::backend::{
     BackendResult, Caller, Changed, Context, Failure, Freshness, Page, Read, TicketPage,
     TicketTarget, TicketView, Transfer, Transfers, WriteContext, Written,
 };
-use boxoffice_ledger::accounts::Account;
+use boxoffice_ledger::accounts::{Account, Joined};
 use boxoffice_ledger::command::{Role, SeatCommand};
-use boxoffice_ledger::ids::{Request, RequestId};
+use boxoffice_ledger::ids::{Request, RequestId, UserId};
 use boxoffice_ledger::model::tickets::{
     AllDates, OFFER_TTL, TicketAction, TicketOutcome, TicketRecord,
 };
@@ -127,7 +127,7 @@ impl Service {
         let ticket = step.ticket.id;
         let action = TicketAction::Offer {
             ticket,
-            user: caller.user,
+            user: self.holder_to_write_as(&step).await?,
             to: to.into(),
             is_silent: !notify,
             all_dates: step.all_dates,
@@ -146,9 +146,9 @@ impl Service {
     }
 
     async fn withdraw(&self, step: TicketStep) -> BackendResult<Written<()>> {
-        let TicketStep { write: WriteContext { cx, caller, request }, ticket, all_dates, .. } =
-            step;
-        let action = TicketAction::Withdraw { ticket: ticket.id, user: caller.user, all_dates };
+        let user = self.holder_to_write_as(&step).await?;
+        let TicketStep { write: WriteContext { cx, request, .. }, ticket, all_dates, .. } = step;
+        let action = TicketAction::Withdraw { ticket: ticket.id, user, all_dates };
         Ok(self.ticket_write(cx, ticket.event, request, action).await?.written(()))
     }
 
@@ -189,11 +189,11 @@ impl Service {
     }
 
     async fn reissue(&self, step: TicketStep) -> BackendResult<Written<()>> {
-        let TicketStep { write: WriteContext { cx, caller, request }, ticket, all_dates, .. } =
-            step;
+        let user = self.holder_to_write_as(&step).await?;
+        let TicketStep { write: WriteContext { cx, request, .. }, ticket, all_dates, .. } = step;
         let event = ticket.event;
         let group = self.event_group(event);
-        if ticket.user == caller.user {
+        if ticket.user == user {
             let sold = self.ask_event(linearizable(cx), event).order(event, ticket.order).await?;
             let seat_changes = sold.value.and_then(|sold| sold.order.seat_changes).unwrap_or(0);
             let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
@@ -203,8 +203,15 @@ impl Service {
                 self.refuse_if_new(cx, group, request, refusal).await?;
             }
         }
-        let action = TicketAction::Reissue { ticket: ticket.id, user: caller.user, all_dates };
+        let action = TicketAction::Reissue { ticket: ticket.id, user, all_dates };
         Ok(self.ticket_write(cx, event, request, action).await?.written(()))
+    }
+
+    /// The caller, or their guest who has the ticket.
+    async fn holder_to_write_as(&self, step: &TicketStep) -> BackendResult<UserId> {
+        let WriteContext { cx, caller, .. } = step.write;
+        let user = self.acting_for(cx, caller, step.ticket.user).await?.user;
+        self.take_over(cx, caller, user).await.map(|()| user)
     }
 
     /// Why a ticket cannot get a new code; `None` if it can.
@@ -232,13 +239,18 @@ impl Service {
     }
 
     /// Refuses an offer from before its owner ended all access to their account, because an
-    /// attacker may have made it.
+    /// attacker may have made it. That includes an account that had taken over the owner by then.
     async fn check_offer_valid(&self, cx: Context, ticket: &TicketRecord) -> BackendResult<()> {
         let Some(offer) = &ticket.offer else { return Ok(()) };
-        let giver = self.account_now(cx, ticket.user).await?;
-        let is_over = giver.is_some_and(|giver| {
-            giver.access_ended_at.0 > 0 && giver.access_ended_at.plus(OFFER_TTL) >= offer.until
-        });
+        let Some(giver) = self.account_now(cx, ticket.user).await? else { return Ok(()) };
+        let mut ended_at = giver.access_ended_at;
+        if let Some(&Joined { account, taken_over_at: Some(since) }) = giver.joined.as_deref()
+            && let Some(owner) = self.account_now(cx, account).await?
+            && owner.access_ended_at >= since
+        {
+            ended_at = ended_at.max(owner.access_ended_at);
+        }
+        let is_over = ended_at.0 > 0 && ended_at.plus(OFFER_TTL) >= offer.until;
         if is_over { Err(Failure::NotFound("offer")) } else { Ok(()) }
     }
 

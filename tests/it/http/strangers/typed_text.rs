@@ -38,13 +38,14 @@ const CAUSED: [(&str, &str); 13] = [
 
 /// The others that a stranger can get. Those in one line are written by the same code as its first,
 /// which the test causes, or have nothing but the event and links.
-const ALIKE: [&str; 6] = [
+const ALIKE: [&str; 7] = [
     "ordered ordered-exchange ordered-bundle bundle-date-tickets",
     "refunded returned refunded-exchanged refunded-cancelled cancelled",
     "new-date changed",
+    "reset account-tickets",
     "offered offer-withdrawn offer-expired all-offered all-offer-withdrawn all-offer-expired",
     "new-code all-new-code renewal",
-    "confirm-email confirm-new-email address-code",
+    "confirm-email confirm-new-email address-code create-account-link",
 ];
 
 /// Those that need a payment, a proved mailbox, or a role.
@@ -52,7 +53,7 @@ const NOT_FOR_STRANGERS: [&str; 4] = [
     "charged-back order-lost order-lost-for-event refund-failed exchange-refused",
     "received given offer-declined lost lost-cancelled offer-made offer-made-by-guest \
      own-offer-expired seats-held seats-revoked waitlist-ended all-received all-given \
-     all-own-offer-expired",
+     all-own-offer-expired offer-made-by-link",
     "email-change-asked account-erased key-created factor-set factor-removed access-ended",
     "webhook-disabled incident incident-refund incident-inquiry incident-closed incident-disputed \
      incident-lost incident-won incident-exchange only-lent-left",

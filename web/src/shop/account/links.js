@@ -1,4 +1,4 @@
-// The forms that mailed links open, and the one that asks for such a link. A link does nothing
+// The forms that mailed links open, and those that ask for such a link. A link does nothing
 // until the user confirms it.
 
 import { ApiError } from "../../shared/api.js";
@@ -21,29 +21,44 @@ import { EmailField, FormPage, NameField, NewPasswordField } from "./fields.js";
  * @property {"/login" | "/tickets"} [next] where the user goes afterwards
  */
 
+/** The forms that need no token. */
+const ASKING = ["forgot", "lost", "join"];
+
+/** @type {Link} */
+const RESET = {
+  fields: [NewPasswordField],
+  next: "/login",
+  send: ({ password }, token) => endsSessions("/user/password/reset/confirm", { token, password }),
+};
+
+/**
+ * The form that asks for a new link of each kind, if that is not `forgot`.
+ * @type {Record<string, string>}
+ */
+const RENEWALS = {
+  email: "/account",
+  claim: "",
+  guest: "/account#lost",
+  forget: "/account#lost",
+  confirm: "/account#join",
+  keep: "/account#join",
+  create: "/account#join",
+};
+
 /** @type {Record<string, Link>} */
 const LINKS = {
-  forgot: { fields: [EmailField], send: ({ email }) => session.askReset(email) },
-  reset: {
-    fields: [NewPasswordField],
-    next: "/login",
-    send: ({ password }, token) =>
-      endsSessions("/user/password/reset/confirm", { token, password }),
-  },
+  forgot: { fields: [EmailField], send: ({ email }) => session.askLink(email, "password") },
+  lost: { fields: [EmailField], send: ({ email }) => session.askLink(email, "tickets") },
+  join: { fields: [EmailField], send: ({ email }) => session.askLink(email, "account") },
+  reset: RESET,
+  recover: { ...RESET, token: "confirm" },
   undo: {
     fields: [NewPasswordField],
     next: "/login",
     send: ({ password }, token) => endsSessions("/user/email/undo", { token, password }),
   },
-  email: {
-    fields: [],
-    needsAccount: true,
-    next: "/tickets",
-    send: async (_, token) => {
-      session.set(await api.post("/user/email/confirm", { token }));
-      deviceStore.removeItem(AFTER_CONFIRMING);
-    },
-  },
+  email: { fields: [], needsAccount: true, next: "/tickets", send: confirmEmail },
+  confirm: { fields: [], needsAccount: true, next: "/tickets", send: confirmEmail },
   guest: {
     fields: [],
     send: async (_, token) => {
@@ -52,28 +67,16 @@ const LINKS = {
       navigate(begun ? `/tickets/${begun.ticket}` : "/tickets");
     },
   },
-  keep: {
-    fields: [NewPasswordField],
-    token: "guest",
-    next: "/tickets",
-    send: async ({ password }, token) => {
-      // This only asks for the address. With `refresh`, the device's own session survives, in case
-      // the claim is refused.
-      const { email } = (await api.post("/user/guest/open", { token, refresh: true })).user;
-      await api
-        .post("/user/guest/claim", { token, password })
-        .catch((error) =>
-          Promise.reject(error.code === "email_taken" ? new Error(t("keep-taken")) : error),
-        )
-        .finally(() => session.restore());
-      // The link is used up. If this fails, the next page offers the login.
-      await session.logIn(email, password).catch(() => {});
-    },
-  },
+  keep: { fields: [NewPasswordField], token: "guest", next: "/tickets", send: claimGuest },
+  create: { fields: [NewPasswordField], next: "/tickets", send: claimGuest },
   forget: {
     fields: [],
     token: "guest",
-    send: (_, token) => endsSessions("/user/guest/erase", { token }),
+    send: async (_, token) => {
+      await endsSessions("/user/guest/erase", { token }).catch((error) =>
+        Promise.reject(error.code === "wrong_state" ? new Error(t("forget-joined")) : error),
+      );
+    },
   },
   claim: {
     fields: [NameField, EmailField, NewPasswordField],
@@ -86,6 +89,33 @@ const LINKS = {
     },
   },
 };
+
+/**
+ * @param {Record<string, string>} values
+ * @param {string} token
+ */
+async function claimGuest({ password }, token) {
+  // This only asks for the address. With `refresh`, the device's own session survives, in case
+  // the claim is refused.
+  const { email } = (await api.post("/user/guest/open", { token, refresh: true })).user;
+  await api
+    .post("/user/guest/claim", { token, password })
+    .catch((error) =>
+      Promise.reject(error.code === "email_taken" ? new Error(t("keep-taken")) : error),
+    )
+    .finally(() => session.restore());
+  // The link is used up. If this fails, the next page offers the login.
+  await session.logIn(email, password).catch(() => {});
+}
+
+/**
+ * @param {unknown} _
+ * @param {string} token
+ */
+async function confirmEmail(_, token) {
+  session.set(await api.post("/user/email/confirm", { token }));
+  deviceStore.removeItem(AFTER_CONFIRMING);
+}
 
 /**
  * Sends a request that ends the sessions of an account. This device's may be one of them.
@@ -105,7 +135,7 @@ export function LinkPage({ kind }) {
   const { fields, send, needsAccount, next, token: source = kind } = LINKS[kind];
   const [token] = useState(() => mailedToken(source));
   const [state, setState] = useState(
-    /** @type {"open" | "done" | "over"} */ (token || kind === "forgot" ? "open" : "over"),
+    /** @type {"open" | "done" | "over"} */ (token || ASKING.includes(kind) ? "open" : "over"),
   );
   const [waitlist] = useState(
     () => kind === "email" && ownPage(deviceStore.getItem(AFTER_CONFIRMING)),
@@ -127,11 +157,15 @@ export function LinkPage({ kind }) {
       button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")),
     );
   if (state === "over") {
-    const renewal = { email: "/account", claim: "" }[kind] ?? "/account#forgot";
+    const renewal = RENEWALS[kind] ?? "/account#forgot";
     return page(t("error-link_expired"), renewal && button(renewal, t("ask-new-link")));
   }
+  // Somebody else may have registered the address.
+  const recover =
+    kind === "confirm" &&
+    html`<p>${t("recover-hint")} <a class="link" href="/account#recover">${t("recover-title")}</a></p>`;
   if (needsAccount && (session.user?.role ?? "guest") === "guest")
-    return page(t("log-in-for-link"), button(loginUrl(), t("log-in")));
+    return page(t("log-in-for-link"), html`${button(loginUrl(), t("log-in"))}${recover}`);
   const submit = async (/** @type {Record<string, string>} */ values) => {
     try {
       await send(values, token);
@@ -151,6 +185,7 @@ export function LinkPage({ kind }) {
       <${Form} submit=${t(`${kind}-submit`)} send=${submit}>
         ${fields.map((field) => html`<${field} />`)}
       <//>
+      ${recover}
       ${kind === "guest" && html`
         <p><a class="link" href="/account#keep">${t("keep-title")}</a></p>
         <p><a class="link" href="/account#forget">${t("forget-title")}</a></p>

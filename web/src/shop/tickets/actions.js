@@ -155,7 +155,7 @@ export function Actions({ ticket, mine }) {
           const email = session.user?.email ?? "";
           deviceStore.setItem(TRANSFER, JSON.stringify({ ticket: id, to, dates }));
           // The e-mail about the order has the same link, if the address may get no more e-mails.
-          await session.askReset(email).catch(() => {});
+          await session.askLink(email, "tickets").catch(() => {});
           return t("transfer-needs-link", { email });
         }
       };

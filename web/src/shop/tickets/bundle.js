@@ -24,7 +24,8 @@ export function BundleTickets({ group, isNext, mine }) {
   const others = dates.filter((date) => date !== next);
   const listed = others.filter(({ isPast }) => !isPast).slice(0, LISTED_MAX);
   const folded = others.filter((date) => !listed.includes(date));
-  const owned = tickets.filter(isOwned);
+  const reachable = tickets.filter(({ isKept }) => !isKept);
+  const owned = reachable.filter(isOwned);
   const line = (/** @type {BundleDate} */ date) => html`
     <${DateLine} key=${date.event.id} date=${date} />
   `;
@@ -45,7 +46,7 @@ export function BundleTickets({ group, isNext, mine }) {
             <ul>${folded.map(line)}</ul>
           </details>
         `}
-        ${ordersOf(tickets).map((id) => html`
+        ${ordersOf(reachable).map((id) => html`
           <${Returns} key="returns ${id}" id=${id} group=${group} />
         `)}
         ${next && ordersOf(owned).map((order, at, all) => html`

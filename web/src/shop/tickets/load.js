@@ -4,7 +4,15 @@ import { api, session, useInterval } from "../../shared/shop.js";
 import { deviceStore } from "../../shared/storage.js";
 import { useOfflinePage } from "../../shared/offline.js";
 import { useEffect, useRef, useState } from "../../vendor/preact.js";
-import { fetchTickets, KEY, PATIENCE, storedTickets, storeTickets, withBundles } from "./stored.js";
+import {
+  fetchTickets,
+  keptTickets,
+  PATIENCE,
+  storedTickets,
+  storeTickets,
+  ticketsPlace,
+  withBundles,
+} from "./stored.js";
 
 /** @import { Ticket } from "./stored.js" */
 /** @typedef {ReturnType<typeof useTickets>} MyTickets */
@@ -16,7 +24,7 @@ const LATER = 15_000;
 
 /**
  * The stored tickets at once, and the server's as soon as it responds.
- * @param {string} user
+ * @param {string} user empty without a session, when there are only kept tickets
  */
 export function useTickets(user) {
   /**
@@ -32,7 +40,7 @@ export function useTickets(user) {
   const first = {
     tickets: storedTickets(deviceStore, user),
     isComplete: true,
-    isStored: !deviceStore.refused.has(KEY),
+    isStored: !deviceStore.refused.has(ticketsPlace(user)),
   };
   const [state, setState] = useState(first);
   const [awaited, setAwaited] = useState(
@@ -40,7 +48,7 @@ export function useTickets(user) {
   );
   const isLoading = useRef(false);
   const reload = async () => {
-    if (isLoading.current) return;
+    if (isLoading.current || !user) return;
     isLoading.current = true;
     try {
       await session.ready;
@@ -61,12 +69,14 @@ export function useTickets(user) {
     addEventListener("online", reload);
     return () => removeEventListener("online", reload);
   }, []);
-  const { tickets = [] } = state;
+  const own = state.tickets ?? [];
+  const kept = keptTickets(deviceStore, user, own);
+  const tickets = [...own.filter(({ id }) => !kept.some((one) => one.id === id)), ...kept];
   const groups = withBundles(tickets, api.now());
   const isChanging =
     !state.isComplete ||
-    tickets.some(({ pending }) => pending) ||
-    groups.some(({ dates }) => dates?.some(({ isPending }) => isPending)) ||
+    own.some(({ pending }) => pending) ||
+    groups.some((one) => !one.tickets[0].isKept && one.dates?.some(({ isPending }) => isPending)) ||
     (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
   useInterval(
     () => void (document.hidden || reload()),
@@ -82,5 +92,7 @@ export function useTickets(user) {
     reload();
   };
   const files = useOfflinePage(tickets.length > 0 ? "/tickets" : null);
-  return { ...state, groups, offline: state.isStored ? files : "unsaved", reload, expect };
+  const offline = state.isStored ? files : "unsaved";
+  const all = kept.length > 0 ? tickets : state.tickets;
+  return { ...state, tickets: all, groups, offline, reload, expect };
 }

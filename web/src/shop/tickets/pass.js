@@ -83,7 +83,9 @@ export function Passes({ group, first, mine }) {
         `}
       </div>
       <${Poster} event=${event} width=${1280} />
-      <${Actions} key=${tickets[at].id} ticket=${tickets[at]} mine=${mine} />
+      ${tickets[at].isKept
+        ? html`<div class="pass-actions"><p>${t("kept-ticket")}</p></div>`
+        : html`<${Actions} key=${tickets[at].id} ticket=${tickets[at]} mine=${mine} />`}
     </main>
   `;
 }

@@ -1,16 +1,18 @@
 // The user's tickets on this device, so that they open without a network or a quorum.
 // Does not use the DOM.
 
-import { stored } from "../../shared/storage.js";
+import { stored, TICKETS } from "../../shared/storage.js";
 import { ApiError } from "../../shared/api.js";
 import { isOver, isUndated } from "../../shared/format.js";
 
 /** @import { List, Schema } from "../../types.js" */
 /**
- * A ticket with `?expand=event`. For `awaitedUntil`, see `awaitNewCodes`.
+ * A ticket with `?expand=event`. For `awaitedUntil`, see `awaitNewCodes`, and for `isKept`,
+ * `keptTickets`.
  * @typedef {Omit<Schema<"Ticket">, "event"> & {
  *   event: Schema<"Event">,
  *   awaitedUntil?: number,
+ *   isKept?: boolean,
  * }} Ticket
  */
 /**
@@ -34,36 +36,105 @@ import { isOver, isUndated } from "../../shared/format.js";
  * }} BundleDate
  */
 
-/** `Session` deletes it when the user logs out. */
-export const KEY = "boxoffice.tickets";
-
 /** How long a change may take to reach the list of tickets, in milliseconds. */
 export const PATIENCE = 60_000;
 
 const DAY = 86_400_000;
 
 /**
+ * @typedef {import("../../shared/storage.js").Store} Store
+ * @typedef {{user: string, events: Record<string, Schema<"Event">>, tickets: any[]}} Saved
+ */
+
+/** @param {string} user */
+export const ticketsPlace = (user) => `${TICKETS}.${user}`;
+
+/**
+ * What is stored for each user who has used the device since the last log-out.
+ * @param {Store} store
+ * @returns {(Saved & {place: string})[]}
+ */
+const allSaved = (store) =>
+  store
+    .keys()
+    .filter((place) => place.startsWith(TICKETS))
+    .sort()
+    .map((place) => ({ ...stored(store, place), place }))
+    .filter(({ tickets }) => Array.isArray(tickets));
+
+/**
+ * @param {Saved} saved
+ * @returns {Ticket[]}
+ */
+const unpack = ({ tickets, events }) =>
+  tickets.map((one) =>
+    typeof one.event === "string" ? { ...one, event: events[one.event] } : one,
+  );
+
+/**
  * The tickets that were last stored for a user; undefined if none were.
- * @param {import("../../shared/storage.js").Store} store
+ * @param {Store} store
  * @param {string} user
- * @returns {Ticket[] | undefined}
  */
 export function storedTickets(store, user) {
-  const kept = stored(store, KEY);
-  if (kept.user !== user) return undefined;
-  return kept.tickets.map((/** @type {Schema<"Ticket">} */ ticket) => ({
-    ...ticket,
-    event: typeof ticket.event === "string" ? kept.events[ticket.event] : ticket.event,
-  }));
+  const own = allSaved(store).filter((saved) => saved.user === user);
+  return own.map(unpack).at(-1);
 }
 
 /**
- * @param {import("../../shared/storage.js").Store} store
+ * Whether the user has the same version of a ticket, or a newer one. A ticket that they have
+ * transferred says nothing about the copy of its new holder.
+ * @param {Ticket[]} own
+ */
+function replacedBy(own) {
+  const last = (/** @type {Ticket} */ { epoch, state }) => epoch - Number(state === "transferred");
+  const epochs = new Map(own.map((one) => [one.id, last(one)]));
+  return (/** @type {Ticket} */ { id, epoch }) => epoch <= (epochs.get(id) ?? -1);
+}
+
+/**
+ * The tickets that the device has kept of other users, such as the guest before a login. The
+ * session can neither update nor change them.
+ * @param {Store} store
+ * @param {string} user
+ * @param {Ticket[]} own
+ * @returns {Ticket[]}
+ */
+export function keptTickets(store, user, own) {
+  const others = allSaved(store).filter((saved) => saved.user !== user);
+  const kept = others.flatMap(unpack).filter(isOwned);
+  const all = new Map(kept.sort((a, b) => a.epoch - b.epoch).map((one) => [one.id, one]));
+  const isReplaced = replacedBy(own);
+  return [...all.values()]
+    .filter((one) => !isReplaced(one))
+    .map((one) => ({ ...one, isKept: true }));
+}
+
+/**
+ * Replaces the user's tickets, and the older copies that were stored for other users.
+ * @param {Store} store
  * @param {string} user
  * @param {Ticket[]} tickets
  * @returns {boolean} whether the device keeps them
  */
 export function storeTickets(store, user, tickets) {
+  if (!save(store, ticketsPlace(user), user, tickets)) return false;
+  const isReplaced = replacedBy(tickets);
+  for (const saved of allSaved(store).filter(({ place }) => place !== ticketsPlace(user))) {
+    const left = unpack(saved).filter((one) => saved.user !== user && !isReplaced(one));
+    if (left.length === 0) store.removeItem(saved.place);
+    else if (left.length < saved.tickets.length) save(store, saved.place, saved.user, left);
+  }
+  return true;
+}
+
+/**
+ * @param {Store} store
+ * @param {string} place
+ * @param {string} user
+ * @param {Ticket[]} tickets
+ */
+function save(store, place, user, tickets) {
   /** @type {Record<string, Schema<"Event">>} */
   const events = {};
   const small = tickets.map((ticket) => {
@@ -73,13 +144,13 @@ export function storeTickets(store, user, tickets) {
     events[event.id] ??= event;
     return { ...ticket, event: event.id };
   });
-  return store.setItem(KEY, JSON.stringify({ user, events, tickets: small }));
+  return store.setItem(place, JSON.stringify({ user, events, tickets: small }));
 }
 
 /**
  * Deletes the stored codes of tickets that have moved. They stay pending until the list has newer
  * ones, but not for ever: a restore can undo the move.
- * @param {import("../../shared/storage.js").Store} store
+ * @param {Store} store
  * @param {string} user
  * @param {Pick<Ticket, "id" | "epoch">[]} moved as they were before
  * @param {number} now milliseconds since the epoch, by the server's clock

@@ -146,16 +146,28 @@ guest-link =
     Wer diesen Link hat, kann deine Tickets benutzen. Gib ihn deshalb nicht weiter. Du kannst damit auch ein Konto erstellen oder deine Daten löschen lassen.
 
     Wenn du keine Tickets bestellt hast, hat sich jemand bei der Adresse vertippt. Ignoriere dann diese E-Mail.
+joined-guest-link =
+    { tickets-link }
+
+    Wer diesen Link hat, kann diese Tickets benutzen. Gib ihn deshalb nicht weiter. Du findest sie auch in deinem Konto.
 other-guest-links = Deine weiteren Bestellungen für diese Veranstaltung haben eigene Links. Gib sie nicht weiter:
 earlier-guest-links = Deine früheren Bestellungen haben eigene Links. Gib sie nicht weiter:
 guest-links = Diese Links öffnen die Tickets, die du als Gast gekauft hast. Gib sie nicht weiter:
 guest-tickets =
     { $reason }
 
-    { $orders }{ guest-link }
+    { $orders }{ $closing }
     .subject = Deine Tickets
     .button = { view-tickets }
 guest-asked = Du hast den Link zu deinen Tickets angefordert.
+account-tickets =
+    { guest-asked } Melde dich an, um die Tickets in deinem Konto zu sehen:
+
+    { $link }
+
+    Wenn du dein Passwort vergessen hast, kannst du dort ein neues anfordern.
+    .subject = { guest-tickets.subject }
+    .button = { view-tickets }
 guest-logged-out = Du hast dich überall abgemeldet, deshalb gelten die Links in früheren E-Mails nicht mehr. Hier ist dein neuer Link.
 
 ## Orders. The receipt follows the first three e-mails.
@@ -398,6 +410,14 @@ offer-made-by-guest =
     { guest-link }
     .subject = { offer-made.subject }
     .button = { view-tickets }
+offer-made-by-link =
+    Du hast über den Link in einer E-Mail ein Ticket oder deinen Platz für eine Saison an { $receiver } geschickt. Es gehört dieser Person, sobald sie es annimmt.
+
+    Wenn du das nicht warst, melde dich an und hole es zurück. Dann gilt jener Link nicht mehr:
+
+    { $link }
+    .subject = { offer-made.subject }
+    .button = { view-tickets }
 offer-withdrawn =
     Das Ticketangebot wurde zurückgezogen. Du kannst es nicht mehr annehmen.
 
@@ -483,13 +503,23 @@ confirm-new-email =
     .subject = Bestätige deine neue E-Mail-Adresse
     .button = { confirm-email.button }
 confirm-email =
-    Um die E-Mail-Adresse deines Kontos zu bestätigen, melde dich an und öffne diesen Link:
+    Um die E-Mail-Adresse deines Kontos zu bestätigen, öffne innerhalb von 30 Minuten diesen Link:
 
     { $link }
 
-    Der Link gilt eine Woche. { not-requested }
+    Danach sind auch die Tickets in deinem Konto, die du als Gast mit dieser Adresse gekauft hast.
+
+    Der Link gibt Zugang zum Konto. Gib ihn deshalb nicht weiter. { not-requested }
     .subject = Bestätige deine E-Mail-Adresse
     .button = Adresse bestätigen
+create-account-link =
+    Um ein Konto mit allen Tickets zu erstellen, die du mit dieser Adresse gekauft hast, öffne innerhalb von 30 Minuten diesen Link:
+
+    { $link }
+
+    Gib ihn nicht weiter. { not-requested }
+    .subject = Erstelle dein Konto
+    .button = Konto erstellen
 email-change-asked =
     Jemand möchte die E-Mail-Adresse deines Kontos in { $email } ändern.
 
@@ -507,6 +537,8 @@ email-changed =
     .button = Adresse wiederherstellen
 account-erased =
     Dein Konto ist gelöscht, mit deinem Namen und dieser E-Mail-Adresse. Die Beträge deiner Bestellungen bleiben in den Büchern der Veranstalter.
+
+    Tickets für kommende Veranstaltungen, die du als Gast gekauft hast, bleiben gültig, und diese Bestellungen behalten Name und Adresse. Ihren Link kannst du im Shop unter „Tickets“ anfordern.
 
     Du kannst mit dieser Adresse jederzeit ein neues Konto erstellen.
     .subject = Dein Konto ist gelöscht
@@ -531,7 +563,7 @@ factor-removed =
 access-ended =
     { $why }.
 
-    { $lists }Wenn du das nicht warst, wähle sofort „Passwort oder Tickets verloren?“ und lege ein neues Passwort fest.
+    { $lists }Wenn du das nicht warst, wähle sofort „Passwort vergessen?“ und lege ein neues Passwort fest.
 
     Wenn jemand deine Tickets gesehen haben könnte, wähle bei jedem „Neuer Code“. Kopien gelten dann nicht mehr.
     .subject = { $why }

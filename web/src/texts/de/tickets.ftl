@@ -6,6 +6,13 @@ no-such-ticket = Dieses Ticket ist nicht hier.
 past-events = Vergangene Veranstaltungen
 bought-as-guest = Als Gast gekauft?
 send-link-again = Wir schicken dir den Link noch einmal.
+join-guests = Auch als Gast gekauft? Bestätige { $email }, dann erscheinen diese Tickets hier.
+kept-unproved = Manche Tickets sind nur auf diesem Gerät und nicht in deinem Konto. Wenn du sie mit { $email } gekauft hast, bestätige diese Adresse, um sie hineinzuholen.
+kept-elsewhere = Manche Tickets sind nur auf diesem Gerät und nicht in deinem Konto. Um sie zu ändern, öffne den Link in ihrer E-Mail. Wenn du sie mit einer anderen Adresse gekauft hast, kommen sie hinein, sobald du unter „Konto“ zu dieser Adresse wechselst.
+kept-by-guest = Manche Tickets sind nur auf diesem Gerät. Um sie zu ändern, öffne den Link in ihrer E-Mail. Ein Konto hat alle Tickets deiner Adresse an einem Ort.
+kept-logged-out = Du bist nicht mehr angemeldet, deshalb werden diese Tickets nicht aktualisiert. Melde dich an oder öffne den Link in ihrer E-Mail.
+kept-ticket = Dieses Ticket ist nur auf diesem Gerät und wird nicht aktualisiert. Um es zu ändern, öffne den Link in seiner E-Mail oder hole es in dein Konto.
+ticket-kept = Nur auf diesem Gerät
 remove-from-device = Abmelden und die Tickets von diesem Gerät entfernen
 device-saving = Deine Tickets werden auf diesem Gerät gespeichert …
 device-unsaved = Nicht offline gespeichert. Lade jedes Ticket als PDF herunter oder bring die E-Mail mit.
@@ -110,7 +117,7 @@ offer-account = Konto erstellen
 why-account = Mit einem Konto hast du alle Tickets an einem Ort, auf allen Geräten.
 transfer-needs-link = Ein Schritt fehlt: Öffne zur Bestätigung den Link in unserer E-Mail an { $email }, und sende das Ticket von dort.
 send-account-link = Link per E-Mail schicken
-account-link-sent = Öffne den Link, den wir an { $email } geschickt haben, und wähle „Konto erstellen“.
+account-link-sent = Öffne den Link, den wir an { $email } geschickt haben. Er gilt 30 Minuten.
 
 ## Bundles
 

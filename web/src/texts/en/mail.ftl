@@ -132,16 +132,28 @@ guest-link =
     Anyone with this link can use your tickets, so do not share it. You can also use it to create an account, or to have your data deleted.
 
     If you did not order any tickets, someone mistyped their e-mail address. Ignore this e-mail.
+joined-guest-link =
+    { tickets-link }
+
+    Anyone with this link can use these tickets, so do not share it. You also find them in your account.
 other-guest-links = Your other orders for this event have their own links. Do not share them:
 earlier-guest-links = Your earlier orders have their own links. Do not share them:
 guest-links = These links open the tickets that you bought as a guest. Do not share them:
 guest-tickets =
     { $reason }
 
-    { $orders }{ guest-link }
+    { $orders }{ $closing }
     .subject = Your tickets
     .button = { view-tickets }
 guest-asked = You requested the link to your tickets.
+account-tickets =
+    { guest-asked } Log in to see those in your account:
+
+    { $link }
+
+    If you have lost your password, you can ask for a new one there.
+    .subject = { guest-tickets.subject }
+    .button = { view-tickets }
 guest-logged-out = You logged out everywhere, so the links in earlier e-mails no longer work. This is your new link.
 
 ## Orders. The receipt follows the first three e-mails.
@@ -384,6 +396,14 @@ offer-made-by-guest =
     { guest-link }
     .subject = { offer-made.subject }
     .button = { view-tickets }
+offer-made-by-link =
+    With the link in an e-mail, you offered a ticket, or your place for a season, to { $receiver }. It becomes theirs when they accept it.
+
+    If it was not you, log in and take it back. That link then stops working:
+
+    { $link }
+    .subject = { offer-made.subject }
+    .button = { view-tickets }
 offer-withdrawn =
     The ticket offer was withdrawn. You can no longer accept it.
 
@@ -469,13 +489,23 @@ confirm-new-email =
     .subject = Confirm your new e-mail address
     .button = { confirm-email.button }
 confirm-email =
-    To confirm the e-mail address of your account, log in and open this link:
+    To confirm the e-mail address of your account, open this link within 30 minutes:
 
     { $link }
 
-    The link expires after one week. { not-requested }
+    Tickets that you bought as a guest with this address are then in your account, too.
+
+    The link gives access to the account, so do not share it. { not-requested }
     .subject = Confirm your e-mail address
     .button = Confirm the address
+create-account-link =
+    To create an account with all tickets that you bought with this address, open this link within 30 minutes:
+
+    { $link }
+
+    Do not share it. { not-requested }
+    .subject = Create your account
+    .button = Create an account
 email-change-asked =
     Someone requested to change the e-mail address of your account to { $email }.
 
@@ -493,6 +523,8 @@ email-changed =
     .button = Restore my address
 account-erased =
     Your account is erased, with your name and this e-mail address. Organisers keep the amounts of your orders.
+
+    Tickets for coming events that you bought as a guest stay valid, and those orders keep their name and address. You can ask for their link on the shop's page Tickets.
 
     You can register again with this address at any time.
     .subject = Your account is erased
@@ -517,7 +549,7 @@ factor-removed =
 access-ended =
     { $why }.
 
-    { $lists }If it was not you, choose "Lost your password or tickets?" now and set a new password.
+    { $lists }If it was not you, choose "Lost your password?" now and set a new password.
 
     If somebody else may have seen your tickets, choose "New code" for each of them. Copies then no longer work.
     .subject = { $why }

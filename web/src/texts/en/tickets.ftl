@@ -6,6 +6,13 @@ no-such-ticket = This ticket is not here.
 past-events = Past events
 bought-as-guest = Bought as a guest?
 send-link-again = We’ll send your link again.
+join-guests = Bought as a guest, too? Confirm { $email }, and those tickets appear here.
+kept-unproved = Some tickets are only on this device, and not in your account. If you bought them with { $email }, confirm that address to bring them in.
+kept-elsewhere = Some tickets are only on this device, and not in your account. To change them, open the link in their e-mail. If you bought them with another address, they come in when you change to that address under Account.
+kept-by-guest = Some tickets are only on this device. To change them, open the link in their e-mail. An account has all tickets of your address in one place.
+kept-logged-out = You are no longer logged in, so these tickets are not updated. Log in, or open the link in their e-mail.
+kept-ticket = This ticket is only on this device, and is not updated. To change it, open the link in its e-mail, or bring it into your account.
+ticket-kept = Only on this device
 remove-from-device = Log out and remove the tickets from this device
 device-saving = Saving your tickets for offline use …
 device-unsaved = Not saved for offline use. Download the PDF of each ticket, or bring the e-mail.
@@ -110,7 +117,7 @@ offer-account = Create an account
 why-account = With an account, all your tickets are in one place, on all your devices.
 transfer-needs-link = One more step: to confirm that it’s you, open the link in our e-mail to { $email }, and send the ticket from there.
 send-account-link = E-mail me a link
-account-link-sent = Open the link that we sent to { $email }, and choose “Create an account”.
+account-link-sent = Open the link that we sent to { $email }. It works for 30 minutes.
 
 ## Bundles
 

@@ -198,7 +198,8 @@ impl Service {
         tickets: &[TicketRecord],
     ) -> BackendResult<Option<Subject>> {
         let is_staff = caller.role >= Role::Seller;
-        let is_own = |user: UserId| is_staff || user == caller.user;
+        let buyer = if is_staff { caller } else { self.acting_for(cx, caller, order.user).await? };
+        let is_own = |user: UserId| is_staff || user == caller.user || user == buyer.user;
         let checkout = AnswersKey::of_order(event, order);
         let mut candidates = BTreeMap::new();
         candidates.extend(is_own(order.user).then(|| (None, vec![checkout])));

@@ -34,7 +34,8 @@ impl Service {
     }
 
     /// At least the `limit` newest orders of an address. Its guests are in the group of the
-    /// address. So is its account, unless that began with another address.
+    /// address. So is its account, unless that began with another address. The account's guests
+    /// count too, whichever address they have.
     async fn orders_at(
         &self,
         cx: Context,
@@ -42,14 +43,19 @@ impl Service {
         after: Option<OrderId>,
         limit: usize,
     ) -> BackendResult<Read<Vec<OrderRecord>>> {
-        let account = self.account_at(cx, &email).await?.map(|account| account.id);
+        let owner = self.account_at(cx, &email).await?;
+        let account = owner.as_ref().map(|account| account.id);
         let ask = |group| self.ask(cx, group).orders_at(email.clone(), account, after, limit);
         let home = self.user_slot_group(new_id::slot_of_email(&email));
         let mut found = ask(home).await?;
         if let Some(other) = account.map(|user| self.user_group(user)).filter(|own| *own != home) {
             found.value.extend(ask(other).await?.value);
-            found.value.sort_by_key(|order| Reverse(order.id));
         }
+        if let Some(owner) = owner.filter(|owner| owner.moved) {
+            found.value.extend(self.orders_of_guests(cx, &owner, after, limit).await?);
+        }
+        found.value.sort_by_key(|order| Reverse(order.id));
+        found.value.dedup_by_key(|order| order.id);
         Ok(found)
     }
 }
