@@ -58,6 +58,15 @@ scenario("a total that another window has raised is shown, and not charged", asy
   await page.selectOption("#type-1", "Child");
   await sees(page, "Pay €44.85");
   await call("PATCH", path, { body: { ticket_types: [null, null] }, ...fan });
+  // The second tap of a double tap lands as soon as the button has the new total.
+  await page.locator(PAY).evaluate((button) => {
+    const second = new MutationObserver(() => {
+      if (!button.textContent.includes("59.80")) return;
+      second.disconnect();
+      button.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
+    });
+    second.observe(button, { characterData: true, childList: true, subtree: true });
+  });
   await page.tap(PAY);
   await page.getByText("The total is now €59.80").waitFor();
   await sees(page, "Pay €59.80");

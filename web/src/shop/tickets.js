@@ -72,17 +72,20 @@ function OfferedEvent({ query }) {
 
 /**
  * Who gets the money for these tickets of a cancelled event.
- * @param {Ticket[]} tickets
+ * @param {{tickets: Ticket[]}} props
  */
-function cancelledText(tickets) {
+function Cancelled({ tickets }) {
   const paid = tickets.filter(({ price, bundle }) => price.amount > 0 || bundle);
   const own = paid.find(({ received }) => !received);
+  /** @type {ReturnType<typeof useGet<Schema<"Order">>>} */
+  const { data: order } = useGet(own && !own.bundle ? `/order/${own.order}` : null);
+  const back = order?.withheld ? "cancelled-disputed" : "cancelled-own";
   const sentences = [
     `${t("sale-cancelled")}.`,
-    own && t(own.event.bundle ? "bundle-cancelled" : "cancelled-own"),
+    own && t(own.event.bundle ? "bundle-cancelled" : back),
     paid.some(({ received }) => received) && t("cancelled-received"),
   ];
-  return sentences.filter(Boolean).join(" ");
+  return html`<p class="signal">${sentences.filter(Boolean).join(" ")}</p>`;
 }
 
 /**
@@ -94,9 +97,7 @@ export const StubHead = ({ event, venue, tickets = [] }) => html`
     <h2><a href="/e/${event.id}">${event.name}</a></h2>
     <p><b>${startText(event, longDate)}</b>${movedText(event)}</p>
     ${venue && html`<p class="soft">${venueText(venue)}</p>`}
-    ${event.state === "cancelled" && html`
-      <p class="signal">${cancelledText(tickets)}</p>
-    `}
+    ${event.state === "cancelled" && html`<${Cancelled} tickets=${tickets} />`}
     <${Announcement} text=${event.announcement} />
   </div>
 `;

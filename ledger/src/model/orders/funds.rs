@@ -20,6 +20,11 @@ impl Refund {
         self.state == RefundState::Requested && *self.code == *INSUFFICIENT_FUNDS
     }
 
+    /// Whether it waits for the balance here, and not at the provider.
+    pub(crate) fn is_turned_down(&self) -> bool {
+        self.is_unsent() && self.waits_for_funds()
+    }
+
     /// The number of its present try, from 0.
     pub fn present_try(&self) -> u32 {
         self.try_number.unwrap_or(0)

@@ -138,6 +138,11 @@ impl Transaction<'_> {
             amount,
             number: number as u32,
         });
+        if state == DisputeState::Open {
+            // The provider does the same with the refunds that it holds.
+            let waiting = order.refunds.iter_mut().filter(|refund| refund.is_turned_down());
+            waiting.for_each(|refund| refund.fail(CHARGE_DISPUTED));
+        }
         let void = if state == DisputeState::Lost { order.valid_ordinals() } else { Vec::new() };
         if let Some(terms) = self.sale.bundle().filter(|_| state == DisputeState::Lost) {
             order.return_to_bank(terms, coming, self.now.at);

@@ -249,8 +249,12 @@ impl Transaction<'_> {
             return Err(wrong("a refund with this id exists"));
         }
         if order.owed() == 0 {
-            return Err(StateReason::NothingOwed
-                .refusal("the order has no failed refund that is still owed"));
+            let waits = order.refunds.iter().any(Refund::waits_for_funds);
+            return Err(StateReason::NothingOwed.refusal(if waits {
+                "the refund waits for the balance at the payment provider: top that up"
+            } else {
+                "the order has no failed refund that is still owed"
+            }));
         }
         let withheld = if second_level::closes_disputed_debts(self.feature_level) {
             0

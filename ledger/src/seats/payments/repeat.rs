@@ -12,12 +12,8 @@ impl Order {
     pub fn has_refund_to_repeat(&self, clock: Timestamp) -> bool {
         self.in_person.is_none()
             && self.obstacle_to_refund(clock).is_none()
-            && (self.owed() > 0 || self.refunds.iter().any(is_turned_down))
+            && (self.owed() > 0 || self.refunds.iter().any(Refund::is_turned_down))
     }
-}
-
-fn is_turned_down(refund: &Refund) -> bool {
-    refund.is_unsent() && refund.waits_for_funds()
 }
 
 impl Transaction<'_> {
@@ -46,10 +42,10 @@ impl Transaction<'_> {
             ..RefundRequest::of_buyer(staff, &[], None, 0)
         };
 
-        let was_turned_down = order.refunds.iter().any(is_turned_down);
+        let was_turned_down = order.refunds.iter().any(Refund::is_turned_down);
         if was_turned_down {
             self.change_order(id, |order| {
-                let waiting = order.refunds.iter_mut().filter(|refund| is_turned_down(refund));
+                let waiting = order.refunds.iter_mut().filter(|refund| refund.is_turned_down());
                 waiting.for_each(|refund| refund.code = Default::default());
             });
             self.schedule_refunds(id);

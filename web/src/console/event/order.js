@@ -442,7 +442,9 @@ function Movements({ order, event: { bundle, time_zone: zone } }) {
     ...paid.map((one) => [
       one.requested_at,
       [t(labelOf(one)), datesOf(one)],
-      one.failure_code ?? reasonOf(one),
+      one.failure_code?.endsWith("_disputed")
+        ? t("c-reason-disputed")
+        : (one.failure_code ?? reasonOf(one)),
       one.provider_id,
       amountOf(one),
     ]),

@@ -194,9 +194,10 @@ c-waits-for-funds = Dein Guthaben beim Zahlungsanbieter reicht für eine Erstatt
 c-refunds-waiting = Erstattungen von { $amount } für { $count ->
     [one] 1 Bestellung
    *[other] { $count } Bestellungen
-} warten auf dein Guthaben beim Zahlungsanbieter. Lade es dort auf, dann werden sie von selbst gezahlt. Zahle sie nicht auf anderem Weg.
+} warten auf dein Guthaben beim Zahlungsanbieter. Lade es dort auf, dann werden sie von selbst gezahlt. Zahle sie nicht auf anderem Weg. Erstattungen anderer Veranstaltungen und von Paketen brauchen dasselbe Guthaben.
 c-repeat-refunds = Alle offenen Erstattungen erneut senden
 c-reason-repeated = Nach einem Fehlschlag wiederholt
+c-reason-disputed = Die Zahlung ist angefochten
 c-balance = Dein Guthaben beim Zahlungsanbieter beträgt { $amount }.
 c-balance-text = Online-Erstattungen werden aus deinem Guthaben gezahlt. Reicht es nicht, warten sie, bis du es beim Anbieter auflädst.
 c-refund-part = Betrag erstatten
@@ -503,10 +504,11 @@ c-back-paypal-old = { $amount } wurden mit PayPal bezahlt. Zahlungen der letzten
 c-back-disputed = { $amount } sind angefochten und werden nicht automatisch erstattet. Wenn du die Anfechtung gewinnst, muss dein Team sie erstatten.
 c-back-bundle-online = Bis zu { $amount } werden automatisch online erstattet.
 c-back-bundle-in_person = Dein Team muss bis zu { $amount } an der Kasse zurückzahlen.
-c-back-bundle-by_hand = Dein Team muss bis zu { $amount } auf anderem Weg zurückzahlen, weil die Zahlungen angefochten oder für PayPal zu alt sind.
+c-back-bundle-by_hand = Bis zu { $amount } werden nicht automatisch erstattet. { c-by-hand-or-wait }
+c-by-hand-or-wait = Ist eine Zahlung für PayPal zu alt, muss dein Team sie auf anderem Weg zurückzahlen. Ist sie angefochten, warte auf die Entscheidung der Bank. Jede Bestellung zeigt, was gilt.
 c-shares-online = Wer „{ $name }“ online gekauft hat, bekommt den Anteil dieses Termins automatisch zurück: zusätzlich { $amount }.
 c-shares-in_person = Dein Team muss den Anteil dieses Termins an „{ $name }“ an der Kasse zurückzahlen: zusätzlich { $amount }.
-c-shares-by_hand = Einige Zahlungen für „{ $name }“ sind angefochten oder für PayPal zu alt. Dein Team muss ihren Anteil auf anderem Weg zurückzahlen: zusätzlich { $amount }.
+c-shares-by_hand = Einige Käufer von „{ $name }“ bekommen ihren Anteil nicht automatisch: zusätzlich { $amount }. { c-by-hand-or-wait }
 c-cancel-bundle-dates = { $count ->
     [0] Es steht kein Termin mehr aus, daher wird nichts erstattet.
     [one] Der Anteil des 1 kommenden Termins wird erstattet.

@@ -601,7 +601,7 @@ incident =
     { $link }
     .subject = { $subject }: { $name }
     .button = Bestellung öffnen
-incident-respond = Antworte bei deinem Zahlungsanbieter, bevor dessen Frist abläuft. Die Tickets bleiben solange gültig.
+incident-respond = Antworte bei deinem Zahlungsanbieter, bevor dessen Frist abläuft. Gültige Tickets bleiben solange gültig.
 incident-refund =
     Eine Erstattung von { $amount } ist nicht angekommen. Stornierte Tickets bleiben ungültig.
 

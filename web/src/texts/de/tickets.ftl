@@ -21,6 +21,7 @@ device-saved = Auf diesem Gerät gespeichert. Deine Tickets funktionieren auch o
 not-updated = Wir können gerade nicht nach Änderungen sehen. Deine Tickets funktionieren trotzdem.
 maybe-missing = Einige Tickets fehlen vielleicht noch. Bleib auf dieser Seite, dann erscheinen sie.
 cancelled-own = Du bekommst dein Geld zurück.
+cancelled-disputed = Du hast die Zahlung angefochten, deshalb entscheidet deine Bank über das Geld.
 cancelled-received = Für ein Ticket, das dir geschickt wurde, bekommt das Geld zurück, wer es gekauft hat.
 open-tickets = { $count ->
     [one] Ticket anzeigen

@@ -194,9 +194,10 @@ c-waits-for-funds = Your balance at the payment provider does not cover a refund
 c-refunds-waiting = Refunds of { $amount } for { $count ->
     [one] 1 order
    *[other] { $count } orders
-} wait for your balance at the payment provider. Top it up there, and they are paid by themselves. Do not pay them in another way.
+} wait for your balance at the payment provider. Top it up there, and they are paid by themselves. Do not pay them in another way. Refunds of other events and of bundles need the same balance.
 c-repeat-refunds = Send all open refunds again
 c-reason-repeated = Repeated after a failure
+c-reason-disputed = The payment is disputed
 c-balance = Your balance at the payment provider is { $amount }.
 c-balance-text = Online refunds are paid from your balance. Those that it does not cover wait until you top it up at the provider.
 c-refund-part = Refund an amount
@@ -502,10 +503,11 @@ c-back-paypal-old = { $amount } was paid with PayPal. Payments of the last 179 d
 c-back-disputed = { $amount } is disputed, and is not refunded automatically. If you win the dispute, your staff must refund it.
 c-back-bundle-online = Up to { $amount } is refunded online, automatically.
 c-back-bundle-in_person = Your staff must hand back up to { $amount } at the box office.
-c-back-bundle-by_hand = Your staff must pay back up to { $amount } in another way, because the payments are disputed or too old for PayPal.
+c-back-bundle-by_hand = Up to { $amount } is not refunded automatically. { c-by-hand-or-wait }
+c-by-hand-or-wait = If a payment is too old for PayPal, your staff must pay it back in another way. If it is disputed, wait for the bank’s decision. Each order says which applies.
 c-shares-online = Online buyers of “{ $name }” get this date’s share back automatically: { $amount } in addition.
 c-shares-in_person = Your staff must hand back this date’s share of “{ $name }” at the box office: { $amount } in addition.
-c-shares-by_hand = Some payments for “{ $name }” are disputed or too old for PayPal. Your staff must pay back their share in another way: { $amount } in addition.
+c-shares-by_hand = Some buyers of “{ $name }” do not get their share automatically: { $amount } in addition. { c-by-hand-or-wait }
 c-cancel-bundle-dates = { $count ->
     [0] No date is still to come, so nothing is refunded.
     [one] Buyers get the share of the 1 coming date back.

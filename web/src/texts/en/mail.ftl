@@ -587,7 +587,7 @@ incident =
     { $link }
     .subject = { $subject }: { $name }
     .button = Open the order
-incident-respond = Respond in your payment provider's dashboard before its deadline. The tickets stay valid meanwhile.
+incident-respond = Respond in your payment provider's dashboard before its deadline. Valid tickets stay valid meanwhile.
 incident-refund =
     A refund of { $amount } did not reach the buyer. Tickets that were void stay void.
 

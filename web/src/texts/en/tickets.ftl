@@ -21,6 +21,7 @@ device-saved = Saved on this device. Your tickets work without a connection.
 not-updated = We can’t check for changes right now. Your tickets still work.
 maybe-missing = Some tickets may be missing for a moment. Stay on this page, and they will appear.
 cancelled-own = You get your money back.
+cancelled-disputed = You have disputed the payment, so your bank decides about the money.
 cancelled-received = For a ticket that was sent to you, its buyer gets the money back.
 open-tickets = { $count ->
     [one] Show ticket
