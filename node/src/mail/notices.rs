@@ -102,9 +102,11 @@ pub fn render(
             return None;
         }
         NoticeKind::Refunded { order, amount, tax, .. } => {
-            // A payout at the box office comes after the e-mail about the cancellation.
-            let is_cancelled =
-                is_cancelled && !(amount > 0 && sold.is_some_and(|sold| sold.in_person.is_some()));
+            // A payout at the box office, or of a debt, comes after the e-mail about the
+            // cancellation.
+            let is_payout = sold.is_some_and(|sold| sold.in_person.is_some())
+                || refund.is_some_and(|one| one.new.is_free_amount() && !one.earlier.is_empty());
+            let is_cancelled = is_cancelled && !(amount > 0 && is_payout);
             let order = ledger.order(notice.user, order)?;
             let own = ledger.tickets_in(notice.user, order.id);
             let receipt =
@@ -379,8 +381,8 @@ fn money_back(
 /// The sentence about what a failed refund leaves open; `None` if that is settled by now.
 fn debt(texts: &Texts, sold: Option<&Order>) -> Option<String> {
     match sold {
-        Some(sold) if sold.is_disputed() => Some(texts.get("back-disputed")),
-        Some(sold) if sold.unpaid_refunds() == 0 => None,
+        Some(sold) if sold.withheld() > 0 => Some(texts.get("back-disputed")),
+        Some(sold) if sold.owed() == 0 => None,
         _ => Some(texts.get("back-owed")),
     }
 }

@@ -105,7 +105,7 @@ fn has_holder(ledger: &AccountLedger, notice: &Notice, event: EventId) -> bool {
 /// Whether staff or the bank have dealt with what an e-mail to the house asks for.
 pub fn is_settled(incident: Incident, order: &Order) -> bool {
     match incident.kind {
-        IncidentKind::RefundFailed => order.unpaid_refunds() == 0,
+        IncidentKind::RefundFailed => order.owed() == 0,
         IncidentKind::Dispute(state @ (DisputeState::Inquiry | DisputeState::Open)) => {
             order.disputes.iter().all(|dispute| dispute.state != state)
         }

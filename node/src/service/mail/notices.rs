@@ -79,7 +79,7 @@ impl Service {
             if order.as_ref().is_some_and(|found| is_settled(*incident, &found.order)) {
                 return Ok(None);
             }
-            let is_disputed = order.is_some_and(|found| found.order.is_disputed());
+            let is_disputed = order.is_some_and(|found| found.order.withheld() > 0);
             let event = self.view_of_sale(event)?;
             let texts = self.languages.house();
             return Ok(Box::pin(self.house_address()).await?.map(|to| {

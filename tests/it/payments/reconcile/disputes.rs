@@ -33,6 +33,26 @@ async fn a_refund_that_a_dispute_has_failed_is_not_due_until_the_bank_decides() 
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
+async fn nobody_is_told_to_wait_for_a_bank_that_has_repaid_the_buyer() {
+    let shop = Shop::open_with_contact(1).await;
+    shop.control("faults", json!({"refund_pending_ms": 86_400_000})).await;
+    let (order, payment) = shop.buy_two(0, "pm_test_refund_pending").await;
+    let _ = shop.coordinator.post(&format!("/order/{order}/refund"), &json!({})).await.expect(201);
+    shop.order("a pending refund", &order, |one| one["refunds"][0]["provider_id"].is_string())
+        .await;
+    let body = json!({"payment_intent": payment, "status": "prevented", "case_type": "resolution"});
+    shop.control("dispute", body).await;
+    shop.order("its failure", &order, |one| one["refunds"][0]["state"] == "failed").await;
+
+    // The house gets its e-mails in order, so a later one shows that none is missing.
+    shop.buy_two(2, "pm_test_dispute").await;
+    shop.cluster.email_with(HOUSE, "A payment is disputed").await.expect("the house is told");
+    let emails = shop.cluster.emails_to(HOUSE);
+    assert!(emails.iter().all(|email| !email.contains("A refund failed")), "{emails:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
 async fn a_prevented_dispute_voids_the_tickets_only_if_the_buyer_has_the_money() {
     let shop = Shop::open().await;
     for (seat, case_type, state, void) in [(0, "resolution", "lost", 2), (2, "block", "closed", 0)]
