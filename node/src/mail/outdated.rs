@@ -94,11 +94,14 @@ fn is_held(ticket: &TicketRecord) -> bool {
     !ticket.void && !ticket.moved
 }
 
-/// Whether anybody at the recipient's address has a ticket. News is mailed once to an address.
+/// Whether anybody whose mail goes to the recipient has a ticket. News is mailed once for them all.
 fn has_holder(ledger: &AccountLedger, notice: &Notice, event: EventId) -> bool {
     let Some(account) = ledger.user(notice.user) else { return false };
     let others = ledger.user_by_email(&account.email).into_iter();
-    let mut all = [account].into_iter().chain(others).chain(ledger.guests_at(&account.email));
+    let owner = account.proved_recipient().into_iter();
+    let joined = owner.flat_map(|id| ledger.user(id).into_iter().chain(ledger.guests_of(id)));
+    let guests = ledger.guests_at(&account.email);
+    let mut all = [account].into_iter().chain(others).chain(guests).chain(joined);
     all.any(|one| ledger.tickets_of(one.id, None).any(|has| has.event == event && is_held(&has)))
 }
 
