@@ -1,5 +1,7 @@
 //! What a shop needs before it takes real money.
 
+use std::path::{Component, Path, PathBuf};
+
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantArray};
 
@@ -34,7 +36,8 @@ impl Need {
 
     pub fn is_met(self, config: &Config) -> bool {
         let backup = &config.backup;
-        let is_elsewhere = |dir: &std::path::PathBuf| !dir.starts_with(&config.data_dir);
+        let data_dir = without_parents(&config.data_dir);
+        let is_elsewhere = |dir: &PathBuf| !without_parents(dir).starts_with(&data_dir);
         match self {
             Self::Mail => config.mail.smtp.is_some(),
             Self::PublicUrl => config.public_url.is_some(),
@@ -69,6 +72,16 @@ impl Need {
     }
 }
 
+/// Resolves each `..` without reading the disk, because a backup's mount may hang.
+fn without_parents(path: &Path) -> PathBuf {
+    path.components().fold(PathBuf::new(), |mut plain, part| {
+        if !(part == Component::ParentDir && plain.file_name().is_some() && plain.pop()) {
+            plain.push(part);
+        }
+        plain
+    })
+}
+
 impl Config {
     /// What this shop lacks and has not waived. Empty unless it has a live key.
     pub fn unmet_needs(&self) -> Vec<Need> {
@@ -76,5 +89,16 @@ impl Config {
         let is_live = payment.provider == ProviderKind::Stripe && payment.has_live_key();
         let waived = payment.live_without.as_deref().unwrap_or_default();
         Need::all().filter(|need| is_live && !need.is_met(self) && !waived.contains(need)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_detour_leads_to_the_same_folder() {
+        assert_eq!(without_parents(Path::new("/srv/x/../data/./b")), Path::new("/srv/data/b"));
+        assert_eq!(without_parents(Path::new("../../b")), Path::new("../../b"));
     }
 }

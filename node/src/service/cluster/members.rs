@@ -48,7 +48,10 @@ impl Membership for Service {
         if !unmet.is_empty() && self.cluster_id().is_none() {
             let lines =
                 String::from_iter(unmet.iter().map(|need| format!("; {}", need.complaint())));
-            let detail = format!("with a live key, the shop takes real money{lines}");
+            let detail = format!(
+                "with a live key, the shop takes real money{lines}. Change the configuration of \
+                 every node, and restart them"
+            );
             return Err(invalid("/payment/live_without", "setup_incomplete", &detail));
         }
         let cluster_id = self.raft.bootstrap().await.map_err(|error| match error {

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use boxoffice_api::backend::Context;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{AccountLedger, Mail};
+use boxoffice_ledger::accounts::{AccountLedger, Mail, NoticeKind};
 use boxoffice_ledger::command::AccountCommand;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
@@ -321,9 +321,10 @@ async fn send(
         if !is_given_up {
             return Err(failed.reported_as(is_ours.then_some(Kind::EmailFailing)));
         }
-        tracing::warn!(%error, %key, "gave up an e-mail");
+        let about = service.subject_of(key).unwrap_or_else(|| key.to_string());
+        tracing::warn!(%error, %key, about, "gave up an e-mail");
         if is_ours {
-            service.note_failure(Kind::EmailGivenUp.because(format!("{key}: {error}")));
+            service.note_failure(Kind::EmailGivenUp.because(format!("{about}: {error}")));
         }
         Ok(())
     };
@@ -332,6 +333,19 @@ async fn send(
 }
 
 impl Service {
+    /// Names an e-mail by its order, or else its account, so that staff can find the recipient.
+    fn subject_of(&self, key: Key) -> Option<String> {
+        let Key::Notice(group, number) = key else { return None };
+        let ledger = self.account_ledger(group).ok()?.read();
+        let notice = ledger.notices().get(number)?;
+        Some(match notice.news {
+            NoticeKind::Ordered(order)
+            | NoticeKind::Refunded { order, .. }
+            | NoticeKind::RefundFailed { order, .. } => format!("an e-mail about {order}"),
+            _ => format!("an e-mail to {}", notice.user),
+        })
+    }
+
     /// Handles a request, and returns whether it has sent an e-mail. Runs in the sender, so that
     /// the client cannot time it.
     async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
