@@ -83,11 +83,12 @@ mod tests {
 
     #[test]
     fn the_link_becomes_a_button_and_text_stays_text() {
+        let closing = english().format("guest-link", &args!(link = "https://x/#/guest/t"));
         let orders = "<b>Aida</b>\nhttps://evil.example\n\n";
         let email = english().email(
             "a@b".into(),
             "guest-tickets",
-            &args!(reason = "", link = "https://x/#/guest/t", orders),
+            &args!(reason = "", link = "https://x/#/guest/t", orders, closing),
         );
         let html = render(&english(), &Site::default(), &email, &[]);
         assert!(

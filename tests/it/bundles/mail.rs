@@ -21,7 +21,8 @@ async fn wait_for_emails_about_voids(season: &Season, buyer: &Client, address: &
     })
     .await;
     let other = shop::put_on_sale(&season.staff, &Terms::free(1)).await;
-    shop::buy(buyer, &other, 0).await;
+    // A confirmation that still waits at the cancellation would be dropped.
+    email(address, &id(&shop::buy(buyer, &other, 0).await)).await;
     cancel(&season.staff, &other).await;
     email(address, "Subject: Cancelled: ").await;
 }
@@ -103,6 +104,7 @@ async fn a_refund_is_mailed_once_to_the_buyer_and_to_a_friend_with_a_ticket() {
     let (ada, buyer) = people::confirmed(cluster(), &anonymous, "ada").await;
     let (bob, friend) = people::confirmed(cluster(), &anonymous, "bob").await;
     let order = id(&shop::buy(&ada, &season.bundle, 0).await);
+    email(&buyer, "Each date has its own tickets").await;
     let tickets = season.tickets(&ada).await;
     let given = id(&tickets[1]);
     let offer = json!({"to": friend});

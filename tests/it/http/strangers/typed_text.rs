@@ -56,7 +56,7 @@ const NOT_FOR_STRANGERS: [&str; 4] = [
      all-own-offer-expired offer-made-by-link",
     "email-change-asked account-erased key-created factor-set factor-removed access-ended",
     "webhook-disabled incident incident-refund incident-inquiry incident-closed incident-disputed \
-     incident-lost incident-won incident-exchange only-lent-left",
+     incident-lost incident-won incident-exchange incident-refund-disputed only-lent-left",
 ];
 
 /// So the author of a new e-mail has to decide whether a stranger can get it.

@@ -61,7 +61,7 @@ setting-erase = Konto löschen
 setting-erase-text = Wir löschen deinen Namen, deine E-Mail-Adresse und dein Passwort. Bestellungen bleiben ohne sie in den Büchern des Veranstalters.
 erase = Mein Konto löschen
 erase-question = Konto löschen?
-erase-warning = Das lässt sich nicht rückgängig machen. Du verlierst den Zugang zu früheren Bestellungen und deine Plätze auf Wartelisten. Tickets für kommende Veranstaltungen, die du als Gast gekauft hast, bleiben gültig.
+erase-warning = Das lässt sich nicht rückgängig machen. Du verlierst den Zugang zu früheren Bestellungen und deine Plätze auf Wartelisten. Tickets für kommende Veranstaltungen, die du als Gast gekauft hast, bleiben gültig. Diese Bestellungen behalten deinen Namen und deine Adresse, und ihren Link kannst du unter „Tickets“ anfordern.
 erase-for-good = Endgültig löschen
 erased = Dein Konto ist gelöscht.
 erased-text = Du kannst weiter als Gast Tickets kaufen oder ein neues Konto erstellen.
@@ -80,7 +80,7 @@ error-wrong_state-second_factor = Diesen zweiten Faktor kannst du nicht selbst �
 ## Mailed links
 
 ask-new-link = Neuen Link anfordern
-log-in-for-link = Melde dich zuerst an. Danach kommst du hierher zurück.
+log-in-for-link = Melde dich zuerst an. Danach kommst du hierher zurück. Hat jemand anderes deine Adresse registriert, lege stattdessen ein neues Passwort fest.
 forgot-title = Passwort vergessen?
 forgot-text = Wir schicken dir einen Link für ein neues Passwort.
 forgot-submit = Link senden

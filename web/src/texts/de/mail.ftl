@@ -538,7 +538,7 @@ email-changed =
 account-erased =
     Dein Konto ist gelöscht, mit deinem Namen und dieser E-Mail-Adresse. Die Beträge deiner Bestellungen bleiben in den Büchern der Veranstalter.
 
-    Tickets für kommende Veranstaltungen, die du als Gast gekauft hast, bleiben gültig, und diese Bestellungen behalten Name und Adresse. Ihren Link kannst du im Shop unter „Tickets“ anfordern.
+    Tickets für kommende Veranstaltungen, die du als Gast gekauft hast, bleiben gültig, und diese Bestellungen behalten deinen Namen und deine Adresse. Ihren Link kannst du im Shop unter „Tickets“ anfordern.
 
     Du kannst mit dieser Adresse jederzeit ein neues Konto erstellen.
     .subject = Dein Konto ist gelöscht

@@ -61,7 +61,7 @@ setting-erase = Delete your account
 setting-erase-text = We delete your name, e-mail address and password. Orders stay in the organiser’s books, without them.
 erase = Delete my account
 erase-question = Delete your account?
-erase-warning = This cannot be undone. You lose access to your past orders and your places on waiting lists. Tickets for coming events that you bought as a guest stay valid.
+erase-warning = This cannot be undone. You lose access to your past orders and your places on waiting lists. Tickets for coming events that you bought as a guest stay valid. Those orders keep your name and address, and you can ask for their link under Tickets.
 erase-for-good = Delete it for good
 erased = Your account is deleted.
 erased-text = You can still buy tickets as a guest, or create a new account.
@@ -80,7 +80,7 @@ error-wrong_state-second_factor = You cannot change this second factor yourself.
 ## Mailed links
 
 ask-new-link = Ask for a new link
-log-in-for-link = Log in to your account first. Then you come back here.
+log-in-for-link = Log in to your account first. Then you come back here. If somebody else has registered your address, set a new password instead.
 forgot-title = Lost your password?
 forgot-text = We e-mail you a link to set a new password.
 forgot-submit = Send link
