@@ -18,6 +18,8 @@
 mod feed;
 mod map;
 
+pub use map::Tiers;
+
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
@@ -90,14 +92,25 @@ impl Hub {
     /// Publishes the changes of one applied entry of a group. Every replica calls this on its apply
     /// path, in the order of the log, once the effects of the entry can be read. All changes of an
     /// entry are in one call. Entries without changes need not be published. The call waits only
-    /// for short locks, and does little while no event is watched.
-    pub fn publish(&self, group: u32, index: u64, changes: &[Change]) {
+    /// for short locks, and does little while no event is watched. `tiers_of` reads the state after
+    /// the entry.
+    pub fn publish(
+        &self,
+        group: u32,
+        index: u64,
+        changes: &[Change],
+        tiers_of: &dyn Fn(EventId) -> Tiers,
+    ) {
         if self.watched.load(Ordering::SeqCst) > 0 {
             let feeds = self.feeds.read();
+            let mut last = None;
             for change in changes {
                 if let Some(feed) = Item::event_of(change).and_then(|event| feeds.get(&event))
                     && let Some(item) = Item::of(change)
                 {
+                    if last.replace(feed.event) != Some(feed.event) {
+                        feed.push(index, Item::Tiers(tiers_of(feed.event)));
+                    }
                     feed.push(index, item);
                 }
             }

@@ -9,6 +9,8 @@ use crate::digest::Digest;
 use crate::feature_level::FeatureLevel;
 use crate::ids::EventId;
 use crate::model::change::Change;
+use crate::model::plan::LevelIndex;
+use crate::model::pricing::TierOutlook;
 use crate::outcome::Reply;
 use crate::time::{Now, Steady};
 
@@ -48,6 +50,11 @@ pub trait Machine: Clone + Default + Send + Sync + 'static {
     /// earlier attempt of it.
     fn is_revocation(_command: &Self::Command, _outcome: &Self::Outcome) -> bool {
         false
+    }
+
+    /// What a live map shows of an event's price tiers. No change reports it.
+    fn tier_outlooks(&self, _event: EventId) -> Vec<(LevelIndex, TierOutlook)> {
+        Vec::new()
     }
 
     /// Creates the command that raises the feature level.

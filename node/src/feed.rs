@@ -11,9 +11,10 @@ use boxoffice_api::live::Hub;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
+use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::states::{AttemptState, SaleState};
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 use tokio::sync::Notify;
 
 use crate::booking::counters::Counts;
@@ -206,9 +207,15 @@ impl Feed {
     }
 
     /// Apply calls this after each entry that changed anything.
-    pub fn publish(&self, group: GroupId, index: u64, changes: &[Change]) {
+    pub fn publish(
+        &self,
+        group: GroupId,
+        index: u64,
+        changes: &[Change],
+        ledger: &RwLock<impl Machine>,
+    ) {
         self.note_for_lists(changes);
-        self.hub.publish(group.0, index, changes);
+        self.hub.publish(group.0, index, changes, &|event| ledger.read().tier_outlooks(event));
         self.note_for_index(changes);
         let Some(wakers) = self.wakers.get(&group) else { return };
         let mut outbox = false;

@@ -258,7 +258,7 @@ impl<M: Machine> StateMachine for Applier<M> {
             self.feed.outdate_pages();
         }
         if !self.changes.is_empty() {
-            self.feed.publish(position.group, position.index, &self.changes);
+            self.feed.publish(position.group, position.index, &self.changes, &self.state);
             self.feed.journal().entry(
                 position.group,
                 position.index,

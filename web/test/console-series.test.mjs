@@ -134,4 +134,9 @@ test("a later date keeps its own ids when a question is reworded or moved", () =
   assert.equal(carried([age, meal]), "1 Age, 2 Meal, 0 Talk");
   assert.equal(carried([mael, age, wish]), "0 Talk, 1 Age, 2 Mael, undefined Wish");
   assert.equal(carried([wish, mael, age]), "undefined Wish, 2 Mael, 1 Age, 0 Talk");
+
+  // A date with a wording of its own has the same question.
+  const dinner = questionForm({ id: 2, label: "Dinner", first_label: "Mael" });
+  assert.equal(carried([meal, age], own.with(2, dinner), true), "0 Talk, 1 Age, 2 Meal");
+  assert.equal(carried([meal, age], own.with(2, dinner)), undefined);
 });

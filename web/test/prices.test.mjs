@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Code } from "../src/shared/sale/code.js";
+import { SeatModel } from "../src/shared/map/model.js";
 import { Prices } from "../src/shared/sale/prices.js";
 import { Sale } from "../src/shared/sale/sale.js";
 import { atPrice, changesUpTo } from "../src/shop/event/levels.js";
@@ -32,7 +33,7 @@ test("a snapshot has all prices, a delta the changes in order", () => {
 
 test("a total uses the current prices", () => {
   const prices = new Prices([line(0, 5000), line(1, 3000)]);
-  const model = { level: [0, 1, 0], areas: [{ level: 1 }] };
+  const model = { level: [0, 1, 0], areas: [{ level: 1 }], levelsOf: SeatModel.prototype.levelsOf };
   assert.equal(prices.total(model, [0, 1], new Map([[0, 2]])).amount, 14_000);
   prices.take([{ level: 1, amount: 2500, from: 3000, version: 1, cause: "policy" }]);
   assert.equal(prices.total(model, [0, 1], new Map([[0, 2]])).amount, 12_500);
@@ -109,6 +110,28 @@ test("a rise that the buyer has not seen holds nothing, and keeps the choice", a
     await sale.hold(10_000);
     assert.equal(calls[0].body.expect_total.amount, 10_000);
   }
+});
+
+test("a selection beyond its tier costs what the hold will, and follows the live map", async () => {
+  const { sale, calls } = choosing(held());
+  const left = (places) => ({ 0: { remaining_tiers: [{ places, price: 4000 }, { price: 6000 }] } });
+  sale.after([], { tiers: left(2) });
+  assert.deepEqual([sale.total().amount, sale.checkout.notice], [8000, null]);
+  sale.after([], { tiers: left(1) });
+  assert.equal(sale.checkout.notice.args.total, "€100.00");
+  assert.deepEqual([sale.amounts(1), sale.amounts(2)], [[4000], [6000]]);
+  await sale.hold(sale.total().amount);
+  assert.equal(calls[0].body.expect_total.amount, 10_000);
+});
+
+test("only a presale and the counter see a tier that ends at the opening", () => {
+  const { sale } = choosing();
+  sale.after([], { tiers: { 0: { opening_price: 5000 } } });
+  assert.equal(sale.total().amount, 10_000);
+  sale.prices.code = { presale: true };
+  assert.equal(sale.total().amount, 8000);
+  Object.assign(sale.prices, { code: null, isAtCounter: true });
+  assert.equal(sale.total().amount, 8000);
 });
 
 test("the total of a refusal can be accepted, however old the seat map is", async () => {

@@ -276,9 +276,11 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
             progress: SaleProgress { at: inputs.counted_from.0, elapsed_ppm: inputs.elapsed_ppm },
             ends_at: inputs.ends_at.map(|at| at.0),
         }),
-        tier_start: change
-            .tier_start
-            .map(|start| TierStart { tier: start.tier, taken: start.taken }),
+        tier_start: change.tier_start.map(|start| TierStart {
+            tier: start.tier,
+            taken: start.taken,
+            sold: start.sold,
+        }),
     };
     Ok((change.level, noted))
 }
@@ -367,22 +369,23 @@ mod tests {
             },
         ];
         for cause in causes {
-            let change = PriceChange {
-                version: 1,
-                at: Timestamp(1_790_000_060_000_001),
-                from: 12_000,
-                to: 12_500,
-                scarcity: (cause == PriceCause::Scarcity).then_some(ScarcityInputs {
-                    capacity: 20,
-                    sold: 12,
-                    clock: Timestamp(since.0 + 1),
-                    progress: SaleProgress { at: since, elapsed_ppm: 250_000 },
-                    ends_at: Some(Timestamp(since.0 + 2)),
-                }),
-                tier_start: matches!(cause, PriceCause::TierEnded { .. })
-                    .then_some(TierStart { tier: 1, taken: 2 }),
-                cause,
-            };
+            let change =
+                PriceChange {
+                    version: 1,
+                    at: Timestamp(1_790_000_060_000_001),
+                    from: 12_000,
+                    to: 12_500,
+                    scarcity: (cause == PriceCause::Scarcity).then_some(ScarcityInputs {
+                        capacity: 20,
+                        sold: 12,
+                        clock: Timestamp(since.0 + 1),
+                        progress: SaleProgress { at: since, elapsed_ppm: 250_000 },
+                        ends_at: Some(Timestamp(since.0 + 2)),
+                    }),
+                    tier_start: matches!(cause, PriceCause::TierEnded { .. })
+                        .then_some(TierStart { tier: 1, taken: 2, sold: Some(vec![2, 0]) }),
+                    cause,
+                };
             let json =
                 serde_json::to_value(PriceChangeOut::new(LevelIndex(3), &change, euro)).unwrap();
             assert_eq!(read_change(typed(json).unwrap()).unwrap(), (3, change));

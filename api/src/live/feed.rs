@@ -21,7 +21,7 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
-use super::map::{Counts, Difference, Map, Repriced};
+use super::map::{Counts, Difference, Map, Repriced, Tiers};
 use crate::backend::{BackendResult, Revision, SeatMap};
 
 /// Most changes that wait for the next tick. If there are more, the map is loaded again.
@@ -50,6 +50,8 @@ pub enum Item {
     Sale(SaleState),
     /// The new price of a level.
     Price(Repriced),
+    /// The tiers of all levels after an entry.
+    Tiers(Tiers),
 }
 
 impl Item {

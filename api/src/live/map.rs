@@ -7,15 +7,20 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use boxoffice_ledger::ids::PlanHash;
-use boxoffice_ledger::model::plan::{PlanIndex, SeatIndex};
+use boxoffice_ledger::model::plan::{LevelIndex, PlanIndex, SeatIndex};
+use boxoffice_ledger::model::pricing::TierOutlook;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::SaleState;
 
 use super::feed::Item;
 use crate::backend::SeatMap;
+use crate::http::json::TierOutlookOut;
 
 /// Number of free, held and sold seats.
 pub type Counts = [u32; 3];
+
+/// The levels whose next buyers may pay another price.
+pub type Tiers = Vec<(LevelIndex, TierOutlook)>;
 
 /// The map at one revision.
 pub struct Map {
@@ -26,6 +31,7 @@ pub struct Map {
     /// Sections in plan order, then areas.
     counts: Vec<Counts>,
     prices: Vec<u64>,
+    tiers: Tiers,
     currency: Currency,
     sale: SaleState,
 }
@@ -41,6 +47,7 @@ pub struct Difference {
     pub sale: Option<SaleState>,
     /// Price changes, oldest first.
     pub prices: Vec<Repriced>,
+    pub has_new_tiers: bool,
 }
 
 /// A price change of a level, in minor units.
@@ -62,6 +69,7 @@ impl Difference {
             && self.counts.is_empty()
             && self.sale.is_none()
             && self.prices.is_empty()
+            && !self.has_new_tiers
     }
 
     /// Adds the changes that followed.
@@ -70,6 +78,7 @@ impl Difference {
         self.counts.extend(&later.counts);
         self.sale = later.sale.or(self.sale);
         self.prices.extend(&later.prices);
+        self.has_new_tiers |= later.has_new_tiers;
     }
 }
 
@@ -82,6 +91,7 @@ impl Map {
             states: map.states.to_vec(),
             counts: map.counts.iter().map(|one| [one.available, one.held, one.sold]).collect(),
             prices: map.prices.clone(),
+            tiers: map.tiers.clone(),
             currency: map.currency,
             sale: map.state,
         }
@@ -93,6 +103,7 @@ impl Map {
         let mut difference = Difference {
             counts: differing(&old.counts, &self.counts),
             sale: Some(self.sale).filter(|state| *state != old.sale),
+            has_new_tiers: old.tiers != self.tiers,
             ..Difference::default()
         };
         for byte in differing(&old.states, &self.states) {
@@ -135,7 +146,11 @@ impl Map {
                 self.sale = *state;
                 difference.sale = Some(*state);
             }
-            Item::Sale(_) => {}
+            Item::Tiers(tiers) if *tiers != self.tiers => {
+                self.tiers.clone_from(tiers);
+                difference.has_new_tiers = true;
+            }
+            Item::Sale(_) | Item::Tiers(_) => {}
             Item::Price(change) => {
                 if let Some(price) = self.prices.get_mut(usize::from(change.level)) {
                     *price = change.to;
@@ -187,6 +202,9 @@ impl Map {
         if !difference.prices.is_empty() {
             write_prices(&mut text, self.currency, &difference.prices);
         }
+        if difference.has_new_tiers {
+            self.write_tiers(&mut text);
+        }
         text.push('}');
         text
     }
@@ -208,8 +226,19 @@ impl Map {
         }
         text.push_str("},\"agg\":{");
         self.write_counts(&mut text, 0..self.counts.len());
-        text.push_str("}}");
+        text.push('}');
+        if !self.tiers.is_empty() {
+            self.write_tiers(&mut text);
+        }
+        text.push('}');
         text
+    }
+
+    fn write_tiers(&self, text: &mut String) {
+        let levels =
+            self.tiers.iter().map(|(level, one)| (level.0, TierOutlookOut::new(Some(one))));
+        let json = serde_json::to_string(&levels.collect::<BTreeMap<_, _>>()).unwrap_or_default();
+        let _ = write!(text, ",\"tiers\":{json}");
     }
 
     fn write_counts(&self, text: &mut String, which: impl Iterator<Item = usize>) {

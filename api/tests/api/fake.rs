@@ -250,7 +250,7 @@ impl Fake {
     /// Publishes the changes of an entry.
     pub fn publish(&self, index: u64, changes: &[Change]) {
         if let Some(hub) = self.hub.get() {
-            hub.publish(GROUP, index, changes);
+            hub.publish(GROUP, index, changes, &|_| Vec::new());
         }
     }
 

@@ -8,8 +8,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::purchase::Packed;
-use super::{Account, AccountLedger, Idle, RESETS_MAX, Reset, not_found};
-use super::{check, first_level};
+use super::{Account, AccountLedger, Idle, NoticeKind, RESETS_MAX, Reset, not_found};
+use super::{check, first_level, second_level};
 use crate::audit::AuditAction;
 use crate::command::{GuestCommand, Role};
 use crate::ids::SecretHash;
@@ -156,6 +156,9 @@ impl AccountLedger {
             Ok(AccountOutcome::VersionRaised { version: account.version })
         })?;
         self.join_guests_of(user, changes);
+        if !is_proved && !second_level::records_no_proof(self.level) {
+            self.queue_access_notice(user, NoticeKind::GuestClaimed);
+        }
         self.add_audit_entry(
             user,
             None,

@@ -193,6 +193,10 @@ pub enum NoticeKind {
     /// This happened to a ticket, and to its seat on the other coming dates of its bundle.
     #[n(46)]
     AllDates(#[n(0)] TicketId, #[n(1)] TransferStep),
+    /// The guest became an account through a link that may have been forwarded. From feature level
+    /// 3 on.
+    #[n(35)]
+    GuestClaimed,
 }
 
 /// What happened to a ticket, as in the [`NoticeKind`] of the same name.

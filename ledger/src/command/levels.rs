@@ -72,6 +72,9 @@ levels!(CatalogCommand {
     2: PlanChunk PutVenue PutPerformer PutEvent DeleteEvent Provisioned Summaries Exported
        MarkNotified Views PaymentCursor RotateKey ChangeBrand ChangeGate;
 } else {
+    Self::PutEvent { event, .. } if event.questions().iter().any(|one| one.first_label.is_some()) => {
+        FeatureLevel::THIRD
+    }
     Self::Webhook(command) => command.feature_level(),
     Self::Member(command) => command.feature_level(),
     Self::BackupStatus(command) => command.feature_level(),

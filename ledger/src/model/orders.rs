@@ -264,6 +264,9 @@ pub struct Order {
     /// Set if it was issued for the order of a bundle, which has the money and the hold.
     #[cbor(n(22), with = "crate::codec::shared", has_nil)]
     pub bundle: Option<Arc<BundleOrigin>>,
+    /// How often the count of price tiers had restarted when its hold was made; `None` = never.
+    #[n(23)]
+    pub tier_restarts: Option<u32>,
 }
 
 /// A sale at the box office.
@@ -438,6 +441,7 @@ impl Order {
             replaces: None,
             online_tender: None,
             seat_changes: None,
+            tier_restarts: None,
             bundle: None,
         }
     }

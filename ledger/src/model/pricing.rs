@@ -16,7 +16,8 @@ pub use curve::CurvePoint;
 pub use demand::{Demand, HELD_WEIGHT, Inputs, PriceStep};
 pub use scarcity::{SaleProgress, Scarcity, ScarcityInputs, default_unit};
 pub use simulate::{Pace, SalePoint, Simulated, SimulatedSale, Simulation, simulate};
-pub use tiers::{TIER_NAME_CHARS_MAX, TIERS_MAX, Tier, TierStart, tier_of};
+pub(crate) use tiers::carry_sold;
+pub use tiers::{TIER_NAME_CHARS_MAX, TIERS_MAX, Tier, TierLeft, TierOutlook, TierStart, tier_of};
 pub use trail::{PriceCause, PriceChange, Trail};
 
 use alloc::format;
@@ -116,7 +117,7 @@ impl Policy {
 
     /// The first price under this policy, in minor units, for a level with this price.
     pub fn opening_price(&self, price: u64) -> u64 {
-        self.price_for(price, TierStart::default(), 0, None)
+        self.price_for(price, &TierStart::default(), 0, None)
     }
 
     /// What a seat costs without an early discount or a surcharge, in minor units, for a level with
@@ -139,7 +140,7 @@ impl Policy {
     pub(crate) fn price_for(
         &self,
         current: u64,
-        start: TierStart,
+        start: &TierStart,
         taken: u32,
         inputs: Option<ScarcityInputs>,
     ) -> u64 {

@@ -58,6 +58,10 @@ pub struct Question {
     /// Whether it is asked. Answers to a question that is switched off are kept.
     #[n(5)]
     pub is_active: bool,
+    /// The label before its first rewording, which identifies it among the copies of its event.
+    /// From feature level 3 on.
+    #[n(7)]
+    pub first_label: Option<String>,
 }
 
 /// What a question accepts as an answer.
@@ -226,18 +230,34 @@ impl Field {
 }
 
 impl Question {
-    /// Whether a question of another event asks the same. Ids belong to one event, so this compares
-    /// labels, except that an event has only one question for the name.
+    /// Whether a question of another event asks the same: it reads the same, or did at first.
     pub fn asks_same_as(&self, other: &Self) -> bool {
+        self.reads_same_as(other)
+            || (self.kind, self.per, self.origin()) == (other.kind, other.per, other.origin())
+    }
+
+    /// Makes this a later wording of another question.
+    pub fn take_origin(&mut self, old: &Self) {
+        let is_same_field = (self.kind, self.per) == (old.kind, old.per);
+        self.first_label =
+            (is_same_field && self.label != old.origin()).then(|| old.origin().into());
+    }
+
+    fn origin(&self) -> &str {
+        self.first_label.as_deref().unwrap_or(&self.label)
+    }
+
+    /// Compares the labels, except that an event has only one question for the name.
+    pub fn reads_same_as(&self, other: &Self) -> bool {
         (self.kind, self.per) == (other.kind, other.per)
             && (self.kind == QuestionKind::Name || self.label == other.label)
     }
 
     /// The question that asks the same among those of an event, which may be its own. Of several,
-    /// this is the question itself, or else one that is active.
+    /// this is the question itself, or else one that is active, or else the one with its id.
     pub fn counterpart_in<'a>(&self, questions: &'a [Self]) -> Option<&'a Self> {
         let same = questions.iter().filter(|other| self.asks_same_as(other));
-        same.min_by_key(|other| (*other != self, !other.is_active))
+        same.min_by_key(|other| (*other != self, !other.is_active, other.id != self.id))
     }
 
     fn has_valid_choices(&self) -> bool {

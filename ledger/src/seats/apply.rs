@@ -20,6 +20,8 @@ use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, PlanHash, Slot};
 use crate::machine::{Machine, Violation};
 use crate::model::change::Change;
+use crate::model::plan::LevelIndex;
+use crate::model::pricing::TierOutlook;
 use crate::model::promos::PromoAction;
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::requests::{Requests, Write};
@@ -75,6 +77,10 @@ impl Machine for SeatLedger {
         matches!(outcome, SeatOutcome::Rejected(Rejection::Archived))
             .then(|| archive::event_to_recall(command))
             .flatten()
+    }
+
+    fn tier_outlooks(&self, event: EventId) -> Vec<(LevelIndex, TierOutlook)> {
+        self.event(event).map(super::EventSale::tier_outlooks).unwrap_or_default()
     }
 
     fn raise(feature_level: FeatureLevel) -> SeatCommand {

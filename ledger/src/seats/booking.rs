@@ -24,5 +24,6 @@ mod rules;
 mod sale;
 pub mod sale_round;
 pub mod seating_index;
+mod tier_counts;
 pub mod typed_prices;
 pub mod waitlist;

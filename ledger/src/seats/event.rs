@@ -236,8 +236,18 @@ impl EventSale {
 
     /// The lowest price at which something is free, in minor units; `None` if nothing is.
     pub fn from_price(&self) -> Option<u64> {
+        self.free_levels().map(|level| self.price(level)).min()
+    }
+
+    fn free_levels(&self) -> impl Iterator<Item = LevelIndex> {
         let levels = (0_u16..).zip(&self.levels).filter(|(_, counts)| counts.available > 0);
-        levels.map(|(level, _)| self.price(LevelIndex(level))).min()
+        levels.map(|(level, _)| LevelIndex(level))
+    }
+
+    /// What the public pays for each level's next place, in minor units.
+    pub fn public_prices(&self) -> Vec<u64> {
+        let levels = (0..self.terms.prices.len() as u16).map(LevelIndex);
+        levels.map(|level| self.public_price(level)).collect()
     }
 
     /// What buyers paid and did not get back, in minor units.
@@ -250,7 +260,7 @@ impl EventSale {
         SaleSummary {
             event: self.id,
             available: self.totals.available,
-            from_price: self.from_price(),
+            from_price: self.free_levels().map(|level| self.public_price(level)).min(),
             sold: self.totals.sold,
             held: self.totals.held,
             capacity: self.totals().total(),
@@ -258,7 +268,7 @@ impl EventSale {
             state: self.state(),
             opens_at: self.terms.opens_at,
             has_queue: self.active_queue().is_some(),
-            prices: self.prices(),
+            prices: self.public_prices(),
             has_dynamic_pricing: self.has_dynamic_pricing(),
             presale: self.presale(),
             from_bundles: Some(self.bundle_tickets()).filter(|count| *count > 0),

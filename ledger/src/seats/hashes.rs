@@ -114,6 +114,7 @@ pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
         is_offer,
         extras,
         end,
+        tier_restarts,
     } = hold;
     let flags = u64::from(*extends_unpaid) << 9 | u64::from(*is_offer) << 8 | *state as u64;
     let flags = end.map_or(0, |end| end as u64 + 1) << 10 | flags;
@@ -133,6 +134,7 @@ pub(crate) fn hold(event: EventId, hold: &Hold) -> u128 {
         .iter()
         .fold(hasher, |hasher, item| hasher.u64(place(item.place)).u32(item.count).u64(item.price));
     let hasher = order.map_or(hasher, |order| hasher.u128(order.0));
+    let hasher = tier_restarts.map_or(hasher, |count| hasher.u32(count));
     records(records(hasher, promo.as_deref()), extras.as_deref()).finish()
 }
 
@@ -160,6 +162,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         online_tender,
         seat_changes,
         bundle,
+        tier_restarts,
     } = order;
     let hasher = RecordHasher::new(ORDER)
         .u64(event.0 as u64)
@@ -182,6 +185,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
     let hasher = records(records(hasher, replaces.as_deref()), online_tender);
     let hasher = seat_changes.map_or(hasher, |count| hasher.u32(count.into()));
     let hasher = records(hasher, bundle.as_deref());
+    let hasher = tier_restarts.map_or(hasher, |count| hasher.u64(count.into()));
     records(records(hasher, promo.as_deref()), in_person.as_deref()).finish()
 }
 

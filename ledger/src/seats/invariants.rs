@@ -349,7 +349,9 @@ fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
     promos::check_hold(sale, hold)?;
     tickets::check_hold(sale, hold)?;
     must!(
-        hold.items.as_slice().is_sorted_by(|left, right| left.place < right.place),
+        hold.items.as_slice().is_sorted_by(|left, right| {
+            left.place < right.place || (left.place == right.place && left.place.seat().is_none())
+        }),
         "its lines are out of order"
     );
     must!(

@@ -36,7 +36,8 @@ pub struct Item {
     pub price: u64,
 }
 
-/// The lines of a hold, ascending, seats before areas. A single line needs no heap memory.
+/// The lines of a hold, ascending, seats before areas. An area has a line for each of its prices.
+/// A single line needs no heap memory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Items {
     One(Item),
@@ -45,7 +46,7 @@ pub(crate) enum Items {
 
 impl Items {
     pub(crate) fn new(mut items: Vec<Item>) -> Self {
-        items.sort_unstable_by_key(|item| item.place);
+        items.sort_by_key(|item| item.place);
         match items[..] {
             [item] => Self::One(item),
             _ => Self::Many(items.into()),
@@ -64,8 +65,9 @@ impl Items {
     }
 
     pub(crate) fn areas(&self) -> impl Iterator<Item = (AreaIndex, u32)> + '_ {
-        self.as_slice().iter().filter_map(|item| match item.place {
-            TicketPlace::Area(area) => Some((area, item.count)),
+        let places = self.as_slice().chunk_by(|left, right| left.place == right.place);
+        places.filter_map(|lines| match lines.first()?.place {
+            TicketPlace::Area(area) => Some((area, lines.iter().map(|line| line.count).sum())),
             TicketPlace::Seat(_) => None,
         })
     }
@@ -155,6 +157,9 @@ pub struct Hold {
     /// Set if it ended without a sale, from feature level 3 on.
     #[n(14)]
     pub(crate) end: Option<HoldEnd>,
+    /// How often the count of tiers had restarted when it was made; `None` = never.
+    #[n(15)]
+    pub(crate) tier_restarts: Option<u32>,
 }
 
 /// What only some holds have. It is separate so that the others stay small.

@@ -8,6 +8,16 @@ pub(super) fn keeps_demand(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
 }
 
+/// Whether all places of a hold have the price of the current tier, also beyond its number.
+pub(super) fn gives_holds_one_tier(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
+/// Whether places that were sold before a tier was added use it up.
+pub(super) fn counts_tiers_from_first_sale(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
 /// Whether a hold does not record why it ended.
 pub(super) fn omits_hold_ends(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD

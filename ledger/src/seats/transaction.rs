@@ -281,7 +281,7 @@ impl Transaction<'_> {
         self.sale.revenue = self.sale.revenue.wrapping_add(order.net());
         self.sale.movement_days.extend(order.movement_days());
         self.schedule.note_exchange(self.sale.id, &order);
-        self.sale.prices.count_free_tickets(&order, 1);
+        self.sale.prices.count_tickets(&order, 1);
         self.sale.loans.count_tickets(&order, 1);
         let id = order.id;
         self.sale.orders.insert(id, order);
@@ -298,10 +298,10 @@ impl Transaction<'_> {
         let before = (order.state, order.refunded);
         let net = order.net();
         self.digest.remove(hashes::order(event, order));
-        self.sale.prices.count_free_tickets(order, -1);
+        self.sale.prices.count_tickets(order, -1);
         self.sale.loans.count_tickets(order, -1);
         change(order);
-        self.sale.prices.count_free_tickets(order, 1);
+        self.sale.prices.count_tickets(order, 1);
         self.sale.loans.count_tickets(order, 1);
         order.cancel_unpaid_exchange();
         order.record_movements(self.now.at);

@@ -10,7 +10,7 @@
 //! `dates v=1 start=90d [end=80d] [undated] [moved=10s:20s+30s:40s]`.
 //!
 //! Queries: `ends 0` (the times of the tiers), `entered 0` (the price that staff entered, and that
-//! of a copy).
+//! of a copy), `left 0` (the places that the tiers have left, and what the public sees).
 
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{EventId, Request};
@@ -18,7 +18,7 @@ use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{
     CurvePoint, Demand, Policy, PriceCause, PriceChange, PriceRange, SaleDates, Scarcity, Tier,
-    default_unit,
+    TierLeft, default_unit,
 };
 use boxoffice_ledger::seats::{EventSale, PriceView, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -161,6 +161,24 @@ pub fn due_step(ledger: &SeatLedger, event: EventId, now: Timestamp) -> Option<S
 pub fn tier_ends(view: &PriceView) -> String {
     let Policy::Tiers(tiers) = &view.policy else { return "nothing".into() };
     tiers.iter().filter_map(|tier| tier.until).map(render::time).collect::<Vec<_>>().join(" ")
+}
+
+pub fn left(sale: &EventSale, level: LevelIndex) -> String {
+    let outlook = sale.price_view(level).unwrap().outlook;
+    let tiers = outlook.remaining.iter().map(|TierLeft { places, price }| {
+        places.map_or(format!("rest={price} "), |places| format!("{places}={price} "))
+    });
+    let summary = sale.summary();
+    assert_eq!(outlook.opening_price.unwrap_or(sale.prices()[0]), summary.prices[0]);
+    format!("{}public={}", tiers.collect::<String>(), summary.from_price.unwrap_or(0))
+}
+
+/// The price of a level's place after so many others of one hold.
+pub fn of_place(view: &PriceView, before: u32) -> u64 {
+    let tiers = view.outlook.remaining.iter();
+    let mut places =
+        tiers.flat_map(|tier| (0..tier.places.unwrap_or(u32::MAX)).map(|_| tier.price));
+    places.nth(before as usize).unwrap_or(view.price)
 }
 
 pub fn entered(sale: &EventSale, level: LevelIndex) -> String {

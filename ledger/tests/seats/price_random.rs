@@ -14,7 +14,6 @@ use boxoffice_ledger::model::plan::{AreaIndex, LevelIndex, SeatIndex};
 use boxoffice_ledger::model::pricing::{Demand, Policy, PriceCause, PriceChange, Tier, Trail};
 use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;
 
@@ -226,22 +225,25 @@ impl Run {
             _ => (),
         }
 
-        let mut before: Vec<u64> = self.ledger.event(event()).unwrap().prices();
         let mut at = self.ledger.at().plus(Millis::from_secs(*pause));
         at.0 += 1;
+        // Holds may expire, and a tier may end by time, before the entry takes its seats. A hold
+        // that finds no seat has only those effects.
+        let mut before = self.ledger.clone();
+        let mut futile = command.clone();
+        if let SeatCommand::Hold { choice, .. } = &mut futile {
+            *choice = Choice::Best {
+                quantity: 1,
+                section: None,
+                max_price: Some(0),
+                split: false,
+                accessible: false,
+            };
+            before.apply(at, &futile, &mut Vec::new());
+        }
         let mut changes = Vec::new();
         let reply = self.ledger.apply(at, &command, &mut changes);
         self.follow(&changes)?;
-        // A tier may end by time before the entry takes its seats.
-        let is_taking =
-            |change: &Change| matches!(change, Change::Hold { state: HoldState::Active, .. });
-        for change in changes.iter().take_while(|change| !is_taking(change)) {
-            if let Change::Price { level, change, .. } = change
-                && matches!(change.cause, PriceCause::TierEnded { .. })
-            {
-                before[usize::from(level.0)] = change.to;
-            }
-        }
         self.check_quote(&command, &reply, &before)?;
         Ok((reply, changes))
     }
@@ -279,21 +281,33 @@ impl Run {
         Ok(())
     }
 
-    /// A hold costs as much as its seats did before the command, and never more than the buyer
-    /// expected.
+    /// A hold costs what the prices and tiers said before the command, and never more than the
+    /// buyer expected.
     fn check_quote(
         &self,
         command: &SeatCommand,
         reply: &Reply<SeatOutcome>,
-        prices: &[u64],
+        before: &SeatLedger,
     ) -> Result<(), TestCaseError> {
-        let SeatCommand::Hold { expect_total, .. } = command else { return Ok(()) };
+        let SeatCommand::Hold { expect_total, choice, .. } = command else { return Ok(()) };
         match &reply.outcome {
             SeatOutcome::Hold(hold) if !reply.replayed => {
-                let seat = |seat: &SeatIndex| prices[usize::from(seat.0 >= 12)];
-                let areas: u64 =
-                    hold.areas.iter().map(|&(_, count)| u64::from(count) * prices[1]).sum();
-                prop_assert_eq!(hold.total, hold.seats.iter().map(seat).sum::<u64>() + areas);
+                let first = hold.seats.iter().filter(|seat| seat.0 < 12).count() as u32;
+                let places: u32 = hold.areas.iter().map(|&(_, count)| count).sum();
+                let second = hold.seats.len() as u32 - first + places;
+                let is_split = before.feature_level() >= FeatureLevel::THIRD;
+                let mut prices = Vec::new();
+                for (level, count) in [(0, first), (1, second)] {
+                    let view =
+                        before.event(event()).unwrap().price_view(LevelIndex(level)).unwrap();
+                    prices.extend(
+                        (0..count).map(|at| price::of_place(&view, at * u32::from(is_split))),
+                    );
+                }
+                prop_assert_eq!(hold.total, prices.iter().sum::<u64>());
+                if let Choice::Best { max_price: Some(most), .. } = choice {
+                    prop_assert!(prices.iter().all(|price| price <= most));
+                }
                 prop_assert!(expect_total.is_none_or(|most| hold.total <= most));
             }
             SeatOutcome::Rejected(Rejection::PriceChanged { total, .. }) if !reply.replayed => {

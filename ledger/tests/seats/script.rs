@@ -366,6 +366,7 @@ impl Script {
             "allocations" => render::allocations(sale),
             "price" => price::view(&sale.price_view(price::level(name)).unwrap()),
             "ends" => price::tier_ends(&sale.price_view(price::level(name)).unwrap()),
+            "left" => price::left(sale, price::level(name)),
             "entered" => price::entered(sale, price::level(name)),
             "history" => price::history(sale, price::level(name)),
             "due" => sale

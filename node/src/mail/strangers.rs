@@ -61,6 +61,7 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         | NoticeKind::KeyCreated(_)
         | NoticeKind::SecondFactorSet
         | NoticeKind::SecondFactorRemoved
+        | NoticeKind::GuestClaimed
         | NoticeKind::SeatsHeld(_)
         | NoticeKind::SeatsRevoked(_)
         | NoticeKind::WaitlistEnded

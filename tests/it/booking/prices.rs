@@ -114,6 +114,59 @@ async fn a_scarce_price_rises_and_its_base_survives_edits_and_copies() {
 }
 
 #[tokio::test]
+async fn prices_and_the_live_map_say_how_many_places_a_tier_has_left() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &Terms::free(10).priced(2450)).await;
+    let ada = buyer(2);
+    let _ = hold_for(&ada, &event, &[0, 1], 4900).await.expect(201);
+    let tiers = json!([{"places": 3, "price": 1800}, {"price": 2450}]);
+    let _ = change(&staff, &event, json!({"type": "tiers", "tiers": tiers})).await.expect(200);
+    assert_eq!(price(&staff, &event).await["remaining_tiers"], tiers);
+    let map = ada.get(&format!("/event/{event}/seat?consistency=linearizable")).await.expect(200);
+    assert_eq!(map["prices"][0]["remaining_tiers"], tiers);
+
+    let stream = ada.request("GET", &format!("/event/{event}/seat/stream")).timeout(3 * TIMEOUT);
+    let mut stream = stream.send().await.expect("a stream");
+    let mut text = String::new();
+    let mut read_until = async |wanted: &str| {
+        while !text.contains(wanted) {
+            let chunk = stream.chunk().await.expect("a chunk").expect("an open stream");
+            text.push_str(&String::from_utf8_lossy(&chunk));
+        }
+    };
+    read_until(r#""tiers":{"0":{"remaining_tiers":[{"places":3,"#).await;
+    let _ = hold_for(&buyer(1), &event, &[2, 3], 3600).await.expect(201);
+    read_until(r#""tiers":{"0":{"remaining_tiers":[{"places":1,"#).await;
+
+    let bob = buyer(3);
+    let refused = hold_for(&bob, &event, &[4, 5], 3600).await.expect(409);
+    assert_eq!(refused["total"]["amount"], 4250);
+    let _ = hold_for(&bob, &event, &[4, 5], 4250).await.expect(201);
+    read_until(r#""tiers":{}"#).await;
+    assert_verified(&cluster().url(1), &event, 2).await;
+}
+
+#[tokio::test]
+async fn the_public_does_not_see_a_tier_that_ends_at_the_opening() {
+    let staff = coordinator();
+    let opening = at("04-01T10:00");
+    let tiers = json!([{"until": opening, "price": 8000}, {"price": 10_000}]);
+    let more = json!({"pricing": [{"type": "tiers", "tiers": tiers}]});
+    let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4).priced(8000) }).await;
+    let changed = shop::change(&staff, &event, &json!({"on_sale_at": opening})).await.expect(200);
+    assert_eq!(changed["warnings"], Value::Null);
+
+    shop::eventually("the price of the opening", TIMEOUT, async || {
+        let page = buyer(1).get(&format!("/event/{event}")).await.expect(200);
+        let shown = [&page["prices"][0]["amount"], &page["sale"]["from_price"]["amount"]];
+        (shown == [10_000; 2]).then_some(())
+    })
+    .await;
+    let level = price(&staff, &event).await;
+    assert_eq!([&level["price"]["amount"], &level["opening_price"]], [8000, 10_000]);
+}
+
+#[tokio::test]
 async fn the_end_of_a_tier_moves_with_the_event_and_passes_without_a_request() {
     let staff = coordinator();
     let tiers = json!({

@@ -3,6 +3,7 @@
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms, eventually, id};
@@ -217,6 +218,31 @@ async fn an_exchange_keeps_a_fixed_name_and_starts_with_the_other_answers() {
     let kept = buyer.get(&format!("/order/{}/answers", id(&new))).await.expect(200);
     assert_eq!(kept["tickets"], json!([{NAME: "Grace", MEAL: "Vegan"}]));
     assert_eq!(kept["order"], json!({}), "it was left out");
+}
+
+#[tokio::test]
+async fn an_exchange_keeps_the_answer_to_a_question_that_was_reworded_on_one_date() {
+    let staff = shared::coordinator();
+    let buyer = shared::buyer(1);
+    let first = event_with(&staff, 900, json!({"exchange": {}, "series": new_key()})).await;
+    let copy =
+        json!({"copy_of": first, "starts_at": dated("YYYY-05-08T19:30:00Z"), "draft": false});
+    let second = id(&shop::post_until_done(&staff, "/event", &new_key(), &copy).await.expect(201));
+    for label in ["Dsih", "Dish"] {
+        let reword = |all: &mut Vec<Value>| all[1]["label"] = label.into();
+        let _ = edit_questions(&staff, &second, reword).await.expect(200);
+    }
+
+    let held = hold(&buyer, &first, json!({"seats": [0]})).await;
+    let answers = json!({"tickets": [{NAME: "Grace", MEAL: "Fish"}]});
+    let _ = buyer.put(&format!("{held}/answers"), &answers).await.expect(200);
+    let order = shop::pay_with(&buyer, &held, CARD_THAT_PAYS).await.expect(200);
+    reaches(&buyer, &order["id"], "/payment", "captured").await;
+
+    let held = hold(&buyer, &second, json!({"seats": [7], "replaces": order["tickets"]})).await;
+    let start = buyer.get(&format!("{held}/answers")).await.expect(200);
+    assert_eq!(start["questions"][1]["first_label"], "Meal");
+    assert_eq!(start["tickets"], answers["tickets"]);
 }
 
 /// Sends an event's questions back as they were read, after `edit`.

@@ -32,7 +32,7 @@ import { t } from "../shared/texts.js";
 import { Failure, Lazy } from "../shared/ui.js";
 import { html, useEffect, useState } from "../vendor/preact.js";
 import { Dates } from "./event/dates.js";
-import { atPrice, isMoving } from "./event/levels.js";
+import { atOpening, atPrice, isMoving } from "./event/levels.js";
 import { NextStep } from "./event/step.js";
 
 /** @import { Code } from "../shared/sale/code.js" */
@@ -61,7 +61,7 @@ export default function Event({ params, fragment }) {
   );
   // The organiser can correct a fixed price, too.
   const isOutdated = prices.data?.levels.some(
-    ({ level, price }) => price.amount !== event?.prices[level]?.amount,
+    (one) => (one.opening_price ?? one.price.amount) !== event?.prices[one.level]?.amount,
   );
   useEffect(() => void (isOutdated && prices.reload()), [event]);
   // An event without seats is sold on this page, at the prices of the live map.
@@ -72,8 +72,11 @@ export default function Event({ params, fragment }) {
     return error
       ? html`<${Missing} error=${error} retry=${reload} />`
       : html`<div class="band"></div>`;
+  const isEarly = code.opens?.presale || link;
   // A plan may have levels that no seat uses.
-  const listed = prices.data?.levels.map((one) => atPrice(one, live[one.level])) ?? [];
+  const listed = (prices.data?.levels ?? []).map((one) =>
+    atPrice(isEarly ? one : atOpening(one, event.on_sale_at), live[one.level]),
+  );
   const used = listed.filter(({ free, taken }) => free + taken > 0);
   const levels = used.length > 0 && !code.opens?.allocation ? used : listed;
   const moving = levels.filter(isMoving);

@@ -143,8 +143,8 @@ function Picker({ sale, isList }) {
     !isSoldOut && !accessible && quantity > 1 && offers.length + areasFor(sale, wish).length === 0;
   // The server compares full prices.
   const affordable = sale
-    .amounts()
-    .map((amount, level) => (amount <= maxPrice ? sale.prices.fullOf(level).amount : 0));
+    .amounts(quantity)
+    .map((amount, level) => (amount <= maxPrice ? sale.prices.highest(level, quantity) : 0));
   const best = {
     quantity,
     accessible,

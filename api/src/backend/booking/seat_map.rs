@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
+use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::plan::{PlanIndex, SeatIndex};
+use boxoffice_ledger::model::pricing::TierOutlook;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
@@ -40,6 +42,8 @@ pub struct SeatMap {
     pub prices: Vec<u64>,
     /// The versions of those prices; empty = all prices are fixed.
     pub price_versions: Vec<u32>,
+    /// The levels whose next buyers may pay another price.
+    pub tiers: Vec<(LevelIndex, TierOutlook)>,
     pub currency: Currency,
     pub state: SaleState,
     /// The stage of the sale, and when time changes it next.

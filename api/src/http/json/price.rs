@@ -3,7 +3,7 @@
 
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{
-    CurvePoint, Policy, PolicyKind, PriceCause, PriceChange, Tier,
+    CurvePoint, Policy, PolicyKind, PriceCause, PriceChange, Tier, TierLeft, TierOutlook,
 };
 use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
@@ -157,13 +157,48 @@ pub struct ScarcityInputsOut {
     pub ends_at: Option<Rfc3339>,
 }
 
-/// Where the counting of places starts, after tiers have ended by time.
+/// Where the counting of places starts, after tiers have ended by time or were changed.
 #[derive(Serialize, Deserialize, JsonSchema)]
 pub struct TierStartOut {
     /// Index of the first tier that has not ended by time, from 0.
     pub tier: u16,
     /// Number of places that were taken before that tier.
     pub taken: u32,
+    /// By tier, the number of places that it had sold by then.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sold: Option<Vec<u32>>,
+}
+
+/// What a buyer must know beside the current price of a level.
+#[derive(Serialize, JsonSchema)]
+pub struct TierOutlookOut {
+    /// Set while the current tier has a number of places: it and those that follow, in the order in
+    /// which a hold takes them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    remaining_tiers: Option<Vec<RemainingTierOut>>,
+    /// Set if the current tier ends before the sale opens: what the public will pay, in minor units.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    opening_price: Option<u64>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct RemainingTierOut {
+    /// Number of places that it has left; absent for the last one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    places: Option<u32>,
+    /// In minor units.
+    price: u64,
+}
+
+impl TierOutlookOut {
+    pub fn new(outlook: Option<&TierOutlook>) -> Self {
+        let tiers = outlook.map(|one| &one.remaining).filter(|tiers| !tiers.is_empty());
+        let tier = |&TierLeft { places, price }| RemainingTierOut { places, price };
+        Self {
+            remaining_tiers: tiers.map(|tiers| tiers.iter().map(tier).collect()),
+            opening_price: outlook.and_then(|one| one.opening_price),
+        }
+    }
 }
 
 /// The inputs of a price step under the policy `demand`.
@@ -206,9 +241,11 @@ impl PriceChangeOut {
                 elapsed_ppm: inputs.progress.elapsed_ppm,
                 ends_at: inputs.ends_at.map(Rfc3339),
             }),
-            tier_start: change
-                .tier_start
-                .map(|start| TierStartOut { tier: start.tier, taken: start.taken }),
+            tier_start: change.tier_start.clone().map(|start| TierStartOut {
+                tier: start.tier,
+                taken: start.taken,
+                sold: start.sold,
+            }),
             tier: None,
             taken: None,
             policy: None,

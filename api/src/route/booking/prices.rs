@@ -13,7 +13,8 @@ use crate::endpoint::extract::{Number, Paging, Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
 use crate::http::json::{
-    self, ListOut, MoneyOut, Named, PriceChangeOut, PricePolicyOut, Rfc3339, Text, money,
+    self, ListOut, MoneyOut, Named, PriceChangeOut, PricePolicyOut, Rfc3339, Text, TierOutlookOut,
+    money,
 };
 use crate::pages::page_cache::Key;
 use crate::pages::page_response::{PageReader, Source};
@@ -132,6 +133,8 @@ struct LevelPriceOut<'a> {
     /// Index of the current tier, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     tier: Option<u16>,
+    #[serde(flatten)]
+    outlook: TierOutlookOut,
     taken: u32,
     free: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -169,6 +172,7 @@ impl<'a> PricesOut<'a> {
             ceiling: amount(level.bounds.max),
             policy: PricePolicyOut::new(&level.policy),
             tier: matches!(level.policy, Policy::Tiers(_)).then_some(level.tier),
+            outlook: TierOutlookOut::new(Some(&level.outlook)),
             taken: level.taken,
             free: level.free,
             changed_at: level.changed_at.map(Rfc3339),

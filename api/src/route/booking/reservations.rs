@@ -146,8 +146,9 @@ async fn look_up(
         Some(SeatOut::priced(seat, place, price(place.seat.level)))
     });
     let areas = found.value.areas().filter_map(|(area, quantity)| {
-        let price = price(layout.plan().areas.get(usize::from(area.0))?.level)?;
-        Some(ReservedAreaOut { area: AreaOut::named(area, quantity, Some(layout)), price })
+        let level = layout.plan().areas.get(usize::from(area.0))?.level;
+        let area = AreaOut::named(area, quantity, Some(layout));
+        Some(ReservedAreaOut { area, level: level.0, price: price(level)? })
     });
     let out = ReservedPlacesOut {
         object: "reserved_places",
@@ -247,7 +248,8 @@ struct ReservedPlacesOut<'a> {
 struct ReservedAreaOut<'a> {
     #[serde(flatten)]
     area: AreaOut<'a>,
-    /// Of one place.
+    level: u16,
+    /// Of the next place. `GET /event/{id}/price` says how many its tier has left.
     price: MoneyOut,
 }
 

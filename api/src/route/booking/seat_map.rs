@@ -204,6 +204,8 @@ struct LevelOut<'a> {
     /// Rises with each change of the price. Absent if all prices are fixed.
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<u32>,
+    #[serde(flatten)]
+    outlook: json::TierOutlookOut,
 }
 
 fn out<'a>(map: &'a SeatMap, layout: &Layout, list: Option<ListOut<SeatOut<'a>>>) -> MapOut<'a> {
@@ -230,7 +232,9 @@ fn prices(map: &SeatMap) -> Vec<LevelOut<'_>> {
             .get(level)
             .map_or(("", 0), |level| (level.name.as_str(), level.color & 0x00ff_ffff));
         let version = map.price_versions.get(level).copied();
+        let outlook = map.tiers.iter().find(|(of, _)| usize::from(of.0) == level);
         LevelOut {
+            outlook: json::TierOutlookOut::new(outlook.map(|(_, outlook)| outlook)),
             level,
             name,
             color: format!("#{color:06x}"),

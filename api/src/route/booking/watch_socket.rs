@@ -44,7 +44,9 @@ pub fn routes(routes: &mut Routes) {
             "The subprotocol is `boxoffice.seat.v1`. Send \
              `{\"type\":\"subscribe\",\"since\":81244}`; `since` and `token` are optional. The \
              server sends `snapshot`, `delta` (`set` lists `[index, state]`), `resync` and `bye` \
-             messages. Every 20 s, it sends an empty `delta`: connect again after 45 s of \
+             messages. Their `tiers` has `remaining_tiers` and `opening_price` by level, as in the \
+             seat map, and replaces the last one. \
+             Every 20 s, it sends an empty `delta`: connect again after 45 s of \
              silence. Close codes: 1008 invalid message, 1012 node is draining, 4401 invalid \
              token, 4404 event not found, 4408 client too slow.",
         )

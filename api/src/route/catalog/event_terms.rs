@@ -150,6 +150,9 @@ pub struct QuestionOut<'a> {
     /// Identifies it within the event. Answers and corrections refer to it.
     id: u8,
     label: &'a str,
+    /// The label before its first rewording. It identifies the question among copies of the event.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    first_label: Option<&'a str>,
     kind: Named<QuestionKind>,
     per: Named<Per>,
     /// Only for the kind `choice`.
@@ -164,6 +167,7 @@ impl<'a> QuestionOut<'a> {
         Self {
             id: asked.id.0,
             label: &asked.label,
+            first_label: asked.first_label.as_deref(),
             kind: Named(asked.kind),
             per: Named(asked.per),
             choices: (!asked.choices.is_empty()).then_some(&asked.choices[..]),

@@ -198,7 +198,7 @@ pub struct EventOut<'a> {
     venue: Ref<VenueId, VenueOut<'a>>,
     performers: Vec<Ref<PerformerId, PerformerOut<'a>>>,
     layout: Text<PlanHash>,
-    /// The current prices.
+    /// The current prices. A tier that ends by the opening of the sale is left out.
     prices: Vec<PriceOut>,
     /// Whether a price can change by itself. GET /event/{id}/price has the details.
     #[serde(skip_serializing_if = "std::ops::Not::not")]

@@ -408,6 +408,7 @@ fn paid_order(id: OrderId, user: UserId) -> Order {
         user,
         total: ticket.price,
         promo: Some(promo.into()),
+        tier_restarts: None,
         refunded: 0,
         state: OrderState::Confirmed,
         receipt: RECEIPT,

@@ -53,6 +53,7 @@ fn changed() -> PriceChange {
 impl Fake {
     fn the_prices(&self, event: EventId, policy: Policy) -> PricesView {
         let level = |level: u16, price, version, policy: Policy| PriceView {
+            outlook: Default::default(),
             level: LevelIndex(level),
             price,
             entered_price: if version > 0 { 12_000 } else { price },

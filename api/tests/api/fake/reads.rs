@@ -137,6 +137,7 @@ impl Fake {
             counts: vec![count("A", &seats[..10]), count("B", &seats[10..]), floor],
             prices: vec![12_500, 9_900],
             price_versions: vec![],
+            tiers: vec![],
             currency: euro(),
             state: SaleState::OnSale,
             stage: (SaleStage::OnSale, None),

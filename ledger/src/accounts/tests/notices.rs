@@ -467,6 +467,21 @@ fn a_new_key_is_reported_once() {
 }
 
 #[test]
+fn a_guest_is_told_of_an_account_from_a_link_that_may_have_been_forwarded() {
+    for (claim, expected) in [
+        ("guest-claim user=1 token=first", vec![("a@b".to_string(), NoticeKind::GuestClaimed)]),
+        ("guest-claim user=1 token=first proved=1", Vec::new()),
+    ] {
+        let mut ledger = AccountLedger::fresh();
+        for command in tables::commands(&["guest user=1 email=a@b", claim], super::identity::parse)
+        {
+            apply_recorded(&mut ledger, Timestamp(9), &command, &mut vec![]);
+        }
+        assert_eq!(emails(&ledger), expected);
+    }
+}
+
+#[test]
 fn notices_survive_encoding() {
     let mut ledger = registered();
     takeover()

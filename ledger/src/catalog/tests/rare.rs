@@ -32,6 +32,7 @@ fn an_event_keeps_its_optional_fields() {
         choices: Vec::new(),
         is_required: true,
         is_active: true,
+        first_label: Some("Nmae".into()),
     };
     let until = Some(old.starts_at);
     let exchange = Some(ExchangeTerms { before_start: Millis(0), keep_fixed: 200, until });

@@ -166,7 +166,7 @@ fn price_at(
     *tier_start = tier_start.at(policy.tiers(), taken, at);
     let progress = SaleProgress::opening(opens_at);
     let inputs = ScarcityInputs { capacity, sold, clock: at, progress, ends_at };
-    policy.price_for(current, *tier_start, taken, Some(inputs))
+    policy.price_for(current, tier_start, taken, Some(inputs))
 }
 
 /// The time after `part` of `parts` equal periods.

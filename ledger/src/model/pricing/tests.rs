@@ -124,7 +124,7 @@ fn held_places_count_gradually() {
 
 #[test]
 fn tiers_are_taken_in_order() {
-    let start = TierStart::default();
+    let start = &TierStart::default();
     let tiers = [Tier::new(10, 1), Tier::new(5, 2), Tier::new(0, 3)];
     assert_eq!(
         [0, 9, 10, 14, 15, u32::MAX].map(|taken| tier_of(&tiers, start, taken)),
@@ -341,7 +341,7 @@ fn dated_changes() -> Vec<PriceChange> {
         change(3, 46, 6000, 4000, set(early_until(50, 5000))),
         change(4, 47, 4000, 4000, PriceCause::Rescheduled { policy: early_until(60, 5000) }),
         PriceChange {
-            tier_start: Some(TierStart { tier: 1, taken: 250 }),
+            tier_start: Some(TierStart { tier: 1, taken: 250, sold: None }),
             ..change(5, 60, 4000, 5000, PriceCause::TierEnded { tier: 1, taken: 250 })
         },
     ]
@@ -367,7 +367,7 @@ fn a_forged_change_by_scarcity_or_time_is_noticed() {
         (4, |change| change.to = 4000),
         (4, |change| change.at = days(59)),
         (4, |change| change.tier_start = None),
-        (4, |change| change.tier_start = Some(TierStart { tier: 9, taken: 0 })),
+        (4, |change| change.tier_start = Some(TierStart { tier: 9, taken: 0, sold: None })),
         (4, |change| change.cause = PriceCause::TierReopened { tier: 0, taken: 0 }),
     ];
     for (number, &(place, forge)) in forgeries.iter().enumerate() {

@@ -89,7 +89,7 @@ pub struct PriceChange {
     /// Set under a policy by scarcity, unless the price rests at its base.
     #[n(5)]
     pub scarcity: Option<ScarcityInputs>,
-    /// Set once a tier has ended by time.
+    /// Set once a tier has ended by time, or staff have changed tiers after a sale.
     #[n(6)]
     pub tier_start: Option<TierStart>,
 }
@@ -157,7 +157,7 @@ impl Trail {
             PriceCause::Policy { policy, .. } => policy,
             _ => &self.policy,
         };
-        let start = change.tier_start.unwrap_or_default();
+        let start = &change.tier_start.clone().unwrap_or_default();
         let ends_tier = matches!(change.cause, PriceCause::TierEnded { .. });
         if ends_tier && !start.is_reached(policy.tiers(), change.at) {
             return Err(format!("version {} ends a tier before its time", change.version));

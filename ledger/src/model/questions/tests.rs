@@ -6,6 +6,7 @@ use super::*;
 
 fn questions() -> Vec<Question> {
     let question = |id, label: &str, kind, per, is_required| Question {
+        first_label: None,
         id: QuestionId(id),
         label: label.into(),
         kind,
@@ -105,7 +106,15 @@ fn an_exchange_inherits_by_label_and_kind_and_keeps_a_name_locked() {
         all[0].label = "Full name".into();
         all[1].label = "Dish".into();
     };
+    let reworded = |all: &mut Vec<Question>| {
+        for label in ["Dsih", "Dish"] {
+            let old = all[1].clone();
+            all[1].label = label.into();
+            all[1].take_origin(&old);
+        }
+    };
     for (questions, replaced, expected) in [
+        (changed(reworded), [0, 1], "0.0=Ada 0.1=Fish, locked [0]"),
         (questions(), [0, 1], "0.0=Ada 0.1=Fish, locked [0]"),
         (questions(), [1, 0], "1.0=Ada 1.1=Fish, locked [1]"),
         (changed(other_ids), [0, 1], "0.4=Ada 0.5=Fish, locked [0]"),

@@ -164,6 +164,7 @@ impl Transaction<'_> {
             is_offer,
             extras,
             end: None,
+            tier_restarts: self.sale.prices.restarts(),
         };
         inherit_types(&mut hold, &self.sale.terms, &bounds);
         let total = hold.total();
@@ -313,7 +314,8 @@ impl Transaction<'_> {
         let Choice::Best { quantity, section, max_price, split, accessible } = *choice else {
             return Err(Rejection::NoMatchingSeats);
         };
-        let levels: Option<Vec<bool>> = max_price.map(|most| self.affordable_levels(most));
+        let levels: Option<Vec<bool>> =
+            max_price.map(|most| self.affordable_levels(quantity, most));
         let query = SeatQuery { quantity, section, levels: levels.as_deref(), split, accessible };
         let seating = self.sale.seating.clone();
         let seats = match of {
@@ -329,10 +331,11 @@ impl Transaction<'_> {
         Ok((Vec::new(), alloc::vec![(area.ok_or(Rejection::NoMatchingSeats)?, quantity)]))
     }
 
-    /// For each level, whether its price is at most `most`.
-    fn affordable_levels(&self, most: u64) -> Vec<bool> {
-        (0..self.sale.terms.prices.len() as u16)
-            .map(|level| self.sale.price(LevelIndex(level)) <= most)
+    /// For each level, whether each of so many places would cost at most `most`.
+    fn affordable_levels(&self, quantity: u32, most: u64) -> Vec<bool> {
+        let levels = (0..self.sale.terms.prices.len() as u16).map(LevelIndex);
+        levels
+            .map(|level| self.next_prices(level).take(quantity as usize).all(|price| price <= most))
             .collect()
     }
 
@@ -364,10 +367,11 @@ impl Transaction<'_> {
             count,
             price: self.sale.price(seating.area_level(area)),
         };
-        match (seats, areas) {
-            ([one], []) => Items::One(seat(one)),
-            _ => Items::new(seats.iter().map(seat).chain(areas.iter().map(area)).collect()),
+        if let ([one], []) = (seats, areas) {
+            return Items::One(seat(one));
         }
+        let items = Items::new(seats.iter().map(seat).chain(areas.iter().map(area)).collect());
+        if self.sale.prices.is_fixed() { items } else { self.split_by_tiers(&items) }
     }
 
     /// Refuses users with too many lapsed holds until their waiting time is over.

@@ -43,12 +43,12 @@ impl EventSale {
     pub(super) fn skip_ended_tiers(
         &self,
         tiers: &[Tier],
-        start: TierStart,
+        start: &TierStart,
         taken: u32,
         clock: Timestamp,
     ) -> TierStart {
         let is_undated = self.terms.dates.as_ref().is_some_and(|dates| dates.is_undated);
-        if is_undated { start } else { start.at(tiers, taken, clock) }
+        if is_undated { start.clone() } else { start.at(tiers, taken, clock) }
     }
 }
 
@@ -77,7 +77,7 @@ impl Transaction<'_> {
     fn move_tier_ends(&mut self, number: LevelIndex, moved: &[(Timestamp, Timestamp)]) {
         let Some(level) = self.sale.prices.levels.get(usize::from(number.0)) else { return };
         let mut policy = level.now.policy.clone();
-        policy.move_tier_ends(level.tier_start.unwrap_or_default().tier, |until| {
+        policy.move_tier_ends(level.start().tier, |until| {
             moved.iter().find(|(old, _)| *old == until).map_or(until, |(_, new)| *new)
         });
         if policy != level.now.policy {

@@ -8,6 +8,7 @@
 
 use alloc::vec::Vec;
 
+use super::tier_counts::Restart;
 use crate::command::SaleTerms;
 use crate::cow::{CowMap, CowQueue};
 use crate::digest::{Accumulator, RecordHasher};
@@ -17,7 +18,7 @@ use crate::model::orders::{Order, Tender, TicketPlace};
 use crate::model::plan::LevelIndex;
 use crate::model::pricing::{
     CHANGES_MAX, FALL_DELAY, HELD_WEIGHT, Inputs, Policy, PriceCause, PriceChange, PriceRange,
-    SaleProgress, ScarcityInputs, Tier, TierStart, Trail, tier_of,
+    SaleProgress, ScarcityInputs, Tier, TierOutlook, TierStart, Trail, tier_of,
 };
 use crate::seats::event::EventSale;
 use crate::seats::first_level;
@@ -72,12 +73,15 @@ pub(crate) struct LevelPrice {
     /// The change that rounding held back at the last step, in minor units.
     #[n(8)]
     pub(crate) carry: i64,
-    /// `None` = no tier has ended by time.
+    /// `None` = the tiers count from the first place.
     #[n(9)]
     pub(crate) tier_start: Option<TierStart>,
     /// Set from the replacement of `demand` until the sale gets its dates. The price rests.
     #[n(10)]
     pub(crate) awaits_dates: Option<bool>,
+    /// `None` = all held and sold places count for the tiers.
+    #[n(11)]
+    pub(crate) restart: Option<Restart>,
     #[cbor(skip)]
     pub(crate) changes: CowQueue<PriceChange>,
 }
@@ -95,6 +99,10 @@ pub(crate) struct Use {
     pub(crate) complimentary: u32,
     /// Sold places from bundles. They count for no price, and are not part of `sold_free`.
     pub(crate) from_bundles: u32,
+    /// The places that were taken after the level's restart, and cost something.
+    pub(crate) since_restart: u32,
+    /// Those that were sold after it and cost nothing, without the complimentary ones.
+    pub(crate) free_since_restart: u32,
 }
 
 /// The price of a level, as everyone may see it.
@@ -112,6 +120,7 @@ pub struct PriceView {
     pub policy: Policy,
     /// Index of the current tier.
     pub tier: u16,
+    pub outlook: TierOutlook,
     /// Time of the last change.
     pub changed_at: Option<Timestamp>,
     /// The earliest time of the next step; `None` if the price does not follow demand, or does not
@@ -142,6 +151,12 @@ impl LevelPrice {
     pub(crate) fn new(policy: &Policy, price: u64) -> Self {
         let now = Trail { version: 0, price: policy.opening_price(price), policy: policy.clone() };
         Self { bounds: policy.bounds(price), root: now.clone(), now, ..Self::default() }
+    }
+
+    /// Where the counting of its tiers begins.
+    pub(crate) fn start(&self) -> &TierStart {
+        static FIRST: TierStart = TierStart { tier: 0, taken: 0, sold: None };
+        self.tier_start.as_ref().unwrap_or(&FIRST)
     }
 
     /// The earliest time at which the price may change by itself.
@@ -233,22 +248,27 @@ impl PriceBook {
         }
     }
 
-    /// Adds the free tickets of an order to the uses, or with a `sign` of -1 removes them.
-    pub(crate) fn count_free_tickets(&mut self, order: &Order, sign: i32) {
+    /// Adds the tickets of an order to the uses, or with a `sign` of -1 removes them.
+    pub(crate) fn count_tickets(&mut self, order: &Order, sign: i32) {
         if self.is_fixed() {
             return;
         }
         let is_gift = order.discount() > 0
             || order.in_person.as_ref().is_some_and(|sale| sale.tender == Tender::Free);
-        for ticket in order.tickets.iter().filter(|ticket| ticket.price == 0 && !ticket.void) {
+        let add = |count: &mut u32, applies: bool| {
+            *count = count.saturating_add_signed(sign * i32::from(applies));
+        };
+        for ticket in order.tickets.iter().filter(|ticket| !ticket.void) {
+            let is_recent = self.follows_restart(ticket.level, order.tier_restarts);
             let Some(uses) = self.uses.get_mut(usize::from(ticket.level.0)) else { continue };
-            if order.bundle.is_some() {
-                uses.from_bundles = uses.from_bundles.saturating_add_signed(sign);
-                continue;
-            }
-            uses.sold_free = uses.sold_free.saturating_add_signed(sign);
-            if is_gift {
-                uses.complimentary = uses.complimentary.saturating_add_signed(sign);
+            if ticket.price > 0 {
+                add(&mut uses.since_restart, is_recent);
+            } else if order.bundle.is_some() {
+                add(&mut uses.from_bundles, true);
+            } else {
+                add(&mut uses.sold_free, true);
+                add(&mut uses.complimentary, is_gift);
+                add(&mut uses.free_since_restart, is_recent && !is_gift);
             }
         }
     }
@@ -306,6 +326,7 @@ impl EventSale {
             bounds: known.bounds,
             policy: known.now.policy.clone(),
             tier: known.tier,
+            outlook: self.tier_outlook(level),
             changed_at: Some(known.changed_at).filter(|at| at.0 != 0),
             next_step_at: known.next_step_at().filter(|_| {
                 known.stepped_at.0 != 0 && matches!(known.now.policy, Policy::Demand(_))
@@ -339,9 +360,8 @@ impl EventSale {
             let is_delayed_step = match &level.now.policy {
                 Policy::Fixed => false,
                 Policy::Tiers(tiers) => {
-                    let start = level.tier_start.unwrap_or_default();
                     let taken = self.taken_of_tiers(number, tiers, feature_level);
-                    is_open && tier_of(tiers, start, taken) < level.tier
+                    is_open && tier_of(tiers, level.start(), taken) < level.tier
                 }
                 Policy::Demand(_) => is_open,
                 Policy::Scarcity(_) => self.scarcity_price(number, now).is_some_and(|to| to < from),
@@ -358,10 +378,11 @@ impl EventSale {
     /// Whether time alone has ended a tier or raised a price, and no entry has recorded that.
     pub(super) fn is_price_behind(&self, number: LevelIndex, clock: Timestamp) -> bool {
         let Some(level) = self.prices.levels.get(usize::from(number.0)) else { return false };
-        let start = level.tier_start.unwrap_or_default();
+        let start = level.start();
         self.head.state != SaleState::Cancelled
             && (self.scarcity_price(number, clock) > Some(level.now.price)
-                || self.skip_ended_tiers(level.now.policy.tiers(), start, 0, clock) != start)
+                || self.skip_ended_tiers(level.now.policy.tiers(), start, 0, clock).tier
+                    > start.tier)
     }
 
     /// The places of a level that use up its tiers, under the rules of a feature level.
@@ -378,6 +399,11 @@ impl EventSale {
         let uses = self.uses(level);
         // A tier that costs nothing is used up like any other.
         let has_free_tier = tiers.iter().any(|tier| tier.price == 0);
+        let known = self.prices.levels.get(usize::from(level.0));
+        if let Some(restart) = known.and_then(|known| known.restart) {
+            let free = if has_free_tier { uses.free_since_restart } else { 0 };
+            return restart.taken.saturating_add(uses.since_restart).saturating_add(free);
+        }
         let sold_free = if has_free_tier { uses.complimentary } else { uses.sold_free };
         counts.taken().saturating_sub(uses.held_free).saturating_sub(sold_free)
     }
@@ -459,9 +485,13 @@ impl EventSale {
         for item in hold.items.as_slice() {
             let level = self.level_of(item.place);
             self.prices.update_held(hold.user, level, item.count, more);
-            if is_free && let Some(uses) = self.prices.uses.get_mut(usize::from(level.0)) {
-                let update = if more { u32::saturating_add } else { u32::saturating_sub };
+            let is_recent = self.prices.follows_restart(level, hold.tier_restarts);
+            let Some(uses) = self.prices.uses.get_mut(usize::from(level.0)) else { continue };
+            let update = if more { u32::saturating_add } else { u32::saturating_sub };
+            if is_free {
                 uses.held_free = update(uses.held_free, item.count);
+            } else if is_recent {
+                uses.since_restart = update(uses.since_restart, item.count);
             }
         }
     }
@@ -481,7 +511,7 @@ impl EventSale {
             self.update_held_items(hold, true);
         }
         for (_, order) in self.orders.sorted() {
-            self.prices.count_free_tickets(order, 1);
+            self.prices.count_tickets(order, 1);
         }
     }
 }

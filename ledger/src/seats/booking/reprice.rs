@@ -11,7 +11,7 @@ use crate::ids::HoldId;
 use crate::model::change::Change;
 use crate::model::plan::LevelIndex;
 use crate::model::pricing::{
-    Policy, PriceCause, PriceChange, PriceRange, Tier, TierStart, tier_of,
+    Policy, PriceCause, PriceChange, PriceRange, Tier, TierStart, Trail, tier_of,
 };
 use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome};
@@ -108,12 +108,14 @@ impl Transaction<'_> {
     /// Ends the tiers whose time has come, for good.
     fn end_tiers(&mut self, number: LevelIndex) {
         let Some(level) = self.sale.prices.levels.get(usize::from(number.0)) else { return };
-        let policy = &level.now.policy;
+        let Trail { policy, price, .. } = level.now.clone();
+        let current = level.tier;
+        let start = level.start().clone();
         let taken = self.taken(number, policy.tiers());
-        let start = level.tier_start.unwrap_or_default().at(policy.tiers(), taken, self.now.clock);
-        let tier = tier_of(policy.tiers(), start, taken);
-        let price = policy.price_for(level.now.price, start, taken, None);
-        let change = (tier > level.tier).then_some((price, PriceCause::TierEnded { tier, taken }));
+        let start = self.start_after_ended_tiers(number, policy.tiers(), &start);
+        let tier = tier_of(policy.tiers(), &start, taken);
+        let price = policy.price_for(price, &start, taken, None);
+        let change = (tier > current).then_some((price, PriceCause::TierEnded { tier, taken }));
         self.change_price(number, change, |level| {
             level.tier_start = Some(start);
             level.tier = level.tier.max(tier);
@@ -136,7 +138,7 @@ impl Transaction<'_> {
         let Some(level) = self.sale.prices.levels.get(place) else { return };
         let Policy::Tiers(tiers) = &level.now.policy else { return };
         let taken = self.taken(number, tiers);
-        let start = level.tier_start.unwrap_or_default();
+        let start = level.start();
         let tier = tier_of(tiers, start, taken);
         if tier == level.tier || (tier < level.tier) != back {
             return;
@@ -202,8 +204,8 @@ impl Transaction<'_> {
 
         let taken = self.taken(level, policy.tiers());
         let start = self.start_of_new_tiers(level, policy.tiers());
-        let tier = tier_of(policy.tiers(), start, taken);
-        let price = policy.price_for(from, start, taken, self.sale.scarcity_inputs(level, clock));
+        let tier = tier_of(policy.tiers(), &start, taken);
+        let price = policy.price_for(from, &start, taken, self.sale.scarcity_inputs(level, clock));
         let cause = PriceCause::Policy {
             policy: policy.clone(),
             taken,
@@ -214,7 +216,7 @@ impl Transaction<'_> {
         let sold = self.sale.price_inputs(level).sold;
         self.change_price(level, Some((price, cause)), |level| {
             level.tier = tier;
-            level.tier_start = Some(start).filter(|start| start.tier > 0);
+            level.tier_start = Some(start).filter(|start| *start != TierStart::default());
             level.stepped_at = at;
             level.sold_then = sold;
             level.carry = 0;
@@ -227,23 +229,6 @@ impl Transaction<'_> {
         });
         self.replace_demand();
         Ok(SeatOutcome::Done)
-    }
-
-    /// New tiers continue the count of the current ones, if those that have ended are the same.
-    fn start_of_new_tiers(&self, number: LevelIndex, tiers: &[Tier]) -> TierStart {
-        let kept = self.sale.prices.levels.get(usize::from(number.0)).and_then(|level| {
-            let start = level.tier_start?;
-            let end = |tier: &Tier| (tier.places, tier.until);
-            let [old, new] = [level.now.policy.tiers(), tiers]
-                .map(|tiers| tiers.iter().take(start.tier.into()).map(end));
-            old.eq(new).then_some(start)
-        });
-        self.sale.skip_ended_tiers(
-            tiers,
-            kept.unwrap_or_default(),
-            self.taken(number, tiers),
-            self.now.clock,
-        )
     }
 
     /// Now, or the opening of the sale if that is later.
@@ -292,7 +277,7 @@ impl Transaction<'_> {
                 to,
                 cause,
                 scarcity: inputs.filter(|_| is_by_scarcity),
-                tier_start: level.tier_start,
+                tier_start: level.tier_start.clone(),
             };
             self.digest.add(hash_change(event, number, &noted));
             self.changes.push(Change::Price {

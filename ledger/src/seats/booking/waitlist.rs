@@ -22,7 +22,6 @@ use crate::cow::CowMap;
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, HoldId, PersonId, UserId};
 use crate::model::orders::Actor;
-use crate::model::plan::LevelIndex;
 use crate::outcome::{HoldInfo, Reply, SeatOutcome, StateReason};
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::Decision;
@@ -232,13 +231,6 @@ impl EventSale {
     pub fn waitlist_end(&self) -> Option<Timestamp> {
         self.waitlist.sales_end.filter(|_| !self.waitlist.buyers.is_empty())
     }
-
-    /// The highest present price that is not above this one. Buyers for whom it is the same can use
-    /// the same seats.
-    fn highest_affordable_price(&self, max_price: Option<u64>) -> Option<u64> {
-        let prices = (0..self.terms.prices.len() as u16).map(|level| self.price(LevelIndex(level)));
-        prices.filter(|&price| max_price.is_none_or(|most| price <= most)).max()
-    }
 }
 
 impl Transaction<'_> {
@@ -285,11 +277,7 @@ impl Transaction<'_> {
             self.check_room(have, new.quantity)?;
         }
         self.check_user_limit(new.user, new.quantity)?;
-        if self
-            .sale
-            .highest_affordable_price(new.max_price)
-            .is_some_and(|price| self.seats_for(new.quantity, price).is_ok())
-        {
+        if self.seats_for(new.quantity, new.max_price.unwrap_or(u64::MAX)).is_ok() {
             return Err(StateReason::SeatsOnSale.refusal("seats that fit are on sale"));
         }
         unlinked.into_iter().for_each(|person| self.set_person(new.user, person));

@@ -76,7 +76,7 @@ fn check_level(level: &LevelPrice, taken: u32) -> Check {
             level.tier
         );
         must!(
-            tier_of(tiers, level.tier_start.unwrap_or_default(), taken) <= level.tier,
+            tier_of(tiers, level.start(), taken) <= level.tier,
             "tier {} is sold out: {taken} places are taken",
             level.tier
         );

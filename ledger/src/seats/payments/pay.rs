@@ -511,6 +511,7 @@ fn new_order(hold: &Hold, id: OrderId) -> Order {
         total: hold.total(),
         promo: hold.promo.clone(),
         replaces: hold.replaces(),
+        tier_restarts: hold.tier_restarts,
         ..Order::new(id, hold.id, hold.user)
     }
 }

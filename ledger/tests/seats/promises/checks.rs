@@ -65,7 +65,7 @@ struct Balance {
 pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     tickets::check_step(theatre, step)?;
     quotes::check_step(theatre, step)?;
-    prices::check_step(step)?;
+    prices::check_step(theatre, step)?;
     seat_changes::check_step(step)?;
     shares::check_step(theatre, step)?;
     limits::check_step(theatre, step)?;

@@ -8,6 +8,8 @@ use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, RefundId, TicketId, User
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::orders::{Order, Takings, TaxRate, Tender};
+use boxoffice_ledger::model::plan::LevelIndex;
+use boxoffice_ledger::model::pricing::TierOutlook;
 use boxoffice_ledger::model::questions::AnswersKey;
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::ticket_types::TicketType;
@@ -239,6 +241,9 @@ pub struct MapState {
     pub opens_at: Option<Timestamp>,
     #[n(8)]
     pub round: Option<u64>,
+    /// Older builds send none.
+    #[cbor(n(9), default)]
+    pub tiers: Vec<(LevelIndex, TierOutlook)>,
 }
 
 /// The numbers of a group's events and archive files.

@@ -29,7 +29,9 @@ impl Pricing for Service {
     }
 
     fn current_prices(&self, event: EventId) -> Vec<u64> {
-        self.sale_view(event).map(|sale| sale.prices).unwrap_or_default()
+        let replica = self.replicas.events.get(&self.event_group(event));
+        let prices = replica.and_then(|replica| replica.read().event(event).map(EventSale::prices));
+        prices.unwrap_or_default()
     }
 
     fn price_step(&self, currency: Currency) -> u64 {
@@ -82,8 +84,7 @@ impl Pricing for Service {
         };
         new.pricing.resize(new.prices.len(), Policy::Fixed);
         if let Some((new_price, new_policy)) = new.prices.get_mut(at).zip(new.pricing.get_mut(at)) {
-            *new_price =
-                price.or(self.current_prices(event).get(at).copied()).unwrap_or(*new_price);
+            *new_price = price.or(sale.prices().get(at).copied()).unwrap_or(*new_price);
             *new_policy = policy.clone();
         }
         if let Some((_, one)) = new.types_above_prices().next() {

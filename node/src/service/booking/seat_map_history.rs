@@ -131,6 +131,8 @@ fn undo_changes(map: &mut SeatMap, before: &PreviousStates) {
         map.stage = (state.into(), None);
     }
 
+    // The journal does not say what tiers had left.
+    map.tiers.clear();
     for (&level, &(price, version)) in &before.prices {
         map.prices.get_mut(usize::from(level)).into_iter().for_each(|now| *now = price);
         map.price_versions.get_mut(usize::from(level)).into_iter().for_each(|now| *now = version);

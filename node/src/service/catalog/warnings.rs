@@ -173,7 +173,8 @@ impl Service {
             }
             Some(_) => return false,
         };
-        let from = new.terms.opens_at.max(Some(self.clock()));
-        tier_ends(&terms).any(|until| Some(until) <= from)
+        // Renewals and presales buy before the opening, so a tier can end with it on purpose.
+        let opens_at = new.terms.opens_at.filter(|_| new.bundle().is_none());
+        tier_ends(&terms).any(|until| until <= self.clock() || Some(until) < opens_at)
     }
 }

@@ -481,6 +481,9 @@ impl Service {
                 "key-created",
                 &args!(key = key.to_string(), link = format!("{}/account", self.base_url)),
             ),
+            NoticeKind::GuestClaimed => {
+                texts.email(to, "guest-claimed", &args!(link = format!("{}/login", self.base_url)))
+            }
             NoticeKind::SecondFactorSet => texts.email(to, "factor-set", &FluentArgs::new()),
             NoticeKind::SecondFactorRemoved => {
                 texts.email(to, "factor-removed", &FluentArgs::new())

@@ -194,7 +194,7 @@ impl Queues for Service {
         let incarnation = self.group(group)?.incarnation();
         let now = self.times(group);
         let view = |queue: &Queue, sale: &EventSale| {
-            let prices = sale.prices();
+            let prices = sale.public_prices();
             let Incarnation { number: since, first_join: kept } = queue.incarnation();
             QueueView {
                 state: queue.state(),

@@ -148,6 +148,7 @@ impl Local<'_> {
                 counts: sale.section_counts().iter().copied().chain(sale.area_counts()).collect(),
                 prices: sale.prices(),
                 price_versions: sale.price_versions(),
+                tiers: sale.tier_outlooks(),
                 currency: sale.terms().currency,
                 state: sale.state(),
                 opens_at: sale.terms().opens_at,

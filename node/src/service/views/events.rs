@@ -112,6 +112,7 @@ impl Service {
             counts,
             prices: sale.prices,
             price_versions: sale.price_versions,
+            tiers: sale.tiers,
             currency: sale.currency,
             state: sale.state,
             stage: SaleStage::at(sale.state, sale.opens_at, self.sale_end(id), self.clock()),

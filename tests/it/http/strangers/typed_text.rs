@@ -54,7 +54,8 @@ const NOT_FOR_STRANGERS: [&str; 4] = [
     "received given offer-declined lost lost-cancelled offer-made offer-made-by-guest \
      own-offer-expired seats-held seats-revoked waitlist-ended all-received all-given \
      all-own-offer-expired offer-made-by-link",
-    "email-change-asked account-erased key-created factor-set factor-removed access-ended",
+    "email-change-asked account-erased key-created factor-set factor-removed access-ended \
+     guest-claimed",
     "webhook-disabled incident incident-refund incident-inquiry incident-closed incident-disputed \
      incident-lost incident-won incident-exchange incident-refund-disputed only-lent-left",
 ];

@@ -136,7 +136,17 @@ export const questionForm = ({
   choices = [],
   required = false,
   active = true,
-}) => ({ id, label, kind, per, choices: choices.join("\n"), required, active });
+  first_label: origin,
+}) => ({
+  id,
+  label,
+  kind,
+  per,
+  choices: choices.join("\n"),
+  required,
+  active,
+  ...(origin && { origin }),
+});
 
 /** @param {string} text */
 const distinctLines = (text) =>
@@ -158,7 +168,8 @@ export const questionsBody = (questions, parse = new Parser()) =>
     const choices = question.kind === "choice" ? distinctLines(question.choices) : undefined;
     if (choices && (choices.length < 2 || choices.length > 20))
       parse.errors[`${path}/choices`] = t("c-invalid-choices");
-    return { ...question, label, choices };
+    const { origin: _, ...sent } = question;
+    return { ...sent, label, choices };
   });
 
 /**

@@ -10,7 +10,7 @@ import { Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { endNotice } from "../../shared/sale/checkout.js";
 import { CodeEntry, useCode } from "../../shared/sale/code-entry.js";
-import { Stepper } from "../../shared/sale/parts.js";
+import { Stepper, tierLeftText } from "../../shared/sale/parts.js";
 import { lentIn } from "../bundles/lent.js";
 import { hasStopped, LentPlaces } from "../bundles/loans.js";
 import { OldSeats } from "../bundles/old-seats.js";
@@ -236,7 +236,7 @@ function Choice({ sale, held, moved, exchange }) {
   `;
   const offerText = (/** @type {number} */ level, /** @type {number} */ area) =>
     t("c-area-offer", {
-      price: money(prices.of(level)),
+      price: tierLeftText(prices, level, sale.freeIn(area)) || money(prices.of(level)),
       count: sale.freeIn(area),
       lent: lentIn(sale.lent, area),
     });

@@ -101,7 +101,10 @@ export function useStaffSale(event, old, code) {
     const mine = ++turn.current;
     setState({});
     Sale.load(api, event, old, code)
-      .then((sale) => ({ sale: Object.assign(sale, { selection: new StaffSelection(sale) }) }))
+      .then((sale) => {
+        sale.prices.isAtCounter = true;
+        return { sale: Object.assign(sale, { selection: new StaffSelection(sale) }) };
+      })
       .catch((error) => ({ error }))
       .then((result) => mine === turn.current && setState(result));
   };

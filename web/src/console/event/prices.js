@@ -26,7 +26,10 @@ export function Prices({ event }) {
     html`<b>${level.name}</b>`,
     level.tier === undefined
       ? t(`c-policy-${level.policy.type}`)
-      : t("c-tier-current", { name: tierName(level.policy.tiers?.[level.tier]?.name, level.tier) }),
+      : t("c-tier-current", {
+          name: tierName(level.policy.tiers?.[level.tier]?.name, level.tier),
+          left: level.remaining_tiers?.[0].places ?? 0,
+        }),
     count(level.taken),
     money(level.price, { exact: true }),
     html`

@@ -1,5 +1,5 @@
-// Matches the questions of different dates. Ids belong to one event, so this compares labels and
-// kinds. Pure.
+// Matches the questions of different dates. Ids belong to one event, so this compares kinds, and
+// labels as they were at first or are now. Pure.
 
 import { questionForm, questionsBody } from "../editor/form.js";
 
@@ -18,10 +18,12 @@ export const keyOf = ({ kind, per, label }) =>
  * @param {QuestionForm[]} questions
  */
 function keysOf(questions) {
+  const originOf = (/** @type {QuestionForm} */ one) =>
+    keyOf({ ...one, label: one.origin ?? one.label });
   return questions.map((question, at) => {
-    const twins = questions.filter((other) => keyOf(other) === keyOf(question));
+    const twins = questions.filter((other) => originOf(other) === originOf(question));
     const isMain = question === (twins.find(({ active }) => active) ?? twins[0]);
-    return isMain ? keyOf(question) : `${keyOf(question)} ${at}`;
+    return isMain ? originOf(question) : `${originOf(question)} ${at}`;
   });
 }
 
@@ -57,15 +59,17 @@ export function newOrder(before, after) {
 }
 
 /**
- * A date that has the new wording already must not get the question twice.
+ * A date that has the old or the new wording from another origin must not get the question twice.
  * @param {Change} change
  * @param {Record<string, QuestionForm>} own
  * @returns {Change}
  */
 export function changeOfOwnQuestion(change, own) {
-  const { path, to } = change;
-  const isReworded = path[0] === "questions" && change.from && to && !own[path[1]];
-  return isReworded && own[keyOf(to)] ? { ...change, path: ["questions", keyOf(to)] } : change;
+  const { path, from, to } = change;
+  if (path[0] !== "questions" || own[path[1]]) return change;
+  const wordings = [from, to].filter(Boolean).map(keyOf);
+  const key = Object.keys(own).find((key) => wordings.includes(keyOf(own[key])));
+  return key ? { ...change, path: ["questions", key] } : change;
 }
 
 /**

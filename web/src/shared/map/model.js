@@ -306,6 +306,21 @@ export class SeatModel {
   }
 
   /**
+   * The price level of each seat and place, in the order of a hold's tickets.
+   * @param {Iterable<number>} seats
+   * @param {Map<number, number>} [areas] the number of places, by area
+   * @returns {number[]}
+   */
+  levelsOf(seats, areas = new Map()) {
+    return [
+      ...[...seats].sort((a, b) => a - b).map((seat) => this.level[seat]),
+      ...[...areas]
+        .sort(([a], [b]) => a - b)
+        .flatMap(([area, count]) => Array(count).fill(this.areas[area].level)),
+    ];
+  }
+
+  /**
    * The names of a seat and of its section and row.
    * @param {number} seat
    */

@@ -86,12 +86,7 @@ export class Exchange {
    * @returns {number[]}
    */
   levelsOf({ chosen = new Set(), areas = new Map() }) {
-    return [
-      ...[...chosen].sort((a, b) => a - b).map((seat) => this.model.level[seat]),
-      ...[...areas]
-        .sort(([a], [b]) => a - b)
-        .flatMap(([area, count]) => Array(count).fill(this.model.areas[area].level)),
-    ];
+    return this.model.levelsOf(chosen, areas);
   }
 
   /**

@@ -1,6 +1,6 @@
 // What the seat page and the checkout share: the names of seats, messages, and the stepper.
 
-import { keptText, listOf, longDeadline } from "../format.js";
+import { keptText, listOf, longDeadline, money } from "../format.js";
 import { t } from "../texts.js";
 import { messageOf } from "../ui.js";
 import { html, useReducer } from "../../vendor/preact.js";
@@ -11,6 +11,19 @@ import { html, useReducer } from "../../vendor/preact.js";
 export function useRedraw() {
   const [, dispatch] = useReducer((/** @type {number} */ turn) => turn + 1, 0);
   return () => dispatch(undefined);
+}
+
+/**
+ * `3 left at €20, then €30`, if one hold can go beyond the tier of a level; else empty.
+ * @param {import("./prices.js").Prices} prices
+ * @param {number} level
+ * @param {number} most the most places of that hold
+ */
+export function tierLeftText(prices, level, most) {
+  const left = prices.tierLeft(level);
+  if (!left || left.count >= most) return "";
+  const [price, next] = [prices.of(level), left.next].map((one) => money(one));
+  return t("sale-tier-left", { count: left.count, price, next });
 }
 
 /**

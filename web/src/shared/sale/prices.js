@@ -6,11 +6,32 @@ import { discounted } from "./code.js";
  * A price change in a delta.
  * @typedef {{level: number, amount: number, from: number, version: number, cause: string}} Repriced
  */
+/**
+ * @typedef {Pick<import("../../types.js").Schema<"LevelPrice">, "remaining_tiers" | "opening_price">
+ * } Outlook
+ */
+
+/**
+ * The price of a level's place, in minor units.
+ * @param {Outlook | undefined} outlook
+ * @param {number} current the level's price
+ * @param {number} before the number of places of that level that the same hold has before it
+ */
+export function placePrice(outlook, current, before) {
+  let skipped = 0;
+  for (const { places = Infinity, price } of outlook?.remaining_tiers ?? [])
+    if (before < (skipped += places)) return price;
+  return current;
+}
 
 export class Prices {
-  /** @param {{level: number, name?: string, price: import("../format.js").Money}[]} list */
+  /** @param {(Outlook & {level: number, price: import("../format.js").Money})[]} list */
   constructor(list) {
     this.list = list;
+    /** @type {Record<number, Outlook | undefined>} */
+    this.tiers = { ...list };
+    /** Whether the box office sells, which it can do before the opening. */
+    this.isAtCounter = false;
     /** @type {import("../../types.js").Schema<"Code"> | null} */
     this.code = null;
     /** Currency and decimals of all prices. */
@@ -23,17 +44,61 @@ export class Prices {
   /**
    * The price of one ticket, after the code's percentage.
    * @param {number} level
+   * @param {number} [before] the number of places of that level before it
    */
-  of(level) {
-    return discounted(this.fullOf(level), this.code);
+  of(level, before) {
+    return discounted(this.fullOf(level, before), this.code);
   }
 
   /**
    * @param {number} level
+   * @param {number} [before]
    * @returns {import("../format.js").Money}
    */
-  fullOf(level) {
-    return this.list[level]?.price ?? { amount: 0, ...this.unit };
+  fullOf(level, before = 0) {
+    const current = this.list[level]?.price.amount ?? 0;
+    const amount = this.openingPrice(level) ?? placePrice(this.tiers[level], current, before);
+    return { ...(this.list[level]?.price ?? this.unit), amount };
+  }
+
+  /**
+   * Set if the current tier ends before this buyer can buy.
+   * @param {number} level
+   */
+  openingPrice(level) {
+    return this.isAtCounter || this.code?.presale ? undefined : this.tiers[level]?.opening_price;
+  }
+
+  /**
+   * The highest full price among a level's next places, in minor units.
+   * @param {number} level
+   * @param {number} quantity
+   */
+  highest(level, quantity) {
+    return Math.max(0, ...this.ofPlaces(Array(quantity).fill(level)));
+  }
+
+  /**
+   * The full price of each place of a hold, in minor units.
+   * @param {number[]} levels in the order of the hold's tickets
+   */
+  ofPlaces(levels) {
+    /** @type {number[]} */
+    const counts = [];
+    return levels.map((level) => {
+      counts[level] ??= 0;
+      return this.fullOf(level, counts[level]++).amount;
+    });
+  }
+
+  /**
+   * How many places a level has left at its price, and the next price; null without such a limit.
+   * @param {number} level
+   */
+  tierLeft(level) {
+    const count = this.tiers[level]?.remaining_tiers?.[0].places;
+    if (!count || this.openingPrice(level) !== undefined) return null;
+    return { count, next: this.of(level, count) };
   }
 
   /**
@@ -42,11 +107,8 @@ export class Prices {
    * @param {Map<number, number>} areas
    */
   total(model, seats, areas) {
-    let amount = 0;
-    for (const seat of seats) amount += this.fullOf(model.level[seat]).amount;
-    for (const [area, quantity] of areas)
-      amount += this.fullOf(model.areas[area].level).amount * quantity;
-    amount = Math.max(0, amount - (this.code?.amount?.amount ?? 0));
+    const full = this.ofPlaces(model.levelsOf(seats, areas)).reduce((sum, one) => sum + one, 0);
+    const amount = Math.max(0, full - (this.code?.amount?.amount ?? 0));
     return discounted({ amount, ...this.unit }, this.code);
   }
 

@@ -4,7 +4,7 @@
 import { money } from "../format.js";
 import { deviceStore, tabStore } from "../storage.js";
 import { Checkout } from "./checkout.js";
-import { Code } from "./code.js";
+import { Code, discounted } from "./code.js";
 import { Exchange } from "./exchange.js";
 import { LiveSeats } from "./live.js";
 import { SeatModel } from "../map/model.js";
@@ -196,7 +196,7 @@ export class Sale {
         if (message.layout && message.layout !== this.event.layout) return location.reload();
         this.update(
           this.seats.replace(decodeStates(message.state, this.model.count), message.rev),
-          message,
+          { tiers: {}, ...message },
         );
       },
       delta: (message) => this.update(this.seats.apply(message.set ?? [], message.rev), message),
@@ -213,16 +213,18 @@ export class Sale {
    *   agg?: Record<string, number[]>,
    *   sale?: Schema<"SeatMap">["sale"],
    *   prices?: Parameters<Prices["take"]>[0],
+   *   tiers?: Prices["tiers"],
    * }} message counts (available, held, sold) by section or area, the state of the sale, and prices
    */
-  after(changed, { agg = {}, sale, prices }) {
+  after(changed, { agg = {}, sale, prices, tiers }) {
     const before = this.total().amount;
     const listed = this.listPrice().amount;
     // The live map has no state `scheduled`: it says `on_sale` before the opening, too.
     const opens = sale === "on_sale" && this.state !== "on_sale" && this.event.on_sale_at;
     this.state = opens && Date.parse(opens) > this.api.now() ? "scheduled" : (sale ?? this.state);
     for (const [name, [available]] of Object.entries(agg)) this.available.set(name, available);
-    if (this.prices.take(prices).length > 0) this.cheapest.clear();
+    this.prices.tiers = tiers ?? this.prices.tiers;
+    if (this.prices.take(prices).length > 0 || tiers) this.cheapest.clear();
     if (this.listPrice().amount !== listed) this.quote = null;
     for (const seat of changed) this.cheapest.delete(this.model.section[seat]);
     if (changed.length > 0) this.kept.clear();
@@ -294,6 +296,7 @@ export class Sale {
       if (map && indexOf(map.$revision) > this.seats.rev)
         this.after([], {
           prices: Object.fromEntries(map.prices.map(({ level, price }) => [level, price.amount])),
+          tiers: { ...map.prices },
         });
     }
     return refusal;
@@ -309,7 +312,7 @@ export class Sale {
     const { exchange, prices, selection, event } = this;
     const price = this.listPrice();
     if (!exchange) return price;
-    const full = exchange.levelsOf(selection).map((level) => prices.fullOf(level).amount);
+    const full = prices.ofPlaces(exchange.levelsOf(selection));
     if (price.amount < full.reduce((sum, amount) => sum + amount, 0)) return price;
     return { ...price, amount: totalWithTypes(full, exchange.types, event.ticket_types ?? []) };
   }
@@ -322,9 +325,12 @@ export class Sale {
     return { ...price, amount: Math.max(price.amount, quoted, this.exchange?.worth ?? 0) };
   }
 
-  /** The prices by level, in minor units. */
-  amounts() {
-    return this.model.levels.map((_, level) => this.prices.of(level).amount);
+  /** By level, the highest price among so many places, in minor units. */
+  amounts(quantity = 1) {
+    const { model, prices } = this;
+    return model.levels.map(
+      (_, level) => discounted({ amount: prices.highest(level, quantity) }, prices.code).amount,
+    );
   }
 
   /** The price levels in use. A bundle has only a part of the plan. */

@@ -5,7 +5,7 @@ import { t } from "../../shared/texts.js";
 import { Failure, Lazy } from "../../shared/ui.js";
 import { html, useLayoutEffect } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
-import { Kept, Message, noneFreeText, Stepper } from "../../shared/sale/parts.js";
+import { Kept, Message, noneFreeText, Stepper, tierLeftText } from "../../shared/sale/parts.js";
 
 /** @import { OldTickets } from "../../shared/sale/exchange.js" */
 
@@ -53,11 +53,13 @@ export function Areas({ event, code, old, onPrices }) {
       free === 0
         ? noneFreeText(sale, sale.keptInArea(area))
         : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
+    const price =
+      tierLeftText(prices, level, Math.min(free, selection.limit)) || money(prices.of(level));
     return html`
       <li class="line">
         <span>
           <b>${areaText(name)}</b>
-          <small class="figures">${money(prices.of(level))}${note && html`, ${note}`}</small>
+          <small class="figures">${price}${note && html`, ${note}`}</small>
         </span>
         <${Stepper}
           label=${areaText(name)}

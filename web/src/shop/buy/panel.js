@@ -3,6 +3,7 @@
 import { ApiError } from "../../shared/api.js";
 import { money } from "../../shared/format.js";
 import { ACCESSIBLE, FREE, RESTRICTED } from "../../shared/map/state.js";
+import { discounted } from "../../shared/sale/code.js";
 import { findOffers, keepPositions, orphans } from "../../shared/sale/offers.js";
 import { t } from "../../shared/texts.js";
 import { html, useId, useLayoutEffect, useMemo, useRef } from "../../vendor/preact.js";
@@ -13,6 +14,7 @@ import {
   placesText,
   sectionText,
   Stepper,
+  tierLeftText,
 } from "../../shared/sale/parts.js";
 
 /** @import { Offer, Wish } from "../../shared/sale/offers.js" */
@@ -34,7 +36,7 @@ export function useOffers(sale, wish) {
       model,
       seats: { states },
     } = sale;
-    const amounts = sale.amounts();
+    const amounts = sale.amounts(wish.quantity);
     const isGood = (/** @type {Offer} */ { seats, level }) =>
       amounts[level] <= wish.maxPrice &&
       seats.every((seat) => states[seat] === FREE) &&
@@ -107,7 +109,7 @@ export const areasFor = (sale, { quantity, maxPrice, accessible }) =>
     ([area, { level }]) =>
       !accessible &&
       sale.freeIn(area) >= quantity &&
-      sale.prices.of(level).amount <= maxPrice &&
+      sale.amounts(quantity)[level] <= maxPrice &&
       !sale.exchange?.obstacle({ areas: new Map([[area, quantity]]) }),
   );
 
@@ -122,8 +124,11 @@ export const areasFor = (sale, { quantity, maxPrice, accessible }) =>
  */
 export function Offers({ sale, look, wish, offers, take }) {
   const { model, prices, selection } = sale;
-  const priceText = (/** @type {number} */ level, isMixed = false) =>
-    isMixed ? t("price-up-to", { price: money(prices.of(level)) }) : money(prices.of(level));
+  const priceText = (/** @type {number[]} */ levels) => {
+    const full = prices.ofPlaces(levels);
+    const price = money(discounted({ ...prices.unit, amount: Math.max(...full) }, prices.code));
+    return new Set(full).size > 1 ? t("price-up-to", { price }) : price;
+  };
   const isWhole = selection.quantity() === wish.quantity;
   /**
    * @param {{
@@ -132,12 +137,12 @@ export function Offers({ sale, look, wish, offers, take }) {
    *   title: string,
    *   note: string,
    *   isOn: boolean,
-   *   isMixed?: boolean,
+   *   levels: number[],
    *   isMove?: boolean,
    *   onClick: () => void,
    * }} offer
    */
-  const line = ({ key, level, title, note, isOn, isMixed, isMove, onClick }) => html`
+  const line = ({ key, level, title, note, isOn, levels, isMove, onClick }) => html`
     <li key=${key}>
       <button type="button" class="offer" aria-pressed=${isOn && isWhole} onClick=${onClick}>
         <i class="dot" style=${{ color: look.colors[level] }} />
@@ -145,7 +150,7 @@ export function Offers({ sale, look, wish, offers, take }) {
         <small>${note}</small>
         <span class="figures">
           <b>
-            ${isMove ? t("move-free") : priceText(level, isMixed)}
+            ${isMove ? t("move-free") : priceText(levels)}
           </b>
           ${!isMove && wish.quantity > 1 && prices.of(level).amount > 0 && html`
             ${" "}<small>${t("each")}</small>
@@ -161,16 +166,13 @@ export function Offers({ sale, look, wish, offers, take }) {
       .filter(Boolean)
       .join(", ");
     const isOn = seats.every((seat) => selection.chosen.has(seat));
-    const isMixed = seats.some(
-      (seat) => prices.of(model.level[seat]).amount !== prices.of(level).amount,
-    );
     return line({
       key: `${seats}`,
       level,
       title: placesText(places),
       note,
       isOn,
-      isMixed,
+      levels: model.levelsOf(seats),
       isMove: sale.exchange?.keepsLevels({ chosen: new Set(seats) }),
       onClick: () => take(seats),
     });
@@ -182,6 +184,7 @@ export function Offers({ sale, look, wish, offers, take }) {
       level,
       title: name,
       note: t("unreserved"),
+      levels: Array(wish.quantity).fill(level),
       isMove: sale.exchange?.keepsLevels({ areas: new Map([[area, wish.quantity]]) }),
       isOn: selection.areas.get(area) === wish.quantity,
       onClick,
@@ -200,16 +203,19 @@ export function Offers({ sale, look, wish, offers, take }) {
 export function Picked({ sale }) {
   const { model, prices, selection } = sale;
   if (selection.quantity() === 0) return null;
-  const priceText = (/** @type {number} */ level) =>
-    sale.exchange?.keepsLevels(selection) ? t("move-free") : money(prices.of(level));
-  const seatLine = (/** @type {number} */ seat) => {
+  const levels = model.levelsOf(selection.chosen, selection.areas);
+  const full = prices.ofPlaces(levels);
+  const isMove = sale.exchange?.keepsLevels(selection);
+  const priceText = (/** @type {number} */ amount) =>
+    isMove ? t("move-free") : money(discounted({ ...prices.unit, amount }, prices.code));
+  const seatLine = (/** @type {number} */ seat, /** @type {number} */ at) => {
     const place = model.place(seat);
     const remove = () => (selection.toggle(seat), document.getElementById("main")?.focus());
     return html`
       <li class="line" key=${seat}>
         <span>
           <b>${placesText([place])}</b>
-          <small>${sectionText(place.section)} · ${priceText(model.level[seat])}</small>
+          <small>${sectionText(place.section)} · ${priceText(full[at])}</small>
         </span>
         <button
           type="button"
@@ -224,9 +230,12 @@ export function Picked({ sale }) {
   };
   const areaLine = (/** @type {[number, number]} */ [area, value]) => {
     const { name, level } = model.areas[area];
+    const price =
+      (!isMove && tierLeftText(prices, level, Math.min(sale.freeIn(area), selection.limit))) ||
+      priceText(prices.fullOf(level).amount);
     return html`
       <li class="line" key=${name}>
-        <span><b>${name}</b><small>${priceText(level)}</small></span>
+        <span><b>${name}</b><small>${price}</small></span>
         <${Stepper}
           label=${name}
           value=${value}

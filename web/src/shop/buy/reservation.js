@@ -39,15 +39,13 @@ function obstacleOf(error) {
  */
 function usePlaces({ id, sale }, token) {
   const [state, setState] = useState(
-    /** @type {{places?: Schema<"ReservedPlaces">, error?: unknown}} */ ({}),
+    /** @type {{places?: Schema<"ReservedPlaces">, levels?: Schema<"LevelPrice">[], error?: unknown}} */ ({}),
   );
   const read = () =>
     api
       .request("POST", `/event/${id}/reservation/lookup`, { body: { token }, isAnonymous: true })
-      .then(
-        (places) => setState({ places }),
-        (error) => setState({ error }),
-      );
+      .then(async (places) => ({ places, levels: (await api.get(`/event/${id}/price`)).levels }))
+      .then(setState, (error) => setState({ error }));
   useEffect(() => void (token && read()), [sale?.state]);
   return { ...state, read };
 }
@@ -55,7 +53,7 @@ function usePlaces({ id, sale }, token) {
 /** @param {{event: FullEvent}} props */
 export function Reservation({ event }) {
   const { token = "" } = reservationLink(event.id);
-  const { places, error, read } = usePlaces(event, token);
+  const { places, levels, error, read } = usePlaces(event, token);
   const obstacle = token ? obstacleOf(error) : "no-link";
   if (obstacle)
     return html`
@@ -69,7 +67,9 @@ export function Reservation({ event }) {
       </div>
     `;
   if (!places) return html`<${Failure} error=${error} retry=${read} />`;
-  return html`<${Places} event=${event} token=${token} places=${places} read=${read} />`;
+  return html`
+    <${Places} event=${event} token=${token} places=${places} levels=${levels} read=${read} />
+  `;
 }
 
 /**
@@ -77,10 +77,11 @@ export function Reservation({ event }) {
  *   event: FullEvent,
  *   token: string,
  *   places: Schema<"ReservedPlaces">,
+ *   levels: Schema<"LevelPrice">[],
  *   read: () => Promise<void>,
  * }} props
  */
-function Places({ event, token, places, read }) {
+function Places({ event, token, places, levels, read }) {
   const user = useUser();
   const redraw = useRedraw();
   const checkout = useMemo(
@@ -88,7 +89,7 @@ function Places({ event, token, places, read }) {
     [],
   );
   const { wanted } = reservationLink(event.id);
-  const lines = linesOf(places, wanted);
+  const lines = linesOf(places, wanted, levels);
   const sum = (/** @type {"count" | "max"} */ field) =>
     lines.reduce((all, line) => all + line[field], 0);
   const set = (/** @type {Line} */ { key }, /** @type {number} */ count) => {
@@ -168,9 +169,11 @@ function Place({ line, set }) {
       </li>
     `;
   const name = areaText(area?.area);
+  const priceText =
+    line.total === price.amount * count ? money(price) : t("price-from", { price: money(price) });
   return html`
     <li class="line">
-      <span><b>${name}</b> <small class="figures">${money(price)}</small></span>
+      <span><b>${name}</b> <small class="figures">${priceText}</small></span>
       <${Stepper}
         label=${name}
         value=${count}

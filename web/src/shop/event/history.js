@@ -52,6 +52,8 @@ function Tiers({ event, level }) {
     const withoutDate = places ? "tier-places" : "tier-last";
     const end = t(date ? withDate : withoutDate, { count: places ?? 0, date: date ?? "" });
     const isCurrent = index === level.tier;
+    const count = level.remaining_tiers?.[0].places;
+    const current = count ? t("tier-current-left", { count }) : t("tier-current");
     const isPast = index < (level.tier ?? 0);
     return html`
       <li class=${isPast ? "soft" : ""} aria-current=${isCurrent ? "step" : undefined}>
@@ -61,7 +63,7 @@ function Tiers({ event, level }) {
         </span>${" "}
         <span class="figures">
           ${money({ ...level.price, amount })}${" "}
-          <small>${isCurrent ? t("tier-current") : isPast && t("tier-past")}</small>
+          <small>${isCurrent ? current : isPast && t("tier-past")}</small>
         </span>
       </li>
     `;

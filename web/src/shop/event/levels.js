@@ -26,7 +26,32 @@ export function atPrice(level, amount = level.price.amount) {
   const tier = [prices.indexOf(amount, level.tier), prices.lastIndexOf(amount)].find(
     (index) => index >= 0,
   );
-  return { ...level, price: { ...level.price, amount }, tier };
+  return { ...level, price: { ...level.price, amount }, tier, remaining_tiers: undefined };
+}
+
+/**
+ * The level without the tiers that end by the opening of the sale, which the public never gets.
+ * @param {Schema<"LevelPrice">} level
+ * @param {string} [opening]
+ * @returns {Schema<"LevelPrice">}
+ */
+export function atOpening(level, opening = "") {
+  if (level.opening_price === undefined) return level;
+  const all = tiersOf(level);
+  const tiers = all.slice(
+    all.findLastIndex(({ until = "" }) => Date.parse(until) <= Date.parse(opening)) + 1,
+  );
+  const prices = tiers.map(({ price }) => price);
+  const priced = (/** @type {number} */ amount) => ({ ...level.price, amount });
+  return {
+    ...level,
+    policy: { ...level.policy, tiers },
+    price: priced(level.opening_price),
+    floor: priced(Math.min(...prices)),
+    ceiling: priced(Math.max(...prices)),
+    tier: prices.indexOf(level.opening_price),
+    remaining_tiers: undefined,
+  };
 }
 
 /**

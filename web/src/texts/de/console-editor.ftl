@@ -248,7 +248,10 @@ c-tier-early = Early Bird
 c-tier-regular = Vorverkauf
 c-tier-door = Abendkasse
 c-tier-number = Phase { $number }
-c-tier-current = In Phasen: { $name }
+c-tier-current = In Phasen: { $name }{ $left ->
+    [0] {""}
+   *[other] , noch { $left }
+}
 c-tier-places = Tickets zu diesem Preis
 c-tier-until = Bis
 c-tier-applies = Gilt für

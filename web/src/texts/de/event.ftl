@@ -81,6 +81,7 @@ tier-places-until = { tier-places }, gilt längstens bis { $date }
 tier-no-date = zu einem noch offenen Termin
 tier-last = Bis zum Verkaufsende
 tier-current = Aktueller Preis
+tier-current-left = Aktueller Preis, noch { $count }
 tier-past = Beendet
 
 fact-exchange = Umtausch

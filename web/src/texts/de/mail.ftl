@@ -555,6 +555,12 @@ factor-set =
 
     Wenn du das nicht warst, kennt jemand dein Passwort. Bitte sofort einen Admin, dein Konto zu sperren.
     .subject = Dein Konto hat einen neuen zweiten Faktor
+guest-claimed =
+    Für diese Adresse wurde ein Konto angelegt, mit dem Link aus einer E-Mail zu deinen Tickets. Diese Tickets sind jetzt in diesem Konto, und der Link öffnet sie nicht mehr.
+
+    Wenn du das nicht warst, wähle sofort „Passwort vergessen?“ und lege ein neues Passwort fest. Dann hast nur du Zugang:
+    { $link }
+    .subject = Für deine Tickets wurde ein Konto angelegt
 factor-removed =
     Ein Admin hat den zweiten Faktor deines Kontos entfernt. Melde dich mit deinem Passwort an, und richte einen neuen ein.
 

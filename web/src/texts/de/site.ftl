@@ -76,6 +76,7 @@ sale-none-now = Gerade nicht im Verkauf
 about-kept = Einige Plätze sind für Tickets zurückgehalten, die für mehrere Termine gelten. Was bis { $date } nicht verkauft ist, kommt danach hier in den Verkauf.
 kept-buy = { $name } kaufen
 sale-few = Noch { $count }
+sale-tier-left = Noch { $count } zu { $price }, danach { $next }
 refunds-staff = Erstattungen gibt es beim Veranstalter. Bei einer Absage bekommst du dein Geld zurück.
 refunds-nobody = Keine Erstattung, außer bei einer Absage.
 bundle-same-seat = Du zahlst einmal und hast an allen Terminen denselben Platz.

@@ -248,7 +248,10 @@ c-tier-early = Early bird
 c-tier-regular = Regular
 c-tier-door = At the door
 c-tier-number = Tier { $number }
-c-tier-current = In tiers: { $name }
+c-tier-current = In tiers: { $name }{ $left ->
+    [0] {""}
+   *[other] , { $left } left
+}
 c-tier-places = Tickets at this price
 c-tier-until = Until
 c-tier-applies = Applies to

@@ -81,6 +81,7 @@ tier-places-until = { tier-places }, or on { $date } at the latest
 tier-no-date = a date to be announced
 tier-last = Until sales end
 tier-current = Current price
+tier-current-left = Current price, { $count } left
 tier-past = Ended
 
 fact-exchange = Exchange

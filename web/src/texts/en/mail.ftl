@@ -541,6 +541,12 @@ factor-set =
 
     If it was not you, someone else knows your password. Ask an admin to suspend your account now.
     .subject = Your account has a new second factor
+guest-claimed =
+    An account was created for this address, with the link in an e-mail about your tickets. Those tickets are now in that account, and the link no longer opens them.
+
+    If it was not you, choose "Lost your password?" now and set a new password. Then only you have access:
+    { $link }
+    .subject = An account was created for your tickets
 factor-removed =
     An admin removed the second factor of your account. Log in with your password, and set up a new one.
 

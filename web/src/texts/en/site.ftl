@@ -76,6 +76,7 @@ sale-none-now = None on sale right now
 about-kept = Some places are kept for tickets that cover several dates. Those that are not sold by { $date } then go on sale here.
 kept-buy = Buy { $name }
 sale-few = { $count } left
+sale-tier-left = { $count } left at { $price }, then { $next }
 refunds-staff = Ask the organiser for refunds. If the event is cancelled, you get your money back.
 refunds-nobody = No refunds, unless the event is cancelled.
 bundle-same-seat = You pay once, and have the same seat on all dates.

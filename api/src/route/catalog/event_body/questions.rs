@@ -32,6 +32,9 @@ pub struct QuestionBody {
     required: Option<bool>,
     /// Whether it is asked; by default, it is.
     active: Option<bool>,
+    /// Ignored, so that a question can be sent back as it was read.
+    #[serde(rename = "first_label")]
+    _first_label: Option<String>,
 }
 
 /// Sets an event's questions. Those of a published event have answers, so they keep their ids, and
@@ -42,6 +45,14 @@ pub fn apply(bodies: &[QuestionBody], check: &mut Check, event: &mut Event) {
     let mut all =
         Vec::from_iter(bodies.iter().enumerate().map(|(at, body)| body.question(check, at)));
     give_ids(&mut all, bodies, published);
+    for (new, body) in all.iter_mut().zip(bodies) {
+        let is_known = body.id.is_some() || !published.is_empty();
+        let is_same =
+            |old: &&Question| if is_known { old.id == new.id } else { old.reads_same_as(new) };
+        if let Some(old) = event.questions().iter().find(is_same) {
+            new.take_origin(old);
+        }
+    }
 
     for (at, new) in all.iter().enumerate() {
         let Some(old) = published.iter().find(|old| old.id == new.id) else { continue };
@@ -68,7 +79,8 @@ pub fn apply(bodies: &[QuestionBody], check: &mut Check, event: &mut Event) {
 fn give_ids(sent: &mut [Question], bodies: &[QuestionBody], published: &[Question]) {
     let mut taken = Vec::from_iter(bodies.iter().filter_map(|body| body.id.map(QuestionId)));
     for (new, _) in sent.iter_mut().zip(bodies).filter(|(_, body)| body.id.is_none()) {
-        let same = published.iter().filter(|old| old.asks_same_as(new) && !taken.contains(&old.id));
+        let same =
+            published.iter().filter(|old| old.reads_same_as(new) && !taken.contains(&old.id));
         let is_free =
             |id: &QuestionId| !taken.contains(id) && published.iter().all(|old| old.id != *id);
         let free = (0..=u8::MAX).map(QuestionId).find(is_free);
@@ -93,6 +105,7 @@ impl QuestionBody {
                 .collect(),
             is_required: self.required.unwrap_or(false),
             is_active: self.active.unwrap_or(true),
+            first_label: None,
         }
     }
 }

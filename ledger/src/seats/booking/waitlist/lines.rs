@@ -23,7 +23,8 @@ pub(crate) struct Lines {
     /// No line is empty.
     lines: BTreeMap<Line, CowSet<Waiting>>,
     resting: CowSet<(Obstacle, UserId)>,
-    /// The prices of the levels by which the lines were formed, ascending.
+    /// The prices by which the lines were formed, ascending: those of the levels and of their
+    /// remaining tiers.
     prices: Vec<u64>,
     /// The limits of tickets and of lapses at which buyers rest.
     limits: (u32, u32),
@@ -34,7 +35,7 @@ pub(crate) struct Lines {
 /// What the buyers in a line have in common.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Line {
-    /// How many of the cheapest levels they can afford.
+    /// How many of the lowest prices they can afford.
     pub(crate) levels: usize,
     pub(crate) quantity: u32,
     /// The key of their address or network, if that has been at its limit.
@@ -86,10 +87,10 @@ impl Lines {
     pub(crate) fn update(&mut self, mut prices: Vec<u64>, limits: (u32, u32), now: Steady) {
         prices.sort_unstable();
         let mut affected = BTreeSet::new();
-        for (at, &new) in
-            prices.iter().enumerate().filter(|&(at, new)| self.prices.get(at) != Some(new))
-        {
-            let old = self.prices.get(at).copied().unwrap_or(u64::MAX);
+        let count = prices.len().max(self.prices.len());
+        for at in (0..count).filter(|&at| self.prices.get(at) != prices.get(at)) {
+            let [old, new] =
+                [&self.prices, &prices].map(|all| all.get(at).map_or(u64::MAX, |price| *price));
             let between = self
                 .by_price
                 .starting_at((old.min(new), UserId(0)))

@@ -7,6 +7,7 @@ use super::{NO_PLACE, Waiting, WaitlistEntry};
 use crate::command::{Choice, Delivery};
 use crate::digest::RecordHasher;
 use crate::ids::{HoldId, UserId};
+use crate::model::plan::LevelIndex;
 use crate::outcome::Rejection;
 use crate::seats::booking::hold::{Buyer, Picked};
 use crate::seats::queue::Queue;
@@ -38,9 +39,11 @@ impl Transaction<'_> {
     pub(crate) fn offer_seats(&mut self) {
         self.mark_sold_out();
         while core::mem::take(&mut self.sale.waitlist.is_outdated) && self.has_offers() {
-            let prices = self.sale.prices();
+            let levels = (0..self.sale.terms.prices.len() as u16).map(LevelIndex);
+            let tiers = levels.flat_map(|level| self.sale.remaining_tiers(level));
+            let prices = tiers.map(|tier| tier.price).collect();
             let limits = (self.sale.terms.per_user_limit, self.sale.terms.abandoned_holds_max);
-            self.sale.waitlist.lines.update(prices.to_vec(), limits, self.now.steady);
+            self.sale.waitlist.lines.update(prices, limits, self.now.steady);
             let mut turns: BTreeMap<Waiting, Line> = self.sale.waitlist.lines.firsts().collect();
             let mut unfit = BTreeSet::new();
             while let Some((next, line)) = turns.pop_first() {

@@ -19,7 +19,8 @@ const CODES: [&str; 4] = [
 ];
 
 /// They begin at a price of 40, and need level 2.
-const POLICIES: [&str; 4] = [
+const POLICIES: [&str; 5] = [
+    "tiers:1=4000,Flash/3=3500,rest=5500",
     "scarcity",
     "scarcity:floor=2000/ceiling=5500/unit=1",
     "tiers:Early/2/150s=4000,Regular/3/90000s=4500,Door=5500",
