@@ -146,8 +146,8 @@ async fn a_killed_leader_leaves_no_gap_and_no_difference() {
     webhook_took_everything(&staff, &receiver, &hook, &event).await;
 }
 
-/// Checks that a coordinator's webhook received exactly the changes that they can read, in order
-/// and byte for byte.
+/// Checks that a coordinator's webhook received exactly the changes that they can read, byte for
+/// byte.
 async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str, event: &str) {
     let own = read_all(staff, &format!("type=order.confirmed,ticket.issued&event={event}")).await;
     assert_eq!(own.len(), 32, "an order and a ticket for each of 16 seats");
@@ -157,8 +157,8 @@ async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str
     })
     .await;
     assert_eq!(
-        taken.iter().map(|message| &message.body).collect::<Vec<_>>(),
-        own.iter().collect::<Vec<_>>()
+        taken.iter().map(|message| &message.body).collect::<BTreeSet<_>>(),
+        own.iter().collect::<BTreeSet<_>>()
     );
     assert!(taken.iter().all(|message| message.header("webhook-id") == message.json()["id"]
         && message.header("webhook-signature").starts_with("v1,")));
@@ -314,6 +314,40 @@ async fn server_sent_events_resume_where_they_were() {
         }
     }
     assert!(ids.len() > 8 && ids.values().all(|count| *count == 1), "{ids:?}");
+}
+
+#[tokio::test]
+async fn a_message_that_fails_holds_up_no_other_order_and_shows_as_lag() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &Terms::free(5)).await;
+    let receiver = Receiver::start(200).await.expect("a receiver");
+    let wanted =
+        json!({"url": receiver.url(), "types": ["seat.held", "seat.sold"], "event": event});
+    let path = format!("/webhook/{}", shop::id(&staff.post("/webhook", &wanted).await.expect(201)));
+    let accepted = async |count: usize| {
+        let all = shop::eventually("the messages", TIMEOUT, async || {
+            Some(receiver.accepted()).filter(|all| all.len() >= count)
+        });
+        let line = |one: Value| format!("{} {}", one["data"]["state"], one["data"]["seats"][0]);
+        Vec::from_iter(all.await.iter().map(|one| line(one.json()).replace('"', "")))
+    };
+    let has_lag = async |expected: bool| {
+        shop::eventually("the lag", TIMEOUT, async || {
+            let lag = staff.get(&path).await.expect(200)["lag_s"].as_u64().expect("a number");
+            ((lag > 0) == expected).then_some(())
+        })
+        .await;
+    };
+
+    receiver.refuse(Some("[1]"));
+    shop::buy(&buyer(1), &event, 1).await;
+    shop::buy(&buyer(1), &event, 3).await;
+    assert_eq!(accepted(2).await, ["held 3", "sold 3"]);
+    has_lag(true).await;
+
+    receiver.refuse(None);
+    assert_eq!(accepted(4).await[2..], ["held 1", "sold 1"]);
+    has_lag(false).await;
 }
 
 #[tokio::test]

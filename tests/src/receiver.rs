@@ -35,6 +35,7 @@ impl Message {
 struct Inbox {
     status: AtomicU16,
     messages: Mutex<Vec<Message>>,
+    refused: Mutex<Option<&'static str>>,
 }
 
 /// It runs as long as the runtime of its test.
@@ -65,6 +66,11 @@ impl Receiver {
     /// Changes the status of the responses.
     pub fn set_status(&self, status: u16) {
         self.inbox.status.store(status, Ordering::SeqCst);
+    }
+
+    /// Responds with 500 to the requests whose body contains this text.
+    pub fn refuse(&self, text: Option<&'static str>) {
+        *self.inbox.refused.lock().unwrap_or_else(PoisonError::into_inner) = text;
     }
 
     /// All requests so far.
@@ -110,7 +116,9 @@ async fn serve(mut stream: TcpStream, inbox: Arc<Inbox>) -> Option<()> {
         }
         let body = String::from_utf8_lossy(&bytes[head_end..end]).into_owned();
         let sent = bytes.drain(..end).skip(head_end).collect();
-        let status = inbox.status.load(Ordering::SeqCst);
+        let refused = *inbox.refused.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_refused = refused.is_some_and(|text| body.contains(text));
+        let status = if is_refused { 500 } else { inbox.status.load(Ordering::SeqCst) };
         let message = Message { head, body, bytes: sent, taken: (200..300).contains(&status) };
         inbox.messages.lock().unwrap_or_else(PoisonError::into_inner).push(message);
         stream

@@ -56,6 +56,46 @@ scenario("a fan finds an event with the keyboard, and sees its price move", asyn
   await heading(page, `“${name}”`);
 });
 
+scenario("a party that is larger than its tier sees its total before it holds", async (device) => {
+  const tiers = [{ places: 3, price: 2000 }, { price: 3000 }];
+  const pricing = [{ type: "tiers", tiers }];
+  const seated = await createEvent({ prices: { Front: 2000, Back: 1000 }, pricing });
+  await buy(await createPerson({ isGuest: true }), seated, [0, 1]);
+  const page = await device();
+  await page.goto(`/e/${seated.id}`);
+  await page.getByText("Current price, 1 left").waitFor();
+  await assertAccessible(page);
+  await page.getByText("Choose seats").click();
+  await page.locator(".offer", { hasText: "up to €30" }).first().click();
+  await page.locator(".bar").getByText("€50.00").waitFor();
+  await assertAccessible(page);
+
+  const plan = { generate: { shape: "general", capacity: 100 } };
+  const club = await createEvent({ plan, prices: [2000], pricing });
+  const phone = await device(PHONE);
+  await phone.goto(`/e/${club.id}`);
+  await phone.getByText("3 left at €20, then €30").waitFor();
+  for (let count = 0; count < 3; count++) await press(phone, "More");
+  await phone.locator(".bar").getByText("€60.00").waitFor();
+  await buy(await createPerson({ isGuest: true }), club, { areas: [{ area: 0, quantity: 2 }] });
+  await phone.getByText("1 left at €20, then €30").waitFor();
+  await phone.getByText("The new total is €80.00.").waitFor();
+  await assertAccessible(phone);
+  await continueAsGuest(phone);
+  await phone.locator(PAY, { hasText: "€80.00" }).waitFor();
+});
+
+scenario("the public sees the price that it will pay at the opening", async (device) => {
+  const until = new Date(Date.now() + 7 * 86_400_000).toISOString();
+  const tiers = [{ name: "Subscribers", until, price: 8500 }, { price: 10_000 }];
+  const event = await createEvent({ on_sale_at: until, pricing: [{ type: "tiers", tiers }] });
+  const page = await device(PHONE);
+  await page.goto(`/e/${event.id}`);
+  await page.locator(".levels b", { hasText: "€100" }).waitFor();
+  assert.doesNotMatch(await page.locator("main").innerText(), /€85/);
+  await assertAccessible(page);
+});
+
 scenario("a price rises while a guest types, who then accepts the new total", async (device) => {
   const event = await createEvent({ pricing: [{ type: "scarcity", ceiling: 8600, unit: 1 }] });
   const page = await device();

@@ -1,13 +1,14 @@
 //! The queues of notices. Notices are removed one by one, so that one whose e-mail is refused does
 //! not hold up those behind it.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{NOTICE, NOTICES, Notice, hash_record};
 use crate::digest::Accumulator;
+use crate::ids::EventId;
 use crate::time::Steady;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -43,6 +44,8 @@ pub struct QueuedNotice {
 #[derive(Clone, Debug, Default)]
 pub struct Notices {
     queues: [BTreeMap<u64, Arc<QueuedNotice>>; 3],
+    /// The bulk queue again, by event. None is empty.
+    bulk: BTreeMap<Option<EventId>, BTreeMap<u64, Arc<QueuedNotice>>>,
     next_number: u64,
     digest: Accumulator,
 }
@@ -51,6 +54,26 @@ impl Notices {
     /// The notices of a queue, oldest first.
     pub fn waiting(&self, mail: Mail) -> impl ExactSizeIterator<Item = &QueuedNotice> {
         self.queues[mail as usize].values().map(|queued| &**queued)
+    }
+
+    /// The notices of a queue in the order in which to send them, each with its turn. In the bulk
+    /// queue, each event has one notice in a turn, so that a stadium does not hold up a club.
+    pub fn in_turns(&self, mail: Mail) -> impl Iterator<Item = (usize, &QueuedNotice)> {
+        let is_bulk = mail == Mail::Bulk;
+        let mut lines: VecDeque<_> = if is_bulk {
+            self.bulk.values().map(|line| line.values().enumerate()).collect()
+        } else {
+            [self.queues[mail as usize].values().enumerate()].into()
+        };
+        core::iter::from_fn(move || {
+            while let Some(mut line) = lines.pop_front() {
+                if let Some((turn, queued)) = line.next() {
+                    lines.push_back(line);
+                    return Some((if is_bulk { turn } else { 0 }, &**queued));
+                }
+            }
+            None
+        })
     }
 
     pub fn get(&self, number: u64) -> Option<&Notice> {
@@ -65,15 +88,24 @@ impl Notices {
     /// Returns false if the number was taken.
     pub(super) fn insert(&mut self, queued: QueuedNotice) -> bool {
         self.digest.add(hash_record(NOTICE, &queued));
-        self.queues[queued.notice.news.mail() as usize]
-            .insert(queued.number, Arc::new(queued))
-            .is_none()
+        let mail = queued.notice.news.mail();
+        let queued = Arc::new(queued);
+        if mail == Mail::Bulk {
+            let line = self.bulk.entry(queued.notice.event).or_default();
+            line.insert(queued.number, Arc::clone(&queued));
+        }
+        self.queues[mail as usize].insert(queued.number, queued).is_none()
     }
 
     pub(super) fn remove(&mut self, numbers: &[u64]) {
         for number in numbers {
             if let Some(queued) = self.queues.iter_mut().find_map(|queue| queue.remove(number)) {
                 self.digest.remove(hash_record(NOTICE, &*queued));
+                let event = queued.notice.event;
+                let line = self.bulk.get_mut(&event);
+                if line.is_some_and(|line| line.remove(number).is_some() && line.is_empty()) {
+                    self.bulk.remove(&event);
+                }
             }
         }
     }

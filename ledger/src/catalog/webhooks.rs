@@ -161,6 +161,7 @@ impl CatalogLedger {
             return;
         };
         let mut cursor = WebhookCursor { recent: old.recent.clone(), ..begin(hook.id, report.to) };
+        cursor.waiting_since = report.waiting_since;
 
         // A retried message has only one line.
         cursor
@@ -202,6 +203,7 @@ fn begin(webhook: WebhookId, after: ChangeId) -> WebhookCursor {
         failing_since,
         next_try,
         recent: alloc::vec::Vec::new(),
+        waiting_since: None,
     }
 }
 

@@ -128,7 +128,9 @@ levels!(KeyCommand { 1: Revoke; 2: Create; });
 levels!(ClusterCommand { 2: Claim EndClaim; });
 levels!(ErasureCommand { 2: Close ForgetAddress Reopen Decide Finish; });
 levels!(AccessCommand { 1: EnrolTotp UseTotp RemoveTotp Suspend; });
-levels!(WebhookCommand { 2: Put Rotate Delete Seek Report MarkNotified; });
+levels!(WebhookCommand { 2: Put Rotate Delete Seek Report MarkNotified; } else {
+    Self::Report(report) if report.waiting_since.is_some() => FeatureLevel::THIRD,
+});
 // A node joins only after the rise, so its data directory is never one of level 1.
 levels!(MemberCommand { 1: Found Invite Runs Activate Drain Undrain Remove Gone; 2: Join; });
 levels!(BackupCommand { 1: Ask Note Restored Shipped Activate; 2: Reconciled; });

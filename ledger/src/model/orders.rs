@@ -38,8 +38,8 @@ pub use funds::{INSUFFICIENT_FUNDS, REFUND_TRIES_MAX};
 pub use movements::{Movement, Takings};
 pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
-pub(crate) use refund::round_to_step;
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
+pub(crate) use refund::{REPEATED, round_to_step};
 pub use returns::{Parts, Return, ShareTotals};
 
 use super::bundles::BundleOrigin;

@@ -111,7 +111,7 @@ pub struct WebhookCursor {
     /// The last change that was delivered or filtered out.
     #[n(1)]
     pub after: ChangeId,
-    /// The number of failures in a row for the next change.
+    /// The number of reports in a row that the next change has failed.
     #[n(2)]
     pub failures: u32,
     /// The time of the first of these failures; 0 = none.
@@ -124,6 +124,9 @@ pub struct WebhookCursor {
     /// The latest deliveries, oldest first.
     #[n(5)]
     pub recent: Vec<WebhookDelivery>,
+    /// See [`WebhookReport::waiting_since`].
+    #[n(6)]
+    pub waiting_since: Option<Timestamp>,
 }
 
 /// A report of a group's leader about a webhook. It has an effect only if the cursor is still at
@@ -138,9 +141,12 @@ pub struct WebhookReport {
     pub to: ChangeId,
     #[n(3)]
     pub deliveries: Vec<WebhookDelivery>,
-    /// The time of the next attempt, if the last one failed.
+    /// The time of the next attempt, if the oldest change that has not arrived has failed.
     #[n(4)]
     pub next_try: Option<Timestamp>,
+    /// The time of the oldest change that has not arrived. From feature level 3 on.
+    #[n(5)]
+    pub waiting_since: Option<Timestamp>,
 }
 
 /// Commands for webhooks.
@@ -229,6 +235,12 @@ impl Webhooks {
     /// The positions of a webhook in all groups.
     pub fn cursors(&self, id: WebhookId) -> impl Iterator<Item = &Arc<WebhookCursor>> {
         self.cursors.range((id, 0)..=(id, u32::MAX)).map(|(_, cursor)| cursor)
+    }
+
+    /// For how long a webhook's oldest change has been waiting for its delivery.
+    pub fn lag(&self, id: WebhookId, now: Timestamp) -> Millis {
+        let oldest = self.cursors(id).filter_map(|cursor| cursor.waiting_since).min();
+        oldest.map_or(Millis(0), |at| now.since(at))
     }
 
     pub(crate) fn len(&self) -> usize {

@@ -123,7 +123,8 @@ impl SeatLedger {
             "the deadlines of attempts do not match the orders"
         );
         must!(
-            (&fresh.refunds, &fresh.unfunded) == (&schedule.refunds, &schedule.unfunded),
+            (&fresh.refunds, &fresh.bulk_refunds, &fresh.unfunded)
+                == (&schedule.refunds, &schedule.bulk_refunds, &schedule.unfunded),
             "the open refunds do not match the orders"
         );
         must!(

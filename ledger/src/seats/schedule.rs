@@ -27,8 +27,10 @@ pub(crate) struct Schedule {
     pub(crate) owed: BTreeSet<OrderPart<AttemptId>>,
     /// When attempts fail, unless they are decided before.
     pub(crate) give_ups: BTreeSet<AttemptDeadline>,
-    /// Refunds to request from the provider.
+    /// Refunds to request from the provider, one by one.
     pub(crate) refunds: BTreeSet<OrderPart<RefundId>>,
+    /// Those that were requested in bulk, such as for a cancelled event.
+    pub(crate) bulk_refunds: BTreeSet<OrderPart<RefundId>>,
     /// Refunds that wait for the house's balance. They are not in `refunds`, so that they hold up
     /// none of those.
     pub(crate) unfunded: BTreeMap<OrderPart<RefundId>, Unfunded>,
@@ -156,7 +158,9 @@ impl Schedule {
         for refund in &order.refunds {
             let key = OrderPart { id: refund.id, event, order: order.id };
             let is_unsent = refund.is_unsent();
-            set(&mut self.refunds, key, is_unsent && !refund.waits_for_funds());
+            let is_due = is_unsent && !refund.waits_for_funds();
+            set(&mut self.refunds, key, is_due && !refund.is_bulk());
+            set(&mut self.bulk_refunds, key, is_due && refund.is_bulk());
             if refund.waits_for_funds() {
                 self.unfunded.insert(key, Unfunded { amount: refund.amount, is_unsent });
             } else {

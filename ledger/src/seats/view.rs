@@ -4,6 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::ops::Bound::{Excluded, Unbounded};
 
 use super::schedule::{OrderPart, Schedule};
 use super::{EventSale, OpenExchange, OrderView, SeatLedger};
@@ -182,10 +183,13 @@ impl SeatLedger {
         })
     }
 
-    /// Refunds to request from the provider, ordered by id, at most `max`. Their payments have been
-    /// captured.
+    /// Refunds to request from the provider, ordered by id: at most `max` single ones, and then as
+    /// many bulk ones. Their payments have been captured.
     pub fn open_refunds(&self, max: usize) -> Vec<OpenRefund> {
-        self.with_schedule(|schedule| self.refunds_of(&schedule.refunds, RefundId(0), max))
+        self.with_schedule(|schedule| {
+            let kinds = [&schedule.refunds, &schedule.bulk_refunds].into_iter();
+            kinds.flat_map(|refunds| self.refunds_of(refunds, RefundId(0), max)).collect()
+        })
     }
 
     /// The refunds that the provider has turned down for lack of funds.
@@ -279,9 +283,15 @@ impl SeatLedger {
         })
     }
 
-    /// The first event with orders to refund, because it or one of its dates is cancelled.
-    pub fn refund_backlog(&self) -> Option<EventId> {
-        self.with_schedule(|schedule| schedule.backlog.first().map(|first| first.0))
+    /// The events with orders to refund, because they or one of their dates are cancelled.
+    pub fn refund_backlog(&self) -> Vec<EventId> {
+        self.with_schedule(|schedule| {
+            let first = schedule.backlog.first();
+            let next = |&&(event, _): &&(EventId, OrderId)| {
+                schedule.backlog.range((Excluded((event, OrderId(u128::MAX))), Unbounded)).next()
+            };
+            core::iter::successors(first, next).map(|(event, _)| *event).collect()
+        })
     }
 
     /// Whether the plan is stored completely, so that events can be created on it.

@@ -21,6 +21,17 @@ use tokio::time::{Instant, sleep};
 /// when the account's limit is reached.
 const URGENT_AHEAD: Duration = Duration::from_millis(750);
 const BACKGROUND_AHEAD: Duration = Duration::from_millis(400);
+const BULK_AHEAD: Duration = Duration::from_millis(200);
+
+tokio::task_local! {
+    /// Whether the requests of a future are part of work for thousands of orders. They then wait in
+    /// a line of their own, and take only the capacity that others leave.
+    pub static IS_BULK: bool;
+}
+
+fn is_bulk() -> bool {
+    IS_BULK.try_with(|is_bulk| *is_bulk).unwrap_or(false)
+}
 
 /// The pause of a request that got no reservation.
 pub const PAUSE: Duration = Duration::from_millis(150);
@@ -87,11 +98,17 @@ struct Endpoint {
     backoff: Option<(f64, Instant)>,
     /// Requests wait here in order while the limit is reached. Each holds a clone.
     line: Arc<tokio::sync::Mutex<()>>,
+    bulk_line: Arc<tokio::sync::Mutex<()>>,
 }
 
 impl Endpoint {
+    /// The line of the current request.
+    fn line(&self) -> &Arc<tokio::sync::Mutex<()>> {
+        if is_bulk() { &self.bulk_line } else { &self.line }
+    }
+
     fn has_line(&self) -> bool {
-        Arc::strong_count(&self.line) > 1
+        Arc::strong_count(self.line()) > 1
     }
 
     fn count_accepted(&mut self, change: f64) -> f64 {
@@ -153,7 +170,8 @@ impl Pacer {
     /// A line moves by one request per round trip to the [`GlobalLimiter`], so it forms only when a
     /// request gets no reservation. Later requests then wait behind that one.
     pub async fn acquire(&self, endpoint: &str, is_urgent: bool) {
-        let ahead = if is_urgent { URGENT_AHEAD } else { BACKGROUND_AHEAD };
+        let usual = if is_urgent { URGENT_AHEAD } else { BACKGROUND_AHEAD };
+        let ahead = if is_bulk() { BULK_AHEAD } else { usual };
         let has_line = self.with_endpoint(endpoint, |endpoint| endpoint.has_line());
         let wait = if !has_line && let Some(wait) = self.reserve_everywhere(endpoint, ahead).await {
             wait
@@ -173,7 +191,7 @@ impl Pacer {
     }
 
     async fn reserve_in_line(&self, endpoint: &str, ahead: Duration) -> Duration {
-        let line = self.with_endpoint(endpoint, |endpoint| Arc::clone(&endpoint.line));
+        let line = self.with_endpoint(endpoint, |endpoint| Arc::clone(endpoint.line()));
         let _first = line.lock().await;
         loop {
             if let Some(wait) = self.reserve_everywhere(endpoint, ahead).await {
@@ -231,6 +249,25 @@ mod tests {
             assert!(tokio::join!(captures, buyer).1);
             assert_eq!(begun.elapsed().as_secs(), seconds);
         }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn bulk_work_uses_the_whole_rate_and_delays_no_other_request() {
+        let pacer = Pacer::new(RateLimits::STRIPE);
+        let begun = Instant::now();
+        let bulk =
+            join_all((0..1_500).map(|_| IS_BULK.scope(true, pacer.acquire("refund", false))));
+        let fan = async {
+            sleep(Duration::from_secs(3)).await;
+            let asked = Instant::now();
+            for _ in 0..3 {
+                pacer.acquire("refund", false).await;
+            }
+            asked.elapsed()
+        };
+        let (_, waited) = tokio::join!(bulk, fan);
+        assert!(waited < Duration::from_secs(1), "{waited:?}");
+        assert_eq!(begun.elapsed().as_secs(), 62);
     }
 
     /// A node that keeps the reservations, and takes this long to respond.

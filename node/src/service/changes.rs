@@ -1,5 +1,6 @@
 //! The change feed and customers' webhooks.
 
+mod dispatcher;
 mod feed;
 pub mod webhooks;
 pub mod webhooks_worker;

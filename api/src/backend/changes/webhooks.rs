@@ -38,6 +38,8 @@ pub struct WebhookView {
     pub webhook: Arc<Webhook>,
     /// Since when its deliveries have been failing.
     pub failing_since: Option<Timestamp>,
+    /// For how long its oldest change has been waiting, in seconds.
+    pub lag_s: u64,
     /// Its secret, in the responses that may contain it.
     pub secret: Option<String>,
 }

@@ -310,6 +310,8 @@ struct WebhookOut<'a> {
     /// Since when deliveries have been failing.
     #[serde(skip_serializing_if = "Option::is_none")]
     failing_since: Option<Rfc3339>,
+    /// The age of the oldest change that has not arrived yet, in seconds; 0 if all have.
+    lag_s: u64,
     /// When the webhook was disabled, after three days of failures.
     #[serde(skip_serializing_if = "Option::is_none")]
     disabled_at: Option<Rfc3339>,
@@ -333,6 +335,7 @@ impl<'a> WebhookOut<'a> {
             active: hook.active,
             created_at: Rfc3339(hook.created_at),
             failing_since: view.failing_since.map(Rfc3339),
+            lag_s: view.lag_s,
             disabled_at: hook.disabled_at.map(Rfc3339),
             old_secret_until: (hook.old_secret_until.0 > 0)
                 .then_some(Rfc3339(hook.old_secret_until)),

@@ -494,6 +494,26 @@ fn notices_survive_encoding() {
 }
 
 #[test]
+fn the_bulk_e_mails_of_events_take_turns() {
+    let mut ledger = AccountLedger::fresh();
+    let ended =
+        |user: u128, event| Delivery::WaitlistEnded { user: UserId(user), event: EventId(event) };
+    deliver(&mut ledger, (1..=100).map(|user| ended(user, 900)).chain([ended(7, 901)]).collect());
+    let first = |ledger: &AccountLedger| {
+        let notices = ledger.notices().in_turns(Mail::Bulk).take(3);
+        Vec::from_iter(notices.map(|(turn, queued)| (turn, queued.number)))
+    };
+    assert_eq!(first(&ledger), [(0, 0), (0, 100), (1, 1)]);
+    apply_recorded(
+        &mut ledger,
+        Timestamp(99),
+        &AccountCommand::Mailed { numbers: vec![0, 100] },
+        &mut vec![],
+    );
+    assert_eq!(first(&ledger), [(0, 1), (1, 2), (2, 3)]);
+}
+
+#[test]
 fn everyone_on_a_waiting_list_is_told_of_a_cancellation_once() {
     let mut ledger = AccountLedger::fresh();
     deliver(

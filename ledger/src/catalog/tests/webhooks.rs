@@ -79,6 +79,7 @@ fn report(from: u64, to: u64, failed: bool) -> CatalogCommand {
         to,
         deliveries,
         next_try,
+        waiting_since: failed.then_some(Timestamp(1)),
     }))
 }
 
@@ -203,6 +204,7 @@ fn malformed_webhooks_are_refused_and_their_number_is_limited() {
         to: place(2, 1),
         deliveries: vec![],
         next_try: None,
+        waiting_since: None,
     };
     assert_eq!(
         apply(&mut ledger, 4, &CatalogCommand::Webhook(WebhookCommand::Report(far))),

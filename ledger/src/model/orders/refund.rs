@@ -115,10 +115,18 @@ pub struct RefundReport {
     pub try_number: Option<u32>,
 }
 
+/// The reason of the refunds that staff repeat for many orders in one step.
+pub(crate) const REPEATED: &str = "a failed refund is repeated";
+
 impl Refund {
+    /// Whether it was requested together with those of many other orders.
+    pub fn is_bulk(&self) -> bool {
+        (self.by == Actor::System && self.replaced_by.is_none()) || &*self.reason == REPEATED
+    }
+
     /// A refund without tickets that the provider does not have yet. A refund of zero is done at
     /// once.
-    pub(crate) fn new(id: RefundId, amount: u64, by: Actor, reason: &str, at: Timestamp) -> Self {
+    pub fn new(id: RefundId, amount: u64, by: Actor, reason: &str, at: Timestamp) -> Self {
         let state = if amount == 0 { RefundState::Done } else { RefundState::Requested };
         let tickets = Vec::new();
         let code = Arc::default();

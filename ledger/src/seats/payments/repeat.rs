@@ -1,7 +1,7 @@
 //! Staff repeat the refunds of many orders in one step.
 
 use crate::ids::{OrderId, UserId};
-use crate::model::orders::{Actor, Order, Refund};
+use crate::model::orders::{Actor, Order, REPEATED, Refund};
 use crate::outcome::{Reply, SeatOutcome};
 use crate::seats::payments::refund_quote::RefundRequest;
 use crate::seats::transaction::Transaction;
@@ -38,7 +38,7 @@ impl Transaction<'_> {
             refund: order.next_refund_id(self.now.at),
             amount: Some(owed),
             actor: Actor::Staff(staff),
-            reason: "a failed refund is repeated",
+            reason: REPEATED,
             ..RefundRequest::of_buyer(staff, &[], None, 0)
         };
 

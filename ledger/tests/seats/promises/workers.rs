@@ -98,7 +98,7 @@ impl Theatre {
             self.provider.payments.values_mut().for_each(Payment::settle);
             BUNDLES.into_iter().try_for_each(|bundle| self.work_on_bundle(bundle))?;
             for date in self.dates.created() {
-                if self.dates.ledger(date).refund_backlog() == Some(event_of(date)) {
+                if self.dates.ledger(date).refund_backlog().contains(&event_of(date)) {
                     self.run(date, "refundnext")?;
                 }
                 let expiry = self.dates.sale(date).next_reservation_expiry();

@@ -14,8 +14,8 @@ use super::address::{check_url, is_public};
 const CONNECT_MAX: Duration = Duration::from_secs(2);
 /// Timeout for a whole request.
 const CALL_MAX: Duration = Duration::from_secs(5);
-/// Concurrent requests of this node.
-const CONCURRENCY: usize = 32;
+/// Concurrent requests of this node: several times what one webhook gets from one group.
+const CONCURRENCY: usize = 512;
 /// How much of a response is read so that its connection can be reused. After a longer response the
 /// connection is closed.
 const RESPONSE_BYTES_MAX: usize = 4096;
@@ -33,6 +33,11 @@ impl Sent {
     /// Whether the delivery succeeded.
     pub fn is_delivered(&self) -> bool {
         self.error.is_empty()
+    }
+
+    /// Whether a failure may be due to too many requests.
+    pub fn is_overload(&self) -> bool {
+        matches!(self.status, 0 | 408 | 429 | 502..=504)
     }
 }
 

@@ -10,6 +10,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
+use futures::{StreamExt, stream};
 
 use super::erasure::closes_at;
 use super::questions::review_answers;
@@ -25,6 +26,9 @@ const TAKE_OVER_AFTER: Duration = Duration::from_secs(2);
 /// group.
 const SEARCH_PAUSE_MAX: Duration = Duration::from_secs(60 * 60);
 
+/// Erasures at a time. They share their commits, and one that waits holds up no other.
+const CONCURRENCY: usize = 16;
+
 pub async fn resume(service: Arc<Service>, group: GroupId) {
     let Some(replica) = service.replicas.users.get(&group).cloned() else { return };
     let mut seen: Vec<UserId> = Vec::new();
@@ -36,7 +40,8 @@ pub async fn resume(service: Arc<Service>, group: GroupId) {
             Vec::new()
         };
         seen.retain(|user| pending.contains(user));
-        for user in seen {
+        let service = &*service;
+        let resumed = stream::iter(seen).for_each_concurrent(CONCURRENCY, |user| async move {
             let work = async {
                 match service.resume_erasure(context(), user).await {
                     Ok(_) => tracing::info!(%user, "completed an interrupted erasure"),
@@ -48,7 +53,8 @@ pub async fn resume(service: Arc<Service>, group: GroupId) {
                 Ok(())
             };
             let _ = service.run_item(Worker::Erasures, user, work).await;
-        }
+        });
+        resumed.await;
         seen = pending;
     }
 }
@@ -89,8 +95,12 @@ async fn due_guests(service: &Arc<Service>, group: GroupId) -> Result<Vec<UserId
 async fn erase_all(service: &Service, group: GroupId, guests: Vec<UserId>) -> bool {
     let mut erased = 0_u64;
     let mut is_done = true;
-    for user in guests.into_iter().take_while(|_| leads(service, group)) {
-        match service.run_item(Worker::GuestErasures, user, erase(service, user)).await {
+    let mut results = stream::iter(guests)
+        .take_while(|_| std::future::ready(leads(service, group)))
+        .map(|user| service.run_item(Worker::GuestErasures, user, erase(service, user)))
+        .buffer_unordered(CONCURRENCY);
+    while let Some(result) = results.next().await {
+        match result {
             Ok(is_erased) => erased += u64::from(is_erased),
             Err(_) => is_done = false,
         }

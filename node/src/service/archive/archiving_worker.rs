@@ -83,12 +83,14 @@ fn failed(service: &Service, failure: Failure) -> Failed {
     failure.into()
 }
 
+/// Somebody waits for each recall, so those go on meanwhile.
 async fn wait_until_quiet(service: &Service, group: GroupId) {
-    let Some(group) = service.groups.get(&group) else { return };
-    loop {
-        let before = group.applied();
+    let Some(handle) = service.groups.get(&group) else { return };
+    while leads(service, group) {
+        recall_wanted(service, group, false).await;
+        let before = handle.applied();
         tokio::time::sleep(PAUSE).await;
-        if group.applied().saturating_sub(before) <= BUSY_ENTRIES {
+        if handle.applied().saturating_sub(before) <= BUSY_ENTRIES {
             return;
         }
     }

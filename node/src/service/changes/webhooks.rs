@@ -70,12 +70,13 @@ impl WebhookAdmin for Service {
 
     async fn webhooks(&self, cx: Context, caller: Caller) -> BackendResult<Read<Vec<WebhookView>>> {
         check_role(caller, Role::Coordinator)?;
+        let now = self.clock();
         let select = |catalog: &CatalogLedger| {
             catalog
                 .webhooks()
                 .all()
                 .filter(|hook| may_use(hook, caller))
-                .map(|hook| view(catalog, hook))
+                .map(|hook| view(catalog, hook, now))
                 .collect()
         };
         let Read::<Vec<WebhookView>> { value, revision, age_ms } =
@@ -94,9 +95,10 @@ impl WebhookAdmin for Service {
         id: WebhookId,
     ) -> BackendResult<Read<WebhookView>> {
         check_role(caller, Role::Coordinator)?;
+        let now = self.clock();
         let select = |catalog: &CatalogLedger| {
             let hook = catalog.webhooks().get(id).filter(|hook| may_use(hook, caller))?;
-            Some(view(catalog, hook))
+            Some(view(catalog, hook, now))
         };
         let hook = self
             .find(cx, &self.replicas.catalog, select)
@@ -321,10 +323,11 @@ impl Service {
         };
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         self.fresh(fresh, CATALOG).await.map_err(unconfirmed)?;
+        let now = self.clock();
         let catalog = self.replicas.catalog.read();
         let hook = catalog.webhooks().get(WebhookId(id)).ok_or(Failure::NotFound("webhook"))?;
         let secret = shows.then(|| self.changes.secrets.text(hook.id, hook.secret_epoch));
-        Ok(applied.written(WebhookView { secret, ..view(&catalog, hook) }))
+        Ok(applied.written(WebhookView { secret, ..view(&catalog, hook, now) }))
     }
 
     /// The first change after a position that a webhook gets.
@@ -387,11 +390,12 @@ fn may_use(webhook: &Webhook, caller: Caller) -> bool {
     webhook.owner == caller.user || caller.role >= Role::Operator
 }
 
-fn view(catalog: &CatalogLedger, webhook: &Arc<Webhook>) -> WebhookView {
+fn view(catalog: &CatalogLedger, webhook: &Arc<Webhook>, now: Timestamp) -> WebhookView {
     let failing = catalog.webhooks().cursors(webhook.id).filter(|cursor| cursor.failures > 0);
     WebhookView {
         webhook: Arc::clone(webhook),
         failing_since: failing.map(|cursor| cursor.failing_since).min(),
+        lag_s: catalog.webhooks().lag(webhook.id, now).0 / 1000,
         secret: None,
     }
 }

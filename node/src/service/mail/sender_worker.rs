@@ -5,6 +5,7 @@
 //! loses none, but may send some twice. An e-mail that the server refuses is tried again later,
 //! behind new ones.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
 use std::pin::pin;
@@ -52,6 +53,9 @@ impl fmt::Display for Key {
     }
 }
 
+/// The turn of an e-mail, and its age in milliseconds.
+type Rank = (usize, Reverse<u64>);
+
 /// A try of an e-mail.
 struct Tried {
     key: Key,
@@ -63,7 +67,7 @@ struct Tried {
     retry_at: Option<Instant>,
 }
 
-/// The e-mails to send next, by their [`Mail`], oldest first.
+/// The e-mails to send next, by their [`Mail`] and [`Rank`].
 #[derive(Default)]
 struct Lines {
     waiting: [VecDeque<Key>; 3],
@@ -155,26 +159,26 @@ pub async fn run(service: Arc<Service>) {
 }
 
 impl Sender<'_> {
-    /// Lines up the oldest e-mails of a kind, and behind them those that are due for a retry.
+    /// Lines up the next e-mails of a kind, and behind them those that are due for a retry.
     fn read(&mut self, mail: Mail) {
         let service = self.service;
         let mut found = Vec::new();
-        let is_due = |(_, key): &(u64, Key)| {
+        let is_due = |(_, key): &(Rank, Key)| {
             !self.taken.contains_key(key)
                 && self.failed.get(key).is_none_or(|(at, _)| *at <= Instant::now())
         };
-        let is_new = |(_, key): &(u64, Key)| !self.failed.contains_key(key);
+        let is_new = |(_, key): &(Rank, Key)| !self.failed.contains_key(key);
         for (&group, replica) in
             service.replicas.users.iter().filter(|(group, _)| leads(service, **group))
         {
             let now = service.steady(group);
             let accounts = replica.read();
-            let waiting = accounts
-                .notices()
-                .waiting(mail)
-                .map(|queued| (now.since(queued.queued_at).0, Key::Notice(group, queued.number)));
+            let waiting = accounts.notices().in_turns(mail).map(|(turn, queued)| {
+                let age_ms = Reverse(now.since(queued.queued_at).0);
+                ((turn, age_ms), Key::Notice(group, queued.number))
+            });
             let mut retries = Vec::new();
-            let sort_out = |one: &(u64, Key)| {
+            let sort_out = |one: &(Rank, Key)| {
                 if !is_new(one) && retries.len() < ROUND_MAX {
                     retries.push(*one);
                 }
@@ -190,11 +194,11 @@ impl Sender<'_> {
                     .requests
                     .lock()
                     .ready()
-                    .map(|(number, age_ms)| (age_ms, Key::Link(number)))
+                    .map(|(number, age_ms)| ((0, Reverse(age_ms)), Key::Link(number)))
                     .filter(is_due),
             );
         }
-        found.sort_by_key(|one| (!is_new(one), std::cmp::Reverse(one.0)));
+        found.sort_by_key(|one| (!is_new(one), one.0));
         self.lines.waiting[mail as usize] = found.into_iter().map(|(_, key)| key).collect();
     }
 

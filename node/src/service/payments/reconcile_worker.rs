@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
+use boxoffice_ledger::limits::REFUND_ORDERS_MAX;
 use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, RESPONSE_TIME};
 use boxoffice_ledger::seats::{OpenExchange, SeatLedger};
 use boxoffice_ledger::states::AttemptState;
@@ -42,8 +43,8 @@ const LAST_CHECK_MS: u64 = 10_000;
 /// Maximum number of open attempts and refunds, of each kind, that one pass reads.
 const OPEN_MAX: usize = 4096;
 
-/// Most passes read only this many of the jobs that keep no seats pinned, besides the running ones,
-/// because a sale may leave thousands of captures. Every 16th pass reads all of them.
+/// Most passes read only this many of each kind of job that keeps no seats pinned, besides the running
+/// ones, because a sale may leave thousands of captures. Every 16th pass reads all of them.
 const OWED_PER_PASS: usize = 256;
 const WHOLE_EVERY: u64 = 16;
 
@@ -52,7 +53,7 @@ const WHOLE_EVERY: u64 = 16;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Orders of a cancelled event that are refunded with one entry.
-const REFUND_NEXT: u32 = 50;
+const REFUND_NEXT: u32 = REFUND_ORDERS_MAX as u32;
 
 /// The wait after the first step without progress. It doubles each time.
 const RETRY: Duration = Duration::from_millis(250);
@@ -82,9 +83,17 @@ enum Lane {
     Urgent,
     /// Attempts that wait for the provider's rate limit, in order.
     Queued,
-    /// Captures, cancellations and refunds.
+    /// Captures and cancellations.
     Background,
+    /// Refunds that one buyer or seller has asked for.
+    Refunds,
+    /// Refunds of whole events. Their requests give way to all others.
+    Bulk,
+    /// Steps that only write to the ledgers. They cause the e-mails of a cancellation.
+    Ledger,
 }
+
+const LANES: usize = Lane::Ledger as usize + 1;
 
 enum Job {
     Attempt(OpenAttempt),
@@ -116,7 +125,10 @@ impl Job {
         match self {
             Self::Attempt(open) if open.attempt.state == AttemptState::Queued => Lane::Queued,
             Self::Attempt(open) if open.attempt.is_live() => Lane::Urgent,
-            _ => Lane::Background,
+            Self::Attempt(_) => Lane::Background,
+            Self::Refund(open) if open.refund.is_bulk() => Lane::Bulk,
+            Self::Refund(_) => Lane::Refunds,
+            Self::Exchange(_) | Self::Backlog(_) => Lane::Ledger,
         }
     }
 
@@ -159,7 +171,7 @@ impl Job {
 struct Schedule {
     entries: BTreeMap<Key, Entry>,
     /// Numbers of running steps, by [`Lane`].
-    running: [usize; 3],
+    running: [usize; LANES],
     /// No queued attempt starts before this time, because the last one found no room.
     queue_resumes: Option<Instant>,
     /// Queued attempts that the provider has served since the last pass.
@@ -212,10 +224,14 @@ impl Schedule {
         due
     }
 
-    /// Removes jobs that are complete. `jobs` has all open ones.
-    fn forget_others(&mut self, jobs: &[Job]) {
+    /// Removes jobs that are complete. `jobs` has all open ones of the lanes with fewer than `max`.
+    fn forget_others(&mut self, jobs: &[Job], max: usize) {
         let keys: BTreeSet<Key> = jobs.iter().map(Job::key).collect();
-        self.entries.retain(|key, entry| entry.is_running || keys.contains(key));
+        let mut counts = [0; LANES];
+        jobs.iter().for_each(|job| counts[job.lane() as usize] += 1);
+        self.entries.retain(|key, entry| {
+            entry.is_running || keys.contains(key) || counts[entry.lane as usize] >= max
+        });
     }
 
     /// Records the result of a step. A job that moved is complete, or has another stage in the next
@@ -292,19 +308,17 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         passes += 1;
         let queued = schedule.next_queued_window();
-        let background = schedule.running[Lane::Background as usize];
+        let busiest = schedule.running[Lane::Background as usize..].iter().max().unwrap_or(&0);
         let steady = service.steady(group);
         let owed =
-            if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + background };
+            if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + busiest };
         let jobs = service
             .replicas
             .events
             .get(&group)
             .map(|replica| jobs(&replica.read(), steady, queued, owed))
             .unwrap_or_default();
-        if jobs.iter().filter(|job| job.lane() == Lane::Background).count() < owed {
-            schedule.forget_others(&jobs);
-        }
+        schedule.forget_others(&jobs, owed);
         for job in schedule.due(jobs, Instant::now(), steady) {
             // More may be queued behind it.
             has_moved |= job.lane() == Lane::Queued;
@@ -327,7 +341,7 @@ fn jobs(ledger: &SeatLedger, now: Steady, queued: usize, owed: usize) -> Vec<Job
     attempts
         .chain(refunds)
         .chain(exchanges)
-        .chain(ledger.refund_backlog().map(Job::Backlog))
+        .chain(ledger.refund_backlog().into_iter().map(Job::Backlog))
         .collect()
 }
 
@@ -335,7 +349,7 @@ fn jobs(ledger: &SeatLedger, now: Steady, queued: usize, owed: usize) -> Vec<Job
 mod tests {
     use super::*;
     use boxoffice_ledger::ids::{OrderId, UserId};
-    use boxoffice_ledger::model::orders::Attempt;
+    use boxoffice_ledger::model::orders::{Actor, Attempt, Refund};
     use boxoffice_ledger::money::Currency;
     use boxoffice_ledger::time::Timestamp;
 
@@ -449,6 +463,36 @@ mod tests {
         assert_eq!(schedule.due(captures().collect(), now, AT).len(), 1);
     }
 
+    fn refund(number: u128, by: Actor) -> Job {
+        Job::Refund(OpenRefund {
+            event: EventId(1),
+            order: OrderId(number << 16),
+            attempt: AttemptId(number),
+            reference: "pi".into(),
+            currency: Currency::parse("EUR").unwrap(),
+            is_disputed: false,
+            refund: Refund::new(RefundId(number), 5000, by, "", Timestamp(1)),
+        })
+    }
+
+    #[test]
+    fn the_refunds_of_a_cancellation_hold_up_neither_its_e_mails_nor_other_work() {
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
+        let bulk = || (0..3_000).map(|number| refund(number, Actor::System));
+        assert_eq!(schedule.due(bulk().collect(), now, AT).len(), RUNNING_MAX);
+
+        let others = [
+            refund(5_000, Actor::User(UserId(1))),
+            attempt(6_000, AttemptState::Authorized, 0),
+            Job::Backlog(EventId(1)),
+            Job::Backlog(EventId(2)),
+        ];
+        let keys = others.each_ref().map(Job::key);
+        let due = schedule.due(bulk().chain(others).collect(), now, AT);
+        assert_eq!(Vec::from_iter(due.iter().map(Job::key)), keys);
+    }
+
     #[test]
     fn queued_payments_are_sent_as_fast_as_the_provider_serves_them() {
         for served_max in [0, 1, 30, 400] {
@@ -489,9 +533,9 @@ mod tests {
         (5..all).for_each(|number| {
             schedule.record_result(Key::Attempt(AttemptId(number)), Ok(StepOutcome::Waits), now)
         });
-        schedule.forget_others(&jobs(8..9));
+        schedule.forget_others(&jobs(8..9), OPEN_MAX);
         assert_eq!(schedule.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);
-        schedule.forget_others(&[]);
+        schedule.forget_others(&[], OPEN_MAX);
         assert!(schedule.entries.is_empty());
     }
 }

@@ -21,7 +21,9 @@ use boxoffice_raft::crash_point;
 
 use super::UNDECIDED;
 use super::funds_worker::PAUSE_MAX;
-use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
+use crate::payments::{
+    DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding, pacer,
+};
 use crate::service::Service;
 use crate::service::base::context::context_of_system;
 use crate::service::base::items::Failed;
@@ -30,7 +32,8 @@ use crate::service::base::replies::StepOutcome;
 impl Service {
     /// Runs the next step of a refund that the provider is not known to have.
     pub(super) async fn send_refund(&self, open: &OpenRefund) -> Result<(), Failed> {
-        match self.try_refund(open).await? {
+        let is_bulk = open.refund.is_bulk() || open.refund.waits_for_funds();
+        match pacer::IS_BULK.scope(is_bulk, self.try_refund(open)).await? {
             StepOutcome::Moved => Ok(()),
             StepOutcome::Waits => Err(Failed::fault(UNDECIDED)),
             StepOutcome::NoResponse => Err(NoResponse.into()),

@@ -12,7 +12,10 @@ use boxoffice_ledger::command::{AccountCommand, Delivery, SeatCommand};
 use boxoffice_ledger::ids::Slot;
 use boxoffice_ledger::outcome::AccountOutcome;
 use boxoffice_ledger::seats::SeatLedger;
-use tokio::time::Instant;
+use futures::future::{BoxFuture, join_all};
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt, StreamExt};
+use tokio::time::{Instant, sleep_until, timeout_at};
 
 use crate::service::Service;
 use crate::service::base::items::Failed;
@@ -34,6 +37,42 @@ const ROUND_INTERVAL: Duration = Duration::from_millis(150);
 /// sales on the same nodes.
 const TURN_EVERY: usize = 4;
 const BUSY_SLOTS: usize = 100;
+
+/// How long a round waits for a user group. After that, the others go on without it.
+const ROUND_WAIT: Duration = Duration::from_millis(500);
+
+/// The last record of each slot that a command has delivered.
+type Arrived = Vec<(u32, u64)>;
+
+/// The commands that user groups have not answered yet.
+#[derive(Default)]
+struct InFlight<'a> {
+    commands: FuturesUnordered<BoxFuture<'a, (GroupId, Arrived)>>,
+    receivers: BTreeSet<GroupId>,
+}
+
+impl<'a> InFlight<'a> {
+    fn push(&mut self, receiver: GroupId, commands: impl Future<Output = Arrived> + Send + 'a) {
+        self.receivers.insert(receiver);
+        self.commands.push(commands.map(move |arrived| (receiver, arrived)).boxed());
+    }
+
+    /// Waits for the `new` receivers, at most for [`ROUND_WAIT`]. Returns all that has arrived.
+    async fn arrived(&mut self, mut new: BTreeSet<GroupId>) -> BTreeMap<u32, u64> {
+        let deadline = Instant::now() + ROUND_WAIT;
+        let mut arrived = BTreeMap::new();
+        loop {
+            let until = if new.is_empty() { Instant::now() } else { deadline };
+            let Ok(Some((receiver, cursors))) = timeout_at(until, self.commands.next()).await
+            else {
+                return arrived;
+            };
+            self.receivers.remove(&receiver);
+            new.remove(&receiver);
+            arrived.extend(cursors);
+        }
+    }
+}
 
 /// Where the next round continues.
 #[derive(Default)]
@@ -75,14 +114,18 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     loop {
         note(false);
         wait_for_work(service.feed.wakers(group).map(|wakers| &wakers.outbox)).await;
+        let mut in_flight = InFlight::default();
         while leads(&service, group) {
             let begun = Instant::now();
-            let round = round(&service, group, &mut turn).await;
+            let round = round(&service, group, &mut turn, &mut in_flight).await;
             note(round != Some(0));
             match round {
                 Some(0) => break,
-                Some(_) => tokio::time::sleep_until(begun + ROUND_INTERVAL).await,
-                None => tokio::time::sleep_until(begun + PAUSE).await,
+                Some(_) => sleep_until(begun + ROUND_INTERVAL).await,
+                None if !in_flight.receivers.is_empty() => {
+                    sleep_until(begun + ROUND_INTERVAL).await
+                }
+                None => sleep_until(begun + PAUSE).await,
             }
         }
     }
@@ -91,25 +134,25 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 /// One pass over the outbox. The user groups whose turn it is get their commands, then one entry
 /// acknowledges what arrived. Returns the number of slots that received records, or `None` when
 /// nothing arrived although records are waiting.
-async fn round(service: &Service, group: GroupId, turn: &mut Cursor) -> Option<usize> {
-    let loads = take(service, group, turn);
-    if loads.is_empty() {
+async fn round<'a>(
+    service: &'a Service,
+    group: GroupId,
+    turn: &mut Cursor,
+    in_flight: &mut InFlight<'a>,
+) -> Option<usize> {
+    let mut loads = BTreeMap::<_, Vec<_>>::new();
+    for load in take(service, group, turn, &in_flight.receivers) {
+        loads.entry(load.receiver).or_default().push(deliver(service, group, load));
+    }
+    if loads.is_empty() && in_flight.receivers.is_empty() {
         return Some(0);
     }
 
-    let deliveries = loads.into_iter().map(|load| {
-        let Payload { receiver, records, cursors, .. } = load;
-        let work = async move {
-            let command = AccountCommand::Deliver { records };
-            match write::<AccountLedger>(service, receiver, &command).await?.outcome {
-                AccountOutcome::Done => Ok(cursors),
-                other => Err(Failed::outage(format!("the group replied {other:?}"))),
-            }
-        };
-        service.run_item(Worker::Outbox, format!("{group} to {receiver}"), work)
-    });
-    let arrived: BTreeMap<u32, u64> =
-        futures::future::join_all(deliveries).await.into_iter().flatten().flatten().collect();
+    let new = loads.keys().copied().collect();
+    for (receiver, commands) in loads {
+        in_flight.push(receiver, join_all(commands).map(|arrived| arrived.concat()));
+    }
+    let arrived = in_flight.arrived(new).await;
     if arrived.is_empty() {
         return None;
     }
@@ -120,14 +163,32 @@ async fn round(service: &Service, group: GroupId, turn: &mut Cursor) -> Option<u
     Some(count)
 }
 
-/// The waiting records of the user groups whose turn it is.
-fn take(service: &Service, group: GroupId, turn: &mut Cursor) -> Vec<Payload> {
+async fn deliver(service: &Service, group: GroupId, load: Payload) -> Arrived {
+    let Payload { receiver, records, cursors, .. } = load;
+    let work = async move {
+        let command = AccountCommand::Deliver { records };
+        match write::<AccountLedger>(service, receiver, &command).await?.outcome {
+            AccountOutcome::Done => Ok(cursors),
+            other => Err(Failed::outage(format!("the group replied {other:?}"))),
+        }
+    };
+    let id = format!("{group} to {receiver}");
+    service.run_item(Worker::Outbox, id, work).await.unwrap_or_default()
+}
+
+/// The waiting records of the user groups whose turn it is, unless they are `busy`.
+fn take(
+    service: &Service,
+    group: GroupId,
+    turn: &mut Cursor,
+    busy: &BTreeSet<GroupId>,
+) -> Vec<Payload> {
     let Some(replica) = service.replicas.events.get(&group) else { return Vec::new() };
     let ledger = replica.read();
     let outbox = ledger.outbox();
     let receiver = |target: u32| service.user_slot_group(Slot::new(target as u16));
-    let receivers =
-        turn.receivers(&outbox.targets().map(receiver).collect::<Vec<_>>(), Instant::now());
+    let waiting = outbox.targets().map(receiver).filter(|receiver| !busy.contains(receiver));
+    let receivers = turn.receivers(&waiting.collect::<Vec<_>>(), Instant::now());
     let due = outbox.targets().filter(|target| receivers.contains(&receiver(*target)));
     let (later, sooner): (Vec<u32>, Vec<u32>) = due.partition(|target| *target < turn.slot);
     let (loads, left_out) = pack(
@@ -210,6 +271,23 @@ mod tests {
     use boxoffice_ledger::time::Timestamp;
 
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_user_group_delays_one_round_and_no_later_one() {
+        let [silent, well] = [GroupId(1), GroupId(2)];
+        let mut in_flight = InFlight::default();
+        in_flight.push(silent, tokio::time::sleep(Duration::from_secs(5)).map(|()| vec![(1, 1)]));
+        let begun = Instant::now();
+        for (sequence, new) in (1..).zip([vec![silent, well], vec![well], vec![well]]) {
+            in_flight.push(well, async move { vec![(2, sequence)] });
+            assert_eq!(in_flight.arrived(new.into_iter().collect()).await, [(2, sequence)].into());
+        }
+        assert!(begun.elapsed() < ROUND_WAIT + ROUND_INTERVAL);
+
+        tokio::time::sleep(Duration::from_secs(5)).await;
+        assert_eq!(in_flight.arrived(BTreeSet::new()).await, [(1, 1)].into());
+        assert!(in_flight.receivers.is_empty());
+    }
 
     fn record(receipt: u64) -> Delivery {
         Delivery::Order(OrderRecord {
