@@ -4,6 +4,7 @@
 pub mod authenticate;
 pub mod export;
 pub mod extract;
+pub mod list_file;
 mod operation;
 pub mod payer;
 pub mod response;
@@ -149,6 +150,8 @@ pub enum BodyKind {
     Json,
     /// JSON, or a CSV file in any encoding.
     JsonOrCsv,
+    /// A CSV file in any encoding.
+    Csv,
     /// The fields of an HTML form.
     Form,
     /// An image. Its format is detected from its content.

@@ -112,6 +112,7 @@ fn request_body(schemas: &mut Schemas, route: &Route) -> Option<Value> {
             }
             (schemas.requires_something(&schema), content)
         }
+        BodyKind::Csv => (true, json!({"text/csv": {}})),
         BodyKind::Form => (true, json!({"application/x-www-form-urlencoded": {}})),
         BodyKind::Image => (true, json!({"image/jpeg": {}, "image/png": {}, "image/webp": {}})),
     };

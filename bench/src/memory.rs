@@ -117,7 +117,7 @@ async fn import(coordinator: &Client, count: usize) -> anyhow::Result<()> {
     let all: Vec<Listing> = listings::synthetic(&real, count, tomorrow_us)
         .map(|listing| Listing { price: 4_500, currency: "EUR".into(), ..listing })
         .collect();
-    let terms = ImportTerms { per_user: 8, publish: true, allow_overlap: true };
+    let terms = ImportTerms { capacity: None, per_user: 8, publish: true, allow_overlap: true };
     for batch in all.chunks(IMPORT_BATCH) {
         let batch: Vec<&Listing> = batch.iter().collect();
         let report = coordinator.import_listings(&batch, &terms).await?;

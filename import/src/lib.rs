@@ -1,14 +1,14 @@
-//! Imports seating plans and lists of events, with pure functions from bytes to a plan or to the
-//! list of all problems.
+//! Reads the files that staff bring: seating plans and lists, with pure functions from bytes to
+//! their content or to the list of all problems.
 //!
 //! ```text
 //!  bytes --json--> bounded values --layout|pretix|seatsio--> Draft
 //!  Draft --join rows, [renumber]--> check --arrange--> Plan + notices
 //!                                     \--> every problem, and the fix for them
 //! ```
-//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, `listings` reads CSV
-//! files, and `demo` embeds real files. `zones`, `days` and `written` have the rules for local
-//! times and written dates, which other crates share.
+//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, and `demo` embeds real
+//! files. `sheet` reads every list, and `listings` and `members` know their columns. `zones`,
+//! `days` and `written` have the rules for local times and written dates, which other crates share.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -23,6 +23,8 @@ mod ignored;
 mod json;
 mod layout;
 pub mod listings;
+pub mod members;
+pub mod message;
 mod order;
 mod overlaps;
 mod pretix;
@@ -30,6 +32,8 @@ mod problem;
 mod renumber;
 mod rings;
 mod seatsio;
+pub mod sheet;
+pub mod text;
 pub mod written;
 pub mod zones;
 
@@ -121,7 +125,7 @@ pub fn detect(value: &Value) -> Option<Format> {
     }
 }
 
-/// Reads a plan in any known format.
+/// Reads a plan in any known format, from UTF-8. [`text::decode`] makes that of a file.
 ///
 /// # Errors
 /// See [`ImportError`]. The same bytes and fix always give the same result.
@@ -129,7 +133,6 @@ pub fn read_plan(bytes: &[u8], fix: Fix) -> Result<Imported, ImportError> {
     if bytes.len() > UPLOAD_BYTES_MAX {
         return Err(ImportError::TooLarge);
     }
-    let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
     let fields = [
         layout::FIELDS,
         pretix::FIELDS,

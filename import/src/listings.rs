@@ -4,50 +4,47 @@
 //! repeated. No I/O and no clock.
 
 mod cells;
-mod encoding;
+mod columns;
+mod line;
 mod places;
+mod series;
 mod shift;
-mod table;
+mod times;
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde_json::{Value, json};
-use strum::IntoStaticStr;
-
-use super::UPLOAD_BYTES_MAX;
-use crate::written::DateOrder;
 use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX};
-pub use shift::Shift;
+use serde_json::{Value, json};
 
-/// What a file may leave open.
+use crate::message::{Message, Reason};
+use crate::sheet::{self, File, Sheet};
+use crate::written::DateOrder;
+use columns::{Column, Header};
+use line::Line;
+pub use shift::Shift;
+pub use times::HalfOfDay;
+
+/// What a file leaves open. A value fills the empty cells of its column, or replaces the column.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// Price of every place, in minor units, if the file has no prices.
+    /// Price of every place, in minor units.
     pub price: Option<u64>,
-    /// ISO 4217 code, if the file has none.
+    /// ISO 4217 code.
     pub currency: Option<String>,
-    /// Number of places of each event, if the file has none.
-    pub capacity: Option<u32>,
-    /// IANA name, if the file has none.
+    /// The tax that prices include, in parts per million.
+    pub tax_ppm: Option<u32>,
+    /// The name of a series.
+    pub series: Option<String>,
+    /// The name of the venue.
+    pub venue: Option<String>,
+    pub city: Option<String>,
+    /// IANA name.
     pub time_zone: Option<String>,
     /// Without it, a date such as 01/05/2027 is refused.
     pub date_order: Option<DateOrder>,
-}
-
-/// The reason for refusing a whole file.
-#[derive(Clone, Debug, thiserror::Error, PartialEq, Eq)]
-pub enum ListingError {
-    #[error("the file is larger than {UPLOAD_BYTES_MAX} bytes")]
-    TooLarge,
-    #[error(
-        "the file is not CSV with a header line (name, start, venue, city, time_zone, capacity, \
-         price, currency)"
-    )]
-    UnknownFormat,
-    /// A CSV file whose header or quotes are wrong.
-    #[error("line {line}: {detail}")]
-    Table { line: u64, detail: String },
+    /// Without it, a start such as 7:30 is refused.
+    pub half_of_day: Option<HalfOfDay>,
 }
 
 /// The venue of an event.
@@ -61,8 +58,8 @@ pub struct ListingVenue {
     pub country: String,
     /// IANA name.
     pub time_zone: String,
-    /// Number of people.
-    pub capacity: u32,
+    /// Number of people; `None` leaves it to the venue's plan.
+    pub capacity: Option<u32>,
 }
 
 /// An event.
@@ -74,6 +71,8 @@ pub struct Listing {
     pub description: String,
     /// Such as "concert".
     pub category: String,
+    /// The key of its series.
+    pub series: Option<String>,
     pub place: ListingVenue,
     /// The names of the performers, without duplicates.
     pub artists: Vec<String>,
@@ -85,29 +84,10 @@ pub struct Listing {
     pub price: u64,
     /// ISO 4217 code.
     pub currency: String,
-    /// Where it is in its file, such as "line 3".
-    pub pointer: String,
-}
-
-/// The reason for leaving out a listing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
-#[strum(serialize_all = "snake_case", const_into_str)]
-pub enum SkipCode {
-    /// The same event was already listed.
-    Duplicate,
-    /// A cell of a CSV file is empty, or cannot be read.
-    Invalid,
-    /// It is in the past.
-    Over,
-}
-
-/// A listing that was left out.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Skip {
-    /// Such as "line 3, column 2 (Date)".
-    pub pointer: String,
-    pub code: SkipCode,
-    pub detail: String,
+    /// The tax that the price includes, in parts per million.
+    pub tax_ppm: Option<u32>,
+    /// The line of its file, from 1.
+    pub line: u64,
 }
 
 /// The content of a file.
@@ -116,41 +96,53 @@ pub struct Listings {
     /// In the order of the file.
     pub listings: Vec<Listing>,
     /// The listings that were left out. A line of a CSV file has an entry for each of its errors.
-    pub skipped: Vec<Skip>,
+    pub skipped: Vec<Message>,
     /// Number of events in the file, usable or not.
     pub total: usize,
     /// What else was left out, such as unknown columns.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Message>,
 }
 
 /// Reads a CSV file.
 ///
 /// # Errors
 /// If the file as a whole cannot be read. Errors of single events are in [`Listings::skipped`].
-pub fn read(bytes: &[u8], options: &Options) -> Result<Listings, ListingError> {
-    if bytes.len() > UPLOAD_BYTES_MAX {
-        return Err(ListingError::TooLarge);
+pub fn read(file: File<'_>, options: &Options) -> Result<Listings, Message> {
+    let Sheet { header, rows, warnings } = sheet::read(file, columns::count)?;
+    // A line of JSON could pass for a header.
+    let header = header.filter(|names| !names.cell(0).starts_with(['{', '[']));
+    let mut found = Listings { total: rows.len(), warnings, ..Listings::default() };
+    let header = header.ok_or_else(|| Message::new(Reason::NoHeader))?;
+    let header = Header::new(header, options, &mut found.warnings)?;
+    let has_24_hours = rows.iter().any(|row| times::has_24_hours(&header, row, options.date_order));
+    let mut seen = BTreeMap::new();
+    for row in &rows {
+        let mut line = Line { header: &header, options, has_24_hours, row, errors: Vec::new() };
+        match line.listing() {
+            Some(listing) => found.add_unique(&mut seen, listing),
+            None => found.skipped.append(&mut line.errors),
+        }
     }
-    let mut warnings = Vec::new();
-    let text = encoding::decode(bytes, &mut warnings);
 
-    // The first line of a JSON file could pass for a header.
-    if text.trim_start().starts_with(['{', '[']) {
-        return Err(ListingError::UnknownFormat);
+    if options.series.is_none() && !header.columns.contains_key(&Column::Series) {
+        series::name_runs(&mut found.listings);
     }
-    let mut found = table::read(&text, options)?;
+    series::assign_keys(&mut found.listings);
     if let Some(zone) = &options.time_zone {
         let in_zone = found
             .listings
             .iter()
             .filter(|listing| listing.place.time_zone.eq_ignore_ascii_case(zone));
-        let cities = in_zone.map(|listing| &listing.place.city).collect::<BTreeSet<_>>().len();
-        warnings.extend((cities > 1).then(|| {
-            format!("{cities} cities got the time zone {zone}: check that it is right for each")
-        }));
+        if BTreeSet::from_iter(in_zone.map(|listing| &listing.place.city)).len() > 1 {
+            found.warnings.push(Message::new(Reason::SharedTimeZone).other(zone));
+        }
     }
-    found.warnings.append(&mut warnings);
     Ok(found)
+}
+
+/// The `code` with which the API and the command report an entry of [`Listings::skipped`].
+pub fn skip_code(error: &Message) -> &'static str {
+    if error.reason == Reason::RepeatedEvent { "duplicate" } else { "invalid" }
 }
 
 impl Listing {
@@ -182,10 +174,14 @@ impl Listing {
             "ends_at": self.ends_at_us.and_then(time),
             "currency": self.currency,
             "price": self.price,
+            "tax_ppm": self.tax_ppm,
+            "series": self.series,
             "per_user_limit": per_user_limit,
         });
-        if let Value::Object(fields) = &mut event {
-            fields.retain(|_, value| !value.is_null());
+        for object in ["", "/venue"] {
+            if let Some(Value::Object(fields)) = event.pointer_mut(object) {
+                fields.retain(|_, value| !value.is_null());
+            }
         }
         event
     }
@@ -194,37 +190,31 @@ impl Listing {
 impl Listings {
     /// Adds a listing, unless one with the same key is there, or one with the same name, place and
     /// time.
-    fn add_unique(
-        &mut self,
-        seen: &mut BTreeMap<String, String>,
-        pointer: String,
-        mut listing: Listing,
-    ) {
+    fn add_unique(&mut self, seen: &mut BTreeMap<String, u64>, mut listing: Listing) {
+        let line = listing.line;
         let ListingVenue { name, city, .. } = &listing.place;
         let same =
             format!("{}|{name}|{city}|{}", listing.name, listing.starts_at_us).to_lowercase();
         for known in [format!("key {}", listing.key), same] {
             match seen.entry(known) {
                 Entry::Occupied(first) => {
-                    let detail = format!("the same event as {}", first.get());
-                    self.skipped.push(Skip { pointer, code: SkipCode::Duplicate, detail });
-                    return;
+                    let error = Message::new(Reason::RepeatedEvent).at(line).other(first.get());
+                    return self.skipped.push(error);
                 }
                 Entry::Vacant(place) => {
-                    place.insert(pointer.clone());
+                    place.insert(line);
                 }
             }
         }
 
         let texts = [
-            ("name", &mut listing.name, NAME_CHARS_MAX),
-            ("description", &mut listing.description, DESCRIPTION_CHARS_MAX),
+            (Reason::NameCut, &mut listing.name, NAME_CHARS_MAX),
+            (Reason::DescriptionCut, &mut listing.description, DESCRIPTION_CHARS_MAX),
         ];
-        for (field, text, chars_max) in texts {
+        for (reason, text, chars_max) in texts {
             if let Some((end, _)) = text.char_indices().nth(chars_max) {
                 text.truncate(end);
-                self.warnings
-                    .push(format!("{pointer}: the {field} was cut to {chars_max} characters"));
+                self.warnings.push(Message::new(reason).at(line).other(chars_max));
             }
         }
 
@@ -232,10 +222,9 @@ impl Listings {
         listing.artists.retain(|artist| names.insert(artist.clone()));
         if names.len() > PERFORMERS_MAX {
             listing.artists.truncate(PERFORMERS_MAX);
-            self.warnings
-                .push(format!("{pointer}: only the first {PERFORMERS_MAX} performers were kept"));
+            self.warnings.push(Message::new(Reason::PerformersCut).at(line).other(PERFORMERS_MAX));
         }
-        self.listings.push(Listing { pointer, ..listing });
+        self.listings.push(listing);
     }
 }
 
@@ -248,9 +237,7 @@ fn one_line(text: &str) -> String {
 
 /// A text as part of a key: letters and digits in lower case, with single dashes between words.
 fn slug(text: &str) -> String {
-    let parts =
-        text.split(|letter: char| !letter.is_alphanumeric()).filter(|part| !part.is_empty());
-    parts.map(str::to_lowercase).collect::<Vec<_>>().join("-")
+    Vec::from_iter(sheet::words(text)).join("-")
 }
 
 #[cfg(test)]

@@ -1,7 +1,5 @@
 //! Reads dates and times as people write them, in English and German, for imports and searches.
 //! A text with two meanings is refused.
-//!
-//! Each error completes a sentence that starts with the text.
 
 mod clock;
 pub mod names;
@@ -11,10 +9,9 @@ mod tests;
 use jiff::civil::Date;
 use strum::{EnumString, VariantNames};
 
+use crate::message::Reason;
 pub use clock::{Clock, clock};
 
-const INVALID: &str = "is not a date or time, such as 2027-05-01 19:30 or 1 May 2027 7:30 pm";
-const AMBIGUOUS: &str = "is ambiguous: write it as 2027-05-01, or set the date order to dmy or mdy";
 /// What can stand between the parts of a date, and before its time.
 const SEPARATORS: [char; 8] = [' ', '.', ',', '/', '-', '–', '|', '·'];
 /// A year that has every day of the calendar.
@@ -57,14 +54,14 @@ impl WrittenDay {
 /// # Errors
 /// If the text has anything else, if the day does not exist or has another weekday than the one
 /// written, or if day and month could be swapped and there is no `order`.
-pub fn read(text: &str, order: Option<DateOrder>) -> Result<Written, &'static str> {
+pub fn read(text: &str, order: Option<DateOrder>) -> Result<Written, Reason> {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
     with_day(&text.replace("a\u{308}", "ä"), order).or_else(|error| {
         clock(&text).map(|clock| Written { day: None, clock: Some(clock) }).ok_or(error)
     })
 }
 
-fn with_day(text: &str, order: Option<DateOrder>) -> Result<Written, &'static str> {
+fn with_day(text: &str, order: Option<DateOrder>) -> Result<Written, Reason> {
     let mut rest = Rest(text);
     let before = rest.weekday();
     rest.skip_word(&["the", "den", "der", "dem"]);
@@ -73,18 +70,15 @@ fn with_day(text: &str, order: Option<DateOrder>) -> Result<Written, &'static st
     let weekday = before.or_else(|| rest.weekday());
 
     let date = Date::new(day.year.unwrap_or(LEAP_YEAR), day.month, day.day)
-        .map_err(|_invalid| "is not a day of the calendar")?;
+        .map_err(|_invalid| Reason::NoSuchDay)?;
     if day.year.is_some() && weekday.is_some_and(|one| one != date.weekday().to_monday_one_offset())
     {
-        return Err("has a weekday that does not match its date: correct one of them");
+        return Err(Reason::WrongWeekday);
     }
 
     let clock = match rest.0 {
         "" => None,
-        time => Some(
-            clock(time.strip_prefix('t').unwrap_or(time))
-                .ok_or("has no valid time of day, such as 19:30")?,
-        ),
+        time => Some(clock(time.strip_prefix('t').unwrap_or(time)).ok_or(Reason::NotTime)?),
     };
     Ok(Written { day: Some(day), clock })
 }
@@ -95,7 +89,7 @@ struct Rest<'a>(&'a str);
 
 impl<'a> Rest<'a> {
     /// A day that may not exist, such as 30 February.
-    fn day(&mut self, order: Option<DateOrder>) -> Result<WrittenDay, &'static str> {
+    fn day(&mut self, order: Option<DateOrder>) -> Result<WrittenDay, Reason> {
         // "October 25th, 2031"
         if let Some(month) = self.word(names::month) {
             let separator = self.separator();
@@ -112,7 +106,7 @@ impl<'a> Rest<'a> {
         if first.len() == 4 && has_mark {
             let month = self.word(names::month).map_or_else(|| small(self.digits()), Ok)?;
             if self.separator().trim_end() != mark {
-                return Err(INVALID);
+                return Err(Reason::NotDate);
             }
             return Ok(WrittenDay { year: year(first), month, day: small(self.digits())? });
         }
@@ -128,7 +122,7 @@ impl<'a> Rest<'a> {
         let two = small(self.digits())?;
         let third = self.year(separator);
         if !has_mark || (mark == "-" && third.is_empty()) {
-            return Err(INVALID);
+            return Err(Reason::NotDate);
         }
         let (day, month) = match order {
             Some(DateOrder::Dmy) => (one, two),
@@ -137,7 +131,7 @@ impl<'a> Rest<'a> {
             // With a short year, even the place of the year is open.
             None if third.len() != 2 && (one > 12 || one == two) => (one, two),
             None if third.len() != 2 && two > 12 => (two, one),
-            None => return Err(AMBIGUOUS),
+            None => return Err(Reason::AmbiguousDate),
         };
         Ok(WrittenDay { year: year(third), month, day })
     }
@@ -202,8 +196,8 @@ impl<'a> Rest<'a> {
 }
 
 /// The number of a day or a month.
-fn small(digits: &str) -> Result<i8, &'static str> {
-    digits.parse().ok().filter(|_| digits.len() <= 2).ok_or(INVALID)
+fn small(digits: &str) -> Result<i8, Reason> {
+    digits.parse().ok().filter(|_| digits.len() <= 2).ok_or(Reason::NotDate)
 }
 
 /// A year of two digits is in this century.

@@ -11,6 +11,18 @@ pub fn find(name: &str) -> Option<TimeZone> {
     TimeZoneDatabase::bundled().get(name).ok().filter(|zone| zone.iana_name().is_some())
 }
 
+/// The zone to propose for an abbreviation without summer time. People write `GMT` for London's
+/// time, which it is only in winter. [`find`] still knows these names, because venues may have them.
+pub fn instead_of(name: &str) -> Option<&'static str> {
+    match name.to_ascii_uppercase().trim_start_matches("ETC/") {
+        "GMT" | "GMT0" | "GMT+0" | "GMT-0" | "GREENWICH" => Some("Europe/London"),
+        "EST" => Some("America/New_York"),
+        "MST" => Some("America/Denver"),
+        "HST" => Some("Pacific/Honolulu"),
+        _ => None,
+    }
+}
+
 /// A moment in a zone. It is in UTC if this binary does not know the zone.
 pub fn local(at: Timestamp, zone: &str) -> Zoned {
     let at = i64::try_from(at.0).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok());
@@ -54,6 +66,22 @@ mod tests {
     use boxoffice_ledger::money::Currency;
 
     use super::*;
+
+    #[test]
+    fn every_abbreviation_has_summer_time_or_a_proposal() {
+        let [winter, summer] = [1_925_000_000, 1_940_000_000].map(jiff::Timestamp::from_second);
+        let [winter, summer] = [winter.unwrap(), summer.unwrap()];
+        let mut kept = Vec::new();
+        for zone in all().iter().filter(|zone| zone.to_offset(winter) == zone.to_offset(summer)) {
+            let name = zone.iana_name().unwrap();
+            let is_abbreviation = !name.contains(char::is_lowercase);
+            kept.extend((is_abbreviation && instead_of(name).is_none()).then(|| name.to_owned()));
+        }
+        kept.sort();
+        // The first three name countries.
+        assert_eq!(kept, ["PRC", "ROC", "ROK", "UCT", "UTC", "W-SU"]);
+        assert_eq!(instead_of("gmt"), Some("Europe/London"));
+    }
 
     #[test]
     fn other_rules_for_a_zone_are_noticed() {

@@ -4,6 +4,7 @@ pub mod corrections;
 mod create_event;
 mod deadlines;
 mod import;
+mod import_files;
 mod memory;
 mod popularity;
 mod reads;

@@ -3,7 +3,6 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 import { fileURLToPath } from "node:url";
 
@@ -26,6 +25,7 @@ const { logIn } = await import("./devices.mjs");
 const { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } =
   await import("./harness.mjs");
 const { becomeAdmin, closed, see, startSelling, tab } = await import("./stories/steps.mjs");
+const { downloadWorkbook } = await import("./stories/workbook.mjs");
 
 const DAY = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
 const demoFile = (path) => fileURLToPath(new URL(`../../demo/${path}`, import.meta.url));
@@ -304,7 +304,7 @@ scenario(
 );
 
 scenario(
-  "an evening: a cash sale and a refund; report, CSV and the provider agree",
+  "an evening: a cash sale and a refund; report, export and the provider agree",
   async (device) => {
     const page = await open(device, `/console/e/${events.club.id}/sell`, PHONE);
     await page.locator(".stepper button").last().click({ clickCount: 2 });
@@ -335,15 +335,9 @@ scenario(
     await assertAccessible(page);
 
     await tab(page, "Orders");
-    const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Orders as CSV")]);
-    const [head, ...rows] = (await readFile(await file.path(), "utf8"))
-      .trim()
-      .split(/\r?\n/)
-      .map((line) => line.split(","));
+    const { rows } = await downloadWorkbook(page, "Orders as a spreadsheet");
     const net = (payment) =>
-      rows
-        .filter((row) => row.includes(payment))
-        .reduce((sum, row) => sum + Number(row[head.indexOf("net")].replace(".", "")), 0);
+      rows.filter((row) => row.payment === payment).reduce((sum, row) => sum + row.net * 100, 0);
     assert.deepEqual([net("online"), net("cash")], [255_000, 5000]);
     await tab(page, "Overview");
     await page.locator(".key-figures > div", { hasText: "Net" }).getByText("€2,600.00").waitFor();

@@ -452,10 +452,10 @@ scenario("a parent buys with two personal links, and the counter without one", a
   await logIn(staff, STAFF, `/console/e/${event.id}/codes`);
   await press(staff, "Create links");
   await staff.fill("[name=members]", "Name;Number\nAnn;17\nBo;18");
-  await sees(staff, "Column that identifies");
+  await staff.selectOption("[name=column]", { label: "Number (17)" });
   const saved = staff.waitForEvent("download");
   await press(staff, "Download links as CSV");
-  const links = readFileSync(await (await saved).path(), "utf8").match(/\/e(vent)?\/[^"]+/g);
+  const links = readFileSync(await (await saved).path(), "utf8").match(/\/e(vent)?\/\S+/g);
 
   const page = await device(PHONE);
   for (const [at, question] of [/Who.s going/, /another member.s link/].entries()) {

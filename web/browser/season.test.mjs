@@ -2,7 +2,6 @@
 // house's language is German, and its buyers use the shop in English.
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 
 import { ADMIN, startDev } from "./dev.mjs";
@@ -17,6 +16,7 @@ const { logIn } = await import("./devices.mjs");
 const { assertAccessible, heading, PHONE, press, scenario } = await import("./harness.mjs");
 const { becomeAdmin, fill, newEvent, payByCard, see, startSelling, tab, typeRows } =
   await import("./stories/steps.mjs");
+const { downloadWorkbook } = await import("./stories/workbook.mjs");
 
 /** The lines of the plan's table: 348 seats and 40 standing places. */
 const ROOM = [
@@ -199,7 +199,7 @@ async function announceAndCancel(page) {
 }
 
 /**
- * The lines of every month's CSV, as objects. There are two months only if one has
+ * The lines of every month's export, as objects. There are two months only if one has
  * ended during the test.
  */
 async function exportTakings(page) {
@@ -211,13 +211,7 @@ async function exportTakings(page) {
     await page.locator("tbody").or(page.getByText("Nothing was sold")).waitFor();
     await assertAccessible(page);
     if (!(await page.locator("tbody").isVisible())) continue;
-    const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Month as CSV")]);
-    const text = await readFile(await file.path(), "utf8");
-    const [head, ...rows] = text
-      .trim()
-      .split("\r\n")
-      .map((line) => line.split(","));
-    lines.push(...rows.map((row) => Object.fromEntries(head.map((name, at) => [name, row[at]]))));
+    lines.push(...(await downloadWorkbook(page, "Month as a spreadsheet")).rows);
   }
   return lines;
 }
@@ -247,7 +241,7 @@ scenario(
     const sum = (lines, payment, column) =>
       lines
         .filter((line) => line.payment === payment)
-        .reduce((total, line) => total + Number(line[column].replace(".", "")), 0);
+        .reduce((total, line) => total + line[column] * 100, 0);
     const lines = await eventually("the refund in the takings", async () => {
       const lines = await exportTakings(admin);
       return sum(lines, "online", "refunded") === expected.refunded && lines;

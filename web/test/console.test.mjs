@@ -7,7 +7,6 @@ import "./english.mjs";
 import { blankForm, bodyOf, changesOf, withPricesMoved } from "../src/console/editor/form.js";
 import { tableOf } from "../src/console/editor/reopen.js";
 import { blankLine, layoutOf, rowNames, seatKey } from "../src/console/editor/rows.js";
-import * as list from "../src/console/event/members.js";
 import { instantOf, localOf, numbersIn, Parser, scaled, unscaled } from "../src/console/values.js";
 
 test("amounts are exact, and nothing is guessed", () => {
@@ -206,21 +205,4 @@ test("a new start keeps the end that the form shows", () => {
       .length,
     2,
   );
-});
-
-test("a list of members keeps its columns, and no cell becomes a formula", () => {
-  const file = 'Name;E-Mail\r\n"Jörg; ""J""\nB";J@x.de\r\n;\r\n=1+1;b@x.de';
-  for (const bytes of [
-    Buffer.from(file, "latin1"),
-    Buffer.from(`\ufeff${file}`, "utf16le"),
-    Buffer.from(`\ufeff${file}`),
-  ]) {
-    const [heading, ...rows] = list.parseSheet(list.decodeText(bytes)).rows;
-    assert.deepEqual([heading, ...rows].map(list.isHeading), [true, false, false]);
-    assert.deepEqual(list.membersOf(rows, list.guessColumn(rows)), ["j@x.de", "b@x.de"]);
-    assert.equal(list.csvOf(rows, ";"), `\ufeff"Jörg; ""J""\nB";"J@x.de"\r\n"'=1+1";"b@x.de"\r\n`);
-  }
-  const { rows } = list.parseSheet("Lee, Ann\n\nLee, Bo\n");
-  assert.deepEqual(list.membersOf(rows, list.guessColumn(rows)), ["lee ann", "lee bo"]);
-  assert.equal(list.guessColumn(list.parseSheet("Ann;17\nBo;18\nBo;18").rows), 1);
 });

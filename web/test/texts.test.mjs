@@ -123,6 +123,14 @@ test("every reason for a wrong state has a text", () => {
   );
 });
 
+test("every message about a file has a text", () => {
+  const reasons = schemas.FileMessage.properties.reason["x-extensible-enum"];
+  assert.deepEqual(
+    reasons.filter((reason) => !english.includes(`c-file-${reason}`)),
+    [],
+  );
+});
+
 test("every state of a ticket has a text", () => {
   assert.deepEqual(
     schemas.Ticket.properties.state["x-extensible-enum"].filter(

@@ -12,6 +12,8 @@ pub const IMPORT_BATCH: usize = 250;
 pub struct ImportTerms {
     /// Most tickets per user; 0 = no limit.
     pub per_user: u32,
+    /// The number of places of events without a capacity, at a venue without seats.
+    pub capacity: Option<u32>,
     pub publish: bool,
     /// Whether to publish events that overlap another, too.
     pub allow_overlap: bool,
@@ -31,8 +33,9 @@ impl Client {
             listings.iter().map(|listing| listing.to_json(Some(terms.per_user))).collect();
         let body = json!({"events": events});
         let key = format!("event-import-{}", blake3::hash(body.to_string().as_bytes()).to_hex());
-        let ImportTerms { publish, allow_overlap, .. } = terms;
-        let path = format!("/event/import?publish={publish}&allow_overlap={allow_overlap}");
+        let ImportTerms { publish, allow_overlap, capacity, .. } = terms;
+        let mut path = format!("/event/import?publish={publish}&allow_overlap={allow_overlap}");
+        path.extend(capacity.map(|capacity| format!("&capacity={capacity}")));
         self.post(&path, &body, &key).await
     }
 }

@@ -1,22 +1,25 @@
-//! Exports as CSV for spreadsheets: RFC 4180, in UTF-8 with a byte order mark. Orders and tickets
-//! are streamed, so that no node holds a whole file.
+//! Exports: workbooks for people, and CSV for programs (RFC 4180, in UTF-8 with a byte order mark).
+//! Orders and tickets are streamed, so that no node holds a whole file.
+
+mod xlsx;
 
 use std::borrow::Cow;
+use std::fmt::Display;
 use std::io;
 use std::time::{Duration, Instant};
 
 use axum::body::Body;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderValue, header};
+use axum::http::{HeaderValue, header};
 use axum::response::Response;
 use boxoffice_ledger::ids::{OrderId, UserId};
-use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::model::questions::{Per, Question};
 use boxoffice_ledger::money::{Decimal, Money};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::{Stream, StreamExt, stream};
+use jiff::civil::DateTime;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -31,6 +34,8 @@ use crate::http::check::Variant;
 use crate::http::error::HttpProblem;
 use crate::http::headers::preferred_type;
 use crate::state::App;
+use crate::zones;
+pub use xlsx::MEDIA_TYPE as XLSX;
 
 /// Rows per piece of the response. Writing them occupies a thread that serves requests, for about a
 /// millisecond.
@@ -48,8 +53,24 @@ const PIECE_TIME: Duration = Duration::from_secs(10);
 const FORMULA: [char; 10] =
     ['=', '+', '-', '@', '\t', '\r', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}'];
 
-/// The dialect of CSV that a request asks for; `None` if it asks for JSON.
-pub struct Export(pub Option<Dialect>);
+/// The columns with which a workbook names its event, before all others. CSV lacks them, so that
+/// its columns stay where programs expect them.
+const EVENT_TITLES: [&str; 2] = ["event", "start"];
+
+/// The file that a request asks for; `None` if it asks for JSON.
+pub struct Export(pub Option<Format>);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    Csv(Dialect),
+    Xlsx,
+}
+
+impl Format {
+    pub fn name(self) -> &'static str {
+        if self == Self::Xlsx { "XLSX" } else { "CSV" }
+    }
+}
 
 #[derive(Clone, Copy, PartialEq, Eq, EnumString, VariantNames)]
 #[strum(serialize_all = "snake_case")]
@@ -79,7 +100,10 @@ impl FromRequestParts<App> for Export {
         let Query(query) = Query::<ExportQuery>::from_request_parts(parts, app).await?;
         let dialect =
             query.separator.map_or(Ok(Dialect::Comma), |name| name.checked("?separator"))?;
-        Ok(Self(is_wanted(&parts.headers).then_some(dialect)))
+        let wanted = preferred_type(&parts.headers).unwrap_or_default();
+        let formats = [("text/csv", Format::Csv(dialect)), (XLSX, Format::Xlsx)];
+        let found = formats.into_iter().find(|(kind, _)| kind.eq_ignore_ascii_case(wanted));
+        Ok(Self(found.map(|(_, format)| format)))
     }
 }
 
@@ -102,43 +126,76 @@ pub struct Table<I> {
 type AnswerOf<I> = for<'a> fn(&'a SaleAnswers, I, &Question) -> Option<&'a str>;
 
 /// One cell for each column.
-pub type Row = Vec<String>;
+pub type Row = Vec<Cell>;
 
-/// Formats amounts and times for the cells of an event's export.
+#[derive(Clone)]
+pub enum Cell {
+    Text(String),
+    /// With a decimal point, such as `3`, `-25.00` or `8.875%`.
+    Number(String),
+    /// A time at the venue.
+    Time(DateTime),
+    /// The start of an event, which has no seconds.
+    Start(DateTime),
+}
+
+impl<T: Into<String>> From<T> for Cell {
+    fn from(text: T) -> Self {
+        Self::Text(text.into())
+    }
+}
+
+impl Default for Cell {
+    fn default() -> Self {
+        Self::Text(String::new())
+    }
+}
+
+impl Cell {
+    /// A count, or a tax rate.
+    pub fn number(number: impl Display) -> Self {
+        Self::Number(number.to_string())
+    }
+
+    fn into_csv(self, dialect: Dialect) -> String {
+        match self {
+            Self::Number(digits) if dialect == Dialect::Semicolon => digits.replace('.', ","),
+            Self::Text(text) | Self::Number(text) => text,
+            Self::Time(at) => at.strftime("%Y-%m-%d %H:%M:%S").to_string(),
+            Self::Start(at) => at.strftime("%Y-%m-%d %H:%M").to_string(),
+        }
+    }
+}
+
+/// Makes the cells for the amounts and times of an event.
 pub struct Cells<'a> {
     pub view: &'a EventView,
-    pub dialect: Dialect,
 }
 
 impl Cells<'_> {
-    /// Such as `25.00` or `-25.00`.
-    pub fn amount(&self, amount: impl Into<i128>) -> String {
+    pub fn amount(&self, amount: impl Into<i128>) -> Cell {
         let amount: i128 = amount.into();
         let digits = Decimal(Money {
             amount: amount.unsigned_abs() as u64,
             currency: self.view.event.terms.currency,
         });
-        self.number(format!("{}{digits}", if amount < 0 { "-" } else { "" }))
+        Cell::Number(format!("{}{digits}", if amount < 0 { "-" } else { "" }))
     }
 
-    /// Such as `8.875%`.
-    pub fn rate(&self, rate: TaxRate) -> String {
-        self.number(rate.to_string())
+    pub fn time(&self, at: Timestamp) -> Cell {
+        let zone = self.view.event.past_zone_at(at).unwrap_or(&self.view.venue.time_zone);
+        Cell::Time(zones::local(at, zone).datetime())
     }
 
-    fn number(&self, text: String) -> String {
-        if self.dialect == Dialect::Semicolon { text.replace('.', ",") } else { text }
+    /// Empty if the event has no date.
+    pub fn start(&self) -> Cell {
+        start_of(self.view).map(Cell::Start).unwrap_or_default()
     }
+}
 
-    /// The time at the venue, such as `2031-05-01 19:30:00`.
-    pub fn time(&self, at: Timestamp) -> String {
-        crate::zones::local(
-            at,
-            self.view.event.past_zone_at(at).unwrap_or(&self.view.venue.time_zone),
-        )
-        .strftime("%Y-%m-%d %H:%M:%S")
-        .to_string()
-    }
+fn start_of(view: &EventView) -> Option<DateTime> {
+    let EventView { event, venue, .. } = view;
+    (!event.is_undated).then(|| zones::local(event.starts_at, &venue.time_zone).datetime())
 }
 
 /// Describes a file in the OpenAPI document.
@@ -149,27 +206,30 @@ pub fn schema(_: &mut Schemas) -> Value {
     })
 }
 
-/// Whether the client asks for CSV.
-fn is_wanted(headers: &HeaderMap) -> bool {
-    preferred_type(headers).is_some_and(|first| first.eq_ignore_ascii_case("text/csv"))
-}
-
 /// Streams all records that were found. After a failure on the way, the response is aborted, so
 /// that it is not taken as complete.
 pub fn response<I: Copy + Send + Sync + 'static>(
     app: App,
     cx: Context,
-    dialect: Dialect,
+    format: Format,
     found: Found<I>,
     table: &'static Table<I>,
 ) -> Response {
-    let name = format!("{}-{}", table.name, found.event.event.id);
-    let titles = titles_of(table.header, &found.questions(table.per));
-    let header = Vec::from_iter(titles.iter().map(String::as_str));
+    let start = start_of(&found.event).map(|at| at.strftime("%Y-%m-%d-%H%M-").to_string());
+    let name = format!("{}-{}{}", table.name, start.unwrap_or_default(), found.event.event.id);
+    let named = if format == Format::Xlsx { EVENT_TITLES.len() } else { 0 };
+    let fixed = [&EVENT_TITLES[..named], table.header].concat();
+    let titles = titles_of(&fixed, &found.questions(table.per));
+    let (writer, first) = match Writer::start(format, &titles) {
+        Ok((writer, first)) => (Some(writer), Ok(first)),
+        Err(error) => (None, Err(error)),
+    };
 
-    let rows = stream::try_unfold((app, found, 0), move |(app, found, from)| async move {
+    let state = (app, found, writer, 0);
+    let rows = stream::try_unfold(state, move |(app, found, writer, from)| async move {
+        let Some(mut writer) = writer else { return Ok(None) };
         let Some(ids) = found.ids.get(from..).and_then(|rest| rest.chunks(ROWS).next()) else {
-            return Ok(None);
+            return Ok(Some((writer.finish()?, (app, found, None, from))));
         };
         let users = ids.iter().filter_map(|&id| (table.user)(&found, id)).collect();
         // The first piece brings this node's accounts up to date.
@@ -180,20 +240,22 @@ pub fn response<I: Copy + Send + Sync + 'static>(
         let answers = found.answers(&*app.backend, cx, orders).await.map_err(not_loaded)?;
 
         let begun = Instant::now();
-        let cells = Cells { view: &found.event, dialect };
+        let cells = Cells { view: &found.event };
+        let event = [Cell::from(&found.event.event.name), cells.start()];
         let questions = found.questions(table.per);
         let row = |id: I| {
-            let mut row = (table.row)(&found, id, &people, &cells)?;
+            let mut row = event[..named].to_vec();
+            row.extend((table.row)(&found, id, &people, &cells)?);
             for question in &questions {
                 row.push((table.answer)(&answers, id, question).unwrap_or("").into());
             }
             Some(row)
         };
-        let bytes = write(dialect, ids.iter().copied().filter_map(row))?;
+        let bytes = writer.write(ids.iter().copied().filter_map(row))?;
         tokio::time::sleep(begun.elapsed().saturating_mul(PAUSE_FACTOR).min(PAUSE_MAX)).await;
-        Ok::<_, io::Error>(Some((bytes, (app, found, from + ROWS))))
+        Ok::<_, io::Error>(Some((bytes, (app, found, Some(writer), from + ROWS))))
     });
-    file(&name, dialect, &header, rows)
+    file(&name, format, stream::iter([first]).chain(rows))
 }
 
 /// The fixed titles, and one for each question. Programs find a column by its title, so all differ.
@@ -212,34 +274,66 @@ fn not_loaded(failure: Failure) -> io::Error {
     io::Error::other(format!("failed to load names for an export: {failure:?}"))
 }
 
-/// A file of a few rows.
+/// A file that is small enough for memory.
 pub fn whole(
     name: &str,
-    dialect: Dialect,
-    columns: &[&str],
+    format: Format,
+    titles: &[String],
     rows: impl Iterator<Item = Row>,
 ) -> Response {
-    file(name, dialect, columns, stream::iter([write(dialect, rows)]))
+    let pieces = Writer::start(format, titles).and_then(|(mut writer, first)| {
+        Ok(Bytes::from([first, writer.write(rows)?, writer.finish()?].concat()))
+    });
+    file(name, format, stream::iter([pieces]))
 }
 
 fn file(
     name: &str,
-    dialect: Dialect,
-    columns: &[&str],
-    rows: impl Stream<Item = io::Result<Bytes>> + Send + 'static,
+    format: Format,
+    pieces: impl Stream<Item = io::Result<Bytes>> + Send + 'static,
 ) -> Response {
-    let file = format!("attachment; filename=\"{name}.csv\"");
-    let columns = write(dialect, [columns.iter().map(ToString::to_string).collect()]);
-    let first = stream::iter([Ok(Bytes::from_static("\u{feff}".as_bytes())), columns]);
-    let mut response =
-        with_media_type("text/csv; charset=utf-8", Body::from_stream(first.chain(rows)));
+    let file = format!("attachment; filename=\"{name}.{}\"", format.name().to_lowercase());
+    let kind = if format == Format::Xlsx { XLSX } else { "text/csv; charset=utf-8" };
+    let mut response = with_media_type(kind, Body::from_stream(pieces));
     response.headers_mut().extend(
         HeaderValue::from_str(&file).ok().map(|value| (header::CONTENT_DISPOSITION, value)),
     );
     response
 }
 
-fn write(dialect: Dialect, rows: impl IntoIterator<Item = Row>) -> io::Result<Bytes> {
+/// Turns rows into the pieces of a file.
+enum Writer {
+    Csv(Dialect),
+    Xlsx(Box<xlsx::Writer>),
+}
+
+impl Writer {
+    /// Also returns the first piece.
+    fn start(format: Format, titles: &[String]) -> io::Result<(Self, Bytes)> {
+        let Format::Csv(dialect) = format else {
+            let writer = xlsx::Writer::new(titles).map_err(io::Error::other)?;
+            return Ok((Self::Xlsx(Box::new(writer)), Bytes::new()));
+        };
+        let titles = write_csv(dialect, [titles.iter().map(Cell::from).collect()])?;
+        Ok((Self::Csv(dialect), ["\u{feff}".as_bytes(), &titles].concat().into()))
+    }
+
+    fn write(&mut self, rows: impl Iterator<Item = Row>) -> io::Result<Bytes> {
+        match self {
+            Self::Csv(dialect) => write_csv(*dialect, rows),
+            Self::Xlsx(writer) => writer.write(rows).map_err(io::Error::other),
+        }
+    }
+
+    fn finish(self) -> io::Result<Bytes> {
+        match self {
+            Self::Csv(_) => Ok(Bytes::new()),
+            Self::Xlsx(mut writer) => writer.finish().map_err(io::Error::other),
+        }
+    }
+}
+
+fn write_csv(dialect: Dialect, rows: impl IntoIterator<Item = Row>) -> io::Result<Bytes> {
     let (separator, other) = match dialect {
         Dialect::Comma => (b',', ";"),
         Dialect::Semicolon => (b';', ","),
@@ -249,7 +343,8 @@ fn write(dialect: Dialect, rows: impl IntoIterator<Item = Row>) -> io::Result<By
         .terminator(csv::Terminator::CRLF)
         .from_writer(Vec::new());
     for row in rows {
-        writer.write_record(row.iter().map(|cell| escape_formula(cell, other).into_owned()))?;
+        let cells = row.into_iter().map(|cell| cell.into_csv(dialect));
+        writer.write_record(cells.map(|cell| escape_formula(&cell, other).into_owned()))?;
     }
     writer.into_inner().map(Bytes::from).map_err(|error| error.into_error())
 }
@@ -293,7 +388,7 @@ mod tests {
         ] {
             assert_eq!(escape_formula(cell, ";"), expected);
         }
-        let row = ["-25,00", "Ada,=1", "a;b"].map(String::from).to_vec();
-        assert_eq!(write(Dialect::Semicolon, [row]).unwrap(), "-25,00;Ada,'=1;\"a;b\"\r\n");
+        let row = ["-25,00", "Ada,=1", "a;b"].map(Cell::from).to_vec();
+        assert_eq!(write_csv(Dialect::Semicolon, [row]).unwrap(), "-25,00;Ada,'=1;\"a;b\"\r\n");
     }
 }

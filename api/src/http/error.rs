@@ -72,6 +72,12 @@ impl HttpProblem {
         self
     }
 
+    /// Replaces a member of the JSON object.
+    pub fn instead(mut self, name: &'static str, value: Value) -> Self {
+        self.more.members.retain(|(known, _)| *known != name);
+        self.with(name, value)
+    }
+
     /// Sets how long to wait before a retry.
     pub fn after_ms(mut self, ms: u64) -> Self {
         self.more.retry_after_ms = Some(ms.max(1));

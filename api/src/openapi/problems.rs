@@ -231,4 +231,7 @@ struct ErrorSchema {
     code: String,
     /// What is valid here, in words.
     detail: String,
+    /// Only for a problem in a list that was sent as a file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<crate::endpoint::list_file::FileMessageOut>,
 }

@@ -285,17 +285,19 @@ fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {
     let kind = kind.split_once(';').map_or(kind, |(kind, _)| kind).trim_ascii();
     let is_plain =
         headers.get(header::CONTENT_ENCODING).is_none_or(|encoding| encoding == "identity");
+    let is_csv = || {
+        ["text/csv", "text/tab-separated-values"].iter().any(|csv| kind.eq_ignore_ascii_case(csv))
+    };
     let (is_expected, detail) = match expected {
         BodyKind::Json => (
             kind.eq_ignore_ascii_case("application/json"),
             "Send Content-Type: application/json, without compression.",
         ),
         BodyKind::JsonOrCsv => (
-            ["application/json", "text/csv", "text/tab-separated-values"]
-                .iter()
-                .any(|known| kind.eq_ignore_ascii_case(known)),
+            kind.eq_ignore_ascii_case("application/json") || is_csv(),
             "Send Content-Type: application/json or text/csv, without compression.",
         ),
+        BodyKind::Csv => (is_csv(), "Send Content-Type: text/csv, without compression."),
         BodyKind::Form => (
             kind.eq_ignore_ascii_case("application/x-www-form-urlencoded"),
             "Send Content-Type: application/x-www-form-urlencoded, without compression.",

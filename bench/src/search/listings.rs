@@ -2,7 +2,7 @@
 //! and performers, in other cities and on other days. The same number gives the same event in every
 //! run.
 
-use boxoffice_import::listings::{self, Listing, ListingVenue, Options};
+use boxoffice_import::listings::{self, HalfOfDay, Listing, ListingVenue, Options};
 use fastrand::Rng;
 
 /// Sources and licences: `demo/README.md`.
@@ -71,11 +71,12 @@ pub fn real() -> anyhow::Result<Vec<Listing>> {
         time_zone: Some("America/New_York".into()),
         price: Some(0),
         currency: Some("USD".into()),
+        half_of_day: Some(HalfOfDay::Am),
         ..Options::default()
     };
     let mut all = Vec::new();
     for file in FILES {
-        all.extend(listings::read(file, &options)?.listings);
+        all.extend(listings::read(file.into(), &options)?.listings);
     }
     Ok(all)
 }
@@ -104,7 +105,7 @@ pub fn synthetic(
                 city: city.into(),
                 country: country.into(),
                 time_zone: time_zone.into(),
-                capacity: 500,
+                capacity: Some(500),
             },
             artists,
             starts_at_us: from_us + rng.u64(..HOURS) * HOUR_US,

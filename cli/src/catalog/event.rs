@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use boxoffice_api::client::{IMPORT_BATCH, ImportTerms};
-use boxoffice_import::listings::{self, Listing, Options, Shift, SkipCode};
+use boxoffice_import::listings::{self, HalfOfDay, Listing, Options, Shift, skip_code};
 use boxoffice_import::written::DateOrder;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -76,18 +76,36 @@ pub enum EventCommand {
 pub struct ImportArgs {
     #[command(flatten)]
     connection: Connection,
-    /// The price of every seat, in minor units, if a file has no prices.
+    /// The price of every seat, in minor units, for lines without one.
     #[arg(long)]
     price: Option<u64>,
-    /// The currency (ISO 4217), if a file has none.
+    /// The currency (ISO 4217), for lines without one.
     #[arg(long)]
     currency: Option<String>,
-    /// The number of places of each event, if a file has none.
+    /// The tax that prices include, in parts per million (70000 is 7 %), for lines without one.
+    #[arg(long)]
+    tax_ppm: Option<u32>,
+    /// The name of a series, for lines without one.
+    #[arg(long)]
+    series: Option<String>,
+    /// The number of places, for lines without one at a venue without seats.
     #[arg(long)]
     capacity: Option<u32>,
-    /// The time zone (IANA) of venues, if a file has none.
+    /// The name of the venue, for lines without one.
+    #[arg(long)]
+    venue: Option<String>,
+    /// The city, for lines without one.
+    #[arg(long)]
+    city: Option<String>,
+    /// The time zone (IANA), for lines without one.
     #[arg(long)]
     time_zone: Option<String>,
+    /// Whether starts such as 7:30 are before (am) or after noon (pm). Otherwise they are refused.
+    #[arg(
+        long,
+        value_parser = |text: &str| text.parse::<HalfOfDay>().map_err(|_bad| "must be am or pm")
+    )]
+    half_of_day: Option<HalfOfDay>,
     /// Whether the day (dmy) or the month (mdy) is first in dates such as 01/05/2027. Otherwise
     /// they are refused.
     #[arg(
@@ -140,6 +158,7 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let terms = ImportTerms {
         per_user: args.per_user,
+        capacity: args.capacity,
         publish: args.publish,
         allow_overlap: args.allow_overlap,
     };
@@ -190,7 +209,11 @@ fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(Str
     let options = Options {
         price: args.price,
         currency: args.currency.clone(),
-        capacity: args.capacity,
+        tax_ppm: args.tax_ppm,
+        series: args.series.clone(),
+        venue: args.venue.clone(),
+        city: args.city.clone(),
+        half_of_day: args.half_of_day,
         time_zone: args.time_zone.clone(),
         date_order: args.date_order,
     };
@@ -198,13 +221,13 @@ fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(Str
     for path in &args.files {
         let name = path.display().to_string();
         let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
-        let mut found =
-            listings::read(&bytes, &options).with_context(|| format!("cannot read {name}"))?;
+        let mut found = listings::read(bytes[..].into(), &options)
+            .with_context(|| format!("cannot read {name}"))?;
         report.read += found.total;
         report.unusable.extend(found.listings.is_empty().then(|| name.clone()));
         found.warnings.iter().for_each(|warning| eprintln!("{name}: {warning}"));
         for skip in &found.skipped {
-            report.skip(&name, &skip.pointer, skip.code.into_str(), &skip.detail);
+            report.skip(&name, &skip.pointer(), skip_code(skip), &skip.detail());
         }
         let ahead = shift_or_drop_past(&mut found.listings, args.move_dates);
         if found.listings.is_empty() && !ahead.over.is_empty() {
@@ -213,7 +236,7 @@ fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(Str
             );
         }
         for listing in ahead.over {
-            report.skip(&name, &listing.pointer, SkipCode::Over.into_str(), &listing.name);
+            report.skip(&name, &format!("line {}", listing.line), "over", &listing.name);
         }
         if ahead.shift.weeks > 0 {
             eprintln!(
@@ -297,7 +320,7 @@ impl Report {
                 let text = |name: &str| error[name].as_str().unwrap_or_default().to_owned();
                 self.skip(
                     file,
-                    &format!("{}#{}", listing.pointer, text("pointer")),
+                    &format!("line {}#{}", listing.line, text("pointer")),
                     &text("code"),
                     &text("detail"),
                 );

@@ -7,20 +7,25 @@ use serde_json::Value;
 
 /// Reads the text of a file.
 pub fn text(file: &str) -> anyhow::Result<String> {
-    if file != "-" {
-        return std::fs::read_to_string(file).with_context(|| format!("cannot read {file}"));
-    }
-    let mut text = String::new();
-    std::io::stdin().read_to_string(&mut text).context("cannot read standard input")?;
-    Ok(text)
+    String::from_utf8(bytes(file)?).with_context(|| format!("cannot read {file}"))
 }
 
-/// Reads the JSON in a file.
+fn bytes(file: &str) -> anyhow::Result<Vec<u8>> {
+    if file != "-" {
+        return std::fs::read(file).with_context(|| format!("cannot read {file}"));
+    }
+    let mut bytes = Vec::new();
+    std::io::stdin().read_to_end(&mut bytes).context("cannot read standard input")?;
+    Ok(bytes)
+}
+
+/// Reads the JSON in a file, in any encoding.
 ///
 /// # Errors
 /// When it cannot be read or is not JSON.
 pub fn json(file: &str) -> anyhow::Result<Value> {
-    serde_json::from_str(&text(file)?).with_context(|| format!("cannot read JSON from {file}"))
+    let (text, _) = boxoffice_import::text::decode(&bytes(file)?, None);
+    serde_json::from_str(&text).with_context(|| format!("cannot read JSON from {file}"))
 }
 
 /// Reads a secret: the only line of a file.

@@ -7,14 +7,14 @@ const GERMAN: &str = "TITEL;Datum;Beginn;Ende;Spielstätte;Stadt;Land;Kapazität
                       \"Müller; live\";01.05.2031;19:30;01:00;Alte \
                       Halle;Köln;Deutschland;1.200;1.234,50 €\r\n;;;;;;;;\r\n";
 
-fn read(bytes: &[u8]) -> Result<Listings, ListingError> {
+fn read(bytes: &[u8]) -> Result<Listings, Message> {
     read_in(bytes, "Europe/Berlin")
 }
 
 /// Reads with defaults, which must not replace what the file states.
-fn read_in(bytes: &[u8], zone: &str) -> Result<Listings, ListingError> {
+fn read_in(bytes: &[u8], zone: &str) -> Result<Listings, Message> {
     listings::read(
-        bytes,
+        bytes.into(),
         &Options {
             time_zone: Some(zone.into()),
             price: Some(1),
@@ -29,7 +29,7 @@ fn at(us: u64) -> String {
 }
 
 #[test]
-fn every_encoding_and_separator_gives_the_same_event() {
+fn a_german_file_gives_the_same_event_however_it_is_saved() {
     let expected = read(GERMAN.as_bytes()).unwrap();
     let event = expected.listings[0].to_json(None);
     assert_eq!(
@@ -51,19 +51,11 @@ fn every_encoding_and_separator_gives_the_same_event() {
         })
     );
 
-    let marked = format!("\u{feff}{GERMAN}");
-    let files: [Vec<u8>; 8] = [
-        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-        GERMAN.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        GERMAN.chars().map(|letter| if letter == '€' { 0x80 } else { letter as u8 }).collect(),
-        GERMAN.replace(';', "\t").replace("\t live", "; live").into(),
-        GERMAN.replace("\r\n", "\r").into(),
-        format!("sep=|\r\n{}", GERMAN.replace(';', "|").replace("| live", "; live")).into(),
-        marked.into(),
-    ];
-    for (number, file) in files.iter().enumerate() {
-        assert_eq!(read(file).unwrap().listings[0].to_json(None), event, "file {number}");
+    let windows: Vec<u8> =
+        GERMAN.chars().map(|letter| if letter == '€' { 0x80 } else { letter as u8 }).collect();
+    let titled = format!("Spielplan 2031;;\r\n;;\r\n{GERMAN}");
+    for file in [&windows[..], titled.as_bytes()] {
+        assert_eq!(read(file).unwrap().listings[0].to_json(None), event);
     }
 }
 
@@ -72,7 +64,7 @@ fn dates_and_times() {
     let zone = zones::find("Europe/Berlin").unwrap();
     let moment = |text, order| {
         let (day, clock) = cells::date_and_time(text, order)?;
-        cells::moment(day.ok_or("no day")?, clock.ok_or("no time")?, &zone).map(at)
+        cells::moment(day.ok_or(Reason::NotDate)?, clock.ok_or(Reason::NotTime)?, &zone).map(at)
     };
     for text in [
         "2031-05-13 19:30",
@@ -198,20 +190,14 @@ fn errors_name_their_line_and_column() {
         "line 6, column 10",
         "line 7, column 7 (Price)",
     ];
-    assert_eq!(
-        found.skipped.iter().map(|skip| skip.pointer.as_str()).collect::<Vec<_>>(),
-        expected
-    );
-    assert_eq!(
-        (found.total, found.listings.len(), found.listings[0].pointer.as_str()),
-        (4, 1, "line 2")
-    );
-    assert_eq!(found.warnings, ["unknown columns were ignored: Notes"]);
+    assert_eq!(found.skipped.iter().map(Message::pointer).collect::<Vec<_>>(), expected);
+    assert_eq!((found.total, found.listings.len(), found.listings[0].line), (4, 1, 2));
+    assert_eq!(found.warnings[0].to_string(), "unknown columns were ignored: Notes");
 
     let error = |file: &str| read(file.as_bytes()).unwrap_err().to_string();
     assert_eq!(
         error("sep=;\nname;start;city;country;price"),
-        "line 2: these columns are missing: venue, capacity"
+        "line 2: these columns are missing: venue"
     );
     assert_eq!(
         error(&file.replace("lines\"", "lines")),
@@ -224,7 +210,7 @@ fn a_time_zone_must_be_stated_and_assumptions_are_reported() {
     let file = b"name;start;location;venue;city;country;capacity;price\n\
                  Dvo\xF8\xE1k;2031-05-01 20:00;East;Hall;Knoxville, TN;US;9;5 USD";
     assert_eq!(
-        listings::read(file, &Options::default()).unwrap_err().to_string(),
+        listings::read(file[..].into(), &Options::default()).unwrap_err().to_string(),
         "line 1: these columns are missing: time_zone"
     );
     let Listings { listings, warnings, .. } = read_in(file, "America/New_York").unwrap();
@@ -232,15 +218,12 @@ fn a_time_zone_must_be_stated_and_assumptions_are_reported() {
         (&*listings[0].place.name, &*at(listings[0].starts_at_us)),
         ("Hall", "2031-05-02T00:00:00Z")
     );
-    assert!(
-        warnings[0].contains("\"location\" was ignored") && warnings[1].contains("Windows-1252"),
-        "{warnings:?}"
-    );
+    assert!(warnings[0].other == "windows-1252" && warnings[1].value == "location", "{warnings:?}");
 }
 
 #[test]
 fn duplicates_are_left_out_and_long_texts_are_cut() {
-    let line = " A\0  talk ,,2031-05-01 19:30,Hall,Bonn,9";
+    let line = " A\u{7}  talk ,,2031-05-01 19:30,Hall,Bonn,9";
     let long = "n".repeat(100_000);
     let file = format!(
         "name,description,start,venue,city,capacity\n{line}\n{line}\n\
@@ -252,16 +235,9 @@ fn duplicates_are_left_out_and_long_texts_are_cut() {
         (found.listings[1].name.len(), found.listings[1].description.len()),
         (NAME_CHARS_MAX, DESCRIPTION_CHARS_MAX)
     );
-    assert_eq!(
-        found.skipped,
-        [Skip {
-            pointer: "line 3".into(),
-            code: SkipCode::Duplicate,
-            detail: "the same event as line 2".into()
-        }]
-    );
+    assert_eq!(found.skipped, [Message::new(Reason::RepeatedEvent).at(3).other(2)]);
     assert!(
-        found.warnings[2].contains("2 cities got the time zone Europe/Berlin"),
+        found.warnings[2].detail().contains("cities got the time zone Europe/Berlin"),
         "{:?}",
         found.warnings
     );
@@ -269,15 +245,113 @@ fn duplicates_are_left_out_and_long_texts_are_cut() {
 
 #[test]
 fn other_formats_are_refused() {
-    for file in [
-        "",
-        r#"{"programs": []}"#,
-        r#"["name", "start"]"#,
-        "BEGIN:VCALENDAR",
-        "<events/>",
-        "PK\u{3}\u{4}\0",
-        "a,b\n1,2",
-    ] {
-        assert_eq!(read(file.as_bytes()), Err(ListingError::UnknownFormat), "{file}");
+    for file in
+        ["", r#"{"programs": []}"#, r#"["name", "start"]"#, "BEGIN:VCALENDAR", "<a/>", "a,b\n1,2"]
+    {
+        assert_eq!(read(file.as_bytes()), Err(Message::new(Reason::NoHeader)), "{file}");
     }
+}
+
+/// Options that leave only the name and the times to a file.
+fn house() -> Options {
+    Options {
+        venue: Some("Mill".into()),
+        city: Some("Accra".into()),
+        time_zone: Some("UTC".into()),
+        price: Some(900),
+        currency: Some("EUR".into()),
+        ..Options::default()
+    }
+}
+
+fn read_with(file: &str, options: &Options) -> Listings {
+    listings::read(file.as_bytes().into(), options).unwrap()
+}
+
+/// The start and the end of the first line, such as `01 19:30-01 22:00`, or its error.
+fn times(lines: &str, half_of_day: Option<HalfOfDay>) -> Result<String, Reason> {
+    let lines = Vec::from_iter(lines.lines().map(|line| format!("Play;{line}"))).join("\n");
+    let file = format!("name;date;time;end;end date\n{lines}");
+    let found = read_with(&file, &Options { half_of_day, ..house() });
+    if let Some(error) = found.skipped.first() {
+        return Err(error.reason);
+    }
+    let Listing { starts_at_us, ends_at_us, .. } = found.listings[0];
+    let short = |us: u64| at(us)[8..16].replace('T', " ");
+    Ok(Vec::from_iter([starts_at_us].into_iter().chain(ends_at_us).map(short)).join("-"))
+}
+
+#[test]
+fn an_hour_without_am_or_pm_must_be_confirmed() {
+    for cells in ["7:30", "07:30:00", "8 Uhr", "10:30", "7:30\n2031-05-02;19:30"] {
+        let found = times(&format!("2031-05-01;{cells}"), None);
+        assert_eq!(found, Err(Reason::AmbiguousHour), "{cells}");
+    }
+    for (cells, half, expected) in [
+        ("7:30", Some(HalfOfDay::Am), "01 07:30"),
+        ("7:30", Some(HalfOfDay::Pm), "01 19:30"),
+        ("7:30 am", Some(HalfOfDay::Pm), "01 07:30"),
+        ("07:30:00Z", None, "01 07:30"),
+        ("09:00", None, "01 09:00"),
+        ("11 Uhr", None, "01 11:00"),
+        ("10:30\n2031-05-02;19:30", None, "01 10:30"),
+        ("12:30", None, "01 12:30"),
+        ("7:30 pm;10:00", None, "01 19:30-01 22:00"),
+        ("7:30 pm;12:00", None, "01 19:30-02 00:00"),
+        ("9 pm;1:00", None, "01 21:00-02 01:00"),
+        ("11 am;1:00", None, "01 11:00-01 13:00"),
+        ("20:00;9:00", None, "01 20:00-02 09:00"),
+    ] {
+        assert_eq!(times(&format!("2031-05-01;{cells}"), half).as_deref(), Ok(expected), "{cells}");
+    }
+}
+
+#[test]
+fn what_spreadsheets_add_to_dates_and_times_is_ignored() {
+    for (cells, expected) in [
+        ("2031-05-01 00:00:00;19:30:00", Ok("01 19:30")),
+        ("2031-05-01;1899-12-30 19:30:00", Ok("01 19:30")),
+        ("2031-05-01;19:30;;2031-05-03 00:00:00", Ok("01 19:30-03 23:59")),
+        ("2031-05-01;0:00", Ok("01 00:00")),
+        ("2031-05-01 00:00:00", Err(Reason::Midnight)),
+        ("2031-05-01 18:00;19:30", Err(Reason::Contradiction)),
+    ] {
+        assert_eq!(times(cells, None), expected.map(String::from), "{cells}");
+    }
+}
+
+#[test]
+fn defaults_fill_missing_columns_and_empty_cells() {
+    let file = "Name;Start;Venue;Preis (€);MwSt.\n\
+                A;2031-05-01 19:30\nB;2031-05-02 19:30;Barn;frei;8,875 %\n\
+                C;2031-05-03 19:30;;12;19\nD;2031-05-04 19:30;;12;0.07";
+    let found = read_with(file, &Options { tax_ppm: Some(70_000), ..house() });
+    let terms = found.listings.iter().map(|one| (&*one.place.name, one.price, one.tax_ppm));
+    assert_eq!(
+        Vec::from_iter(terms),
+        [("Mill", 900, Some(70_000)), ("Barn", 0, Some(88_750)), ("Mill", 1200, Some(190_000))]
+    );
+    assert_eq!((found.listings[0].place.capacity, found.skipped[0].reason), (None, Reason::NotTax));
+
+    let yen = read_with("name,start,price,currency\nA,2031-05-01 19:30,,JPY", &house());
+    assert_eq!(yen.skipped[0].reason, Reason::Empty);
+}
+
+#[test]
+fn the_dates_of_a_play_are_a_series() {
+    let series = |file: &str, options: &Options| {
+        Vec::from_iter(read_with(file, options).listings.into_iter().map(|one| one.series))
+    };
+    let file = "name,start\nDie Räuber,2031-05-01 19:30\nDIE RÄUBER,2031-05-02 19:30\n\
+                Gala,2031-05-03 19:30";
+    let found = series(file, &house());
+    assert!(found[0].is_some() && found[0] == found[1] && found[2].is_none(), "{found:?}");
+    assert_eq!(boxoffice_ledger::catalog::series_problem(found[0].as_ref().unwrap()), None);
+
+    let file = "name,start,series\nA,2031-05-01 19:30,Ring\nB,2031-05-02 19:30,ring\n\
+                A,2031-05-03 19:30";
+    let ring = Some("Ring".to_owned());
+    assert_eq!(series(file, &house()), [ring.clone(), ring, None]);
+    let options = Options { series: Some("spring".into()), ..house() };
+    assert_eq!(series(file, &options)[2].as_deref(), Some("spring"));
 }

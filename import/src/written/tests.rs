@@ -1,6 +1,7 @@
 //! Checks the table of spellings in `cases.txt`.
 
 use super::{Written, WrittenDay, read};
+use crate::message::Message;
 
 fn meaning(written: Written) -> String {
     let day = written.day.map(|WrittenDay { year, month, day }| match year {
@@ -21,7 +22,9 @@ fn dates_and_times_are_read_as_people_write_them() {
             let found = read(text, None).map(meaning);
             let is_right = match &found {
                 Ok(meaning) => meaning == expected,
-                Err(error) => expected.strip_prefix('!').is_some_and(|part| error.contains(part)),
+                Err(reason) => expected
+                    .strip_prefix('!')
+                    .is_some_and(|part| Message::new(*reason).detail().contains(part)),
             };
             if !is_right {
                 wrong.push(format!("{text}: {found:?}, expected {expected}"));

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::dates::dated;
-use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD, as_person, new_email, token};
 use boxoffice_tests::queue;
 use boxoffice_tests::shop::{self, Terms, id};
@@ -17,6 +17,16 @@ use crate::tickets::scan::at_second;
 const SEATS: u32 = 40;
 
 impl Script<'_, '_> {
+    async fn preview_members(&mut self, staff: &Client) {
+        let operation = self.checker.rules.operation("previewMemberList");
+        let mut ask = Ask::new(operation);
+        ask.headers.push(("Content-Type".into(), "text/csv".into()));
+        ask.body = Some(b"Name;E-mail\nJ\xF6rg;joerg@example.org".to_vec());
+        let response =
+            self.checker.send_checked(staff, operation, &ask).await.expect("well-formed HTTP");
+        assert_eq!(response.json()["column"], 2);
+    }
+
     /// A bundle with the loan of a date, a subscriber's tickets, and their renewal.
     pub async fn bundles(&mut self) {
         let season = Season::on_sale(&self.coordinator).await;
@@ -72,6 +82,7 @@ impl Script<'_, '_> {
         self.call(&staff, "listPromos", &path, Value::Null).await;
         let personal = [path[0], ("promo", "CLUB")];
         self.call(&staff, "createMemberLinks", &personal, json!({"members": ["ada"]})).await;
+        self.preview_members(&staff).await;
         self.call(&buyer, "getCode", &[path[0], ("code", "FANS")], Value::Null).await;
         let code = [path[0], ("promo", "TENTH")];
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "promo": "TENTH"})).await;

@@ -289,6 +289,7 @@ impl<'r> Probes<'_, 'r> {
                 | "createEvent"
                 | "changeEvent"
                 | "importEvents"
+                | "previewMemberList"
                 | "uploadScans"
                 | "uploadMedia"
         ) {

@@ -1,6 +1,6 @@
-//! Uploaded files: seating plans of pretix and seats.io, and listings of events.
+//! Uploaded files: seating plans of pretix and seats.io, and lists of events and members.
 
-use boxoffice_import::{self, Fix, ImportError, listings as list};
+use boxoffice_import::{self, Fix, ImportError, listings as list, members};
 use boxoffice_ledger::model::plan::{decode_plan, encode_plan};
 
 /// A seating plan, with and without corrections.
@@ -24,8 +24,12 @@ pub fn plan_import(bytes: &[u8]) -> bool {
 }
 
 pub fn listings(bytes: &[u8]) -> bool {
+    if let Ok(list) = members::read(bytes.into(), None) {
+        let identity = list.proposal().unwrap_or(members::Identity::WholeRow);
+        assert_eq!(list.members(identity).len(), list.sheet.rows.len());
+    }
     list::read(
-        bytes,
+        bytes.into(),
         &list::Options { time_zone: Some("Europe/Berlin".into()), ..list::Options::default() },
     )
     .is_ok()

@@ -76,7 +76,7 @@ async function inviteMembers(page) {
     page.waitForEvent("download"),
     press(page, "Download links as CSV"),
   ]);
-  return (await readFile(await file.path(), "utf8")).match(/http[^"]+/g);
+  return (await readFile(await file.path(), "utf8")).match(/http\S+/g);
 }
 
 /** Pays for the selected seats, and returns the code on the first ticket. */

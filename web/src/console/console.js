@@ -31,6 +31,7 @@ export const assets = [
     "console-bundles.ftl",
     "console-editor.ftl",
     "console-event.ftl",
+    "console-files.ftl",
     "console-queue.ftl",
     "console-series.ftl",
   ],

@@ -21,7 +21,7 @@ import {
   withPricesMoved,
   withTiersMoved,
 } from "./editor/form.js";
-import { lookOfForm, PlanFields, takeVenuePlan } from "./editor/plan.js";
+import { lookOfForm, PlanFields, storeOnVenue, takeVenuePlan } from "./editor/plan.js";
 import { PolicyChart, PolicyFields, TierList } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
 import { schedule } from "./overlap.js";
@@ -137,6 +137,8 @@ export function Editor({ event, layout }) {
   const publish = async () => {
     const wrong = await draft.save(true);
     if (wrong) return binding.refuse(wrong);
+    const { plan, venue, bundle } = binding.newest();
+    if (!bundle) await storeOnVenue(plan, await draft.saveVenue(venue));
     await schedule("POST", `/event/${draft.event?.id}/publish`, {});
     draft.forget();
     navigate(`/console/e/${draft.event?.id}/overview`, { replace: true });

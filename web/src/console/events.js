@@ -1,31 +1,14 @@
-// The events, what needs a person, and the import of a list of events.
+// The events, and what needs a person.
 
-import { ApiError } from "../shared/api.js";
 import { count, money, startText, venueText } from "../shared/format.js";
 import { colorsOf } from "../shared/poster.js";
 import { session } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
-import { Failure, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
-import { useList, write } from "./data.js";
-import {
-  Choices,
-  Drop,
-  Fields,
-  Head,
-  Input,
-  ListEnd,
-  Opens,
-  ownZone,
-  Problems,
-  State,
-  stateOf,
-  Table,
-  zoneOptions,
-} from "./parts.js";
+import { useList } from "./data.js";
+import { Import } from "./import/events.js";
+import { Choices, Head, ListEnd, Opens, State, stateOf, Table } from "./parts.js";
 import { dayOf, MissingEnd, shiftText } from "./times.js";
-import { Parser } from "./values.js";
-import { currencies } from "./standards.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
 /**
@@ -182,135 +165,4 @@ function Attention({ events }) {
     lines.length > 0 &&
     html`<section class="notice error"><h2>${t("c-attention")}</h2><ul>${lines}</ul></section>`
   );
-}
-
-function Import() {
-  const { isBusy, error, run } = useAction();
-  const [order, setOrder] = useState("");
-  const [insists, setInsists] = useState(false);
-  const [result, setResult] = useState(/** @type {Schema<"Import"> | null} */ (null));
-  const [file, setFile] = useState(/** @type {File | null} */ (null));
-  const [sent, setSent] = useState(/** @type {Record<string, string>} */ ({}));
-  const send = (/** @type {File} */ chosen, supplied = {}) =>
-    run(async () => {
-      setResult(null);
-      const body = new Blob([chosen], {
-        type: chosen.name.endsWith(".json") ? "application/json" : "text/csv",
-      });
-      const parameters = { date_order: order, ...supplied };
-      const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value));
-      setSent(parameters);
-      try {
-        setResult(await write("POST", `/event/import?${query}`, body));
-      } finally {
-        setFile(chosen);
-      }
-    });
-  const take = (/** @type {File} */ chosen) => (setFile(null), setInsists(false), send(chosen));
-  /** @type {Schema<"FieldError">[] | undefined} */
-  const listed = error instanceof ApiError ? error.problem.errors : undefined;
-  const lacksPrice = listed?.some(
-    ({ pointer, code }) => code === "missing" && ["?price", "?currency"].includes(pointer),
-  );
-  const problems = lacksPrice ? [{ detail: t("c-import-no-price") }] : listed;
-  const isIncomplete = listed || result?.skipped?.length || result?.refused;
-  const refused = result?.data.flatMap(({ source, key, errors }) =>
-    (errors ?? []).map((one) => ({ ...one, pointer: source ?? key })),
-  );
-  const orders = [
-    ["", t("c-order-none")],
-    ["dmy", t("c-order-dmy")],
-    ["mdy", t("c-order-mdy")],
-  ];
-  return html`
-    <p>${t("c-import-text")}</p>
-    <pre tabindex="0">
-      ${"name;start;venue;city;time_zone;capacity;price;currency\n" +
-        "Jazz;2031-05-01 19:30;Old Hall;Bonn;Europe/Berlin;450;45;EUR"}
-    </pre>
-    <${Input}
-      name="date_order"
-      label=${t("c-date-order")}
-      options=${orders}
-      value=${order}
-      onChange=${(/** @type {any} */ event) => setOrder(event.target.value)}
-    />
-    <${Drop} label=${t("c-drop-csv")} accept=".csv,.tsv,.txt,.json" take=${take} isBusy=${isBusy} />
-    <div class="stack" role="status">
-      ${problems
-        ? html`<${Problems} items=${problems} isError />`
-        : html`<${Failure} error=${error} />`}
-      ${result && html`
-        <p class="notice good">
-          ${t(sent.publish ? "c-import-published" : "c-imported", {
-            created: result.created,
-            existing: result.existing,
-          })}
-        </p>
-        <${Problems} items=${[...(result.skipped ?? []), ...(refused ?? [])]} isError />
-        <${Problems} items=${(result.warnings ?? []).map((detail) => ({ detail }))} />
-      `}
-    </div>
-    ${file && result && result.created + result.existing > 0 && !sent.publish && html`
-      ${Boolean(result.warnings?.length) && html`
-        <${Input}
-          type="checkbox"
-          label=${t("c-import-overlaps")}
-          checked=${insists}
-          onChange=${() => setInsists(!insists)}
-        />
-      `}
-      <p>
-        <button
-          type="button"
-          class="button outline"
-          onClick=${() => send(file, { ...sent, publish: "true", allow_overlap: insists })}
-        >
-          ${t("c-import-publish")}
-        </button>
-      </p>
-    `}
-    ${file && (isIncomplete || isBusy) && html`
-      <${Missing} send=${(/** @type {object} */ supplied) => send(file, supplied)} />
-    `}
-  `;
-}
-
-/**
- * Asks for what a file lacks.
- * @param {{send: (supplied: Record<string, string>) => unknown}} props
- */
-function Missing({ send }) {
-  const fields = [
-    { name: "price", label: t("c-price"), inputmode: "decimal" },
-    {
-      name: "currency",
-      label: t("c-currency"),
-      options: ["", ...currencies()].map((code) => [code]),
-    },
-    { name: "capacity", label: t("c-capacity"), inputmode: "numeric" },
-    { name: "time_zone", label: t("c-time-zone"), options: [[""], ...zoneOptions(ownZone())] },
-  ];
-  const supply = async (
-    /** @type {Record<string, string>} */ { price, currency, capacity, time_zone },
-  ) => {
-    const parse = new Parser(currency);
-    // The currency decides how many decimals the price has.
-    if (price) parse.text("currency", currency);
-    const [amount, places] = parse.done([
-      parse.amount("price", price),
-      parse.whole("capacity", capacity),
-    ]);
-    await send({
-      price: String(amount ?? ""),
-      currency,
-      capacity: String(places ?? ""),
-      time_zone,
-    });
-  };
-  return html`
-    <${Fields} look="button" submit=${t("c-import-again")} fields=${fields} send=${supply}>
-      <p>${t("c-import-missing")}</p>
-    <//>
-  `;
 }

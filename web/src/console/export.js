@@ -1,22 +1,32 @@
-// Downloads of CSV files. The node writes them.
+// Downloads of workbooks. The node writes them.
 
+import { isoDay, timeOf } from "../shared/format.js";
 import { api } from "../shared/shop.js";
-import { language } from "../shared/texts.js";
 import { download } from "../shared/ui.js";
+
+export const XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 
 const TIMEOUT_MS = 300_000;
 
-/** Spreadsheets do so in languages with a decimal comma. */
-export const usesSemicolons = () => (0.5).toLocaleString(language).includes(",");
+/**
+ * Names the event with its start, so that the files of a series differ.
+ * @param {import("../types.js").FullEvent} event
+ * @param {string} content
+ */
+export function fileName(
+  { name, starts_at: at, date_unknown, venue: { time_zone: zone } },
+  content,
+) {
+  const start = date_unknown ? [] : [isoDay(at, zone), timeOf(at, zone).replace(":", ".")];
+  return [name, ...start, content].join(" ");
+}
 
 /**
- * Saves a file in the form that spreadsheets expect in the user's language.
- * @param {string} name
+ * @param {string} name of the file, without its ending
  * @param {string} path
  * @param {Record<string, string>} [query]
  */
-export async function saveCsv(name, path, query) {
-  const separator = usesSemicolons() ? "semicolon" : "comma";
-  const url = `${path}?${new URLSearchParams({ ...query, separator })}`;
-  download(await api.file(url, "text/csv", TIMEOUT_MS), `${name}.csv`);
+export async function saveWorkbook(name, path, query) {
+  const url = query ? `${path}?${new URLSearchParams(query)}` : path;
+  download(await api.file(url, XLSX, TIMEOUT_MS), `${name}.xlsx`);
 }

@@ -7,7 +7,7 @@ import { t } from "../shared/texts.js";
 import { Failure } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useList, useRead } from "./data.js";
-import { saveCsv } from "./export.js";
+import { saveWorkbook } from "./export.js";
 import { FIGURES, linesOf, monthsAcross, totalsOf } from "./month.js";
 import { Action, Head, Input, sum, Table } from "./parts.js";
 
@@ -45,7 +45,7 @@ export function Takings() {
     key,
     t("c-series-from", { name: first.name, date: startText(first) }),
   ]);
-  const save = () => saveCsv(`${t("c-nav-takings")} ${month}`, "/takings", query);
+  const save = () => saveWorkbook(`${t("c-nav-takings")} ${month}`, "/takings", query);
   const head = [
     t("c-event"),
     t("c-performance"),

@@ -1,6 +1,8 @@
 //! Imports of listings.
 
+pub use boxoffice_import::message::{Message as ImportMessage, Reason as ImportReason};
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
@@ -19,8 +21,10 @@ pub struct ImportPlace {
     pub country: String,
     /// IANA name of an existing time zone.
     pub time_zone: String,
-    /// Number of places if the venue is created. It gets one area of places without numbers.
-    pub capacity: u32,
+    /// Number of places. A new venue gets one area of places without numbers.
+    pub capacity: Option<u32>,
+    /// Number of places if there is neither `capacity` nor a plan with seats.
+    pub default_capacity: Option<u32>,
 }
 
 /// A performer.
@@ -43,6 +47,8 @@ pub struct ImportItem {
     pub description: String,
     /// Such as "concert".
     pub category: String,
+    /// The key of its series.
+    pub series: Option<String>,
     pub place: ImportPlace,
     /// Performers are found by name, or created.
     pub performers: Vec<ImportPerformer>,
@@ -52,6 +58,7 @@ pub struct ImportItem {
     pub currency: Currency,
     /// Price of every place, in minor units.
     pub price: u64,
+    pub tax: TaxRate,
     /// Most tickets per user; 0 = no limit.
     pub per_user_limit: u32,
 }
@@ -71,7 +78,7 @@ pub enum ImportMode {
 pub enum ImportOutcome {
     /// The event was created.
     Created(EventId),
-    /// The event existed, and agrees with the item.
+    /// The event existed. It agrees with the item, or is a draft that staff have edited.
     Existing(EventId),
     /// The event cannot be created.
     Refused(Vec<Problem>),
@@ -91,8 +98,8 @@ pub struct ImportReport {
     pub outcomes: Vec<ImportOutcome>,
     pub venues: ImportTally,
     pub performers: ImportTally,
-    /// One for each event that overlaps another at its venue.
-    pub warnings: Vec<String>,
+    /// One for each event that overlaps another at its venue, or was edited since its import.
+    pub warnings: Vec<ImportMessage>,
 }
 
 /// Imports of many events at once.

@@ -2,13 +2,15 @@
 
 mod file;
 
+use std::collections::BTreeSet;
+
 use axum::extract::State;
-use axum::http::{HeaderMap, header};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::{
     DESCRIPTION_CHARS_MAX, EVENT_DURATION_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX,
     PRICE_MAX,
 };
+use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use schemars::JsonSchema;
@@ -18,16 +20,18 @@ use serde_json::json;
 use super::event_body::{PER_USER, PER_USER_MAX};
 use crate::backend::{
     Caller, Context, ImportItem, ImportMode, ImportOutcome, ImportPerformer, ImportPlace,
-    ImportTally, Problem,
+    ImportReport, ImportTally, Problem,
 };
-use crate::endpoint::extract::{Json, Query, RawBody};
+use crate::endpoint::extract::{Json, Query};
+use crate::endpoint::list_file::{FileMessageOut, ListFile, SkippedEntryOut};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, SERIES};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AmountBody, Named, Text};
 use crate::state::App;
-use file::{FileQuery, SkippedEntryOut, Upload};
+use crate::zones;
+use file::{FileQuery, Upload};
 
 /// Most events in one request.
 const EVENTS_MAX: usize = 500;
@@ -47,13 +51,14 @@ pub fn routes(routes: &mut Routes) {
         .description(
             "Creates drafts of the events that do not exist yet, with their venues and performers. \
              `key` is the id of an event at its source and identifies it permanently. An entry \
-             that differs from its existing event is refused. Each event has its own result.\n\n\
+             that differs from its existing event is refused, unless that is a draft which was \
+             edited since. Each event has its own result.\n\n\
              The body can also be a CSV file with at most 500 events. The query supplies what the \
              file lacks. CSV needs the columns `name`, `start` (in the venue's local time), \
-             `venue`, `city`, `time_zone`, `capacity`, `price` (such as 25.00 or 25,00) and \
-             `currency`. It may have `country`, `end`, `description`, `category`, `performers` and \
-             `key`. Entries that cannot be read are in `skipped`. If none can be read, the \
-             response is 422.",
+             `venue`, `city`, `time_zone`, `price` (such as 25.00 or 25,00) and `currency`. It may \
+             have `capacity`, `tax`, `series`, `country`, `end`, `description`, `category`, \
+             `performers` and `key`. Entries that cannot be read are in `skipped`. If none can be \
+             read, the response is 422.",
         )
         .request(json!({
             "events": [{
@@ -80,9 +85,8 @@ async fn import(
     State(app): State<App>,
     cx: Context,
     caller: Caller,
-    headers: HeaderMap,
     Query(query): Query<FileQuery>,
-    RawBody(bytes): RawBody,
+    list: ListFile,
     json: HttpResult<Json<ImportBody>>,
 ) -> JsonResult<ImportOut<'static>> {
     let mode = match (query.publish, query.allow_overlap) {
@@ -90,14 +94,11 @@ async fn import(
         (Some(true), _) => ImportMode::Publish,
         _ => ImportMode::Drafts,
     };
+    let capacity = query.capacity.as_ref().map(|capacity| capacity.0);
     let options = query.options()?;
-    file::check_charset(&headers)?;
-    let is_csv = headers
-        .get(header::CONTENT_TYPE)
-        .is_some_and(|kind| kind.as_bytes().to_ascii_lowercase().starts_with(b"text/"));
     let mut body = match json {
         Ok(Json(body)) => Upload { events: body.events, ..Upload::default() },
-        Err(problem) => file::read(bytes, options, (!is_csv).then_some(problem)).await?,
+        Err(_) => file::read(list, options).await?,
     };
     if body.events.is_empty() || body.events.len() > EVENTS_MAX {
         return Err(HttpProblem::field(
@@ -107,12 +108,11 @@ async fn import(
         ));
     }
 
-    let keys: Vec<String> = body.events.iter().map(|event| event.key.trim().to_owned()).collect();
+    let mut keys = BTreeSet::new();
     let mut items = Vec::new();
     let mut wrong = Vec::new();
-    for (number, event) in std::mem::take(&mut body.events).into_iter().enumerate() {
-        let repeated = keys[..number].contains(&keys[number]);
-        match item(event, repeated, app.now()) {
+    for (number, event) in body.events.iter().enumerate() {
+        match item(event, !keys.insert(event.key.trim()), capacity, app.now()) {
             Ok(item) => items.push(item),
             Err(problems) => wrong.push((number, problems)),
         }
@@ -124,15 +124,16 @@ async fn import(
         done.value.outcomes.insert(number, ImportOutcome::Refused(problems));
     }
     body.warnings.append(&mut done.value.warnings);
-    let report = &done.value;
-    Ok(JsonResponse::written(
-        &done,
-        ImportOut::new(&keys, &body, &report.outcomes, report.venues, report.performers),
-    ))
+    Ok(JsonResponse::written(&done, ImportOut::new(&body, &done.value)))
 }
 
 /// Checks one event of the request. The pointers in problems are relative to the event.
-fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportItem, Vec<Problem>> {
+fn item(
+    body: &ImportEventBody,
+    repeated: bool,
+    default_capacity: Option<u32>,
+    now: Timestamp,
+) -> Result<ImportItem, Vec<Problem>> {
     let mut check = Check::default();
     if repeated {
         check.add_problem("/key", "duplicate", "another event in this request has the same key");
@@ -147,7 +148,7 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         0,
         PER_USER_MAX.into(),
     );
-    let performers = body.performers.unwrap_or_default();
+    let performers = body.performers.as_deref().unwrap_or_default();
     if performers.len() > PERFORMERS_MAX {
         check.add_problem(
             "/performers",
@@ -176,7 +177,10 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         body.category.as_deref().unwrap_or_default(),
         LABEL_CHARS_MAX,
     );
-    let place = place(&mut check, &body.venue);
+    let series = check.series("/series", body.series.as_deref());
+    let tax = TaxRate(body.tax_ppm.unwrap_or(0));
+    check.range("/tax_ppm", tax.0.into(), 0, TaxRate::PPM_MAX.into());
+    let place = place(&mut check, &body.venue, default_capacity);
     let starts_at = check.future("/starts_at", &body.starts_at, now);
     let duration = body.ends_at.as_deref().map(|text| duration(&mut check, starts_at, text));
     check.found()?;
@@ -185,6 +189,7 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         name,
         description,
         category,
+        series,
         place,
         performers: named,
         starts_at,
@@ -192,6 +197,7 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         // An invalid currency was refused above.
         currency: currency.ok_or_else(Vec::new)?,
         price,
+        tax,
         per_user_limit: body.per_user_limit.unwrap_or(PER_USER),
     })
 }
@@ -212,7 +218,7 @@ fn duration(check: &mut Check, starts_at: Timestamp, ends_at: &str) -> Millis {
     duration
 }
 
-fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
+fn place(check: &mut Check, venue: &ImportVenueBody, default_capacity: Option<u32>) -> ImportPlace {
     let country = venue.country.clone().unwrap_or_default();
     if !(country.is_empty()
         || (country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase())))
@@ -223,24 +229,27 @@ fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
             "must be an ISO 3166 alpha-2 code such as DE",
         );
     }
-    if crate::zones::find(&venue.time_zone).is_none() {
+    if zones::find(&venue.time_zone).is_none() {
         check.add_problem(
             "/venue/time_zone",
             "unknown_time_zone",
             "must be an IANA time zone such as America/New_York",
         );
     }
-    check.range("/venue/capacity", venue.capacity.into(), 1, CAPACITY_MAX);
+    if let Some(capacity) = venue.capacity.or(default_capacity) {
+        check.range("/venue/capacity", capacity.into(), 1, CAPACITY_MAX);
+    }
     ImportPlace {
         name: check.line("/venue/name", &venue.name, NAME_CHARS_MAX),
         city: check.optional_line("/venue/city", &venue.city, LABEL_CHARS_MAX),
         country,
         time_zone: venue.time_zone.clone(),
         capacity: venue.capacity,
+        default_capacity,
     }
 }
 
-/// Events to import. Existing events are not changed.
+/// Events to import. An existing draft only gains a tax rate and a series that it lacks.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct ImportBody {
@@ -262,6 +271,9 @@ struct ImportEventBody {
     description: Option<String>,
     /// Such as "concert".
     category: Option<String>,
+    /// The key of its series, as in POST /event.
+    #[schemars(pattern(SERIES))]
+    series: Option<String>,
     /// The venue is found by name, city and time zone, or created.
     venue: ImportVenueBody,
     /// Performers are found by name, or created; at most 32.
@@ -274,11 +286,14 @@ struct ImportEventBody {
     currency: String,
     /// Price of every place, in minor units.
     price: AmountBody,
+    /// The tax that the price includes, in parts per million: 70000 is 7 %.
+    #[schemars(range(max = TaxRate::PPM_MAX))]
+    tax_ppm: Option<u32>,
     /// Most tickets per user; 0 = no limit.
     per_user_limit: Option<u32>,
 }
 
-/// A venue without numbered seats.
+/// A venue. A new one has no numbered seats.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct ImportVenueBody {
@@ -290,8 +305,8 @@ struct ImportVenueBody {
     country: Option<String>,
     /// IANA name.
     time_zone: String,
-    /// Number of places.
-    capacity: u32,
+    /// Number of places. By default, those of the venue's seating plan.
+    capacity: Option<u32>,
 }
 
 /// The result of an import.
@@ -308,7 +323,9 @@ struct ImportOut<'a> {
     /// The entries of a file that could not be read, at most 1,000. They are not in `data`.
     skipped: &'a [SkippedEntryOut],
     /// What was assumed or left out, and the events that overlap others at their venue.
-    warnings: &'a [String],
+    warnings: Vec<String>,
+    /// The parts of each of `warnings`.
+    warning_messages: Vec<FileMessageOut>,
 }
 
 /// The result for one event.
@@ -317,7 +334,10 @@ struct ImportEventOut<'a> {
     key: &'a str,
     /// Where the event is in a file, such as "line 3".
     #[serde(skip_serializing_if = "Option::is_none")]
-    source: Option<&'a str>,
+    source: Option<String>,
+    /// The number of that line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    line: Option<u64>,
     #[schemars(with = "Named<ImportOutcome>")]
     state: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -332,17 +352,14 @@ struct ImportProblemOut<'a> {
     pointer: &'a str,
     code: &'a str,
     detail: &'a str,
+    /// For `no_summer_time`: the time zone that was probably meant.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    proposal: Option<&'static str>,
 }
 
 impl<'a> ImportOut<'a> {
-    /// The results for these keys.
-    fn new(
-        keys: &'a [String],
-        upload: &'a Upload,
-        outcomes: &'a [ImportOutcome],
-        venues: ImportTally,
-        performers: ImportTally,
-    ) -> Self {
+    fn new(upload: &'a Upload, report: &'a ImportReport) -> Self {
+        let ImportReport { outcomes, venues, performers, .. } = report;
         let count = |test: fn(&ImportOutcome) -> bool| {
             outcomes.iter().filter(|outcome| test(outcome)).count()
         };
@@ -351,34 +368,35 @@ impl<'a> ImportOut<'a> {
             created: count(|outcome| matches!(outcome, ImportOutcome::Created(_))),
             existing: count(|outcome| matches!(outcome, ImportOutcome::Existing(_))),
             refused: count(|outcome| matches!(outcome, ImportOutcome::Refused(_))),
-            venues,
-            performers,
-            data: keys
-                .iter()
-                .zip(outcomes)
-                .enumerate()
-                .map(|(at, (key, outcome))| event(key, upload.sources.get(at), outcome))
+            venues: *venues,
+            performers: *performers,
+            data: (upload.events.iter().zip(outcomes).enumerate())
+                .map(|(at, (body, outcome))| event(body, upload.lines.get(at).copied(), outcome))
                 .collect(),
             skipped: &upload.skipped,
-            warnings: &upload.warnings,
+            warnings: upload.warnings.iter().map(ToString::to_string).collect(),
+            warning_messages: upload.warnings.iter().map(FileMessageOut::new).collect(),
         }
     }
 }
 
 fn event<'a>(
-    key: &'a str,
-    source: Option<&'a String>,
+    body: &'a ImportEventBody,
+    line: Option<u64>,
     outcome: &'a ImportOutcome,
 ) -> ImportEventOut<'a> {
     let problem = |problem: &'a Problem| ImportProblemOut {
         pointer: &problem.pointer,
         code: problem.code,
         detail: &problem.detail,
+        proposal: zones::instead_of(&body.venue.time_zone)
+            .filter(|_| problem.code == "no_summer_time"),
     };
     let (id, errors) = match outcome {
         ImportOutcome::Created(id) => (Some(Text(*id)), Vec::new()),
         ImportOutcome::Existing(id) => (Some(Text(*id)), Vec::new()),
         ImportOutcome::Refused(problems) => (None, problems.iter().map(problem).collect()),
     };
-    ImportEventOut { key, source: source.map(String::as_str), state: outcome.into(), id, errors }
+    let source = line.map(|line| format!("line {line}"));
+    ImportEventOut { key: body.key.trim(), source, line, state: outcome.into(), id, errors }
 }

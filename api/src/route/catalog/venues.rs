@@ -235,7 +235,8 @@ impl PlanQuery {
 /// other requests.
 pub async fn read_plan(upload: Bytes, fix: Fix) -> HttpResult<Result<Imported, ImportError>> {
     let read = tokio::task::spawn_blocking(move || {
-        boxoffice_import::read_plan(&text::normalize_json(&upload), fix)
+        let (json, _) = boxoffice_import::text::decode(&upload, None);
+        boxoffice_import::read_plan(&text::normalize_json(json.as_bytes()), fix)
     });
     let read = bugs::joined(read).await?;
     if let Ok(Err(problems)) = read.as_ref().map(|imported| imported.plan.validate()) {

@@ -13,7 +13,7 @@ use serde::Deserialize;
 
 use super::orders::OrderOut;
 use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
-use crate::endpoint::export::{self, Cells, Export, Row, Table};
+use crate::endpoint::export::{self, Cell, Cells, Export, Row, Table};
 use crate::endpoint::extract::{ClientAddress, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, with_media_type};
 use crate::endpoint::{EVENTS, Routes, SELLER};
@@ -30,12 +30,13 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/order", SELLER, EVENTS, list)
         .summary("listEventOrders", "Find or export the orders of an event")
         .description(
-            "With `Accept: text/csv`, the response is a file of all matching orders, and the \
-             export is in the audit trail.",
+            "If `Accept` asks for CSV or a workbook, the response is a file of all matching \
+             orders, and the export is in the audit trail.",
         )
         .response(200, "A page of orders, newest first.")
         .json::<ListOut<OrderOut>>()
         .media("text/csv", export::schema)
+        .media(export::XLSX, export::schema)
         .read()
         .paged();
     routes
@@ -91,11 +92,11 @@ async fn list(
     Path(event): Path<EventId>,
     paging: Paging,
     Query(query): Query<OrderQuery>,
-    Export(csv): Export,
+    Export(format): Export,
 ) -> HttpResult {
     let text = search_text(query.q)?;
     let state = query.state.map(|name| name.checked("?state")).transpose()?;
-    if let Some(dialect) = csv {
+    if let Some(format) = format {
         let found = app
             .backend
             .find_orders(
@@ -105,10 +106,9 @@ async fn list(
                 RecordQuery { text, state, after: None, limit: usize::MAX },
             )
             .await?;
-        app.backend
-            .record_export(cx, caller, event, &format!("{} orders as CSV", found.value.ids.len()))
-            .await?;
-        return Ok(export::response(app, cx, dialect, found.value, &ORDERS));
+        let what = format!("{} orders as {}", found.value.ids.len(), format.name());
+        app.backend.record_export(cx, caller, event, &what).await?;
+        return Ok(export::response(app, cx, format, found.value, &ORDERS));
     }
 
     let query = RecordQuery {
@@ -208,15 +208,15 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         Default::default()
     };
     Some(vec![
-        receipt,
-        id.to_string(),
+        receipt.into(),
+        id.to_string().into(),
         time,
         order.state.into_str().into(),
-        buyer.name,
-        buyer.email,
-        order.tickets.len().to_string(),
+        buyer.name.into(),
+        buyer.email.into(),
+        Cell::number(order.tickets.len()),
         payment_name(order.tender()).into(),
-        order.promo.as_ref().map(|applied| applied.code.to_string()).unwrap_or_default(),
+        order.promo.as_ref().map(|applied| applied.code.to_string().into()).unwrap_or_default(),
         event.terms.currency.code().into(),
         cells.amount(takings.gross),
         cells.amount(takings.discounts),
@@ -224,10 +224,14 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         cells.amount(takings.charged_back),
         cells.amount(takings.net()),
         cells.amount(takings.tax),
-        order.attempts.last().map(|attempt| attempt.reference.to_string()).unwrap_or_default(),
-        cells.rate(order.tax),
+        order
+            .attempts
+            .last()
+            .map(|attempt| attempt.reference.to_string().into())
+            .unwrap_or_default(),
+        Cell::number(order.tax),
         cells.amount(order.due()),
         cells.amount(order.written_off()),
-        takings.refunded_tickets.to_string(),
+        Cell::number(takings.refunded_tickets),
     ])
 }

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::orders::InPersonTenders;
 use super::records::payment_name;
 use crate::backend::{Caller, Context, EventView, MonthLine, PersonOut, ShareQuote, TakingsOut};
-use crate::endpoint::export::{self, Cells, Dialect, Export, Row};
+use crate::endpoint::export::{self, Cell, Cells, Export, Row};
 use crate::endpoint::extract::{Linearizable, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
@@ -55,11 +55,13 @@ pub fn routes(routes: &mut Routes) {
         .description(
             "Covers all events, also cancelled and archived ones. Money counts in the month in \
              which it moved, by the clock at the venue. If an event cannot be read, the request \
-             fails. With `Accept: text/csv`, the response is a file of the same lines.",
+             fails. If `Accept` asks for CSV or a workbook, the response is a file of the same \
+             lines.",
         )
         .response(200, "The takings. Amounts are in minor units.")
         .json::<MonthTakingsOut>()
         .media("text/csv", export::schema)
+        .media(export::XLSX, export::schema)
         .read();
 }
 
@@ -87,7 +89,7 @@ async fn of_month(
     State(app): State<App>,
     Linearizable(cx): Linearizable,
     Query(MonthQuery { month, series }): Query<MonthQuery>,
-    Export(csv): Export,
+    Export(format): Export,
 ) -> HttpResult {
     let text =
         month.unwrap_or_else(|| zones::local(app.now(), "UTC").strftime("%Y-%m").to_string());
@@ -101,9 +103,10 @@ async fn of_month(
         series.is_none() || events.any(|event| event.series.as_deref() == series.as_deref())
     };
     let lines = read.value.lines.iter().filter(|line| is_wanted(&line.event));
-    if let Some(dialect) = csv {
-        let rows = lines.map(|line| month_row(&text, line, dialect));
-        return Ok(export::whole(&format!("takings-{text}"), dialect, MONTH_HEADER, rows));
+    if let Some(format) = format {
+        let rows = lines.map(|line| month_row(&text, line));
+        let titles = Vec::from_iter(MONTH_HEADER.iter().copied().map(String::from));
+        return Ok(export::whole(&format!("takings-{text}"), format, &titles, rows));
     }
 
     let lines = lines.map(|line| {
@@ -155,28 +158,27 @@ const MONTH_HEADER: &[&str] = &[
     "refunded_tickets",
 ];
 
-fn month_row(month: &str, line: &MonthLine, dialect: Dialect) -> Row {
+fn month_row(month: &str, line: &MonthLine) -> Row {
     let MonthLine { event: view, tender, tax, takings } = line;
     let event = &view.event;
-    let cells = Cells { view, dialect };
-    let start = zones::local(event.starts_at, &view.venue.time_zone).strftime("%Y-%m-%d %H:%M");
+    let cells = Cells { view };
     vec![
         month.into(),
-        event.id.to_string(),
-        event.name.clone(),
-        if event.is_undated { String::new() } else { start.to_string() },
+        event.id.to_string().into(),
+        event.name.clone().into(),
+        cells.start(),
         <&str>::from(PublicStatus::of(event)).into(),
         payment_name(*tender).into(),
         event.terms.currency.code().into(),
-        takings.tickets.to_string(),
+        Cell::number(takings.tickets),
         cells.amount(takings.gross),
         cells.amount(takings.refunded),
         cells.amount(takings.charged_back),
         cells.amount(takings.net()),
         cells.amount(takings.tax),
-        cells.rate(*tax),
+        Cell::number(tax),
         cells.amount(takings.net() - takings.tax),
-        takings.refunded_tickets.to_string(),
+        Cell::number(takings.refunded_tickets),
     ]
 }
 

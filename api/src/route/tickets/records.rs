@@ -33,12 +33,13 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/ticket", SELLER, EVENTS, list)
         .summary("listEventTickets", "Find or export the tickets of an event")
         .description(
-            "With `Accept: text/csv`, the response is a file of all matching tickets, and the \
-             export is in the audit trail.",
+            "If `Accept` asks for CSV or a workbook, the response is a file of all matching \
+             tickets, and the export is in the audit trail.",
         )
         .response(200, "A page of tickets with their last scan, oldest first.")
         .json::<ListOut<TicketOut>>()
         .media("text/csv", export::schema)
+        .media(export::XLSX, export::schema)
         .read()
         .paged();
     routes
@@ -101,11 +102,11 @@ async fn list(
     Path(event): Path<EventId>,
     paging: Paging,
     Query(query): Query<TicketQuery>,
-    Export(csv): Export,
+    Export(format): Export,
 ) -> HttpResult {
     let state = query.state.map(|name| name.checked("?state")).transpose()?;
     let text = search_text(query.q)?;
-    if let Some(dialect) = csv {
+    if let Some(format) = format {
         let found = app
             .backend
             .find_tickets(
@@ -115,10 +116,9 @@ async fn list(
                 RecordQuery { text, state, after: None, limit: usize::MAX },
             )
             .await?;
-        app.backend
-            .record_export(cx, caller, event, &format!("{} tickets as CSV", found.value.ids.len()))
-            .await?;
-        return Ok(export::response(app, cx, dialect, found.value, &TICKETS));
+        let what = format!("{} tickets as {}", found.value.ids.len(), format.name());
+        app.backend.record_export(cx, caller, event, &what).await?;
+        return Ok(export::response(app, cx, format, found.value, &TICKETS));
     }
 
     let query = RecordQuery {
@@ -290,22 +290,22 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
     let bundle = found.bundle_of(&record).map(|bundle| bundle.name.clone()).unwrap_or_default();
     let holder = people.get(&record.user).cloned().unwrap_or_default();
     Some(vec![
-        id.to_string(),
-        record.order.to_string(),
-        sale.order_ref(record.order)?.buyers_receipt().to_string(),
+        id.to_string().into(),
+        record.order.to_string().into(),
+        sale.order_ref(record.order)?.buyers_receipt().to_string().into(),
         cells.time(record.issued_at),
         state.into_str().into(),
-        holder.name,
-        holder.email,
-        record.section,
-        record.row,
-        record.seat_name,
-        sale.plan().levels.get(usize::from(record.level.0))?.name.clone(),
+        holder.name.into(),
+        holder.email.into(),
+        record.section.into(),
+        record.row.into(),
+        record.seat_name.into(),
+        sale.plan().levels.get(usize::from(record.level.0))?.name.clone().into(),
         type_name(sale.terms(), record.ticket_type).unwrap_or_default().into(),
         record.currency.code().into(),
         cells.amount(record.price),
         scanned_at,
-        gate,
-        bundle,
+        gate.into(),
+        bundle.into(),
     ])
 }

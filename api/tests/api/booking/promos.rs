@@ -218,6 +218,25 @@ async fn guessing_codes_is_slow() {
 }
 
 #[tokio::test]
+async fn a_file_gets_the_links_that_its_addresses_get() {
+    let app = TestApp::new();
+    let links = path("/promo/club/links");
+    let known = app.staff("POST", &links, r#"{"members":["ann@example.org"]}"#).await;
+    let link = known.json["data"][0]["link"].as_str().unwrap();
+
+    let token = format!("authorization: Bearer {}", app.token(Role::Coordinator, 1));
+    let headers = [token.as_str(), "content-type: text/csv", "accept: text/csv"];
+    let file = "Patrons\nNo.;E-mail\n1;Ann@example.org\n2;=none";
+    assert_eq!(
+        app.send("POST", &links, &headers, file).await.text,
+        format!("\u{feff}No.,E-mail,link\r\n1,Ann@example.org,{link}\r\n2,'=none,\r\n")
+    );
+
+    let unclear = app.send("POST", &links, &headers, "No.;Name\n1;Ann").await;
+    assert_eq!(unclear.json["errors"][0]["pointer"], "?column", "{}", unclear.text);
+}
+
+#[tokio::test]
 async fn only_a_wrong_code_is_a_guess_and_a_link_never_waits() {
     let app = TestApp::new();
     let members = r#"{"members":["ada"]}"#;

@@ -113,17 +113,15 @@ async fn a_csv_file_is_imported_line_by_line() {
         );
     }
 
-    let czech = app
-        .send(
-            "POST",
-            "/event/import",
-            &[headers[0], headers[1], "content-type: text/csv; charset=windows-1250"],
-            file,
-        )
-        .await;
-    assert_eq!(
-        czech.json["detail"],
-        "Request body: the charset windows-1250 cannot be read: save the file as UTF-8"
-    );
+    let workbook = app.send("POST", "/event/import", &headers, "PK\u{3}\u{4}\u{14}\0").await;
+    assert_eq!(workbook.json["errors"][0]["message"]["reason"], "workbook", "{}", workbook.text);
+    assert!(workbook.text.contains("save it as CSV"));
     assert_eq!(app.fake.writes(), ["import csv:a"]);
+}
+
+#[tokio::test]
+async fn json_may_begin_with_a_byte_order_mark() {
+    let body = format!("\u{feff}{:#}", json!({"events": [event("new")]}));
+    let done = TestApp::new().staff("POST", "/event/import", &body).await;
+    assert_eq!(done.json["created"], 1, "{}", done.text);
 }

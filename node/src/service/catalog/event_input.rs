@@ -13,7 +13,7 @@ use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
 
 use super::import::names::{of_person, place};
-use super::venues::{blank_venue, changed_venue};
+use super::venues::{blank_venue, changed_venue, zone_problem};
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::context::linearizable;
@@ -27,7 +27,10 @@ impl Service {
         mut write: WriteContext,
         input: EventInput,
     ) -> BackendResult<Event> {
-        let EventInput { mut event, moved_terms, venue, plan, performers, problems, .. } = input;
+        let EventInput { mut event, moved_terms, venue, plan, performers, mut problems, .. } =
+            input;
+        let zone = venue.as_ref().and_then(|new| new.time_zone.as_deref());
+        problems.extend(zone.and_then(|zone| zone_problem("/venue/time_zone", zone)));
         let WriteContext { cx, request, .. } = write;
         let named = performers.as_deref().unwrap_or_default();
         if let Err(refusal) =

@@ -5,12 +5,14 @@
 
 mod conflicts;
 pub(super) mod names;
+mod plans;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Freshness, ImportItem, ImportMode, ImportOutcome,
-    ImportPerformer, ImportPlace, ImportReport, ImportTally, Imports, Problem, Revision, Written,
+    BackendResult, Caller, Context, Freshness, ImportItem, ImportMessage, ImportMode,
+    ImportOutcome, ImportPerformer, ImportPlace, ImportReport, ImportTally, Imports, Problem,
+    Revision, Written,
 };
 use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
@@ -24,15 +26,19 @@ use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_macros::async_trait;
 use futures::{StreamExt, TryStreamExt, stream};
 
-use super::venues::chunks;
+use super::venues::{chunks, zone_problem};
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::writes::{audited, refused};
 use crate::texts::Texts;
 pub use names::Names;
+use plans::{Choice, Known, VenuePlans};
 
 /// Concurrent commands.
 const CONCURRENCY: usize = 256;
+
+/// The venues of an import, by [`names::of_place`].
+type Places = BTreeMap<String, (VenueId, VenuePlans)>;
 
 /// The result of storing an object.
 enum Put {
@@ -65,35 +71,44 @@ impl Imports for Service {
         let mut report = ImportReport::default();
         let places = import.venues(&items, &mut report.venues).await?;
         let performers = import.performers(&items, &mut report.performers).await?;
-        let events =
-            items.into_iter().map(|item| import.event(item, &places, &performers)).collect();
+        let events = items
+            .into_iter()
+            .map(|item| import.event(item, &places, &performers, &mut report.warnings))
+            .collect();
         report.outcomes = import.store_events(events, mode, &mut report.warnings).await?;
         Ok(Written { value: report, revision: import.revision, replayed: false })
     }
 }
 
 impl Import<'_> {
-    /// The venue of each place. Creates those that do not exist.
+    /// The venue of each place, with its plans. Creates those that do not exist, if they can be.
     async fn venues(
         &mut self,
         items: &[ImportItem],
         tally: &mut ImportTally,
-    ) -> BackendResult<BTreeMap<String, VenueId>> {
-        let places: BTreeMap<String, &ImportPlace> =
-            items.iter().map(|item| (names::of_place(&item.place), &item.place)).collect();
+    ) -> BackendResult<Places> {
+        let mut all = BTreeMap::<String, &ImportPlace>::new();
+        for ImportItem { place, .. } in items {
+            let known = all.entry(names::of_place(place)).or_insert(place);
+            *known = if place.capacity.is_some() { place } else { *known };
+        }
         let (found, missing) = {
             let mut names = self.service.catalog.names.lock();
             names.refresh(&self.service.replicas.catalog.read());
-            split(places.into_iter().map(|(name, place)| (names.venue(&name), name, place)))
+            split(all.into_iter().map(|(name, place)| (names.venue(&name), name, place)))
         };
         tally.reused = found.len();
-        let plans: BTreeSet<u32> = items.iter().map(|item| item.place.capacity).collect();
-        for capacity in plans {
+        let capacity = |place: &ImportPlace| place.capacity.or(place.default_capacity);
+        for capacity in BTreeSet::from_iter(items.iter().filter_map(|item| capacity(&item.place))) {
             self.plan(capacity).await?;
         }
+        let missing = Vec::from_iter(missing.into_iter().filter_map(|(name, place)| {
+            let is_valid = zone_problem("", &place.time_zone).is_none();
+            Some((name, place, capacity(place).filter(|_| is_valid)?))
+        }));
 
         let id = |name: &str| VenueId::new(0, Slot::new(0), hash("venue", &[name.as_bytes()]));
-        let venue = |(name, place): &(String, &ImportPlace)| {
+        let venue = |(name, place, capacity): &(String, &ImportPlace, u32)| {
             let id = id(name);
             CatalogCommand::PutVenue {
                 request: request(id.0),
@@ -104,10 +119,9 @@ impl Import<'_> {
                     country: place.country.clone(),
                     time_zone: place.time_zone.clone(),
                     plan: Some(
-                        hashed(&general_admission(self.service.languages.house(), place.capacity))
-                            .0,
+                        hashed(&general_admission(self.service.languages.house(), *capacity)).0,
                     ),
-                    capacity: place.capacity,
+                    capacity: *capacity,
                     address: None,
                     version: 0,
                 },
@@ -115,7 +129,7 @@ impl Import<'_> {
         };
         let puts = self.put_all(missing.iter().map(venue).collect()).await?;
         let mut places = found;
-        for ((name, _), put) in missing.into_iter().zip(puts) {
+        for ((name, ..), put) in missing.into_iter().zip(puts) {
             tally.created += usize::from(matches!(put, Put::Created));
             if let Put::Refused(rejection) = put {
                 return refused(rejection, self.revision, false);
@@ -123,7 +137,10 @@ impl Import<'_> {
             let id = id(&name);
             places.insert(name, id);
         }
-        Ok(places)
+        let catalog = self.service.replicas.catalog.read();
+        let with_plans =
+            |(name, id)| Some((name, (id, VenuePlans::of(&catalog, catalog.venue(id)?))));
+        Ok(places.into_iter().filter_map(with_plans).collect())
     }
 
     /// The performer with each name. Creates those that do not exist.
@@ -173,9 +190,10 @@ impl Import<'_> {
     fn event(
         &self,
         item: ImportItem,
-        places: &BTreeMap<String, VenueId>,
+        places: &Places,
         performers: &BTreeMap<String, PerformerId>,
-    ) -> Result<Event, Problem> {
+        warnings: &mut Vec<ImportMessage>,
+    ) -> Result<Event, Vec<Problem>> {
         let fault = (item.price > 0)
             .then(|| self.service.currency_error(item.currency))
             .flatten()
@@ -183,39 +201,25 @@ impl Import<'_> {
         if let Some((pointer, detail)) =
             fault.or_else(|| Some(("/price", self.service.price_error(item.currency, item.price)?)))
         {
-            return Err(problem(pointer, "not_payable", detail));
+            return Err(vec![problem(pointer, "not_payable", detail)]);
         }
 
         let catalog = self.service.replicas.catalog.read();
-        let venue =
-            places.get(&names::of_place(&item.place)).and_then(|venue| catalog.venue(*venue));
-        let Some(venue) =
-            venue.filter(|venue| venue.time_zone.eq_ignore_ascii_case(&item.place.time_zone))
-        else {
-            return Err(problem(
-                "/venue/time_zone",
-                "differs",
-                "the venue's time zone was corrected: correct it here too".into(),
-            ));
+        let (venue, plans) = venue_of(&catalog, places, &item.place).map_err(|one| vec![one])?;
+        let id = event_id(&item.key);
+        let old = catalog.event(id);
+        // The venue's plan may have changed since an event was published, or its draft edited.
+        let kept = old
+            .filter(|old| old.status != EventStatus::Draft || old.version > 1)
+            .and_then(|old| Known::of(&catalog, old.plan))
+            .filter(|plan| item.place.capacity.is_none_or(|stated| stated == plan.capacity));
+        let choice = kept.map_or_else(|| plans.choose(&item.place), |plan| Ok(Choice::Known(plan)));
+        let (plan, levels) = match choice.map_err(|one| vec![one])? {
+            Choice::Known(plan) => (plan.hash, plan.levels),
+            Choice::Standing(capacity) => {
+                (hashed(&general_admission(self.service.languages.house(), capacity)).0, 1)
+            }
         };
-        let (plan, levels) =
-            match venue.plan.and_then(|hash| Some((hash, catalog.plan(hash)?.plan()))) {
-                Some((hash, plan)) if venue.capacity == item.place.capacity => {
-                    (hash, plan.levels.len())
-                }
-                Some((_, plan)) if !plan.sections.is_empty() || plan.areas.len() > 1 => {
-                    let detail = format!(
-                        "the venue's seating plan has {} places: state that capacity",
-                        venue.capacity
-                    );
-                    return Err(problem("/venue/capacity", "differs", detail));
-                }
-                _ => (
-                    hashed(&general_admission(self.service.languages.house(), item.place.capacity))
-                        .0,
-                    1,
-                ),
-            };
         let mut seen = BTreeSet::new();
         let performers = item
             .performers
@@ -224,35 +228,29 @@ impl Import<'_> {
         let performers = performers.filter(|performer| seen.insert(*performer)).collect();
         let terms = SaleTerms {
             per_user_limit: item.per_user_limit,
+            tax: item.tax,
             ..SaleTerms::new(item.currency, vec![item.price; levels])
         };
-        let blank = Event::new(
-            event_id(&item.key),
-            self.caller.user,
-            venue.id,
-            plan,
-            item.starts_at,
-            terms,
-        );
-        let ImportItem { name, description, category, duration, .. } = item;
-        let mut event =
-            Event { name, description, category, performers, status: EventStatus::Draft, ..blank };
+        let blank = Event::new(id, self.caller.user, venue.id, plan, item.starts_at, terms);
+        let ImportItem { name, description, category, series, duration, .. } = item;
+        let status = EventStatus::Draft;
+        let mut event = Event { name, description, category, series, performers, status, ..blank };
         event.set_duration(duration);
         event.planned_local = Some(zones::clock_time(event.starts_at, &venue.time_zone));
-        match catalog.event(event.id) {
-            Some(old) => conflicts::check_same(old, &event).map(|()| old.clone()),
+        match old {
+            Some(old) => conflicts::reconcile(old, &event, warnings),
             None => Ok(event),
         }
     }
 
-    /// Stores the new events, and publishes the drafts that `mode` selects.
+    /// Stores the new and the completed events, and publishes the drafts that `mode` selects.
     async fn store_events(
         &mut self,
-        events: Vec<Result<Event, Problem>>,
+        events: Vec<Result<Event, Vec<Problem>>>,
         mode: ImportMode,
-        warnings: &mut Vec<String>,
+        warnings: &mut Vec<ImportMessage>,
     ) -> BackendResult<Vec<ImportOutcome>> {
-        let ids: Vec<EventId> = events.iter().flatten().map(|event| event.id).collect();
+        let ids: BTreeSet<EventId> = events.iter().flatten().map(|event| event.id).collect();
         let drafts: Vec<Event> = events
             .iter()
             .flatten()
@@ -269,7 +267,7 @@ impl Import<'_> {
                 event.status = EventStatus::Published;
             }
             warnings.extend(overlap);
-            if event.version == 0 || event.status == EventStatus::Published {
+            if self.service.replicas.catalog.read().event(event.id) != Some(&event) {
                 written.push(event.id);
                 // A new request each time, so that a deleted draft can be imported again. The
                 // version stops a second creation.
@@ -295,7 +293,8 @@ impl Import<'_> {
         Ok(events
             .into_iter()
             .map(|event| {
-                event.and_then(outcome).unwrap_or_else(|one| ImportOutcome::Refused(vec![one]))
+                let stored = event.and_then(|event| outcome(event).map_err(|one| vec![one]));
+                stored.unwrap_or_else(ImportOutcome::Refused)
             })
             .collect())
     }
@@ -348,6 +347,23 @@ impl Import<'_> {
             .await?;
         Ok(puts)
     }
+}
+
+/// The venue of a place with its plans, or why there is none.
+fn venue_of<'a>(
+    catalog: &'a CatalogLedger,
+    places: &'a Places,
+    place: &ImportPlace,
+) -> Result<(&'a Venue, &'a VenuePlans), Problem> {
+    let Some((id, plans)) = places.get(&names::of_place(place)) else {
+        return Err(
+            zone_problem("/venue/time_zone", &place.time_zone).unwrap_or_else(plans::no_capacity)
+        );
+    };
+    let venue = catalog.venue(*id);
+    let venue = venue.filter(|venue| venue.time_zone.eq_ignore_ascii_case(&place.time_zone));
+    let detail = "the venue's time zone was corrected: correct it here too";
+    Ok((venue.ok_or_else(|| problem("/venue/time_zone", "differs", detail.into()))?, plans))
 }
 
 /// Separates existing objects from missing ones.

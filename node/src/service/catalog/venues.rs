@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Catalog, Context, Failure, Page, PerformerInput, Read, SeatMap, VenueInput,
-    WriteContext, Written,
+    BackendResult, Catalog, Context, Failure, Page, PerformerInput, Problem, Read, SeatMap,
+    VenueInput, WriteContext, Written,
 };
+use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -71,6 +72,10 @@ impl Catalog for Service {
             }
             None => blank_venue(),
         };
+        let zone = input.time_zone.as_ref().filter(|zone| **zone != before.time_zone);
+        if let Some(problem) = zone.and_then(|zone| zone_problem("/time_zone", zone)) {
+            return Err(Failure::Invalid(vec![problem]));
+        }
         let venue = changed_venue(before, input);
         self.put_venue_entry(write, venue).await
     }
@@ -213,6 +218,13 @@ impl Service {
         let venue = self.replicas.catalog.read().shared_venue(id).ok_or(Failure::Unknown)?;
         Ok(applied.written(venue))
     }
+}
+
+/// Why a venue cannot be given a time zone. One that it already has is not checked again.
+pub(super) fn zone_problem(pointer: &str, zone: &str) -> Option<Problem> {
+    let proposal = zones::instead_of(zone)?;
+    let detail = format!("{zone} has no summer time: use the zone of the city, such as {proposal}");
+    Some(Problem { pointer: pointer.into(), code: "no_summer_time", detail })
 }
 
 pub(super) fn blank_venue() -> Venue {

@@ -86,6 +86,7 @@ export const blankForm = (zone, palette = "petrol") => ({
     lines: [blankLine()],
     marks: /** @type {Record<string, string>} */ ({}),
     stored: /** @type {StoredPlan | null} */ (null),
+    replacesVenuePlan: false,
   },
   currency: currencyIn(zone),
   /** True until the organiser chooses the currency. */

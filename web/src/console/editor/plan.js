@@ -13,7 +13,7 @@ import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
-import { useRead } from "../data.js";
+import { read, useRead, write } from "../data.js";
 import { Choices, Drop, Problems } from "../parts.js";
 import { Parser } from "../values.js";
 import { levelPrices, levelsIn, planSource, storedPlan } from "./form.js";
@@ -53,6 +53,21 @@ export async function finishPlan({ newest, set }) {
   if (!source || storedPlan(plan)) return;
   const { id, warnings } = await api.post("/layout", source);
   set("plan/stored", { ...(await readPlan(id)), warnings, source: JSON.stringify(source) });
+}
+
+/**
+ * Stores the seats of an event on its venue, if that has no plan or the organiser wants to replace
+ * it. New and imported events then get them.
+ * @param {Binding["form"]["plan"]} plan
+ * @param {string} venue
+ */
+export async function storeOnVenue(plan, venue) {
+  const id = storedPlan(plan)?.id;
+  const { layout: own } = await read(`/venue/${venue}`);
+  if (!id || id === own || plan.kind === "standing" || (own && !plan.replacesVenuePlan)) return;
+  const layout = await read(`/layout/${id}`);
+  if (layout.sections.length > 0 || layout.areas.length > 1)
+    await write("POST", `/venue/${venue}/plan`, layout, { isQuiet: true });
 }
 
 /** @param {string} id */
@@ -101,6 +116,8 @@ export function PlanFields({ binding, venuePlan }) {
       ${stored && kind !== "standing" && kind !== "rows" && html`
         <${StoredPlan} key=${stored.id} id=${stored.id} binding=${binding} />
       `}
+      ${venuePlan && kind !== "standing" && kind !== "venue" && stored?.id !== venuePlan &&
+        field("plan/replacesVenuePlan", "c-plan-for-venue", { type: "checkbox" })}
       <${Problems} items=${stored?.warnings ?? []} />
     </div>
   `;
@@ -120,9 +137,10 @@ function PlanFile({ binding: { set } }) {
   const last = useRef(new Blob());
   const upload = (/** @type {Blob} */ file, query = "") =>
     run(async () => {
-      await new Response(file).json().catch(() => Promise.reject(new Error(t("c-plan-not-json"))));
       last.current = new Blob([file], { type: "application/json" });
-      const { id, warnings } = await api.post(`/layout${query}`, last.current);
+      const { id, warnings } = await api.post(`/layout${query}`, last.current).catch((error) => {
+        throw error.code === "malformed_request" ? new Error(t("c-plan-not-json")) : error;
+      });
       set("plan/stored", { ...(await readPlan(id)), warnings, source: "file" });
     });
   const { errors, fix } =

@@ -1,17 +1,23 @@
 // The links that carry a code: one for a shared code, and one for each member of a personal code.
 
-import { t } from "../../shared/texts.js";
+import { api } from "../../shared/shop.js";
+import { language, t } from "../../shared/texts.js";
 import { download } from "../../shared/ui.js";
-import { html, useMemo, useState } from "../../vendor/preact.js";
-import { write } from "../data.js";
-import { usesSemicolons } from "../export.js";
-import { Copy, Drop, Fields, Input } from "../parts.js";
-import { csvOf, decodeText, guessColumn, isHeading, membersOf, parseSheet } from "./members.js";
+import { html, useEffect, useState } from "../../vendor/preact.js";
+import { XLSX } from "../export.js";
+import { itemOf, messagesIn } from "../import/messages.js";
+import { Action, Copy, Drop, Fields, Input, Problems } from "../parts.js";
+import { Invalid } from "../values.js";
 
+/** @import { Schema } from "../../types.js" */
 /** @typedef {{currentTarget: HTMLInputElement}} Typed */
+/**
+ * @typedef {{text: string, file?: File, first_row?: string, column?: string}} Form a file replaces
+ *   the text
+ */
 
-/** The most members in one request. */
-const BATCH = 5000;
+/** How long typing must pause before the node reads the list, in milliseconds. */
+const TYPING_PAUSE = 300;
 
 /** @param {{event: string, code: string}} props */
 export function SharedLink({ event, code }) {
@@ -22,67 +28,114 @@ export function SharedLink({ event, code }) {
   `;
 }
 
+/**
+ * Sends the list to the node, which reads it.
+ * @param {string} path
+ * @param {Form} form
+ * @param {Record<string, string>} [query]
+ * @param {string} [accept]
+ */
+function sendList(path, { text, file, first_row }, query, accept) {
+  const parameters = new URLSearchParams({ ...query, ...(first_row && { first_row }) });
+  const body = new Blob([file ?? text], { type: "text/csv" });
+  return api.request("POST", `${path}?${parameters}`, { body, accept });
+}
+
+/**
+ * How the node reads the list.
+ * @param {Form} form
+ */
+function usePreview(form) {
+  const [result, setResult] = useState(
+    /** @type {{list?: Schema<"MemberList">, error?: unknown}} */ ({}),
+  );
+  useEffect(() => {
+    if (!form.file && !form.text.trim()) return setResult({});
+    let isCurrent = true;
+    const read = () =>
+      sendList("/member-list", form).then(
+        (list) => isCurrent && setResult({ list }),
+        (error) => isCurrent && setResult({ error }),
+      );
+    const timer = setTimeout(read, form.file ? 0 : TYPING_PAUSE);
+    return () => ((isCurrent = false), clearTimeout(timer));
+  }, [form.text, form.file, form.first_row]);
+  return result;
+}
+
+/**
+ * @param {Schema<"MemberList">} list
+ * @returns {string[][]}
+ */
+const columnOptions = ({ columns }) => [
+  ["", t("c-members-choose")],
+  ...columns.map(({ heading, example }, at) => {
+    const name = at === 0 ? t("c-members-row") : heading || `${at}`;
+    return [`${at}`, example ? `${name} (${example})` : name];
+  }),
+];
+
 /** @param {{event: string, code: string}} props */
 export function MemberLinks({ event, code }) {
-  const [form, setForm] = useState(
-    /** @type {{text: string, hasHeading?: boolean, column?: number}} */ ({ text: "" }),
-  );
-  const sheet = useMemo(() => parseSheet(form.text), [form.text]);
-  const [first = []] = sheet.rows;
-  const hasHeading = form.hasHeading ?? isHeading(first);
-  const rows = sheet.rows.slice(hasHeading ? 1 : 0);
-  const column = form.column ?? guessColumn(rows);
-  const members = membersOf(rows, column);
-  const distinct = [...new Set(members.filter(Boolean))];
+  const [form, setForm] = useState(/** @type {Form} */ ({ text: "" }));
+  const { list, error } = usePreview(form);
+  const column = form.column || `${list?.column ?? ""}`;
 
-  const save = async () => {
-    if (distinct.length === 0) throw new Error(t("c-members-none"));
+  const save = async (/** @type {string} */ ending) => {
+    if (!form.file && !form.text.trim()) throw new Error(t("c-members-none"));
+    // The preview on the screen may be that of an earlier text.
+    /** @type {Schema<"MemberList">} */
+    const read = await sendList("/member-list", form).catch((failure) => {
+      const [message] = messagesIn(failure);
+      throw message ? new Error(itemOf(message).detail) : failure;
+    });
+    const chosen = form.column || `${read.column ?? ""}`;
+    if (!chosen && read.rows > 0) throw new Invalid("column", t("c-members-no-column"));
+    const count = read.columns[Number(chosen)].members;
+    if (count === 0) throw new Error(t("c-members-none"));
+    // Spreadsheets expect semicolons in languages with a decimal comma.
+    const separator = (0.5).toLocaleString(language).includes(",") ? "semicolon" : "comma";
     const path = `/event/${event}/promo/${encodeURIComponent(code)}/links`;
-    const links = new Map();
-    for (let from = 0; from < distinct.length; from += BATCH) {
-      const batch = distinct.slice(from, from + BATCH);
-      const { data } = await write("POST", path, { members: batch }, { isQuiet: true });
-      batch.forEach((member, at) => links.set(member, new URL(data[at].link, location.href).href));
-    }
-    const heading = hasHeading ? first : first.map((_, at) => (at ? `member_${at + 1}` : "member"));
-    const lines = rows.map((row, at) => [...row, links.get(members[at]) ?? ""]);
-    const separator = sheet.separator?.trim() || (usesSemicolons() ? ";" : ",");
-    const csv = csvOf([[...heading, "link"], ...lines], separator);
-    download(new Blob([csv], { type: "text/csv" }), `${code}-links.csv`);
-    return t("c-members-saved", { count: distinct.length });
+    const accept = ending === "csv" ? "text/csv" : XLSX;
+    const file = await sendList(path, form, { column: chosen, separator }, accept);
+    download(file, `${code}-links.${ending}`);
+    return t("c-members-saved", { count });
   };
-  const onInput = (/** @type {Typed} */ { currentTarget }) =>
-    setForm({ text: currentTarget.value });
-  const take = async (/** @type {File} */ file) =>
-    setForm({ text: decodeText(new Uint8Array(await file.arrayBuffer())) });
-  const fields = [
-    first.length > 0 && {
-      name: "heading",
-      type: "checkbox",
-      label: t("c-members-heading"),
-      checked: hasHeading,
-      onChange: () => setForm({ ...form, hasHeading: !hasHeading }),
-    },
-    first.length > 1 && {
-      name: "column",
-      label: t("c-members-column"),
-      hint: t("c-members-column-text"),
-      options: [t("c-members-row"), ...first].map((name, at) => [`${at - 1}`, name || `${at}`]),
-      value: `${column}`,
-      onChange: (/** @type {Typed} */ { currentTarget }) =>
-        setForm({ ...form, column: Number(currentTarget.value) }),
-      wide: true,
-    },
-  ];
-  const count = rows.length - distinct.length;
-  const note = count > 0 && html`<p class="notice">${t("c-members-repeated", { count })}</p>`;
+  const fields = list
+    ? [
+        {
+          name: "heading",
+          type: "checkbox",
+          label: t("c-members-heading"),
+          checked: form.first_row ? form.first_row === "header" : list.has_header,
+          onChange: (/** @type {Typed} */ { currentTarget }) =>
+            setForm({ ...form, first_row: currentTarget.checked ? "header" : "member" }),
+        },
+        list.columns.length > 2 && {
+          name: "column",
+          label: t("c-members-column"),
+          hint: t("c-members-column-text"),
+          options: columnOptions(list),
+          value: column,
+          onChange: (/** @type {Typed} */ { currentTarget }) =>
+            setForm({ ...form, column: currentTarget.value }),
+          wide: true,
+        },
+      ]
+    : [];
+  const count = list && column ? list.rows - (list.columns[Number(column)]?.members ?? 0) : 0;
+  const after = html`
+    ${count > 0 && html`<p class="notice">${t("c-members-repeated", { count })}</p>`}
+    <${Problems} items=${(list?.warnings ?? []).map(itemOf)} />
+    <${Problems} items=${messagesIn(error).map(itemOf)} isError />
+  `;
   return html`
     <${Fields}
       look="button"
       submit=${t("c-members-save")}
       fields=${fields}
-      send=${save}
-      after=${note}
+      send=${() => save("csv")}
+      after=${after}
     >
       <${Input}
         name="members"
@@ -90,9 +143,15 @@ export function MemberLinks({ event, code }) {
         hint=${t("c-members-text")}
         rows="5"
         value=${form.text}
-        onInput=${onInput}
+        onInput=${(/** @type {Typed} */ { currentTarget }) =>
+          setForm({ text: currentTarget.value })}
       />
-      <${Drop} label=${t("c-drop-csv")} accept=".csv,.txt" take=${take} />
+      <${Drop}
+        label=${form.file?.name ?? t("c-drop-csv")}
+        accept=".csv,.tsv,.txt"
+        take=${(/** @type {File} */ file) => setForm({ text: "", file })}
+      />
     <//>
+    <div><${Action} run=${() => save("xlsx")}>${t("c-members-save-workbook")}<//></div>
   `;
 }

@@ -6,7 +6,7 @@ import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
 import { read, useList, useLoad } from "../data.js";
-import { saveCsv } from "../export.js";
+import { fileName, saveWorkbook } from "../export.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
 import { Order, paymentOf, stateOf } from "./order.js";
@@ -64,7 +64,7 @@ function Search({ event }) {
   const head = HEAD.map((id) => t(id));
   const isWide = event.series && asked.q.trim();
   const save = (/** @type {string} */ kind) => () =>
-    saveCsv(`${event.name} ${kind}s`, `/event/${event.id}/${kind}`);
+    saveWorkbook(fileName(event, t(`c-export-${kind}s-name`)), `/event/${event.id}/${kind}`);
   const bind = (/** @type {"q" | "state"} */ name) => ({
     name,
     value: typed[name],

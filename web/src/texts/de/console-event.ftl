@@ -111,8 +111,8 @@ c-remove-waiting-text = { $name } verliert den Platz auf der Liste. Angebotene T
 c-find-order = Bestellung finden
 c-find-order-text = Name, E-Mail, Nummer oder Platz
 c-all-orders = Alle Bestellungen
-c-export-orders = Bestellungen als CSV
-c-export-tickets = Tickets als CSV
+c-export-orders = Bestellungen als Tabelle
+c-export-tickets = Tickets als Tabelle
 c-orders-found = { $count ->
     [one] 1 Bestellung
    *[other] { $count } Bestellungen

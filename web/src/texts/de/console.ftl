@@ -106,8 +106,7 @@ c-incident-disputed = { $count ->
 } angefochten. Antworte bei deinem Zahlungsanbieter.
 c-import = Liste importieren
 c-import-text = Speichere deine Tabelle als CSV mit diesen Spalten. Die Veranstaltungen werden Entwürfe, damit du sie erst prüfen kannst. Ein zweiter Import erzeugt nichts doppelt.
-c-import-no-price = In der Datei fehlt der Preis oder die Währung. Gib beides unten an.
-c-import-missing = Fülle nur aus, was in deiner Datei fehlt. Es gilt für alle ihre Veranstaltungen.
+c-import-missing = Fülle nur aus, was in deiner Datei fehlt. Es gilt für alle Zeilen ohne eigenen Wert.
 c-import-publish = Diese Veranstaltungen veröffentlichen
 c-import-published = Die Veranstaltungen sind veröffentlicht, sofern sie nicht unten genannt sind.
 c-import-again = Erneut importieren

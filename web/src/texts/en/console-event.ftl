@@ -111,8 +111,8 @@ c-remove-waiting-text = { $name } loses their place. Tickets that are offered to
 c-find-order = Find an order
 c-find-order-text = Name, e-mail, number or seat
 c-all-orders = All orders
-c-export-orders = Orders as CSV
-c-export-tickets = Tickets as CSV
+c-export-orders = Orders as a spreadsheet
+c-export-tickets = Tickets as a spreadsheet
 c-orders-found = { $count ->
     [one] 1 order
    *[other] { $count } orders

@@ -106,8 +106,7 @@ c-incident-disputed = { $count ->
 } disputed. Respond at your payment provider.
 c-import = Import a list
 c-import-text = Save your spreadsheet as CSV, with these columns. The events become drafts, so you can check them first. Importing a file twice creates nothing twice.
-c-import-no-price = The file has no price or no currency. Enter them below.
-c-import-missing = Fill in only what your file lacks. It applies to all of its events.
+c-import-missing = Fill in only what your file lacks. It applies to all lines without a value of their own.
 c-import-publish = Put these events on sale
 c-import-published = The events are published, except for any that are named below.
 c-import-again = Import again

@@ -1,47 +1,110 @@
 //! Compares imported events with those of the catalog: an entry may differ from its event, or
 //! overlap another one.
 
-use boxoffice_api::backend::Problem;
+use std::collections::{BTreeMap, BTreeSet};
+
+use boxoffice_api::backend::{ImportMessage, ImportReason, Problem};
 use boxoffice_api::zones;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus};
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::ids::{EventId, VenueId};
 use boxoffice_ledger::time::Millis;
+
+use super::problem;
 
 /// An event of the same name that starts this close, and is not in the import, is probably the
 /// entry before a correction.
 const CORRECTION_MAX: Millis = Millis::from_mins(12 * 60);
 
-/// Refuses an entry that says something else than the event with its key. Optional fields count
-/// only if the entry has them.
-pub fn check_same(old: &Event, new: &Event) -> Result<(), Problem> {
-    let fields = [
-        ("name", old.name == new.name),
-        ("venue", old.venue == new.venue),
-        ("start", old.starts_at == new.starts_at),
-        ("end", new.duration.is_none() || old.duration == new.duration),
-        ("capacity", old.plan == new.plan),
-        ("price", old.terms.currency == new.terms.currency && old.terms.prices == new.terms.prices),
-        ("ticket limit", old.terms.per_user_limit == new.terms.per_user_limit),
-        ("description", new.description.is_empty() || old.description == new.description),
-        ("category", new.category.is_empty() || old.category == new.category),
-        ("performers", new.performers.is_empty() || old.performers == new.performers),
-        ("status (cancelled)", old.status != EventStatus::Cancelled),
-    ];
-    let different: Vec<&str> =
-        fields.into_iter().filter(|(_, is_same)| !is_same).map(|(name, _)| name).collect();
+/// The event that an entry means, if its key exists. A draft gains a tax rate and a series that it
+/// lacks. If staff have edited the draft, their version counts, with a warning. Any other event
+/// must agree with the entry.
+pub fn reconcile(
+    old: &Event,
+    new: &Event,
+    warnings: &mut Vec<ImportMessage>,
+) -> Result<Event, Vec<Problem>> {
+    let is_draft = old.status == EventStatus::Draft;
+    let mut event = old.clone();
+    if is_draft {
+        event.series = event.series.or_else(|| new.series.clone());
+        event.terms.tax = if old.terms.tax.0 == 0 { new.terms.tax } else { old.terms.tax };
+    }
+    let different = differences(&event, new);
     if different.is_empty() {
-        return Ok(());
+        return Ok(event);
+    }
+    // With another name and another start, it is probably another event that had the same key.
+    if is_draft && old.version > 1 && (old.name == new.name || old.starts_at == new.starts_at) {
+        warnings.push(ImportMessage::new(ImportReason::Edited).value(&old.name));
+        return Ok(event);
     }
 
+    let names = Vec::from_iter(different.iter().map(|(name, _)| *name)).join(", ");
     let advice = "Edit that event, delete its draft, or give this entry another key";
-    let detail = format!(
-        "{:?} ({}) has the same key, but differs in: {}. {advice}",
-        old.name,
-        old.id,
-        different.join(", ")
-    );
-    Err(Problem { pointer: "/key".into(), code: "differs", detail })
+    let detail =
+        format!("{:?} ({}) has the same key, but differs in: {names}. {advice}", old.name, old.id);
+    let fields = different.iter().map(|(name, pointer)| {
+        problem(pointer, "changed", format!("the existing event has another {name}"))
+    });
+    Err([problem("/key", "differs", detail)].into_iter().chain(fields).collect())
+}
+
+/// The name and the pointer of each field that differs. Optional fields count only if the entry has
+/// them.
+fn differences(old: &Event, new: &Event) -> Vec<(&'static str, &'static str)> {
+    let [was, is] = [&old.terms, &new.terms];
+    let fields = [
+        ("name", "/name", old.name == new.name),
+        ("venue", "/venue", old.venue == new.venue),
+        ("start", "/starts_at", old.starts_at == new.starts_at),
+        ("end", "/ends_at", new.duration.is_none() || old.duration == new.duration),
+        ("capacity", "/venue/capacity", old.plan == new.plan),
+        ("price", "/price", was.currency == is.currency && was.prices == is.prices),
+        ("tax rate", "/tax_ppm", is.tax.0 == 0 || was.tax == is.tax),
+        ("ticket limit", "/per_user_limit", was.per_user_limit == is.per_user_limit),
+        (
+            "description",
+            "/description",
+            new.description.is_empty() || old.description == new.description,
+        ),
+        ("category", "/category", new.category.is_empty() || old.category == new.category),
+        (
+            "list of performers",
+            "/performers",
+            new.performers.is_empty() || old.performers == new.performers,
+        ),
+        ("status (cancelled)", "", old.status != EventStatus::Cancelled),
+    ];
+    let different = fields.into_iter().filter(|(.., is_same)| !is_same);
+    different.map(|(name, pointer, _)| (name, pointer)).collect()
+}
+
+/// The events of a venue that need it at a time.
+struct Schedule<'a> {
+    /// Ascending by start.
+    events: Vec<&'a Event>,
+    /// How long before an event another one can start, and still matter to it.
+    reach: Millis,
+}
+
+impl<'a> Schedule<'a> {
+    fn new(events: impl Iterator<Item = &'a Event>) -> Self {
+        let needs_venue = |event: &&Event| {
+            event.status != EventStatus::Cancelled && !event.is_undated && event.bundle().is_none()
+        };
+        let mut events = Vec::from_iter(events.filter(needs_venue));
+        events.sort_by_key(|event| event.starts_at);
+        let lengths = events.iter().map(|event| event.period().end.since(event.starts_at));
+        Self { reach: lengths.fold(CORRECTION_MAX, Millis::max), events }
+    }
+
+    fn near(&self, event: &Event) -> &[&'a Event] {
+        let until = event.period().end.max(event.starts_at.plus(CORRECTION_MAX));
+        let from =
+            self.events.partition_point(|other| other.starts_at.plus(self.reach) < event.starts_at);
+        &self.events[from..self.events.partition_point(|other| other.starts_at <= until)]
+    }
 }
 
 /// For each draft, a warning if its venue has another event at that time. The catalog refuses that
@@ -49,8 +112,17 @@ pub fn check_same(old: &Event, new: &Event) -> Result<(), Problem> {
 pub fn overlaps(
     catalog: &CatalogLedger,
     drafts: &[Event],
-    imported: &[EventId],
-) -> Vec<Option<String>> {
+    imported: &BTreeSet<EventId>,
+) -> Vec<Option<ImportMessage>> {
+    let mut by_venue = BTreeMap::<VenueId, Vec<&Event>>::new();
+    for draft in drafts {
+        by_venue.entry(draft.venue).or_default().push(draft);
+    }
+    let schedules = BTreeMap::from_iter(
+        by_venue
+            .into_iter()
+            .map(|(venue, own)| (venue, Schedule::new(catalog.events_at(venue).chain(own)))),
+    );
     let warning = |draft: &Event| {
         let may_overlap = |other: &&Event| {
             let gap =
@@ -59,26 +131,12 @@ pub fn overlaps(
                 gap <= CORRECTION_MAX && other.name == draft.name && !imported.contains(&other.id);
             draft.overlap(other).is_some() || is_corrected
         };
-        let other = catalog
-            .events_at(draft.venue)
-            .chain(drafts.iter().filter(|other| other.venue == draft.venue))
-            .filter(|other| other.status != EventStatus::Cancelled && !other.is_undated)
-            .filter(|other| other.id != draft.id && other.bundle().is_none())
-            .find(may_overlap)?;
-        let venue = catalog.venue(draft.venue)?;
+        let other = schedules.get(&draft.venue)?.near(draft).iter().copied().find(may_overlap)?;
+        let zone = &catalog.venue(draft.venue)?.time_zone;
         let label = |event: &Event| {
-            format!(
-                "{:?} ({})",
-                event.name,
-                zones::local(event.starts_at, &venue.time_zone).strftime("%F %H:%M")
-            )
+            format!("{}, {}", event.name, zones::local(event.starts_at, zone).strftime("%F %H:%M"))
         };
-        Some(format!(
-            "{} stays a draft, because it may overlap {} at {}: check both",
-            label(draft),
-            label(other),
-            venue.name
-        ))
+        Some(ImportMessage::new(ImportReason::Overlap).value(&label(draft)).other(label(other)))
     };
     drafts.iter().map(warning).collect()
 }

@@ -1,0 +1,101 @@
+//! A list that staff send as a file, and the messages about it.
+
+use axum::extract::FromRequestParts;
+use axum::http::header;
+use axum::http::request::Parts;
+use boxoffice_import::listings::skip_code;
+use boxoffice_import::message::{Message, Reason};
+use boxoffice_import::sheet::File;
+use boxoffice_import::text::Encoding;
+use bytes::Bytes;
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::json;
+
+use super::Describe;
+use super::extract::RawBody;
+use crate::http::error::HttpProblem;
+use crate::http::json::Named;
+use crate::state::App;
+
+/// The body of a request, with what its `Content-Type` says about it.
+pub struct ListFile {
+    bytes: Bytes,
+    charset: Option<&'static Encoding>,
+    /// Whether it was sent as text, and not as JSON.
+    pub is_text: bool,
+}
+
+impl ListFile {
+    pub fn file(&self) -> File<'_> {
+        File { bytes: &self.bytes, charset: self.charset }
+    }
+}
+
+impl Describe for ListFile {}
+
+impl FromRequestParts<App> for ListFile {
+    type Rejection = HttpProblem;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
+        let RawBody(bytes) = RawBody::from_request_parts(parts, app).await?;
+        let kind = parts.headers.get(header::CONTENT_TYPE).and_then(|kind| kind.to_str().ok());
+        let kind = kind.unwrap_or_default().to_ascii_lowercase();
+        let label = kind.split(';').find_map(|part| part.trim().strip_prefix("charset="));
+        let charset = label.map(|label| {
+            Encoding::for_label_no_replacement(label.trim_matches('"').as_bytes())
+                .ok_or_else(|| refused(&Message::new(Reason::NotText)))
+        });
+        Ok(Self { bytes, charset: charset.transpose()?, is_text: kind.starts_with("text/") })
+    }
+}
+
+/// The problem for a file that cannot be read as a whole.
+pub fn refused(error: &Message) -> HttpProblem {
+    let code = if error.line.is_some() { "invalid" } else { "unknown_format" };
+    let entry = SkippedEntryOut { code, ..SkippedEntryOut::new(error) };
+    HttpProblem::field(error.pointer(), code, error.detail()).instead("errors", json!([entry]))
+}
+
+/// An entry of a file that cannot be used.
+#[derive(Serialize, JsonSchema)]
+pub struct SkippedEntryOut {
+    /// The place in the file, such as "line 3, column 2 (Date)".
+    pointer: String,
+    code: &'static str,
+    detail: String,
+    message: FileMessageOut,
+}
+
+impl SkippedEntryOut {
+    pub fn new(error: &Message) -> Self {
+        Self {
+            pointer: error.pointer(),
+            code: skip_code(error),
+            detail: error.detail(),
+            message: FileMessageOut::new(error),
+        }
+    }
+}
+
+/// The parts of a message about a file, for wording it in another language.
+#[derive(Serialize, JsonSchema)]
+pub struct FileMessageOut {
+    reason: Named<Reason>,
+    /// From 1. Absent if the message is about the whole file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    line: Option<u64>,
+    /// The name of the column in the file, or empty.
+    heading: String,
+    /// The text that the message is about, or empty.
+    value: String,
+    /// A limit, or what the value was compared with, or empty.
+    other: String,
+}
+
+impl FileMessageOut {
+    pub fn new(message: &Message) -> Self {
+        let Message { reason, line, heading, value, other, .. } = message.clone();
+        Self { reason: Named(reason), line, heading, value, other }
+    }
+}

@@ -1,0 +1,187 @@
+//! What an import tells people about their file. A message has a reason and its values, so that
+//! the console can word it in the user's language.
+
+use std::fmt;
+
+use strum::{EnumMessage, IntoStaticStr, VariantNames};
+
+/// Most characters of a user's text that a message quotes.
+const QUOTED_CHARS_MAX: usize = 200;
+
+/// Why something was refused, left out or assumed. Its name is part of the API. In the English
+/// wording, `{value}` and `{other}` stand for those fields of the [`Message`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumMessage, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum Reason {
+    // A whole file is refused.
+    #[strum(message = "the file is too large: split it")]
+    TooLarge,
+    #[strum(message = "the file is a workbook, such as .xlsx, .xls or .ods: save it as CSV")]
+    Workbook,
+    #[strum(message = "the file is not text in a known encoding: save it as CSV in UTF-8")]
+    NotText,
+    #[strum(message = "the file is not CSV with a header line, such as name,start,venue,price")]
+    NoHeader,
+    #[strum(message = "a quotation mark is never closed")]
+    OpenQuote,
+    #[strum(message = "the file has more than {other} rows: split it")]
+    TooManyRows,
+    #[strum(message = "the line has more than {other} cells")]
+    TooManyCells,
+    #[strum(message = "two columns are named {value}: remove one")]
+    RepeatedColumn,
+    #[strum(message = "these columns are missing: {other}")]
+    MissingColumns,
+
+    // A line is left out.
+    #[strum(message = "the line has more cells than the header: put quotation marks around cells \
+                       that contain the separator")]
+    ExtraCells,
+    #[strum(message = "the same event as line {other}")]
+    RepeatedEvent,
+    #[strum(message = "the cell is empty")]
+    Empty,
+    #[strum(message = "{value} is not a date or time, such as 2027-05-01 19:30 or 1 May 2027 \
+                       7:30 pm")]
+    NotDate,
+    #[strum(
+        message = "{value} is ambiguous: write it as 2027-05-01, or set the date order to dmy \
+                       or mdy"
+    )]
+    AmbiguousDate,
+    #[strum(message = "{value} is not a day of the calendar")]
+    NoSuchDay,
+    #[strum(message = "{value} has a weekday that does not match its date: correct one of them")]
+    WrongWeekday,
+    #[strum(message = "{value} has no year: add it, as in 01.05.2027")]
+    NoYear,
+    #[strum(message = "{value} has no valid time of day, such as 19:30")]
+    NotTime,
+    #[strum(message = "{value} is not enough: the start needs a date and a time of day")]
+    IncompleteStart,
+    #[strum(message = "{value} can be before or after noon: write it as 19:30 or with am or pm, \
+                       or set the half of the day to am or pm")]
+    AmbiguousHour,
+    #[strum(
+        message = "{value} is how spreadsheets write a date without a time: add the time. For \
+                       midnight, write 12 am, or set the half of the day to am"
+    )]
+    Midnight,
+    #[strum(
+        message = "{value} is skipped or repeated when the clocks change: add its offset from \
+                       UTC, as in 02:30:00+02:00"
+    )]
+    ClockChange,
+    #[strum(message = "{value} is before 1970")]
+    TooEarly,
+    #[strum(message = "{value} is not after the start")]
+    EndBeforeStart,
+    #[strum(message = "{value} contradicts another column")]
+    Contradiction,
+    #[strum(message = "{value} is not an IANA time zone, such as Europe/Berlin")]
+    NotTimeZone,
+    #[strum(message = "{value} is not a known country: write its code, such as DE")]
+    NotCountry,
+    #[strum(message = "{value} is not a number of places")]
+    NotCapacity,
+    #[strum(message = "{value} is not a price, such as 25.00 or 25,00")]
+    NotPrice,
+    #[strum(message = "{value} is ambiguous: write it with a dot as its decimal mark")]
+    AmbiguousPrice,
+    #[strum(message = "{value} is not a currency code, such as EUR")]
+    NotCurrency,
+    #[strum(message = "the price has no currency: state it in the column currency")]
+    NoCurrency,
+    #[strum(message = "{value} is not in the currency of its line")]
+    OtherCurrency,
+    #[strum(message = "{value} is not a tax rate, such as 7%")]
+    NotTax,
+
+    // Warnings.
+    #[strum(message = "the file is not UTF-8, and was read as {other}: if names look wrong, save \
+                       it as UTF-8")]
+    OtherEncoding,
+    #[strum(message = "some characters of the file cannot be read: check the names, and save it \
+                       as UTF-8")]
+    LostCharacters,
+    #[strum(message = "{value} was left out, because it is above the header")]
+    AboveHeader,
+    #[strum(message = "unknown columns were ignored: {other}")]
+    UnknownColumns,
+    #[strum(message = "the column {value} was ignored, because \"{other}\" is used")]
+    IgnoredColumn,
+    #[strum(message = "several cities got the time zone {other}: check that it is right for each")]
+    SharedTimeZone,
+    #[strum(message = "the name was cut to {other} characters")]
+    NameCut,
+    #[strum(message = "the description was cut to {other} characters")]
+    DescriptionCut,
+    #[strum(message = "only the first {other} performers were kept")]
+    PerformersCut,
+    #[strum(message = "{value} stays a draft, because it may overlap \"{other}\" at its venue: \
+                       check both")]
+    Overlap,
+    #[strum(message = "{value} differs from its entry, and stays as it was edited")]
+    Edited,
+}
+
+/// A sentence about a file, with its place.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Message {
+    pub reason: Reason,
+    /// From 1. `None` if the message is about the whole file.
+    pub line: Option<u64>,
+    /// From 1.
+    pub column: Option<usize>,
+    /// The name of the column in the file, or empty.
+    pub heading: String,
+    /// The text that the message is about, or empty.
+    pub value: String,
+    /// A limit, or what the value was compared with, or empty.
+    pub other: String,
+}
+
+impl Message {
+    pub fn new(reason: Reason) -> Self {
+        let [heading, value, other] = Default::default();
+        Self { reason, line: None, column: None, heading, value, other }
+    }
+
+    pub fn at(self, line: u64) -> Self {
+        Self { line: Some(line), ..self }
+    }
+
+    pub fn value(self, value: &str) -> Self {
+        Self { value: value.chars().take(QUOTED_CHARS_MAX).collect(), ..self }
+    }
+
+    pub fn other(self, other: impl fmt::Display) -> Self {
+        Self { other: other.to_string(), ..self }
+    }
+
+    /// The place, such as "line 3, column 2 (Date)". Empty for the whole file.
+    pub fn pointer(&self) -> String {
+        let line = self.line.map(|line| format!("line {line}"));
+        let column = self.column.map(|column| format!(", column {column}"));
+        let heading = (!self.heading.is_empty()).then(|| format!(" ({})", self.heading));
+        [line, column, heading].into_iter().flatten().collect()
+    }
+
+    /// The sentence in English, without its place.
+    pub fn detail(&self) -> String {
+        let parts = self.reason.get_message().unwrap_or_default().split("{value}");
+        let parts = Vec::from_iter(parts.map(|part| part.replace("{other}", &self.other)));
+        parts.join(&format!("{:?}", self.value))
+    }
+}
+
+impl fmt::Display for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.line.is_some() {
+            write!(f, "{}: ", self.pointer())?;
+        }
+        f.write_str(&self.detail())
+    }
+}
+
+impl std::error::Error for Message {}
