@@ -69,7 +69,7 @@ pub struct BlobChunk {
 /// in, and the ledger enforces them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct HoldBounds {
-    /// The time at which the sale ends; `None` = never.
+    /// The time at which the sale ends, or the link of the reservation; `None` = never.
     #[n(0)]
     pub sales_end: Option<Timestamp>,
     /// Buyers with the same address or network share limits. `None` = no such limits, as for staff.

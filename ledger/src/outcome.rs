@@ -440,6 +440,12 @@ pub enum StateReason {
     /// The time to pay a reservation with its link is over.
     #[n(58)]
     ReservationExpired,
+    /// The bundle has stopped, and its seats have gone back to its dates.
+    #[n(70)]
+    SeatsReturned,
+    /// A date of the bundle has blocked the seat.
+    #[n(71)]
+    BlockedAtDate,
 }
 
 impl StateReason {

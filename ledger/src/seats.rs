@@ -48,7 +48,7 @@ pub use booking::promos::{AllocationView, Promo, Tally};
 pub use booking::reservations::Reservation;
 pub use booking::waitlist::WaitlistView;
 pub use bundles::loans::Loan;
-pub use bundles::renewals::RenewalObstacle;
+pub use bundles::renewals::{RenewalObstacle, moved_subscriptions};
 pub use bundles::status::{BundlePhase, BundleStatus, DateStatus};
 pub use bundles::steps::BundleStep;
 pub use event::{EventSale, OrderView};

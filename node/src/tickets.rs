@@ -109,10 +109,5 @@ impl<'a> Printed<'a> {
     }
 }
 
-/// The name of a ticket's type; `None` for the full price.
-pub fn type_name<'a>(ticket: &TicketRecord, event: &'a Event) -> Option<&'a str> {
-    Some(event.terms.ticket_type(ticket.ticket_type?)?.name.as_str())
-}
-
 #[cfg(test)]
 pub mod tests;

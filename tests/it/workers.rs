@@ -101,7 +101,7 @@ async fn every_worker_survives_a_panic_in_each_of_its_items_and_completes_them()
         planted: "first-try-panics",
         can_be_armed: true,
         accounts: Accounts {
-            erase_guests_after_days: 0,
+            erase_guests_after_days: Some(0),
             require_second_factor: false,
             ..Accounts::default()
         },

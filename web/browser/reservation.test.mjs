@@ -111,3 +111,28 @@ scenario("the link of a reservation says why it cannot be paid", async (device) 
   await page.reload();
   await heading(page, "Diese Reservierung ist abgelaufen");
 });
+
+scenario(
+  "a link is paid after the sale is closed, and says when its price ends",
+  async (device) => {
+    const event = await createEvent();
+    const tiers = [{ price: 7000, until: inHours(24) }, { price: 12_000 }];
+    const change = { level: 0, policy: { type: "tiers", tiers }, reason: "Early birds" };
+    await asStaff("PATCH", `/event/${event.id}/price`, change);
+    const link = await reserve(event);
+    await asStaff("POST", `/event/${event.id}/close`, {});
+
+    const page = await device(PHONE);
+    await useStripe(page);
+    await page.goto(link);
+    await see(page, "These prices apply until");
+    await fill(page, { email: newEmail(), name: "Ada Lovelace" });
+    await assertAccessible(page);
+    await reportExpired(page);
+    await press(page, "Continue to payment");
+    await press(page, "Hold them again");
+    await see(page, "Pay €140.00");
+    await assertAccessible(page);
+    await payByCard(page);
+  },
+);

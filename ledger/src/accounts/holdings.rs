@@ -191,6 +191,7 @@ impl AccountLedger {
             | Delivery::Incident { .. }
             | Delivery::WaitlistEnded { .. }
             | Delivery::Renewal { .. }
+            | Delivery::RenewalChanged { .. }
             | Delivery::Shortage { .. }
             | Delivery::ExchangeRefused { .. } => {
                 self.queue_notice(record, purchase, is_reseated);
@@ -277,6 +278,7 @@ fn purchase_of(record: &Delivery) -> (UserId, Option<OrderId>) {
         | Delivery::Incident { .. }
         | Delivery::WaitlistEnded { .. }
         | Delivery::Renewal { .. }
+        | Delivery::RenewalChanged { .. }
         | Delivery::Shortage { .. }
         | Delivery::ExchangeRefused { .. } => None,
     };

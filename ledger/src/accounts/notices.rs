@@ -197,6 +197,9 @@ pub enum NoticeKind {
     /// 3 on.
     #[n(35)]
     GuestClaimed,
+    /// The user's renewal ends at this time, before the deadline that they were given.
+    #[n(50)]
+    RenewalChanged(#[n(0)] HoldId, #[n(1)] Timestamp),
 }
 
 /// What happened to a ticket, as in the [`NoticeKind`] of the same name.
@@ -256,6 +259,7 @@ impl NoticeKind {
             | Self::Lost(_)
             | Self::Incident(_)
             | Self::Renewal(_)
+            | Self::RenewalChanged(..)
             | Self::WaitlistEnded => Mail::Bulk,
             Self::Offered(_)
             | Self::AllDates(_, TransferStep::Offered)
@@ -347,6 +351,9 @@ impl AccountLedger {
             Delivery::ExchangeRefused { order, .. } => NoticeKind::ExchangeRefused(order),
             Delivery::WaitlistEnded { .. } => NoticeKind::WaitlistEnded,
             Delivery::Renewal { reservation, .. } => NoticeKind::Renewal(reservation),
+            Delivery::RenewalChanged { reservation, until, .. } => {
+                NoticeKind::RenewalChanged(reservation, until)
+            }
             Delivery::Shortage { bundle, .. } => NoticeKind::Shortage(bundle),
         };
         self.queue_once(record.user(), record.event(), news);

@@ -202,7 +202,7 @@ impl Purchase {
                 confirmed_at,
                 order,
                 tickets: tickets.collect(),
-                bundle: bundle.as_deref().copied(),
+                bundle: bundle.as_deref().cloned(),
             })
             .into(),
         ))

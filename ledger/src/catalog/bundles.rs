@@ -15,7 +15,8 @@ use crate::limits::DATE_BUNDLES_MAX;
 use crate::model::bundles::{BundleTerms, Places};
 use crate::model::change::{Change, EventChange};
 use crate::model::plan::{AREA_CAPACITY_MAX, PlanIndex};
-use crate::model::tickets::EntryTerms;
+use crate::model::ticket_types::TicketType;
+use crate::model::tickets::{EntryTerms, TicketRecord};
 use crate::outcome::Rejection;
 use crate::time::Timestamp;
 
@@ -74,11 +75,17 @@ impl CatalogLedger {
         Some(dates.filter(|&date| !is_played(date)).collect())
     }
 
-    /// The date of a bundle that starts last, without cancelled ones.
-    pub fn last_date(&self, bundle: EventId) -> Option<EventId> {
-        let dates = self.dates_of(self.event(bundle)?).into_iter();
-        let dates = dates.filter(|date| date.status != EventStatus::Cancelled);
-        dates.max_by_key(|date| date.expected_start()).map(|date| date.id)
+    /// A ticket's type as gates show it. Where the date lacks the type or a note for it, a ticket
+    /// from a bundle has the bundle's.
+    pub fn type_at_gate(&self, ticket: &TicketRecord) -> Option<&TicketType> {
+        let name = ticket.type_name(&self.event(ticket.event)?.terms)?;
+        let named = |event| {
+            let terms = &self.event(event)?.terms;
+            terms.ticket_type(terms.type_named(name)?)
+        };
+        let own = named(ticket.event);
+        let of_bundle = || named(ticket.bundle.as_ref()?.event);
+        own.filter(|own| !own.gate_note.is_empty()).or_else(of_bundle).or(own)
     }
 
     pub(super) fn check_bundle(&self, old: Option<&Event>, new: &Event) -> Check {

@@ -6,6 +6,7 @@ use minicbor::{CborLen, Decode, Encode};
 
 use crate::ids::{EventId, HoldId, Request};
 use crate::model::bundles::{BundleOrder, Places, Renewal};
+use crate::model::plan::SeatIndex;
 use crate::time::Timestamp;
 
 /// An action that names a `bundle` runs at one of its dates. All others run at the bundle.
@@ -70,6 +71,9 @@ pub enum BundleAction {
     EndLoan {
         #[n(0)]
         bundle: EventId,
+        /// The seats that staff have blocked in the bundle, ascending. They stay blocked.
+        #[n(1)]
+        blocked: Option<Vec<SeatIndex>>,
     },
     #[n(8)]
     LoanEnded {
@@ -113,5 +117,25 @@ pub enum BundleAction {
     ReportShortage {
         #[n(0)]
         bundle: EventId,
+    },
+    /// Keep the seats off sale that a date has blocked, in place of those that it named before.
+    #[n(14)]
+    DateBlocked {
+        #[n(0)]
+        date: EventId,
+        /// Rises with each change of the seats. An older list changes nothing.
+        #[n(1)]
+        version: u32,
+        /// Ascending.
+        #[n(2)]
+        seats: Vec<SeatIndex>,
+    },
+    /// Record that the bundle knows this version of the date's blocks.
+    #[n(15)]
+    BlocksReported {
+        #[n(0)]
+        bundle: EventId,
+        #[n(1)]
+        version: u32,
     },
 }

@@ -158,6 +158,11 @@ impl Event {
         self.passes_at(Deadline::Sale, self.due(Deadline::Sale))
     }
 
+    /// The latest deadline of a reservation: when the box office stops selling.
+    pub fn reservations_end(&self) -> Timestamp {
+        self.bundle().map_or(self.doors().close, |bundle| bundle.until)
+    }
+
     /// The deadline under the policy of the sale, which may have kept a better one than the
     /// catalog; `None` if it has no deadline and does not let buyers refund.
     pub fn refunds_until(&self, policy: &RefundPolicy) -> Option<Timestamp> {

@@ -144,6 +144,20 @@ pub enum Delivery {
         #[n(1)]
         bundle: EventId,
     },
+    /// A renewal ends before its deadline, because its bundle is cancelled or stops sooner. The
+    /// receiver stores only the e-mail about it.
+    #[n(8)]
+    RenewalChanged {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        reservation: HoldId,
+        /// When it ends now.
+        #[n(3)]
+        until: Timestamp,
+    },
 }
 
 /// Something that happened to the payment of an order.
@@ -182,7 +196,8 @@ impl Delivery {
             Self::SeatsHeld { user, .. }
             | Self::WaitlistEnded { user, .. }
             | Self::ExchangeRefused { user, .. }
-            | Self::Renewal { user, .. } => *user,
+            | Self::Renewal { user, .. }
+            | Self::RenewalChanged { user, .. } => *user,
             // These belong to no account.
             Self::Incident { .. } | Self::Shortage { .. } => UserId(0),
         }
@@ -197,6 +212,7 @@ impl Delivery {
             | Self::WaitlistEnded { event, .. }
             | Self::ExchangeRefused { event, .. }
             | Self::Renewal { event, .. }
+            | Self::RenewalChanged { event, .. }
             | Self::Shortage { event, .. } => *event,
         }
     }

@@ -15,7 +15,7 @@ use crate::model::backup::BackupCommand;
 use crate::model::members::MemberCommand;
 use crate::model::promos::PromoAction;
 use crate::model::queue::QueueAction;
-use crate::model::tickets::TicketAction;
+use crate::model::tickets::{TicketAction, TicketRecord};
 use crate::model::webhooks::WebhookCommand;
 
 /// Lists the variants of each level, and then the arms for those whose level depends on a field.
@@ -93,7 +93,7 @@ levels!(PaymentCommand {
     Self::SellInPerson { expect_total: Some(_), .. } => FeatureLevel::THIRD,
 });
 levels!(BlockAction { 2: Block Unblock Kill; });
-levels!(ReservationAction { 2: Create Release; });
+levels!(ReservationAction { 2: Create Release; 3: Extend; });
 levels!(TicketAction {
     2: SetGate SetGateSections AddScanner Scan UndoScan Offer Withdraw Claim Decline Reissue
        ChangeSeats EraseReasons;
@@ -107,6 +107,9 @@ levels!(QueueCommand {
 levels!(BundleAction {
     2: Lend Lent Reduce Reduced Issue Issued Stop EndLoan LoanEnded DateCancelled
        CancellationReported Renew GiveBack ReportShortage;
+    3: DateBlocked BlocksReported;
+} else {
+    Self::EndLoan { blocked: Some(_), .. } => FeatureLevel::THIRD,
 });
 levels!(ArchiveCommand { 2: Archive Recall Fence; });
 levels!(SessionCommand { 1: Open Rotate End EndAll; });
@@ -137,7 +140,14 @@ levels!(BackupCommand { 1: Ask Note Restored Shipped Activate; 2: Reconciled; })
 levels!(QueueAction { 2: Pause Resume Drain Bypass Change Remove; });
 levels!(Delivery {
     2: Ticket Order SeatsHeld WaitlistEnded ExchangeRefused Renewal Shortage;
+    3: RenewalChanged;
 } else {
+    Self::Ticket(TicketRecord { bundle: Some(origin), .. })
+    | Self::Order(OrderRecord { bundle: Some(origin), .. })
+        if origin.types.is_some() =>
+    {
+        FeatureLevel::THIRD
+    }
     Self::Order(OrderRecord { new_refund: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Incident { incident, .. } => incident.kind.feature_level(),
 });

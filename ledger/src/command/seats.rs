@@ -413,4 +413,10 @@ pub enum ReservationAction {
         #[n(1)]
         areas: Vec<(AreaIndex, u32)>,
     },
+    /// Move its deadline to a later time.
+    #[n(2)]
+    Extend {
+        #[n(0)]
+        expires_at: Timestamp,
+    },
 }

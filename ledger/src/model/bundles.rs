@@ -54,7 +54,7 @@ pub struct DateSet(#[n(0)] pub u64);
 const _: () = assert!(*BUNDLE_DATES_RANGE.end() <= u64::BITS as usize);
 
 /// The bundle and its order, for which a date has issued tickets.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct BundleOrigin {
     #[n(0)]
     pub event: EventId,
@@ -63,6 +63,10 @@ pub struct BundleOrigin {
     /// That of the bundle's order.
     #[n(2)]
     pub receipt: Receipt,
+    /// The name of each ticket's type at the bundle, by ordinal. Only set if the date lacks one of
+    /// these types, from feature level 3 on.
+    #[n(3)]
+    pub types: Option<Vec<Option<String>>>,
 }
 
 /// The state of a bundle's order, as its dates receive it.
@@ -92,6 +96,13 @@ pub struct BundleTicket {
     /// The name of its type, because each event numbers its own; `None` = the full price.
     #[n(2)]
     pub ticket_type: Option<String>,
+}
+
+impl BundleOrigin {
+    /// The name of a ticket's type, if the order has these names.
+    pub fn type_name(&self, ticket: TicketId) -> Option<&str> {
+        self.types.as_ref()?.get(usize::from(order_of(ticket).1))?.as_deref()
+    }
 }
 
 impl BundleTerms {
@@ -182,7 +193,7 @@ impl Sub for DateSet {
     }
 }
 
-/// A valid ticket of a bundle, as a later one reads it to renew it.
+/// A ticket of a bundle, or its ticket for one date, as a later bundle reads it to renew it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Subscription {
     #[n(0)]
@@ -196,7 +207,7 @@ pub struct Subscription {
     pub label: String,
     #[n(4)]
     pub is_area: bool,
-    /// Whether its last date was returned, so that the buyer is no subscriber any more.
+    /// Only at a date: whether the subscriber has returned it.
     #[n(5)]
     pub has_left: bool,
 }

@@ -10,6 +10,7 @@ use super::gates::SeriesGrant;
 use super::orders::Actor;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
 use super::ticket_types::TypeNumber;
+use crate::command::SaleTerms;
 use crate::ids::{EventId, OrderId, TicketId, UserId};
 use crate::money::Currency;
 use crate::time::{Millis, Timestamp};
@@ -579,7 +580,7 @@ pub struct TicketRecord {
     pub moved: bool,
     #[n(16)]
     pub offer: Option<TicketOffer>,
-    /// `None` = the full price.
+    /// `None` = the full price, or a type that only its bundle has.
     #[n(17)]
     pub ticket_type: Option<TypeNumber>,
     /// Set on a date's ticket from a bundle.
@@ -591,6 +592,14 @@ pub struct TicketRecord {
 }
 
 impl TicketRecord {
+    /// The name of its type; `None` for the full price. `terms` are those of its event.
+    pub fn type_name<'a>(&'a self, terms: &'a SaleTerms) -> Option<&'a str> {
+        match self.ticket_type {
+            Some(number) => Some(&terms.ticket_type(number)?.name),
+            None => self.bundle.as_ref()?.type_name(self.id),
+        }
+    }
+
     /// The state at `now`, as far as the record shows it. Only the event's group knows about scans.
     pub fn state(&self, now: Timestamp) -> TicketState {
         match () {

@@ -66,10 +66,15 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             BundleAction::Lend { .. }
             | BundleAction::EndLoan { .. }
             | BundleAction::DateCancelled { .. } => true,
+            // The date may get a new start, and then a returned ticket must not admit.
+            BundleAction::Issue { orders, .. } => {
+                orders.iter().flat_map(|order| &order.tickets).any(|ticket| ticket.void)
+            }
             BundleAction::Lent { .. }
             | BundleAction::Reduce { .. }
             | BundleAction::Reduced { .. }
-            | BundleAction::Issue { .. }
+            | BundleAction::DateBlocked { .. }
+            | BundleAction::BlocksReported { .. }
             | BundleAction::Issued { .. }
             | BundleAction::Renew { .. }
             | BundleAction::GiveBack { .. }

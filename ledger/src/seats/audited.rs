@@ -82,10 +82,10 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
             format!("{} {} seats: {reason}", action.into_str(), seats.len()),
         ),
         SeatCommand::Reservation { event, id, action, .. } => {
-            let verb = if matches!(action, ReservationAction::Create { .. }) {
-                "created"
-            } else {
-                "seats released"
+            let verb = match action {
+                ReservationAction::Create { .. } => "created",
+                ReservationAction::Release { .. } => "seats released",
+                ReservationAction::Extend { .. } => "extended",
             };
             (AuditAction::ReservationChanged, text(*event), format!("{id}: {verb}"))
         }

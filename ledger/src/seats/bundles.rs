@@ -10,6 +10,7 @@
 //!  stop                 bundle: Stop
 //!  end the loan         date:   EndLoan           bundle: LoanEnded
 //!  cancelled date       bundle: DateCancelled     date:   CancellationReported
+//!  lent seat blocked    bundle: DateBlocked       date:   BlocksReported
 //!  only lent is free    date:   ReportShortage
 //! ```
 //! `steps` plans them from the state alone. After a crash between two commands, the step is
@@ -33,6 +34,8 @@ mod stop;
 mod issue;
 pub mod loans;
 
+// Both sides.
+pub mod blocks;
 pub mod steps;
 
 use super::transaction::Transaction;
@@ -50,7 +53,15 @@ impl Transaction<'_> {
             BundleAction::Issue { bundle, ref orders } => {
                 return self.issue_for_bundle(bundle, orders);
             }
-            BundleAction::EndLoan { bundle } => return self.end_loan(bundle),
+            BundleAction::EndLoan { bundle, ref blocked } => {
+                return self.end_loan(bundle, blocked.as_deref().unwrap_or_default());
+            }
+            BundleAction::DateBlocked { date, version, ref seats } => {
+                self.record_date_blocks(date, version, seats)?;
+            }
+            BundleAction::BlocksReported { bundle, version } => {
+                self.mark_blocks_reported(bundle, version);
+            }
             BundleAction::CancellationReported { bundle } => {
                 return self.mark_cancellation_reported(bundle);
             }

@@ -23,8 +23,9 @@ impl Refund {
 }
 
 impl SeatLedger {
-    /// Those of these accounts that have a hold, a place on a waiting list, a record in the outbox,
-    /// or an offer of a ticket to their address that lasts beyond `at`. Reads each event once.
+    /// Those of these accounts that have a hold, a place on a waiting list, an open renewal, a
+    /// record in the outbox, or an offer of a ticket to their address that lasts beyond `at`. Reads
+    /// each event once.
     pub fn needed_among(&self, accounts: &[(UserId, String)], at: Timestamp) -> Vec<UserId> {
         let records = self.outbox.targets().flat_map(|target| self.outbox.records(target));
         let mut users: BTreeSet<UserId> = records.map(|(_, record)| record.user()).collect();
@@ -35,6 +36,9 @@ impl SeatLedger {
                 users.extend(holding.into_iter().map(|(user, _)| *user));
             }
             users.extend(sale.waiting_users());
+            if !sale.is_bundle_stopped() {
+                users.extend(sale.reservations().filter_map(|reservation| reservation.buyer));
+            }
             let offered = sale.book.holders.sorted_where(|holder| holder.offer.is_some());
             let offers = offered.into_iter().filter_map(|(ticket, _)| sale.live_offer(*ticket, at));
             addresses.extend(offers.map(|offer| offer.to.as_str()));

@@ -233,6 +233,7 @@ pub(crate) fn delivery(record: &Delivery) -> u128 {
         | Delivery::Incident { .. }
         | Delivery::WaitlistEnded { .. }
         | Delivery::Renewal { .. }
+        | Delivery::RenewalChanged { .. }
         | Delivery::Shortage { .. }
         | Delivery::ExchangeRefused { .. } => RecordHasher::new(DELIVERY).record(record).finish(),
     }

@@ -32,3 +32,24 @@ pub(super) fn omits_new_refunds(feature_level: FeatureLevel) -> bool {
 pub(super) fn closes_disputed_debts(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
 }
+
+/// Whether closing the sale ends a link before its deadline, and the link of a cancelled event is
+/// refused like any other that is gone.
+pub(super) fn ends_links_with_sale(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
+/// Whether a bundle that is cancelled or stops sooner ends its reservations without telling anyone.
+pub(super) fn ends_reservations_silently(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
+/// Whether a date refuses a block on a lent seat, and a block in a bundle ends with its loans.
+pub(super) fn keeps_blocks_out_of_loans(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
+/// Whether a date's ticket from a bundle loses a type that the date does not have.
+pub(super) fn drops_types_of_bundles(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}

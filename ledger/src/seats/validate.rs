@@ -235,6 +235,7 @@ fn check_reservation(
             chars_at_most("/name", name, PERSON_NAME_CHARS_MAX)?;
             chars_at_most("/note", note, REASON_CHARS_MAX)
         }
+        ReservationAction::Extend { .. } => Ok(()),
         ReservationAction::Release { seats, areas } => {
             check_choice(&Choice::Chosen { seats: seats.clone(), areas: areas.clone() }, sale)
         }

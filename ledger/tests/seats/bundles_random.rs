@@ -66,7 +66,7 @@ fn action() -> impl Strategy<Value = BundleAction> {
     let bundle = prop_oneof![4 => Just(4), 1 => 3_u64..6].prop_map(event_of);
     let date = (1_u64..5).prop_map(event_of);
     let numbers = prop::collection::vec(number.clone(), 0..4);
-    (0..19, bundle, date, number, numbers).prop_map(|(kind, bundle, date, number, mut numbers)| {
+    (0..22, bundle, date, number, numbers).prop_map(|(kind, bundle, date, number, mut numbers)| {
         numbers.sort();
         let places = Places {
             seats: numbers.iter().map(|seat| SeatIndex(*seat as u32)).collect(),
@@ -80,7 +80,7 @@ fn action() -> impl Strategy<Value = BundleAction> {
             4 => BundleAction::Reduced { date, count: number as u32 },
             5 => BundleAction::Issued { date, through: number },
             6 => BundleAction::Stop,
-            7 => BundleAction::EndLoan { bundle },
+            7 => BundleAction::EndLoan { bundle, blocked: (number > 1).then_some(places.seats) },
             8 => BundleAction::LoanEnded { date },
             9 => BundleAction::DateCancelled { date },
             10 => BundleAction::CancellationReported { bundle },
@@ -94,6 +94,10 @@ fn action() -> impl Strategy<Value = BundleAction> {
                 BundleAction::GiveBack { request, places }
             }
             14 => BundleAction::ReportShortage { bundle },
+            15 | 16 => {
+                BundleAction::DateBlocked { date, version: number as u32, seats: places.seats }
+            }
+            17 => BundleAction::BlocksReported { bundle, version: number as u32 },
             _ => BundleAction::Issue { bundle, orders: orders.collect() },
         }
     })

@@ -453,6 +453,9 @@ pub fn delivery(record: &Delivery) -> String {
         }
         Delivery::ExchangeRefused { order, .. } => format!("tell buyer: {}", order_name(*order)),
         Delivery::Renewal { user, .. } => format!("renewal for {}", user_name(*user)),
+        Delivery::RenewalChanged { user, until, .. } => {
+            format!("renewal of {} ends at {}", user_name(*user), time(*until))
+        }
         Delivery::Shortage { bundle, .. } => format!("tell staff: lent to {}", number_of(*bundle)),
         Delivery::WaitlistEnded { user, .. } => {
             format!("waiting list ended for {}", user_name(*user))

@@ -500,7 +500,7 @@ impl Script {
             "offer" | "withdraw" | "claim" | "reissue" => {
                 SeatCommand::Ticket { request, event, action: give(words) }
             }
-            "reserve" | "unreserve" => SeatCommand::Reservation {
+            "reserve" | "unreserve" | "prolong" => SeatCommand::Reservation {
                 request,
                 event,
                 id: hold_id(names[0]),
@@ -564,8 +564,11 @@ impl Script {
         promo::allocate(words, seats, areas)
     }
 
-    /// `reserve h1 user=9 name=Ada`, or `unreserve h1 A1 Floor*2`.
+    /// `reserve h1 user=9 name=Ada`, `prolong h1 expires=9s`, or `unreserve h1 A1 Floor*2`.
     fn reservation(&self, words: &Words<'_>) -> ReservationAction {
+        if words.plain[0] == "prolong" {
+            return ReservationAction::Extend { expires_at: moment(words.get("expires").unwrap()) };
+        }
         if let Some(name) = words.get("name").map(repeated) {
             return ReservationAction::Create {
                 seller: user_id(words.number("user").unwrap()),

@@ -8,7 +8,8 @@
 //! Queries: `audit`, `revenue`, `days` (of 1,000 s), `quotes h1`, `tickets o1`, `takings o1`,
 //! `movements o1`, `lastscan o1/0`, `limits`, `reservations`, `archived` (the reservations in the
 //! event's file), `copied` (the blocked seats of a copy), `lent` (a date's free places that are
-//! kept for bundles), `shares 2` (what a bundle would return if that date were cancelled).
+//! kept for bundles), `shares 2` (what a bundle would return if that date were cancelled),
+//! `typenames o1` (the types that its tickets show).
 
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
@@ -166,6 +167,10 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
         }
         "tickets" => {
             order().tickets.iter().map(|ticket| priced(ticket.ticket_type, ticket.price)).collect()
+        }
+        "typenames" => {
+            let records = order().tickets().map(|(id, _)| sale.ticket(id).unwrap());
+            records.map(|one| one.type_name(sale.terms()).unwrap_or("full").into()).collect()
         }
         "takings" => vec![takings(order().takings())],
         "movements" => order().movements().map(movement).collect(),

@@ -36,9 +36,11 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
             "accounts",
             format!(
                 "Accounts {{ erase_guests_after_days: {}, require_second_factor: {} }}",
-                config.accounts.erase_guests_after_days, config.accounts.require_second_factor
+                config.accounts.guest_days(),
+                config.accounts.require_second_factor
             ),
         ),
+        ("accounts.erase_guests_after_days", config.accounts.subscriber_days().to_string()),
         ("accounts.require_step_up", config.accounts.require_step_up.to_string()),
         ("media.base_url", media.base().to_owned()),
         ("media.s3", format!("{:?}", bucket(&media.s3))),

@@ -4,7 +4,7 @@
 use std::slice;
 
 use boxoffice_api::backend::{BundleDate, EventView};
-use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::accounts::{AccountLedger, NoticeKind};
 use boxoffice_ledger::command::{Event, EventStatus, OrderRecord};
 use boxoffice_ledger::ids::RefundId;
 use boxoffice_ledger::model::orders::{Actor, Order, Refund, TicketPlace};
@@ -12,10 +12,11 @@ use boxoffice_ledger::model::plan::PlanIndex;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::seats::Reservation;
+use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::FluentArgs;
 
 use super::Email;
-use super::notices::{Content, NewRefund, about_event, facts, seat_name};
+use super::notices::{self, Content, NewRefund, about_event, facts, seat_name};
 use crate::texts::{Texts, args};
 
 /// A line for each date of a bundle.
@@ -104,16 +105,19 @@ pub fn shortage(
     ))
 }
 
-/// The e-mail with a subscriber's link. `plan` is the bundle's.
+/// The e-mail with a subscriber's link. `plan` is the bundle's. `prices` has those of each level
+/// until the deadline, each with its end.
 pub fn renewal(
     texts: &Texts,
     to: String,
     bundle: &EventView,
     reservation: &Reservation,
     plan: &PlanIndex,
+    prices: &[Vec<(u64, Timestamp)>],
     link: &str,
 ) -> Option<Email> {
-    let prices = &bundle.sale.as_ref()?.prices;
+    let moment = |at| texts.moment_with_zone(at, &bundle.venue.time_zone);
+    let money = |amount| texts.money(Money { amount, currency: bundle.event.terms.currency });
     let line = |place: &TicketPlace| {
         let (name, level) = match *place {
             TicketPlace::Seat(seat) => {
@@ -125,16 +129,39 @@ pub fn renewal(
                 (seat_name(texts, &area.name, "", ""), area.level)
             }
         };
-        let amount = *prices.get(usize::from(level.0))?;
-        Some(format!(
-            "{name}: {}",
-            texts.money(Money { amount, currency: bundle.event.terms.currency })
-        ))
+        Some(match prices.get(usize::from(level.0))?[..] {
+            [(amount, _)] => format!("{name}: {}", money(amount)),
+            ref timed => timed.iter().fold(format!("{name}:"), |lines, &(amount, end)| {
+                let args = args!(price = money(amount), until = moment(end));
+                format!("{lines}\n- {}", texts.format("renewal-price", &args))
+            }),
+        })
     };
     let places = Vec::from_iter(reservation.places.iter().filter_map(line)).join("\n");
-    let until = texts.moment_with_zone(reservation.expires_at?, &bundle.venue.time_zone);
+    let until = moment(reservation.expires_at?);
     let args = args!(places, until, link, dates = dates(texts, bundle));
     Some(about_event(texts, to, bundle, "renewal", args))
+}
+
+/// The e-mail to a subscriber whose renewal ends before its deadline; `None` if the
+/// bundle's end has moved again.
+pub fn renewal_changed(
+    texts: &Texts,
+    to: String,
+    bundle: &EventView,
+    news: &NoticeKind,
+    now: Timestamp,
+    link: &str,
+) -> Option<Email> {
+    let &NoticeKind::RenewalChanged(_, until) = news else { return None };
+    if notices::is_cancelled(bundle) {
+        let mut email = about_event(texts, to, bundle, "renewal-cancelled", FluentArgs::new());
+        email.text += &notices::organiser_message(texts, bundle, news);
+        return Some(email);
+    }
+    let id = if until > now { "renewal-sooner" } else { "renewal-ended" };
+    let args = args!(until = texts.moment_with_zone(until, &bundle.venue.time_zone), link);
+    (bundle.event.bundle()?.until == until).then(|| about_event(texts, to, bundle, id, args))
 }
 
 /// The e-mail about one seat on all coming dates. `ticket` is one of them.

@@ -20,7 +20,7 @@ use fluent_bundle::FluentArgs;
 use super::{Button, Compose, Email, MailedTicket, bundles, exchanges};
 use crate::brand::Brand;
 use crate::texts::{Texts, args};
-use crate::tickets::{Printed, Symbol, pdf, png, type_name};
+use crate::tickets::{Printed, Symbol, pdf, png};
 
 /// The id of an e-mail's text, its own variables, and the lines that follow it.
 pub(super) type Content = (&'static str, FluentArgs<'static>, String);
@@ -600,7 +600,10 @@ fn deadline(texts: &Texts, event: &EventView, at: Timestamp) -> String {
 /// Section, row and seat of a ticket, and its type.
 pub(super) fn place(texts: &Texts, event: &EventView, ticket: &TicketRecord) -> String {
     let name = seat_name(texts, &ticket.section, &ticket.row, &ticket.seat_name);
-    name + &type_name(ticket, &event.event).map(|name| format!(" ({name})")).unwrap_or_default()
+    name + &ticket
+        .type_name(&event.event.terms)
+        .map(|name| format!(" ({name})"))
+        .unwrap_or_default()
 }
 
 /// Row and seat are empty for a place in an area.

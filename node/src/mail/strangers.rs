@@ -68,6 +68,7 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         // These need staff.
         | NoticeKind::Changed { .. }
         | NoticeKind::Renewal(_)
+        | NoticeKind::RenewalChanged(..)
         | NoticeKind::Shortage(_)
         | NoticeKind::WebhookDisabled(_) => false,
     }

@@ -35,21 +35,23 @@ pub struct State {
     passwords: Arc<Passwords>,
     /// Serialises the password attempts of unknown devices, per account.
     address_locks: AddressLocks,
-    /// How long guests are kept after their last event.
+    /// How long guests are kept after an event, and so are all answers.
     guests_kept_for: Millis,
+    /// How long guests are kept after a bundle.
+    subscribers_kept_for: Millis,
     standby: Standby,
     requires_second_factor: bool,
 }
 
 impl State {
     pub fn new(config: &Config, passwords: Arc<Passwords>, standby: Standby) -> Self {
-        let guests_kept_for =
-            Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60);
+        let days = |count: u16| Millis::from_mins(u64::from(count) * 24 * 60);
         let requires_second_factor = config.accounts.require_second_factor;
         Self {
             passwords,
             address_locks: AddressLocks::default(),
-            guests_kept_for,
+            guests_kept_for: days(config.accounts.guest_days()),
+            subscribers_kept_for: days(config.accounts.subscriber_days()),
             standby,
             requires_second_factor,
         }

@@ -10,7 +10,7 @@ pub mod payable;
 pub mod price_warnings;
 mod questions;
 pub mod records;
-mod reservation_links;
+pub mod reservation_links;
 pub mod sale_dates;
 pub mod sales;
 pub mod tickets;

@@ -11,9 +11,9 @@ use boxoffice_cluster_config::site::Site;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::time::Timestamp;
 
+use super::Printed;
 use super::font::{HEADLINE, TEXT};
 use super::map::{Excerpt, around};
-use super::{Printed, type_name};
 use crate::brand::Brand;
 use crate::texts::{Texts, args};
 use canvas::{Canvas, Column, Style};
@@ -152,7 +152,7 @@ fn stub(canvas: &mut Canvas, printed: &Printed<'_>) -> f32 {
 
 pub(super) fn type_and_price(printed: &Printed<'_>) -> Vec<String> {
     let Printed { texts, ticket, event, .. } = *printed;
-    let kind = type_name(ticket, event).map(|name| texts.format("ticket-type", &args!(name)));
+    let kind = ticket.type_name(&event.terms).map(|name| texts.format("ticket-type", &args!(name)));
     let price = texts.money(Money { amount: ticket.price, currency: ticket.currency });
     let price = match printed.bundle {
         Some(name) => texts.format("ticket-bundle", &args!(name)),

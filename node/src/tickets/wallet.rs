@@ -19,7 +19,7 @@ use rawzip::{CompressionMethod, ZipArchiveWriter};
 use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use serde_json::{Value, json};
 
-use super::{Printed, type_name};
+use super::Printed;
 use crate::brand::Brand;
 
 // The sizes that Apple asks for, in points.
@@ -125,7 +125,8 @@ fn fields(printed: &Printed<'_>, site: &Site) -> Value {
     let address = venue.address.as_deref().unwrap_or(&venue.city);
     let section_label = if ticket.seat.is_some() { "ticket-section" } else { "ticket-area" };
     let (gate_label, gates) = printed.entrance().unwrap_or_default();
-    let header = list(&[("type", "wallet-type", type_name(ticket, event).unwrap_or_default())]);
+    let header =
+        list(&[("type", "wallet-type", ticket.type_name(&event.terms).unwrap_or_default())]);
     let secondary =
         list(&[("date", "wallet-date", starts.as_str()), ("gate", gate_label, gates.as_str())]);
     let auxiliary = list(&[

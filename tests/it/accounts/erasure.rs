@@ -31,7 +31,7 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
         nodes: 1,
         can_be_armed: true,
         accounts: Accounts {
-            erase_guests_after_days: 0,
+            erase_guests_after_days: Some(0),
             require_second_factor: false,
             ..Accounts::default()
         },

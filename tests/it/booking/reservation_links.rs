@@ -166,3 +166,21 @@ async fn an_expired_reservation_goes_on_sale_without_a_request() {
     })
     .await;
 }
+
+#[tokio::test]
+async fn a_deadline_is_before_the_doors_close_and_staff_can_extend_it() {
+    let staff = coordinator();
+    let event = event_with(&staff, json!({"starts_at": at_second(3_600)})).await;
+    let (next_month, later) = (at_second(30 * 86_400), at_second(3_000));
+    let held = hold_in_person(&staff, &event, &[0]).await;
+    let refused = try_reserve(&staff, &event, &held, Some(&next_month)).await.expect(422);
+    assert_eq!(refused["errors"][0]["code"], "after_doors");
+    let _ = try_reserve(&staff, &event, &held, Some(&at_second(1_800))).await.expect(204);
+
+    let extend = format!("/event/{event}/reservation/{held}/extend");
+    let _ = staff.post(&extend, &json!({"expires_at": next_month})).await.expect(422);
+    let _ = staff.post(&extend, &json!({"expires_at": later})).await.expect(204);
+    let token = token_of(&listed(&staff, &event, &held).await);
+    let shown = look_up(&buyer(1), &event, &token).await.expect(200);
+    assert_eq!(shown["expires_at"].as_str().map(|at| &at[..19]), Some(&later[..19]));
+}

@@ -5,12 +5,12 @@ use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::limits::RENEWALS_MAX;
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::http::{Client, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, PASSWORD};
-use boxoffice_tests::shop::{self, id};
+use boxoffice_tests::shop::{self, eventually, id};
 use serde_json::{Value, json};
 
-use super::{Season, count_emails, dates, each, email, short_date, text};
+use super::{SEATS, Season, cancel, count_emails, dates, each, email, read, short_date, text};
 use crate::archive::{archive, move_start};
 use crate::booking::reservation_links::{hold, look_up};
 use crate::mail::says;
@@ -45,6 +45,11 @@ impl Season {
         let path = format!("{path}/{}/pay", id(&hold));
         shop::post_until_done(&self.staff, &path, &new_key(), &buyer).await.expect(200)
     }
+}
+
+fn token_in(message: &str) -> &str {
+    let (_, rest) = message.split_once("#reservation=").expect("a link");
+    rest.split_whitespace().next().expect("a token")
 }
 
 fn names(list: &Value) -> Vec<&Value> {
@@ -122,8 +127,9 @@ async fn subscribers_get_one_link_each_and_renew_online_before_the_opening() {
     buy(&ada, &old.bundle, &json!({"seats": [0, 1]})).await;
     let hopper = old.sell_for_cash(json!({"seats": [2]}), json!({"name": "Hopper"})).await;
     let left = old.sell_for_cash(json!({"seats": [3]}), json!({"name": "Leaver"})).await;
+    let _ = staff.post(&format!("/order/{}/refund", id(&left)), &json!({})).await.expect(201);
     let last = json!({"dates": [old.dates[2]]});
-    let _ = staff.post(&format!("/order/{}/refund", id(&left)), &last).await.expect(201);
+    let _ = staff.post(&format!("/order/{}/refund", id(&hopper)), &last).await.expect(201);
 
     let more = json!({"name": "Next Season", "prices": [12_000], "open_sale": false});
     let new = Season::of(&staff, dates(&staff).await, more).await;
@@ -131,7 +137,7 @@ async fn subscribers_get_one_link_each_and_renew_online_before_the_opening() {
     let figures =
         [&preview["reserved"], &preview["recipients"], &preview["lowest_price"]["amount"]];
     assert_eq!(figures, [3, 1, 12_000]);
-    assert_eq!(each(&preview["skipped"], "reason"), json!(["returned"]));
+    assert_eq!(preview["skipped"], json!([]));
     assert_eq!(each(&preview["without_address"], "receipt"), json!([hopper["receipt"]]));
     assert_eq!(new.reservations("").await["data"], json!([]));
 
@@ -156,11 +162,11 @@ async fn subscribers_get_one_link_each_and_renew_online_before_the_opening() {
         assert_eq!(refused.expect(422)["errors"][0]["pointer"], "/pricing");
     }
 
-    let (_, rest) = message.split_once("#reservation=").expect("a link");
-    let token = rest.split_whitespace().next().expect("a token");
+    let token = token_in(&message);
     let sooner = json!({"bundle": {"until": at_second(900)}});
     let moved = shop::change(&staff, &new.bundle, &sooner).await.expect(200);
     assert!(each(&moved["warnings"], "code").to_string().contains("renewals_cut_short"));
+    says(&email(&address, "sooner than we told you").await, &[token]);
     let shown = look_up(&ada, &new.bundle, token).await.expect(200);
     assert_eq!(
         [&shown["is_renewal"], &shown["expires_at"]],
@@ -170,7 +176,107 @@ async fn subscribers_get_one_link_each_and_renew_online_before_the_opening() {
     let _ = shop::pay(&ada, &new.bundle, &id(&held)).await.expect(200);
     new.tickets(&ada).await;
     email(&address, "Your tickets for Next Season").await;
-    assert_eq!(count_emails(&address, "#reservation="), 1);
+    assert_eq!(count_emails(&address, "We are keeping your places"), 1);
+}
+
+#[tokio::test]
+async fn a_link_outlasts_the_online_sale_and_its_subscriber_hears_of_a_cancellation() {
+    let staff = coordinator();
+    let old = Season::on_sale(&staff).await;
+    let (ada, address) = people::confirmed(cluster(), &cluster().anonymous_client(2), "ada").await;
+    buy(&ada, &old.bundle, &json!({"seats": [0, 1]})).await;
+    let new = Season::of(&staff, dates(&staff).await, json!({})).await;
+    let tiers = json!([{"price": 7_000, "until": at_second(1_200)}, {"price": 12_000}]);
+    let policy = json!({"type": "tiers", "tiers": tiers});
+    let change = json!({"level": 0, "policy": policy, "reason": "For subscribers."});
+    let _ = staff.patch(&format!("/event/{}/price", new.bundle), &change).await.expect(200);
+    let _ = new.renew(&old.bundle).await.expect(200);
+    let message = email(&address, "#reservation=").await;
+    says(&message, &["70.00 until", "120.00 until"]);
+
+    eventually("the end of the online sale", TIMEOUT, async || {
+        // On a slow machine, a near time may have passed when the request arrives.
+        let ends = json!({"sales_end_at": at_second(2)});
+        (shop::change(&staff, &new.bundle, &ends).await.status == 200).then_some(())
+    })
+    .await;
+    eventually("a closed sale", TIMEOUT, async || {
+        (read(&ada, &new.bundle).await["sale"]["state"] == "closed").then_some(())
+    })
+    .await;
+    let token = token_in(&message);
+    let shown = look_up(&ada, &new.bundle, token).await.expect(200);
+    assert!(text(&shown["prices_until"]) < text(&shown["expires_at"]), "{shown}");
+    let held = id(&hold(&ada, &new.bundle, token, &[0]).await.expect(201));
+    let extend = format!("/event/{}/hold/{held}/extend", new.bundle);
+    let _ = ada.post(&extend, &json!({})).await.expect(200);
+    let _ = shop::pay(&ada, &new.bundle, &held).await.expect(200);
+
+    cancel(&staff, &new.bundle).await;
+    says(&email(&address, "nothing to renew").await, &["The pitch is flooded."]);
+    assert_eq!(look_up(&ada, &new.bundle, token).await.expect(409)["state"], "cancelled");
+}
+
+#[tokio::test]
+async fn a_moved_subscriber_is_offered_her_present_seat_or_else_the_one_she_bought() {
+    let staff = coordinator();
+    let old = Season::on_sale(&staff).await;
+    for (bought, present) in [(0, 4), (1, 7)] {
+        let fan = crate::shared::buyer(1);
+        shop::buy(&fan, &old.bundle, bought).await;
+        for ticket in old.tickets(&fan).await {
+            let path = format!("/order/{}/seats", text(&ticket["order"]));
+            let change = json!({"tickets": [ticket["id"]], "seats": [present]});
+            let _ = staff.post(&path, &change).await.expect(200);
+        }
+    }
+
+    let next = dates(&staff).await;
+    let more = json!({"bundle": {"dates": next, "seats": [0, 1, 4]}});
+    let new = Season::of(&staff, next, more).await;
+    let report = new.renew(&old.bundle).await.expect(200);
+    assert_eq!(each(&report["skipped"], "reason"), json!(["not_in_bundle"]));
+    assert!(report["skipped"][0]["instead"].is_string(), "{report}");
+    assert_eq!(shop::seat_states(&staff, &new.bundle, SEATS).await[..5], [0, 3, 3, 3, 3]);
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn an_open_renewal_delays_the_erasure_of_its_guest() {
+    let mut options = Options { nodes: 1, ..Options::default() };
+    options.accounts.erase_guests_after_days = Some(0);
+    let cluster = Cluster::start(options).expect("the node starts");
+    let staff = cluster.client(1, Role::Coordinator);
+    let venue = shop::build_venue(&staff, SEATS).await;
+    let days = vec![short_date(&staff, &venue).await, short_date(&staff, &venue).await];
+    let old = Season::of(&staff, days, json!({})).await;
+    let mut guests = Vec::new();
+    for seat in [0, 1] {
+        let guest = people::guest(&cluster.anonymous_client(1), &people::new_email("gus")).await;
+        shop::buy(&guest, &old.bundle, seat).await;
+        old.tickets(&guest).await;
+        guests.push(guest);
+    }
+    let next = dates(&staff).await;
+    let more = json!({"bundle": {"dates": next, "seats": [0]}});
+    let new = Season::of(&staff, next, more).await;
+    assert_eq!(new.renew(&old.bundle).await.expect(200)["reserved"], 1);
+
+    for date in &old.dates {
+        move_start(&staff, date, 3).await;
+    }
+    let erasure = async |guest: &Client| {
+        eventually("the erasure", TIMEOUT, async || {
+            (guest.get("/user/ticket").await.status == 401).then_some(())
+        })
+        .await;
+    };
+    erasure(&guests[1]).await;
+    let renewal = new.reservations("").await["data"][0].take();
+    assert!(renewal["email"].is_string(), "{renewal}");
+    let release = format!("/event/{}/reservation/{}/release", new.bundle, id(&renewal));
+    let _ = staff.post(&release, &json!({"seats": [0]})).await.expect(204);
+    erasure(&guests[0]).await;
 }
 
 /// A bundle in this group, with the first seats of two new dates.

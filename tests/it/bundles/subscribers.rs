@@ -9,8 +9,10 @@ use serde_json::{Value, json};
 
 use super::{SEATS, Season, count_emails, each, email, read, reason, text};
 use crate::accounts::audit::entries;
+use crate::archive::move_start;
 use crate::payments::exchange::buy;
 use crate::shared::{buyer, cluster, coordinator};
+use crate::tickets::scan::scan_body;
 
 /// The actions of the audit trail that this account took in an event's group.
 async fn audited(event: &str, actor: &str) -> Value {
@@ -64,7 +66,6 @@ async fn a_seller_moves_a_subscriber_for_one_date_and_replaces_a_code() {
     let to = |seat: u32, block: bool| json!({"tickets": tickets, "seats": [seat], "block": block});
     assert_eq!(reason(fan.post(&path, &to(5, false)).await), "from_bundle");
     assert_eq!(reason(seller.post(&path, &to(1, false)).await), "seats_lent");
-    assert_eq!(reason(seller.post(&path, &to(5, true)).await), "seats_lent");
     let _ = seller.post(&path, &to(5, false)).await.expect(200);
     let _ = staff.post(&path, &to(6, true)).await.expect(200);
     assert_eq!(shop::seat_states(&staff, date, SEATS).await, [3, 3, 3, 3, 0, 3, 2, 0]);
@@ -182,4 +183,60 @@ async fn a_date_that_refuses_is_skipped_and_listed() {
     let again = ada.post(&transfer, &json!({"to": people::new_email("eve")})).await;
     assert_eq!(reason(again), "transfers_closed", "nothing changed, so it is the first refusal");
     let _ = buyer(2).post(&transfer, &json!({"to": friend})).await.expect(404);
+}
+
+#[tokio::test]
+async fn staff_replace_the_codes_of_every_holder_also_for_a_date_that_has_begun() {
+    let staff = coordinator();
+    let season = Season::on_sale(&staff).await;
+    let (ada, sender) = people::confirmed(cluster(), &cluster().anonymous_client(1), "ada").await;
+    let (bob, friend) = people::confirmed(cluster(), &cluster().anonymous_client(2), "bob").await;
+    let order = buy(&ada, &season.bundle, &json!({"seats": [0]})).await;
+    let tickets = season.tickets(&ada).await;
+    let given = id(&tickets[1]);
+    let to = json!({"to": friend});
+    let _ = ada.post(&format!("/user/ticket/{given}/transfer"), &to).await.expect(201);
+    let _ = bob.post(&format!("/user/transfer/{given}/accept"), &json!({})).await.expect(200);
+    move_start(&staff, &season.dates[0], 2).await;
+    eventually("the start", TIMEOUT, async || {
+        let sale = read(&staff, &season.dates[0]).await["sale"].take();
+        (sale["state"] == "closed").then_some(())
+    })
+    .await;
+
+    let own = format!("/ticket/{}/reissue?all_dates=true", text(&order["tickets"][0]));
+    let key = new_key();
+    for _ in 0..2 {
+        let all = staff.post_with(&own, &key, &Value::Null).await.expect(200)["all_dates"].take();
+        assert_eq!(each(&all["changed"], "ticket"), Value::from_iter(tickets.iter().rev().map(id)));
+    }
+    let tonight = format!("/ticket/{}", id(&tickets[0]));
+    assert_eq!(staff.get(&tonight).await.expect(200)["epoch"], 2, "a retry replaces nothing");
+    for address in [&sender, &friend] {
+        email(address, "new QR codes").await;
+    }
+}
+
+#[tokio::test]
+async fn a_gate_shows_the_type_and_the_note_that_only_the_bundle_has() {
+    let staff = coordinator();
+    let student = json!([{"name": "Student", "amount": 4_500, "gate_note": "Check the card."}]);
+    let more = json!({"ticket_types": student});
+    let season = Season::of(&staff, super::dates(&staff).await, more).await;
+    let fan = buyer(1);
+    let holds = format!("/event/{}/hold", season.bundle);
+    let hold = id(&fan.post(&holds, &json!({"seats": [0]})).await.expect(201));
+    let types = json!({"ticket_types": ["Student"]});
+    let _ = fan.patch(&format!("{holds}/{hold}"), &types).await.expect(200);
+    let _ = shop::pay(&fan, &season.bundle, &hold).await.expect(200);
+
+    let date = &season.dates[0];
+    let ticket = season.tickets(&fan).await.remove(0);
+    assert_eq!(ticket["ticket_type"], "Student");
+    let scan = json!({"code": ticket["code"], "gate": "North", "nonce": "1", "event": date});
+    let scanned = scan_body(&staff, &scan).await.expect(200);
+    let door_list = staff.get(&format!("/event/{date}/gate/ticket")).await.expect(200);
+    for shown in [&scanned, &door_list["data"][0]] {
+        assert_eq!([&shown["ticket_type"], &shown["gate_note"]], ["Student", "Check the card."]);
+    }
 }

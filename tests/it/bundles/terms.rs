@@ -73,13 +73,6 @@ async fn a_draft_is_warned_of_names_transfers_and_types_that_its_dates_do_not_sh
         json!(["questions", "transfer"])
     );
     assert_eq!(warned(&plain).len(), 2, "{plain}");
-
-    let dates = dates_with(&staff, [json!({}), json!({}), json!({})]).await;
-    let student = json!([{"name": "Student", "amount": 4_500, "gate_note": "Check the card."}]);
-    let more = json!({"draft": true, "ticket_types": student});
-    let typed = create(&staff, &dates, more).await.expect(201);
-    assert!(warned(&typed).contains(&"/ticket_types"), "{typed}");
-    assert_eq!(each(&differences(&staff, &id(&typed)).await, "date"), json!(dates));
 }
 
 #[tokio::test]

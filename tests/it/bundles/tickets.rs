@@ -228,7 +228,7 @@ async fn a_friend_answers_once_for_all_dates_within_the_deadlines_of_each() {
 #[ignore = "long campaign"]
 async fn a_guest_and_their_answers_outlast_the_first_date_and_go_after_a_refund() {
     let mut options = Options { nodes: 1, ..Options::default() };
-    options.accounts.erase_guests_after_days = 0;
+    options.accounts.erase_guests_after_days = Some(0);
     let cluster = Cluster::start(options).expect("the node starts");
     let staff = cluster.client(1, Role::Coordinator);
     let visitor = cluster.anonymous_client(1);

@@ -185,7 +185,7 @@ async fn a_clock_that_is_a_year_ahead_erases_nobody_and_its_close_can_be_put_rig
     }
     let clocks = vec!["+0".to_owned()];
     let accounts = Accounts {
-        erase_guests_after_days: 0,
+        erase_guests_after_days: Some(0),
         require_second_factor: false,
         ..Accounts::default()
     };

@@ -7,6 +7,7 @@ use boxoffice_tests::shop::{self, id};
 use serde_json::{Value, json};
 
 use super::script::Script;
+use crate::tickets::scan::at_second;
 
 impl Script<'_, '_> {
     pub async fn console(&mut self) {
@@ -37,8 +38,10 @@ impl Script<'_, '_> {
             .await);
         let reservation = [path[0], ("hold", first.as_str())];
         let places = |count: u32| json!([{"area": 0, "quantity": count}]);
-        self.call(&staff, "createReservation", &reservation, json!({"name": "Ida M\u{fc}ller"}))
-            .await;
+        let caller = json!({"name": "Ida M\u{fc}ller", "expires_at": at_second(1_800)});
+        self.call(&staff, "createReservation", &reservation, caller).await;
+        let later = json!({"expires_at": at_second(2_400)});
+        self.call(&staff, "extendReservation", &reservation, later).await;
         assert_eq!(
             id(&self
                 .call(&staff, "listReservations", &[path[0], ("q", "mueller")], Value::Null)

@@ -385,7 +385,7 @@ async fn a_friends_answers_go_with_their_account_and_outlast_that_of_the_buyer()
 #[ignore = "long campaign"]
 async fn a_friends_answers_are_deleted_after_the_event() {
     let mut options = Options { nodes: 1, ..Options::default() };
-    options.accounts.erase_guests_after_days = 0;
+    options.accounts.erase_guests_after_days = Some(0);
     let cluster = Cluster::start(options).expect("the node starts");
     let staff = cluster.client(1, Role::Coordinator);
     let gift = Gift::new(&cluster, &staff, json!({"entry": {"doors_after_s": 0}})).await;
@@ -418,7 +418,7 @@ fn count_commands(cluster: &Cluster, name: &str) -> usize {
 #[ignore = "long campaign"]
 async fn answers_cost_one_entry_and_go_with_their_hold_or_event() {
     let mut options = Options { nodes: 1, ..Options::default() };
-    options.accounts.erase_guests_after_days = 0;
+    options.accounts.erase_guests_after_days = Some(0);
     let cluster = Cluster::start(options).expect("the node starts");
     let staff = cluster.client(1, Role::Coordinator);
     let (ada, _) = people::confirmed(&cluster, &cluster.anonymous_client(1), "ada").await;

@@ -208,7 +208,7 @@ scenario("a subscriber is moved, gets new codes, and returns dates", async (devi
   await check(seller);
   await press(seller, "Change seats");
   await press(seller, "Choose seats");
-  await see(seller, "The old seat stays lent to the bundle");
+  await see(seller, "as soon as the bundle no longer needs it");
   await see(seller, "lent to a bundle");
   await see(seller, "ask a coordinator to give them back");
   await press(seller, "Select the best seats");
@@ -357,4 +357,60 @@ scenario("renewals are previewed and mailed, and a reservation has a link", asyn
   await press(page, "Sell 1 ticket");
   await press(page, "Take €40.00 in cash");
   await heading(page, "Sold for");
+});
+
+scenario("all codes are replaced once, whoever has the seats", async (device) => {
+  const page = await office(device);
+  const dates = await createPlays("macbeth");
+  const bundle = await createBundle("Shared plays", dates);
+  const ada = await createPerson();
+  const order = await subscribe(ada, bundle, [0, 1, 2]);
+  const body = { to: "friend@example.com" };
+  await call("POST", `/user/ticket/${order.tickets[1]}/transfer?all_dates=true`, { ...ada, body });
+  const epochs = async () =>
+    (await read(`/event/${dates[0].id}/ticket`)).data.map((one) => one.epoch);
+  const [first, offered, last] = await epochs();
+
+  await page.goto(`/console/e/${bundle.id}/orders/${order.id}`);
+  await press(page, "Replace the codes");
+  const lastSeat = `**/ticket/${order.tickets[2]}/reissue*`;
+  await page.route(lastSeat, (route) => route.fulfill({ status: 400, json: { code: "invalid" } }));
+  await press(page, "Replace");
+  await page.locator("dialog [role=alert]").filter({ hasText: /./ }).waitFor();
+  await page.unroute(lastSeat);
+  await press(page, "Replace");
+  await see(page, "seat 2: The ticket is offered to someone.");
+  await check(page);
+  assert.deepEqual(await epochs(), [first + 1, offered, last + 1]);
+});
+
+scenario("staff block a lent seat at its date, and extend a reservation", async (device) => {
+  const page = await office(device);
+  const dates = await createPlays("lear");
+  const all = { dates: dates.map(({ id }) => id), seats: [...Array(24).keys()], until: inDays(23) };
+  const bundle = await createBundle("Every seat", dates, { bundle: all });
+  const path = `/event/${bundle.id}`;
+  const hold = await asStaff("POST", `${path}/hold`, { seats: [23], in_person: true });
+  await asStaff("POST", `${path}/hold/${hold.id}/reserve`, { name: "Ida", expires_at: inDays(2) });
+
+  await page.goto(`/console/e/${dates[0].id}/seats`);
+  await see(page, "lent to a bundle");
+  await page.locator("canvas").first().focus();
+  await page.keyboard.press("ArrowRight");
+  await page.keyboard.press("Enter");
+  await check(page);
+  await press(page, "Block 1 seat");
+  await fill(page, { reason: "Broken" });
+  await page.keyboard.press("Enter");
+  await eventually("the block", async () => (await read(`${path}/sale`)).available === 22);
+
+  await page.goto(`/console/e/${bundle.id}/sell/${hold.id}`);
+  await fill(page, { expires_at: inMinutes(60) });
+  await press(page, "Extend the deadline");
+  await see(page, "Choose a later time");
+  await check(page);
+  await fill(page, { expires_at: inMinutes(5 * 24 * 60) });
+  await press(page, "Extend the deadline");
+  await closed(page);
+  assert.ok((await read(`${path}/reservation`)).data[0].expires_at > inDays(4));
 });

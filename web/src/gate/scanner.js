@@ -461,7 +461,7 @@ export class Scanner {
       lacks_name: listed.lacks_name,
       place: { section, row, seat },
       type,
-      note: terms?.ticket_types.find(({ name }) => name === type)?.gate_note,
+      note: terms?.ticket_types.find(({ name }) => name === type)?.gate_note || listed.gate_note,
     };
   }
 

@@ -559,7 +559,7 @@ function Ended({ event, checkout, hold }) {
   // The event may also have been cancelled after the hold had ended in another way.
   const cancelled = "error-wrong_state-event_cancelled";
   const isCancelled = end === cancelled || map?.sale === "cancelled";
-  if (isCancelled || (map?.sale === "closed" && !final))
+  if (isCancelled || (map?.sale === "closed" && !final && !checkout.reservation))
     return html`
       <p class="notice error" role="alert">
         ${isCancelled ? t(cancelled) : `${why} ${t("sale-closed")}.`} ${t("hold-not-charged")}

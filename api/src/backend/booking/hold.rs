@@ -66,6 +66,14 @@ pub struct ReservationView {
     pub is_held_online: bool,
 }
 
+/// A reservation as its link shows it.
+#[derive(Clone, Debug)]
+pub struct LinkedReservation {
+    pub reservation: Reservation,
+    /// When a tier ends one of its prices, if that is before the link ends.
+    pub prices_until: Option<Timestamp>,
+}
+
 /// What becomes of the valid tickets of an earlier bundle.
 #[derive(Clone, Debug)]
 pub struct Renewals {
@@ -85,6 +93,8 @@ pub struct Renewals {
 #[derive(Clone, Debug)]
 pub struct SkippedRenewal {
     pub subscription: Subscription,
+    /// For a subscriber who was moved: the place that they bought, if that is reserved instead.
+    pub instead: Option<String>,
     pub reason: RenewalObstacle,
 }
 
@@ -155,7 +165,7 @@ pub trait BoxOffice: Send + Sync + 'static {
         cx: Context,
         event: EventId,
         token: &str,
-    ) -> BackendResult<Read<Reservation>>;
+    ) -> BackendResult<Read<LinkedReservation>>;
     /// What [`BoxOffice::renew`] would do now.
     async fn preview_renewals(
         &self,

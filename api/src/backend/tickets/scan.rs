@@ -2,6 +2,8 @@
 
 use boxoffice_ledger::ids::{EventId, TicketId};
 use boxoffice_ledger::model::gates::GateChange;
+use boxoffice_ledger::model::ticket_types::TicketType;
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_macros::async_trait;
 
 use crate::backend::{
@@ -70,6 +72,8 @@ pub trait Gates: Send + Sync + 'static {
         after: Option<TicketId>,
         limit: usize,
     ) -> BackendResult<Read<Found<TicketId>>>;
+    /// A ticket's type with its note for the gate, which may be those of its bundle.
+    fn type_at_gate(&self, ticket: &TicketRecord) -> Option<TicketType>;
     /// Registers a new user id at a gate.
     async fn add_scanner(
         &self,

@@ -133,8 +133,12 @@ struct SkippedRenewalOut {
     /// The label of the seat, or the name of the area.
     place: String,
     /// `not_in_bundle`: the bundle did not ask for it, or a date could not lend it. `taken`: it is
-    /// held, sold, reserved, blocked or set aside. `returned`: the ticket's last date was returned.
+    /// held, sold, reserved, blocked or set aside.
     reason: Named<RenewalObstacle>,
+    /// For a subscriber who was moved to `place`: the seat that they had bought, if that is
+    /// reserved instead. Another request then leaves it at that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    instead: Option<String>,
 }
 
 impl RenewalsOut {
@@ -145,10 +149,11 @@ impl RenewalsOut {
             buyer: PersonOut::new(old.buyer, &renewals.people),
         };
         let skipped =
-            |SkippedRenewal { subscription, reason }: &SkippedRenewal| SkippedRenewalOut {
+            |SkippedRenewal { subscription, reason, instead }: &SkippedRenewal| SkippedRenewalOut {
                 subscriber: subscriber(subscription),
                 place: subscription.label.clone(),
                 reason: Named(*reason),
+                instead: instead.clone(),
             };
         let price = |price: Money| money(price.amount, price.currency);
         Self {

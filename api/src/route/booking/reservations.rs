@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::resolve::{resolve_areas, resolve_seats};
 use super::seat_map::{AreaOut, SeatOut};
-use crate::backend::{ReservationFilter, ReservationView, WriteContext};
+use crate::backend::{LinkedReservation, ReservationFilter, ReservationView, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{EVENTS, NO_SCOPE, PUBLIC, Routes, SELLER};
@@ -57,6 +57,14 @@ pub fn routes(routes: &mut Routes) {
         .header("Boxoffice-Revision", true)
         .problems(&[WrongState]);
     routes
+        .post("/event/{id}/reservation/{hold}/extend", SELLER, EVENTS, extend)
+        .summary("extendReservation", "Move the deadline of a reservation to a later time")
+        .description("Also for a renewal. Its link stays the same, and nobody gets an e-mail.")
+        .request(json!({"expires_at": "2031-06-01T10:00:00+02:00"}))
+        .response(204, "The reservation has the new deadline.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[SaleNotOpen, WrongState]);
+    routes
         .post("/event/{id}/reservation/lookup", PUBLIC, NO_SCOPE, look_up)
         .no_idempotency_key()
         .charges(&[])
@@ -94,6 +102,19 @@ async fn create(
         )
         .await;
     Ok(NoContent::written(&done.map_err(|failure| from_failure(failure, Some(&price_list)))?))
+}
+
+async fn extend(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, id)): Path<(EventId, HoldId)>,
+    Json(body): Json<ExtendReservationBody>,
+) -> HttpResult<NoContent> {
+    let mut check = Check::default();
+    let expires_at = check.timestamp("/expires_at", &body.expires_at);
+    check.done()?;
+    let action = ReservationAction::Extend { expires_at };
+    Ok(NoContent::written(&app.backend.change_reservation(write, event, id, action).await?))
 }
 
 async fn list(
@@ -137,15 +158,16 @@ async fn look_up(
     let found = app.backend.linked_reservation(cx, event, &body.token).await?;
     let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
     let layout = &*price_list.layout;
+    let LinkedReservation { reservation, prices_until } = &found.value;
     let prices = app.backend.current_prices(event);
     let price = |level: LevelIndex| {
         prices.get(usize::from(level.0)).map(|&amount| money(amount, price_list.currency))
     };
-    let seats = found.value.seats().filter_map(|seat| {
+    let seats = reservation.seats().filter_map(|seat| {
         let place = layout.place(seat)?;
         Some(SeatOut::priced(seat, place, price(place.seat.level)))
     });
-    let areas = found.value.areas().filter_map(|(area, quantity)| {
+    let areas = reservation.areas().filter_map(|(area, quantity)| {
         let level = layout.plan().areas.get(usize::from(area.0))?.level;
         let area = AreaOut::named(area, quantity, Some(layout));
         Some(ReservedAreaOut { area, level: level.0, price: price(level)? })
@@ -154,8 +176,9 @@ async fn look_up(
         object: "reserved_places",
         seats: seats.collect(),
         areas: areas.collect(),
-        expires_at: found.value.expires_at.map(Rfc3339),
-        is_renewal: found.value.buyer.is_some(),
+        expires_at: reservation.expires_at.map(Rfc3339),
+        prices_until: prices_until.map(Rfc3339),
+        is_renewal: reservation.buyer.is_some(),
     };
     Ok(JsonResponse::read(&found, out))
 }
@@ -219,9 +242,20 @@ struct ReserveBody {
     /// For staff, such as a telephone number.
     #[schemars(length(max = REASON_CHARS_MAX))]
     note: Option<String>,
-    /// When its link stops working, and its seats go on sale. By default, it does not expire.
+    /// When its link stops working, and its seats go on sale: at the latest when the doors close,
+    /// or at a bundle's `until`. By default, it does not expire, and its link ends with the sale.
     #[schemars(extend("format" = "date-time"))]
     expires_at: Option<String>,
+}
+
+/// Body of `POST /event/{id}/reservation/{hold}/extend`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ExtendReservationBody {
+    /// Not before the present deadline. At the latest when the doors close, or at a bundle's
+    /// `until`.
+    #[schemars(extend("format" = "date-time"))]
+    expires_at: String,
 }
 
 /// Body of `POST /event/{id}/reservation/lookup`.
@@ -241,6 +275,9 @@ struct ReservedPlacesOut<'a> {
     areas: Vec<ReservedAreaOut<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     expires_at: Option<Rfc3339>,
+    /// When a price tier ends, if that changes one of these prices before the link ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    prices_until: Option<Rfc3339>,
     is_renewal: bool,
 }
 

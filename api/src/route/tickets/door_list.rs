@@ -17,7 +17,6 @@ use crate::endpoint::{GATE, Routes, SCAN};
 use crate::http::error::Code::WrongState;
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, Named, Text};
-use crate::route::catalog::event_terms::type_name;
 use crate::state::App;
 
 /// Tickets per page. A stadium takes fewer than a hundred requests.
@@ -76,7 +75,11 @@ async fn list(
             section: &record.section,
             row: &record.row,
             seat: &record.seat_name,
-            ticket_type: type_name(sale.terms(), record.ticket_type),
+            ticket_type: record.type_name(sale.terms()),
+            gate_note: (record.bundle.as_ref())
+                .and_then(|_| app.backend.type_at_gate(record))
+                .map(|known| known.gate_note)
+                .filter(|note| !note.is_empty()),
             entries: sale.entries(record.id),
             last_scan: last_scan.as_ref().map(LastScanOut::new),
         }
@@ -108,6 +111,10 @@ struct DoorListEntryOut<'a> {
     /// Absent for the full price.
     #[serde(skip_serializing_if = "Option::is_none")]
     ticket_type: Option<&'a str>,
+    /// Only for a ticket from a bundle, whose type the event may lack: what the steward should
+    /// check. For other tickets, the note is in the event's `ticket_types`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gate_note: Option<String>,
     /// How often it has admitted.
     entries: u32,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -29,7 +29,6 @@ use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Rfc3339, Text, m
 use crate::pages::page_cache::Key;
 use crate::pages::page_response::{PageReader, Source};
 use crate::route::booking::seat_map::{AreaOut, SeatOut};
-use crate::route::catalog::event_terms::type_name;
 use crate::route::catalog::events::{EventOut, last_day};
 use crate::state::App;
 use crate::wire::TextForm;
@@ -437,7 +436,7 @@ impl<'a> TicketOut<'a> {
             area: AreaOut::of_ticket(ticket),
             level: ticket.level.0,
             name: None,
-            ticket_type: view.and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
+            ticket_type: view.and_then(|found| ticket.type_name(&found.event.terms)),
             price: money(ticket.price, ticket.currency),
             epoch: ticket.epoch,
             issued_at: Rfc3339(ticket.issued_at),

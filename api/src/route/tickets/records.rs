@@ -24,7 +24,6 @@ use crate::endpoint::{COORDINATOR, EVENTS, Routes, SELLER};
 use crate::http::check::Variant;
 use crate::http::error::Code::WrongState;
 use crate::http::json::{self, ListOut, Rfc3339};
-use crate::route::catalog::event_terms::type_name;
 use crate::route::payments::records::search_text;
 use crate::state::App;
 
@@ -53,7 +52,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("replaceCode", "Replace the code of a ticket of any holder")
         .description(
             "For a lost ticket that is unused and not offered. Its holder gets an e-mail, and the \
-             audit trail records it. Print the order again afterwards.",
+             audit trail records it. Print the order again afterwards. With `all_dates`, a \
+             bundle's own ticket reaches every holder of its seat.",
         )
         .response(204, "The ticket has a new code.")
         .written()
@@ -297,11 +297,11 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
         state.into_str().into(),
         holder.name.into(),
         holder.email.into(),
-        record.section.into(),
-        record.row.into(),
-        record.seat_name.into(),
+        record.section.clone().into(),
+        record.row.clone().into(),
+        record.seat_name.clone().into(),
         sale.plan().levels.get(usize::from(record.level.0))?.name.clone().into(),
-        type_name(sale.terms(), record.ticket_type).unwrap_or_default().into(),
+        record.type_name(sale.terms()).unwrap_or_default().into(),
         record.currency.code().into(),
         cells.amount(record.price),
         scanned_at,

@@ -7,7 +7,7 @@ use boxoffice_ledger::command::{Event, ReservationAction};
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::questions::Submission;
 use boxoffice_ledger::model::tickets::TicketState;
-use boxoffice_ledger::seats::{EventSale, Reservation, WaitlistView};
+use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -157,7 +157,7 @@ impl BoxOffice for Fake {
         _: Context,
         _: EventId,
         _: &str,
-    ) -> BackendResult<Read<Reservation>> {
+    ) -> BackendResult<Read<LinkedReservation>> {
         self.stub()
     }
 

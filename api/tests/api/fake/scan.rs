@@ -3,7 +3,8 @@
 use boxoffice_api::backend::*;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::gates::{DateGate, Gate, GateChange};
-use boxoffice_ledger::model::tickets::{Direction, ScanReason};
+use boxoffice_ledger::model::ticket_types::TicketType;
+use boxoffice_ledger::model::tickets::{Direction, ScanReason, TicketRecord};
 use boxoffice_ledger::seats::Conflict;
 use boxoffice_macros::async_trait;
 
@@ -103,6 +104,10 @@ impl Gates for Fake {
                 next,
             },
         )
+    }
+
+    fn type_at_gate(&self, _: &TicketRecord) -> Option<TicketType> {
+        None
     }
 
     async fn door_list(

@@ -27,8 +27,12 @@ fn after(commands: &[AccountCommand]) -> AccountLedger {
 
 #[test]
 fn records_of_a_bundle_keep_their_origin() {
-    let origin =
-        BundleOrigin { event: EventId(901), order: order_id(4), receipt: Default::default() };
+    let origin = BundleOrigin {
+        event: EventId(901),
+        order: order_id(4),
+        receipt: Default::default(),
+        types: Some(vec![Some("Student".into())]),
+    };
     let bundle = Some(Arc::new(origin));
     let (Delivery::Order(order), Delivery::Ticket(ticket)) =
         (order(1, 5, 1), ticket(1, 0, 1, false))
@@ -40,6 +44,15 @@ fn records_of_a_bundle_keep_their_origin() {
         vec![Delivery::Order(OrderRecord { bundle, ..order }), Delivery::Ticket(ticket.clone())];
     let ledger = after(&[AccountCommand::Deliver { records }]);
     assert_eq!(ledger.ticket(ADA, ticket.id), Some(ticket));
+}
+
+#[test]
+fn each_earlier_end_of_a_renewal_is_mailed_once() {
+    let (event, reservation) = (EventId(901), crate::ids::HoldId(7));
+    let ends =
+        |at| Delivery::RenewalChanged { user: ADA, event, reservation, until: Timestamp(at) };
+    let count = |records| after(&[AccountCommand::Deliver { records }]).notices().all().count();
+    assert_eq!(count(vec![ends(90), ends(90), ends(80)]), count(vec![ends(90)]) + 1);
 }
 
 #[test]

@@ -271,10 +271,6 @@ fn a_date_is_played_once_it_has_started_unless_it_is_cancelled_or_undated() {
     house.change(2, |date| date.is_undated = true);
     assert_eq!(coming(&house, 8_000), [1, 2]);
     assert_eq!(house.ledger.coming_dates(EventId(1), hour(0)), None);
-
-    assert_eq!(house.ledger.last_date(EventId(9)), Some(EventId(2)));
-    house.change(2, cancel);
-    assert_eq!(house.ledger.last_date(EventId(9)), Some(EventId(3)));
 }
 
 #[test]

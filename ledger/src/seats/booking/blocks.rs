@@ -8,18 +8,19 @@ use super::promos::kept_for;
 use crate::command::BlockAction;
 use crate::ids::HoldId;
 use crate::model::plan::SeatIndex;
-use crate::outcome::{Rejection, SeatOutcome};
+use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::event::EventSale;
-use crate::seats::hashes;
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
+use crate::seats::{hashes, second_level};
 use crate::states::{HoldEnd, SeatState};
 
 impl EventSale {
-    /// The record of a seat that nobody has: blocked, kept for its allocation, lent, or on sale.
+    /// The record of a seat that nobody has: lent, blocked, kept for its allocation, or on sale.
     pub(crate) fn free_cell(&self, seat: SeatIndex) -> Cell {
-        if self.blocked.contains(seat) {
+        let is_blocked = self.blocked.contains(seat) || self.is_blocked_at_date(seat);
+        if is_blocked && self.loans.of_seat(seat).is_none() {
             return Cell::BLOCKED;
         }
         match self.promos.members.get(&seat.0) {
@@ -50,6 +51,21 @@ impl Transaction<'_> {
                 return Ok(SeatOutcome::Blocked { revoked: Vec::new() });
             }
         };
+        let revoked = self.revoke_holds_of(&seats);
+        self.mark_blocked(&seats, action == BlockAction::Block);
+        // A lent seat stays lent, and comes back blocked.
+        seats.retain(|seat| {
+            self.sale
+                .cells
+                .get(seat.0 as usize)
+                .is_some_and(|cell| cell != to && cell != Cell::LENT)
+        });
+        self.set_seats(seats, to);
+        Ok(SeatOutcome::Blocked { revoked })
+    }
+
+    /// Ends the holds that have one of these seats and are not being paid. Returns them, ascending.
+    pub(crate) fn revoke_holds_of(&mut self, seats: &[SeatIndex]) -> Vec<HoldId> {
         let cells = seats.iter().filter_map(|seat| self.sale.cells.get(seat.0 as usize));
         let held = cells.filter(|cell| cell.state == SeatState::Held);
         let mut revoked: Vec<HoldId> = held.map(|cell| HoldId(cell.owner())).collect();
@@ -58,18 +74,22 @@ impl Transaction<'_> {
         for &hold in &revoked {
             self.end_hold(hold, HoldEnd::SeatsBlocked);
         }
-
-        self.mark_blocked(&seats, action == BlockAction::Block);
-        seats.retain(|seat| self.sale.cells.get(seat.0 as usize) != Some(to));
-        self.set_seats(seats, to);
-        Ok(SeatOutcome::Blocked { revoked })
+        revoked
     }
 
     fn check_block(&self, seats: &[SeatIndex], action: BlockAction) -> Result<(), Rejection> {
         use SeatState::{Available, Blocked, Held, Killed};
+        let crosses_loans = action != BlockAction::Kill
+            && !second_level::keeps_blocks_out_of_loans(self.feature_level);
+        if crosses_loans && self.sale.has_made_last_sale() {
+            return Err(StateReason::SeatsReturned.refusal(
+                "the bundle's seats have gone back to its dates: block or unblock them there",
+            ));
+        }
+
         let mut conflicts = Vec::new();
         for &seat in seats {
-            if let Some(loan) = self.sale.loans.of_seat(seat) {
+            if let Some(loan) = self.sale.loans.of_seat(seat).filter(|_| !crosses_loans) {
                 return Err(loan.refusal());
             }
             if action == BlockAction::Kill && !self.sale.is_outside_bundle(seat) {
@@ -79,6 +99,10 @@ impl Transaction<'_> {
             }
             match (action, self.sale.seat_state(seat).unwrap_or(Killed)) {
                 (BlockAction::Unblock, _) if self.sale.blocked.contains(seat) => {}
+                (BlockAction::Unblock, Blocked) if self.sale.is_blocked_at_date(seat) => {
+                    return Err(StateReason::BlockedAtDate
+                        .refusal("a date of the bundle has blocked a seat: unblock it there"));
+                }
                 _ if self.sale.is_reserved(seat) => {
                     return Err(wrong(
                         "a seat is reserved under a name: release it at the box office first",
@@ -104,7 +128,10 @@ impl Transaction<'_> {
                 self.digest.add(hash);
             } else if !is_blocked && self.sale.blocked.remove(seat) {
                 self.digest.remove(hash);
+            } else {
+                continue;
             }
+            self.note_block_in_loan(seat);
         }
     }
 }

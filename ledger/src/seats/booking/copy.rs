@@ -7,7 +7,6 @@ use crate::command::{BlockAction, SaleTerms};
 use crate::model::plan::SeatIndex;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
-use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::states::SeatState;
 
@@ -30,8 +29,9 @@ impl EventSale {
         for seat in 0..self.plan().seat_count() {
             let action = match self.seat_state(SeatIndex(seat)) {
                 Some(SeatState::Killed) => BlockAction::Kill,
-                _ if matches!(self.free_cell(SeatIndex(seat)), Cell::FREE | Cell::LENT) => continue,
-                _ => BlockAction::Block,
+                _ if self.blocked.contains(SeatIndex(seat)) => BlockAction::Block,
+                _ if self.promos.members.contains(&seat) => BlockAction::Block,
+                _ => continue,
             };
             match terms.blocked.last_mut() {
                 Some((seats, last)) if (seats.end, *last) == (seat, action) => seats.end += 1,

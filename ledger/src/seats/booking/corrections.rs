@@ -105,6 +105,9 @@ impl Transaction<'_> {
         if is_postponed {
             self.undo_all_scans();
         }
+        if let Some(bundle) = terms.bundle.as_ref().filter(|_| state != SaleState::Cancelled) {
+            self.report_end_of_renewals(old.bundle.as_ref().map(|old| old.until), bundle.until);
+        }
         self.set_terms(terms);
 
         // Only a scheduled sale announces a new opening. Any other state would be reported as if it

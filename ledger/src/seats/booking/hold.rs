@@ -63,7 +63,8 @@ impl Transaction<'_> {
             !is_in_person && promo.is_some() && self.sale.takes_presale_codes(self.now.clock);
         let link = buyer.bounds.reservation.filter(|_| !is_in_person);
         if let Some(reservation) = link {
-            self.sale.check_link(reservation, buyer.bounds.sales_end, self.now.clock)?;
+            let end = buyer.bounds.sales_end;
+            self.sale.check_link(reservation, end, self.now.clock, self.feature_level)?;
         } else if is_in_person || is_early {
             self.check_not_over(buyer.bounds.sales_end)?;
         } else {

@@ -471,7 +471,7 @@ impl EventSale {
     }
 
     /// The price level of a seat or area.
-    pub(crate) fn level_of(&self, place: TicketPlace) -> LevelIndex {
+    pub fn level_of(&self, place: TicketPlace) -> LevelIndex {
         match place {
             TicketPlace::Seat(seat) => self.seating.level(seat),
             TicketPlace::Area(area) => self.seating.area_level(area),

@@ -16,17 +16,19 @@ use minicbor::{CborLen, Decode, Encode};
 
 use super::hold::ascending;
 use super::lifecycle::not_found;
-use crate::command::ReservationAction;
+use crate::command::{Event, ReservationAction};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{HoldId, UserId};
 use crate::limits::{RENEWALS_MAX, RESERVATIONS_MAX};
 use crate::model::orders::{Actor, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::event::EventSale;
-use crate::seats::hashes;
+use crate::seats::payments::pay::wrong;
 use crate::seats::records::{Cell, Extras, Hold};
 use crate::seats::transaction::Transaction;
 use crate::seats::validate::malformed;
+use crate::seats::{hashes, second_level};
 use crate::states::{HoldEnd, HoldState, SaleState, SeatState};
 use crate::time::Timestamp;
 
@@ -59,6 +61,30 @@ pub struct Reservation {
 }
 
 impl Reservation {
+    /// Until when its link can be paid. Every page, e-mail and hold takes the time from here.
+    pub fn payable_until(&self, event: &Event) -> Timestamp {
+        if !self.outlasts_online_sale() {
+            return event.sales_end();
+        }
+        let latest = event.reservations_end();
+        self.expires_at.map_or(latest, |at| at.min(latest))
+    }
+
+    /// The reservation with the deadline that people are told.
+    pub fn as_shown(&self, event: &Event) -> Self {
+        Self { expires_at: self.expires_at.map(|_| self.payable_until(event)), ..self.clone() }
+    }
+
+    /// Whether its buyer was promised a time. A renewal without a deadline has the bundle's end.
+    fn outlasts_online_sale(&self) -> bool {
+        self.expires_at.is_some() || self.buyer.is_some()
+    }
+
+    /// The subscriber, if they were mailed its link.
+    pub(crate) fn mailed_buyer(&self) -> Option<UserId> {
+        self.buyer.filter(|_| self.expires_at.is_some())
+    }
+
     /// Its numbered seats, ascending.
     pub fn seats(&self) -> impl Iterator<Item = SeatIndex> + '_ {
         self.places.iter().filter_map(|place| {
@@ -103,11 +129,9 @@ impl EventSale {
         self.reservations.get(&id)
     }
 
-    /// A reservation as people see it: it expires no later than its bundle stops.
-    pub fn with_true_expiry(&self, reservation: &Reservation) -> Reservation {
-        let until = self.bundle().map_or(Timestamp(u64::MAX), |terms| terms.until);
-        let expires_at = reservation.expires_at.map(|at| at.min(until));
-        Reservation { expires_at, ..reservation.clone() }
+    /// The reservation that a hold is selling.
+    pub fn reservation_of_hold(&self, hold: HoldId) -> Option<&Reservation> {
+        self.reservations.get(&self.holds.get(&hold)?.reservation()?)
     }
 
     /// The earliest expiry of a reservation without a live hold.
@@ -115,17 +139,22 @@ impl EventSale {
         self.expiries.first().map(|(at, _)| at)
     }
 
-    /// Checks that the link of a reservation can hold seats at `clock`, in a sale that ends at
-    /// `sales_end`. The sale need not have opened.
+    /// Checks that the link of a reservation can hold seats at `clock`. `end` is
+    /// [`Reservation::payable_until`]. The sale need not have opened.
     ///
     /// # Errors
     /// If the reservation is gone or has expired, or the sale is paused or over.
     pub fn check_link(
         &self,
         id: HoldId,
-        sales_end: Option<Timestamp>,
+        end: Option<Timestamp>,
         clock: Timestamp,
+        feature_level: FeatureLevel,
     ) -> Result<&Reservation, Rejection> {
+        let ends_with_sale = second_level::ends_links_with_sale(feature_level);
+        if self.head.state == SaleState::Cancelled && !ends_with_sale {
+            return Err(Rejection::SaleNotOpen { state: SaleState::Cancelled, opens_at: None });
+        }
         let reservation = self.reservation(id).ok_or_else(|| not_found("reservation"))?;
         if reservation.expires_at.is_some_and(|at| at <= clock) {
             return Err(StateReason::ReservationExpired
@@ -133,13 +162,14 @@ impl EventSale {
         }
         self.check_bundle_sells(clock)?;
         let state = match self.head.state {
-            SaleState::Published | SaleState::OnSale if sales_end.is_none_or(|end| clock < end) => {
-                return Ok(reservation);
-            }
-            SaleState::Published | SaleState::OnSale => SaleState::Closed,
-            state => state,
+            SaleState::Published | SaleState::OnSale => None,
+            SaleState::Closed if reservation.outlasts_online_sale() && !ends_with_sale => None,
+            state => Some(state),
         };
-        Err(Rejection::SaleNotOpen { state, opens_at: None })
+        match state.or(end.filter(|end| *end <= clock).map(|_| SaleState::Closed)) {
+            Some(state) => Err(Rejection::SaleNotOpen { state, opens_at: None }),
+            None => Ok(reservation),
+        }
     }
 
     /// Whether a reservation's hold was made with its link, and not by a seller.
@@ -149,7 +179,7 @@ impl EventSale {
 
     /// The account whose renewal a hold is selling.
     pub fn subscriber_of(&self, hold: HoldId) -> Option<UserId> {
-        self.reservations.get(&self.holds.get(&hold)?.reservation()?)?.buyer
+        self.reservation_of_hold(hold)?.buyer
     }
 
     /// Returns the reservation that it replaces.
@@ -189,8 +219,26 @@ impl Transaction<'_> {
                 self.change_reservation(id, |reservation| reservation.places = rest);
                 self.free_reserved(ascending(seats), areas.iter().copied());
             }
+            &ReservationAction::Extend { expires_at } => self.extend_reservation(id, expires_at)?,
         }
         Ok(SeatOutcome::Done)
+    }
+
+    /// The buyer relies on the old deadline, so it never moves to an earlier time.
+    fn extend_reservation(&mut self, id: HoldId, at: Timestamp) -> Result<(), Rejection> {
+        let reservation = self.sale.reservation(id).ok_or_else(|| not_found("reservation"))?;
+        self.check_not_over(None)?;
+        self.sale.check_bundle_sells(self.now.clock)?;
+        self.check_expiry(at)?;
+        match reservation.expires_at {
+            None => return Err(wrong("the reservation has no deadline")),
+            Some(old) if at < old => {
+                return Err(malformed("/expires_at", "must not be before the present deadline"));
+            }
+            Some(_) => (),
+        }
+        self.change_reservation(id, |reservation| reservation.expires_at = Some(at));
+        Ok(())
     }
 
     /// Releases the next reservations that have expired by `until` and by the entry's clock.

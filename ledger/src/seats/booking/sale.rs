@@ -48,6 +48,10 @@ impl Transaction<'_> {
         }
         if next == Cancelled {
             self.dismiss_waitlist();
+            self.report_end_of_renewals(
+                self.sale.bundle().map(|terms| terms.until),
+                self.now.clock,
+            );
             let holds = self.sale.holds.sorted().into_iter();
             let live: Vec<_> = holds
                 .filter(|(_, hold)| hold.is_live())

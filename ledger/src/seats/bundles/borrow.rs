@@ -59,6 +59,7 @@ impl Transaction<'_> {
         let (_, known) = self.sale.progress(date)?;
         if !known.is_cancelled {
             self.set_progress(DateProgress { is_cancelled: true, ..known });
+            self.lift_date_blocks(date);
             self.fill_backlog();
         }
         Ok(())

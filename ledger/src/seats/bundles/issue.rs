@@ -9,6 +9,7 @@ use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, OrderId, RefundId};
 use crate::model::bundles::{BundleOrder, BundleOrigin, BundleTicket};
 use crate::model::orders::{Actor, Order, Refund, Ticket, TicketPlace, push_exact};
@@ -16,6 +17,7 @@ use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::Cell;
+use crate::seats::second_level;
 use crate::seats::transaction::Transaction;
 use crate::states::{SaleState, SeatState};
 use crate::time::Timestamp;
@@ -68,7 +70,7 @@ impl Transaction<'_> {
         orders: &[BundleOrder],
     ) -> Result<SeatOutcome, Rejection> {
         let at = self.now.at;
-        let merge = self.sale.merge_of(bundle, orders, at)?;
+        let merge = self.sale.merge_of(bundle, orders, at, self.feature_level)?;
         self.sale.check_lent(bundle, &merge)?;
 
         for (id, ordinals) in merge.voids {
@@ -106,21 +108,42 @@ impl EventSale {
         bundle: EventId,
         orders: &[BundleOrder],
         at: Timestamp,
+        feature_level: FeatureLevel,
     ) -> Result<Merge, Rejection> {
         let mut merge = Merge::default();
         let mut seen = BTreeSet::new();
         for sent in orders {
             let id = OrderId::of_date(sent.id, self.id);
-            let origin = BundleOrigin { event: bundle, order: sent.id, receipt: sent.receipt };
+            let is_origin = |of: &BundleOrigin| {
+                (of.event, of.order, of.receipt) == (bundle, sent.id, sent.receipt)
+            };
             match self.orders.get(&id) {
                 // All copies in one batch are the same.
                 _ if !seen.insert(id) => (),
-                None => merge.create(self.order_from_bundle(origin, sent, at)),
-                Some(known) if known.bundle.as_deref() == Some(&origin) => merge.void(known, sent),
+                None => {
+                    let origin = self.origin_of_order(bundle, sent, feature_level);
+                    merge.create(self.order_from_bundle(origin, sent, at));
+                }
+                Some(known) if known.bundle.as_deref().is_some_and(is_origin) => {
+                    merge.void(known, sent);
+                }
                 Some(_) => return Err(wrong("an order with this id exists")),
             }
         }
         Ok(merge)
+    }
+
+    fn origin_of_order(
+        &self,
+        bundle: EventId,
+        sent: &BundleOrder,
+        feature_level: FeatureLevel,
+    ) -> BundleOrigin {
+        let names = || sent.tickets.iter().map(|ticket| ticket.ticket_type.clone());
+        let keeps_names = !second_level::drops_types_of_bundles(feature_level)
+            && names().flatten().any(|name| self.terms.type_named(&name).is_none());
+        let types = keeps_names.then(|| names().collect());
+        BundleOrigin { event: bundle, order: sent.id, receipt: sent.receipt, types }
     }
 
     /// At a cancelled date, all its tickets are void.

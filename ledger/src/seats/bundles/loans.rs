@@ -1,5 +1,5 @@
 //! Loans: the seats and places that a date keeps for a bundle. Unlike an allocation, a loan has no
-//! name, so no code opens it and staff cannot change it.
+//! name, so no code opens it and staff cannot change it. They can block its seats: see `blocks`.
 //!
 //! ```text
 //!  on sale -- Lend --> lent -- Reduce, EndLoan --> on sale
@@ -11,6 +11,7 @@
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
@@ -45,6 +46,12 @@ pub struct Loan {
     /// Whether staff were told that only lent places are free.
     #[n(4)]
     is_shortage_reported: bool,
+    /// How often a block on one of its seats was set or lifted; `None` = never.
+    #[n(5)]
+    pub(super) blocks_version: Option<u32>,
+    /// The version that the bundle knows.
+    #[n(6)]
+    pub(super) reported_version: Option<u32>,
     #[cbor(skip)]
     issued: Issued,
 }
@@ -84,7 +91,7 @@ impl Loan {
         RecordHasher::new(LOAN).u128(date.0).record(self).finish()
     }
 
-    /// Why staff cannot block or kill what belongs to this loan.
+    /// Why staff cannot take or kill what belongs to this loan.
     pub(crate) fn refusal(&self) -> Rejection {
         StateReason::SeatsLent.refusal(&format!(
             "a seat or place is lent to the bundle {}: give it back first, or block it there",
@@ -164,7 +171,7 @@ impl EventSale {
     }
 
     /// What a loan would put on sale if it ended now. Reads all of its seats.
-    pub fn unsold_places(&self, loan: &Loan) -> Places {
+    pub(super) fn unsold_places(&self, loan: &Loan) -> Places {
         if loan.is_ended { Places::default() } else { self.surplus(loan, &Places::default()) }
     }
 
@@ -246,10 +253,18 @@ impl Transaction<'_> {
         Ok(SeatOutcome::Done)
     }
 
-    /// Also records the end of a loan that never began.
-    pub(crate) fn end_loan(&mut self, bundle: EventId) -> Result<SeatOutcome, Rejection> {
-        let unsold = self.sale.loan(bundle).map(|loan| self.sale.unsold_places(loan));
+    /// Also records the end of a loan that never began. `blocked` are the bundle's blocks.
+    pub(crate) fn end_loan(
+        &mut self,
+        bundle: EventId,
+        blocked: &[SeatIndex],
+    ) -> Result<SeatOutcome, Rejection> {
+        let loan = self.sale.loan(bundle).filter(|loan| !loan.is_ended);
+        let unsold = loan.map(|loan| self.sale.unsold_places(loan));
+        let is_lent = |seat: &SeatIndex| loan.is_some_and(|loan| loan.places.has_seat(*seat));
+        let blocked: Vec<_> = blocked.iter().copied().filter(is_lent).collect();
         self.change_loan(bundle, |loan| loan.is_ended = true);
+        self.mark_blocked(&blocked, true);
         self.return_to_sale(unsold.unwrap_or_default());
         Ok(SeatOutcome::Done)
     }
@@ -282,7 +297,7 @@ impl Transaction<'_> {
     }
 
     /// Changes a loan, or a new one without places.
-    fn change_loan(&mut self, bundle: EventId, change: impl FnOnce(&mut Loan)) {
+    pub(super) fn change_loan(&mut self, bundle: EventId, change: impl FnOnce(&mut Loan)) {
         let date = self.sale.id;
         if let Some(known) = self.sale.loan(bundle) {
             self.digest.remove(known.hash(date));
@@ -293,6 +308,8 @@ impl Transaction<'_> {
             is_ended: false,
             is_cancellation_reported: false,
             is_shortage_reported: false,
+            blocks_version: None,
+            reported_version: None,
             issued: Issued::default(),
         });
         change(loan);

@@ -5,6 +5,7 @@
 //! The bundle remembers the earlier tickets, so none is reserved twice, even after its reservation
 //! was sold or released.
 
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
@@ -14,16 +15,16 @@ use strum::{IntoStaticStr, VariantNames};
 use crate::command::Delivery;
 use crate::ids::{EventId, HoldId, TicketId};
 use crate::model::bundles::{Renewal, Subscription};
-use crate::model::orders::TicketPlace;
+use crate::model::orders::{Order, Ticket, TicketPlace};
 use crate::model::plan::AreaIndex;
 use crate::outcome::Rejection;
 use crate::seats::booking::reservations::Reservation;
 use crate::seats::event::EventSale;
-use crate::seats::hashes;
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::seats::validate::malformed;
+use crate::seats::{hashes, second_level};
 use crate::states::SeatState;
 use crate::time::Timestamp;
 
@@ -38,32 +39,74 @@ pub enum RenewalObstacle {
     /// It is held, sold, reserved, blocked or set aside.
     Taken,
     BuyerErased,
-    /// The last date of the earlier ticket was returned.
-    Returned,
+}
+
+/// The present places of the subscribers whom staff have moved for the season, by ticket. `dates`
+/// has the [`EventSale::changed_subscriptions`] of each date that takes place, ordered by start.
+pub fn moved_subscriptions(
+    bought: &[Subscription],
+    dates: &[Vec<Subscription>],
+) -> BTreeMap<TicketId, Subscription> {
+    let dates: Vec<BTreeMap<_, _>> =
+        dates.iter().map(|date| date.iter().map(|one| (one.ticket, one)).collect()).collect();
+    let moved = bought.iter().filter_map(|own| {
+        let on_dates = dates.iter().filter_map(|date| match date.get(&own.ticket) {
+            Some(&changed) => (!changed.has_left).then_some(changed),
+            None => Some(own),
+        });
+        Some((own.ticket, new_place(own, &Vec::from_iter(on_dates))?.clone()))
+    });
+    moved.collect()
+}
+
+/// `None` if the subscriber still has the place that they bought. A move for one date does not
+/// count, so the new place is the last that they had twice in a row. Somebody who never had their
+/// own place keeps their last one.
+fn new_place<'a>(own: &Subscription, on_dates: &[&'a Subscription]) -> Option<&'a Subscription> {
+    let is_own = |one: &Subscription| one.label == own.label;
+    let last = *on_dates.last().filter(|last| !is_own(last))?;
+    match on_dates.windows(2).rfind(|pair| pair[0].label == pair[1].label) {
+        Some(pair) => (!is_own(pair[0])).then_some(pair[0]),
+        None => (!on_dates.iter().any(|one| is_own(one))).then_some(last),
+    }
 }
 
 impl EventSale {
-    /// One for each valid ticket, oldest first. `last_date` is the bundle's last that is not
-    /// cancelled. Reads all orders.
-    pub fn subscriptions(&self, last_date: Option<EventId>) -> Vec<Subscription> {
+    /// One for each ticket of a bundle that has an open part, oldest first. Reads all orders.
+    pub fn subscriptions(&self) -> Vec<Subscription> {
+        let of_orders = self.orders().flat_map(|order| {
+            let valid = order.tickets().filter(|(_, ticket)| !ticket.void);
+            valid.map(move |(id, ticket)| self.subscription(id, order, ticket))
+        });
+        of_orders.collect()
+    }
+
+    /// A date's tickets from a bundle that have changed since their issue, each under the id of the
+    /// bundle's ticket. All others have the place that was bought. Reads all orders.
+    pub fn changed_subscriptions(&self, bundle: EventId) -> Vec<Subscription> {
         let mut all = Vec::new();
-        let Some(terms) = self.bundle() else { return all };
-        let last_date = terms.date_set(last_date.as_slice());
         for order in self.orders() {
-            let valid = order.tickets().enumerate().filter(|(_, (_, ticket))| !ticket.void);
-            for (ordinal, (id, ticket)) in valid {
-                let seat = ticket.place.seat().and_then(|seat| self.plan.label(seat));
-                all.push(Subscription {
-                    ticket: id,
-                    buyer: order.user,
-                    receipt: order.receipt,
-                    is_area: seat.is_none(),
-                    has_left: (order.open_parts(terms, ordinal) & last_date).is_empty(),
-                    label: seat.unwrap_or_else(|| self.labels(ticket.place).0),
-                });
-            }
+            let Some(origin) = order.bundle.as_ref().filter(|of| of.event == bundle) else {
+                continue;
+            };
+            let changed = (0..).zip(order.tickets.iter()).filter(|(_, ticket)| ticket.epoch > 1);
+            all.extend(changed.map(|(ordinal, ticket)| {
+                self.subscription(TicketId::of_order(origin.order, ordinal), order, ticket)
+            }));
         }
         all
+    }
+
+    fn subscription(&self, id: TicketId, order: &Order, ticket: &Ticket) -> Subscription {
+        let seat = ticket.place.seat().and_then(|seat| self.plan.label(seat));
+        Subscription {
+            ticket: id,
+            buyer: order.user,
+            receipt: order.buyers_receipt(),
+            is_area: seat.is_none(),
+            has_left: ticket.void,
+            label: seat.unwrap_or_else(|| self.labels(ticket.place).0),
+        }
     }
 
     /// Whether the place of this earlier ticket was ever reserved.
@@ -74,11 +117,8 @@ impl EventSale {
     /// Finds a subscriber's place in this bundle, whose plan may number it differently.
     ///
     /// # Errors
-    /// Unless the place is free, and the subscriber has stayed to the end.
+    /// Unless the place is free.
     pub fn place_of(&self, old: &Subscription) -> Result<TicketPlace, RenewalObstacle> {
-        if old.has_left {
-            return Err(RenewalObstacle::Returned);
-        }
         let place = if old.is_area {
             let area = self.plan().areas.iter().position(|area| area.name == old.label);
             area.map(|area| TicketPlace::Area(AreaIndex(area as u16)))
@@ -156,6 +196,22 @@ impl Transaction<'_> {
             });
         }
         Ok(())
+    }
+
+    /// Mails the subscribers who could have paid for longer, if a bundle that was to stop at
+    /// `planned` now ends their renewals at `until`.
+    pub(crate) fn report_end_of_renewals(&mut self, planned: Option<Timestamp>, until: Timestamp) {
+        if planned <= Some(until) || second_level::ends_reservations_silently(self.feature_level) {
+            return;
+        }
+        let event = self.sale.id;
+        let cut_short = self.sale.reservations().filter(|one| one.expires_at > Some(until));
+        let records = cut_short.filter_map(|one| {
+            let user = one.mailed_buyer()?;
+            Some(Delivery::RenewalChanged { user, event, reservation: one.id, until })
+        });
+        let records = records.collect();
+        self.deliver_each(records);
     }
 
     fn reserve_renewed(&mut self, renewal: &Renewal, expires_at: Timestamp) {

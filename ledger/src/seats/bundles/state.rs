@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
+use super::blocks::DateBlocks;
 use crate::cow::CowQueue;
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, OrderId};
@@ -39,6 +40,9 @@ pub(crate) struct BundleHead {
     /// The dates that were not played when the bundle was cancelled.
     #[n(2)]
     pub(crate) called_off: DateSet,
+    /// One for each date that has ever blocked a lent seat.
+    #[n(3)]
+    pub(crate) date_blocks: Option<Vec<DateBlocks>>,
 }
 
 /// What a bundle knows about one of its dates.
@@ -76,6 +80,7 @@ impl BundleBook {
             places: Arc::new(terms.places.clone()),
             is_stopped: false,
             called_off: DateSet::NONE,
+            date_blocks: None,
         };
         Self::with_empty_log(head, dates.collect())
     }

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::state::{BundleBook, DateProgress};
 use crate::command::{BundleAction, SeatCommand};
+use crate::feature_level::FeatureLevel;
 use crate::ids::EventId;
 use crate::model::bundles::Places;
 use crate::outcome::{Rejection, SeatOutcome};
@@ -45,7 +46,7 @@ impl BundleStep {
             (BundleAction::Reduce { to, .. }, Done) => {
                 BundleAction::Reduced { date, count: to.count() }
             }
-            // An archived date is over, so its tickets admit nobody.
+            // A batch that voids a ticket recalls an archived date. Any other has no news for it.
             (BundleAction::Issue { orders, .. }, Done | Rejected(Rejection::Archived)) => {
                 BundleAction::Issued { date, through: self.cursor + orders.len() as u64 }
             }
@@ -53,6 +54,9 @@ impl BundleStep {
             (BundleAction::EndLoan { .. }, Done) => BundleAction::LoanEnded { date },
             (BundleAction::DateCancelled { .. }, Done) => {
                 BundleAction::CancellationReported { bundle: self.target }
+            }
+            (&BundleAction::DateBlocked { version, .. }, Done) => {
+                BundleAction::BlocksReported { bundle: self.target, version }
             }
             (_, Rejected(rejection)) => return Err(rejection.clone()),
             _ => return Err(wrong("the outcome does not belong to this step")),
@@ -63,19 +67,22 @@ impl BundleStep {
 
 impl EventSale {
     /// The steps that are due, at most one for each target. They can run in any order, or together.
-    pub fn bundle_steps(&self, clock: Timestamp) -> Vec<BundleStep> {
+    pub fn bundle_steps(&self, clock: Timestamp, feature_level: FeatureLevel) -> Vec<BundleStep> {
         let step = |target, action, cursor| BundleStep { source: self.id, target, action, cursor };
         let Some(book) = self.bundle_book.as_deref() else {
             let report = |bundle| step(bundle, BundleAction::DateCancelled { date: self.id }, 0);
             let shortage = self.unreported_shortages(clock).next();
             let shortage =
                 shortage.map(|bundle| step(self.id, BundleAction::ReportShortage { bundle }, 0));
-            return self.unreported_bundles().map(report).chain(shortage).collect();
+            let blocks =
+                self.unreported_blocks().map(|loan| step(loan.bundle, self.blocks_of(loan), 0));
+            return self.unreported_bundles().map(report).chain(blocks).chain(shortage).collect();
         };
 
         let stop = self.is_stop_due(clock).then(|| step(self.id, BundleAction::Stop, 0));
         let of_dates = book.dates.iter().filter_map(|known| {
-            self.next_action(book, known).map(|action| step(known.date, action, known.cursor))
+            self.next_action(book, known, feature_level)
+                .map(|action| step(known.date, action, known.cursor))
         });
         stop.into_iter().chain(of_dates).collect()
     }
@@ -84,7 +91,11 @@ impl EventSale {
     pub(crate) fn has_bundle_work(&self) -> bool {
         match &self.bundle_book {
             Some(book) => book.unsettled_date().is_some(),
-            None => self.unreported_bundles().next().is_some() || self.may_report_shortage(),
+            None => {
+                self.unreported_bundles().next().is_some()
+                    || self.unreported_blocks().next().is_some()
+                    || self.may_report_shortage()
+            }
         }
     }
 
@@ -104,7 +115,12 @@ impl EventSale {
         Err(wrong(&format!("the event is not settled: {what}")))
     }
 
-    fn next_action(&self, book: &BundleBook, date: &DateProgress) -> Option<BundleAction> {
+    fn next_action(
+        &self,
+        book: &BundleBook,
+        date: &DateProgress,
+        feature_level: FeatureLevel,
+    ) -> Option<BundleAction> {
         let bundle = self.id;
         if self.is_borrowing() {
             // Every date is asked for all places, so that staff see which one lacks some.
@@ -117,7 +133,9 @@ impl EventSale {
             return Some(BundleAction::Issue { bundle, orders });
         }
         if self.has_made_last_sale() {
-            return (!date.is_returned).then_some(BundleAction::EndLoan { bundle });
+            let blocked = || self.blocks_for_dates(feature_level);
+            return (!date.is_returned)
+                .then(|| BundleAction::EndLoan { bundle, blocked: blocked() });
         }
         // Only now has the date voided every ticket that could be in the way.
         (date.lent > book.head.places.count() && !date.is_cancelled)

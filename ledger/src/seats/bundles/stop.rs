@@ -11,6 +11,7 @@ use crate::model::bundles::BundleTerms;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
 use crate::seats::payments::pay::wrong;
+use crate::seats::second_level;
 use crate::seats::transaction::Transaction;
 use crate::states::SaleState;
 use crate::time::Timestamp;
@@ -47,6 +48,8 @@ impl Transaction<'_> {
 
     /// Runs at the end of every transaction. Cancels a bundle that has no date left, stops a
     /// cancelled one, and releases the reservations of a stopped one as soon as nobody holds them.
+    /// After a cancellation, it keeps those of people who get no e-mail, so that staff can call
+    /// them.
     pub(crate) fn wind_down_bundle(&mut self) {
         let Some(book) = &self.sale.bundle_book else { return };
         if book.dates.iter().all(|date| date.is_cancelled) {
@@ -60,7 +63,12 @@ impl Transaction<'_> {
             self.stop_bundle();
         }
 
-        let idle = self.sale.reservations().filter(|reservation| reservation.hold.is_none());
+        let keeps_callers = self.sale.head.state == SaleState::Cancelled
+            && !second_level::ends_reservations_silently(self.feature_level);
+        let idle = self
+            .sale
+            .reservations()
+            .filter(|one| one.hold.is_none() && (!keeps_callers || one.mailed_buyer().is_some()));
         for reservation in idle.map(|reservation| reservation.id).collect::<Vec<_>>() {
             self.release_reservation(reservation);
         }

@@ -42,7 +42,7 @@ fn check_stop(sale: &EventSale, book: &BundleBook) -> Check {
             "the bundle has stopped, but its sale is {state:?}"
         );
         must!(
-            sale.reservations().all(|reservation| reservation.hold.is_some()),
+            state == SaleState::Cancelled || sale.reservations().all(|one| one.hold.is_some()),
             "the bundle has stopped, but keeps a reservation"
         );
     }

@@ -394,6 +394,7 @@ impl Transaction<'_> {
             | Delivery::Incident { .. }
             | Delivery::WaitlistEnded { .. }
             | Delivery::Renewal { .. }
+            | Delivery::RenewalChanged { .. }
             | Delivery::Shortage { .. }
             | Delivery::ExchangeRefused { .. } => None,
         }));

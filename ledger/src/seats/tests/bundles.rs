@@ -25,7 +25,12 @@ impl Season {
 
     /// Takes the steps that an event plans now.
     fn work(&mut self, event: EventId) {
-        for step in self.ledger.event(event).unwrap().bundle_steps(self.ledger.at()) {
+        for step in self
+            .ledger
+            .event(event)
+            .unwrap()
+            .bundle_steps(self.ledger.at(), self.ledger.feature_level)
+        {
             let outcome = self.apply(step.command());
             self.apply(step.follow_up(&outcome).unwrap().unwrap());
         }
@@ -88,7 +93,9 @@ fn bundles_survive_encoding() {
     assert_eq!(season.ledger.bundle_events().count(), 0);
 
     let restored = check_round_trips("bundles", &season.commands, &season.outcomes, &midway);
-    let steps = |ledger: &SeatLedger| ledger.event(event).unwrap().bundle_steps(ledger.at());
+    let steps = |ledger: &SeatLedger| {
+        ledger.event(event).unwrap().bundle_steps(ledger.at(), ledger.feature_level)
+    };
     assert_eq!(steps(&restored).len(), DATES.len());
     assert_eq!(steps(&restored), steps(&midway));
 }

@@ -16,6 +16,7 @@ use crate::outcome::{Rejection, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
 use crate::seats::records::Cell;
+use crate::seats::second_level;
 use crate::seats::transaction::Transaction;
 use crate::states::SeatState;
 use crate::time::{Now, Timestamp};
@@ -110,11 +111,11 @@ impl EventSale {
         &self,
         order: &Order,
         moves: &[Reseating],
-        block: bool,
+        refuses_lent_origin: bool,
     ) -> Result<(), Rejection> {
         let is_lent = |place: TicketPlace| place.seat().and_then(|seat| self.loans.of_seat(seat));
         for &Reseating { from, to, .. } in moves.iter().filter(|one| one.from != one.to) {
-            if let Some(loan) = is_lent(to).or(is_lent(from).filter(|_| block)) {
+            if let Some(loan) = is_lent(to).or(is_lent(from).filter(|_| refuses_lent_origin)) {
                 return Err(loan.refusal());
             }
             if self.loans.of_order(order).is_some() && from.seat().and(to.seat()).is_none() {
@@ -170,7 +171,8 @@ impl Transaction<'_> {
 
         let block = change.block == Some(true) && !is_buyer;
         if order.bundle.is_some() {
-            self.sale.check_loans(order, &moves, block)?;
+            let is_refused = block && second_level::keeps_blocks_out_of_loans(self.feature_level);
+            self.sale.check_loans(order, &moves, is_refused)?;
         }
         let allocation = self.sale.allocation_of(tickets);
         let old_seats: Vec<SeatIndex> = moves.iter().filter_map(|one| one.from.seat()).collect();

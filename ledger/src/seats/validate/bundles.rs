@@ -1,6 +1,6 @@
 //! Validation of the commands between a bundle and its dates.
 
-use alloc::format;
+use alloc::{format, vec};
 
 use super::{check_areas, check_seats, malformed};
 use crate::command::BundleAction;
@@ -21,7 +21,17 @@ pub(super) fn check(action: &BundleAction, sale: Option<&EventSale>) -> Result<(
             check_is_date(sale)?;
             check_orders(orders, sale)
         }
-        BundleAction::EndLoan { .. }
+        BundleAction::EndLoan { blocked, .. } => {
+            check_is_date(sale)?;
+            check_places(
+                &Places { seats: blocked.clone().unwrap_or_default(), areas: vec![] },
+                sale,
+            )
+        }
+        BundleAction::DateBlocked { seats, .. } => {
+            check_places(&Places { seats: seats.clone(), areas: vec![] }, sale)
+        }
+        BundleAction::BlocksReported { .. }
         | BundleAction::CancellationReported { .. }
         | BundleAction::ReportShortage { .. } => check_is_date(sale),
         BundleAction::Lent { places, .. } | BundleAction::GiveBack { places, .. } => {

@@ -9,6 +9,7 @@
 //! - `work [down=2+3]` takes steps until none is left, except for those dates.
 //! - `renew from=4 [expires=9s] [unmailed=2]` reserves the seats of that bundle's buyers, and lists
 //!   those that it cannot. The user in `unmailed` has no address.
+//! - `subscribers` lists the places that a later bundle would renew.
 //!
 //! `o1@2` is the order that date 2 issues for the bundle's order `o1`. `o1@5` is the reservation
 //! with which bundle 5 renews it.
@@ -16,10 +17,11 @@
 use std::collections::BTreeMap;
 
 use boxoffice_ledger::command::{BundleAction, PaymentCommand, SaleAction, SeatCommand};
-use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::ids::HoldId;
+use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::bundles::{BundleTerms, Places, Renewal, Subscription};
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::seats::BundleStep;
+use boxoffice_ledger::seats::{BundleStep, moved_subscriptions};
 use boxoffice_ledger::states::SaleState;
 
 use super::{Date, Dates, event_of, missing, number_of, numbers};
@@ -87,16 +89,25 @@ impl Dates {
         sale.is_some_and(|sale| sale.state() == SaleState::Cancelled)
     }
 
-    fn last_date(&self, bundle: Date) -> Option<EventId> {
-        let dates = self.sale(bundle).bundle()?.dates.iter().copied().map(number_of);
-        let dates = dates.filter(|date| !self.is_cancelled(*date));
-        dates.max_by_key(|date| self.start(*date)).map(event_of)
+    /// The valid tickets of a bundle, each with its present place.
+    fn subscriptions(&self, bundle: Date) -> Vec<Subscription> {
+        let terms = self.sale(bundle).bundle().unwrap();
+        let mut dates = Vec::from_iter(terms.dates.iter().copied().map(number_of));
+        dates.retain(|date| !self.is_cancelled(*date));
+        dates.sort_by_key(|date| self.start(*date));
+        let changed = |date| self.sale(date).changed_subscriptions(event_of(bundle));
+        let bought = self.sale(bundle).subscriptions();
+        let mut moved =
+            moved_subscriptions(&bought, &Vec::from_iter(dates.into_iter().map(changed)));
+        bought.into_iter().map(|one| moved.remove(&one.ticket).unwrap_or(one)).collect()
     }
 
     /// The reply to a line about steps; `None` for any other line.
     pub(super) fn run_steps(&mut self, bundle: Date, words: &Words<'_>) -> Option<String> {
         let verb = words.plain[0];
-        if !["steps", "plan", "send", "record", "step", "work", "renew"].contains(&verb) {
+        if !["steps", "plan", "send", "record", "step", "work", "renew", "subscribers"]
+            .contains(&verb)
+        {
             return None;
         }
         if !["steps", "plan"].contains(&verb) || words.get("at").is_some() {
@@ -109,6 +120,10 @@ impl Dates {
             "steps" => return Some(list(&self.step_names(bundle))),
             "work" => return Some(list(&self.work(bundle, words))),
             "renew" => return Some(self.renew(bundle, words)),
+            "subscribers" => {
+                let labels = self.subscriptions(bundle).into_iter().map(|one| one.label);
+                return Some(list(&Vec::from_iter(labels)));
+            }
             "plan" => self.plan(bundle, name, id),
             "send" => self.send(name),
             "record" => self.record(name),
@@ -127,7 +142,7 @@ impl Dates {
     fn renew(&mut self, bundle: Date, words: &Words<'_>) -> String {
         let event = event_of(bundle);
         let from = words.number("from").unwrap();
-        let old = self.sale(from).subscriptions(self.last_date(from));
+        let old = self.subscriptions(from);
         let renewal = |one: &Subscription| {
             let Subscription { ticket, buyer, receipt, .. } = *one;
             let place = self.sale(bundle).place_of(one).ok()?;
@@ -152,8 +167,10 @@ impl Dates {
     fn steps(&self, bundle: Date) -> impl Iterator<Item = BundleStep> {
         self.groups
             .iter()
-            .flat_map(|group| group.ledger.bundle_events())
-            .flat_map(|sale| sale.bundle_steps(self.now()))
+            .flat_map(|group| {
+                let (now, level) = (self.now(), group.ledger.feature_level());
+                group.ledger.bundle_events().flat_map(move |sale| sale.bundle_steps(now, level))
+            })
             .filter(move |step| {
                 [step.source, step.target].contains(&event_of(bundle))
                     || step.action == BundleAction::ReportShortage { bundle: event_of(bundle) }

@@ -15,6 +15,7 @@ mod shares;
 mod tickets;
 
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::orders::{Actor, Order, Refund};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::EventSale;
@@ -47,6 +48,7 @@ pub(super) use require;
 pub struct Step<'a> {
     pub date: Date,
     pub now: Now,
+    pub feature_level: FeatureLevel,
     pub command: &'a SeatCommand,
     /// `None` for a repeat.
     pub outcome: Option<&'a SeatOutcome>,

@@ -191,6 +191,7 @@ impl Theatre {
         let step = Step {
             date: *date,
             now: self.dates.ledger(*date).now(),
+            feature_level: self.dates.ledger(*date).feature_level(),
             command: match command {
                 SeatCommand::Audited(audited) => &audited.command,
                 command => command,

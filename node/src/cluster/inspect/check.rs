@@ -195,6 +195,7 @@ impl OutboxRecords {
                     | Delivery::Incident { .. }
                     | Delivery::WaitlistEnded { .. }
                     | Delivery::Renewal { .. }
+                    | Delivery::RenewalChanged { .. }
                     | Delivery::Shortage { .. }
                     | Delivery::ExchangeRefused { .. } => {}
                 }

@@ -218,7 +218,8 @@ fn of_bundle(event: EventId, action: &BundleAction) -> Pairs {
         BundleAction::Lend { bundle, .. }
         | BundleAction::Reduce { bundle, .. }
         | BundleAction::Issue { bundle, .. }
-        | BundleAction::EndLoan { bundle }
+        | BundleAction::EndLoan { bundle, .. }
+        | BundleAction::BlocksReported { bundle, .. }
         | BundleAction::ReportShortage { bundle }
         | BundleAction::CancellationReported { bundle } => {
             about.push(("bundle", bundle.to_string()))
@@ -226,6 +227,7 @@ fn of_bundle(event: EventId, action: &BundleAction) -> Pairs {
         BundleAction::Lent { date, .. }
         | BundleAction::Reduced { date, .. }
         | BundleAction::Issued { date, .. }
+        | BundleAction::DateBlocked { date, .. }
         | BundleAction::LoanEnded { date }
         | BundleAction::DateCancelled { date } => about.push(("date", date.to_string())),
         BundleAction::Renew { .. } | BundleAction::GiveBack { .. } | BundleAction::Stop => {}

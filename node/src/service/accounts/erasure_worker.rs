@@ -8,14 +8,16 @@ use boxoffice_api::backend::Failure;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::command::Role;
+use boxoffice_ledger::command::{Event, Role};
 use boxoffice_ledger::ids::{EventId, UserId};
+use boxoffice_ledger::time::Millis;
 use futures::{StreamExt, stream};
 
 use super::erasure::closes_at;
 use super::questions::review_answers;
 use crate::process::blocking::blocking;
 use crate::service::Service;
+use crate::service::base::context::linearizable;
 use crate::service::base::items::Failed;
 use crate::service::base::workers::{PAUSE, Worker, context, leads};
 
@@ -28,6 +30,10 @@ const SEARCH_PAUSE_MAX: Duration = Duration::from_secs(60 * 60);
 
 /// Erasures at a time. They share their commits, and one that waits holds up no other.
 const CONCURRENCY: usize = 16;
+
+/// How many guests are erased after one question to the event groups. A renewal that is made in
+/// between comes too late for them.
+const BATCH_MAX: usize = 100;
 
 pub async fn resume(service: Arc<Service>, group: GroupId) {
     let Some(replica) = service.replicas.users.get(&group).cloned() else { return };
@@ -82,9 +88,13 @@ async fn due_guests(service: &Arc<Service>, group: GroupId) -> Result<Vec<UserId
     let frozen = AccountLedger::clone(&service.account_ledger(group)?.read());
     let shared = Arc::clone(service);
     let search = move || {
+        let kept_for = |event: &Event| match event.bundle() {
+            Some(_) => shared.accounts.subscribers_kept_for,
+            None => shared.accounts.guests_kept_for,
+        };
         Ok(frozen
             .buying_guests()
-            .filter(|(_, events)| is_due(&shared, events))
+            .filter(|(_, events)| is_due(&shared, events, kept_for))
             .map(|(user, _)| user)
             .collect())
     };
@@ -95,20 +105,39 @@ async fn due_guests(service: &Arc<Service>, group: GroupId) -> Result<Vec<UserId
 async fn erase_all(service: &Service, group: GroupId, guests: Vec<UserId>) -> bool {
     let mut erased = 0_u64;
     let mut is_done = true;
-    let mut results = stream::iter(guests)
-        .take_while(|_| std::future::ready(leads(service, group)))
-        .map(|user| service.run_item(Worker::GuestErasures, user, erase(service, user)))
-        .buffer_unordered(CONCURRENCY);
-    while let Some(result) = results.next().await {
-        match result {
-            Ok(is_erased) => erased += u64::from(is_erased),
-            Err(_) => is_done = false,
+    for batch in guests.chunks(BATCH_MAX).take_while(|_| leads(service, group)) {
+        let search = unneeded_guests(service, batch);
+        let Ok(unneeded) = service.run_item(Worker::GuestErasures, group, search).await else {
+            is_done = false;
+            break;
+        };
+        let mut results = stream::iter(unneeded)
+            .take_while(|_| std::future::ready(leads(service, group)))
+            .map(|user| service.run_item(Worker::GuestErasures, user, erase(service, user)))
+            .buffer_unordered(CONCURRENCY);
+        while let Some(result) = results.next().await {
+            match result {
+                Ok(is_erased) => erased += u64::from(is_erased),
+                Err(_) => is_done = false,
+            }
         }
     }
     if erased > 0 {
         tracing::info!(%group, erased, "erased guests after their last event");
     }
     is_done
+}
+
+/// Leaves out the guests that an event still needs, such as for an open renewal.
+async fn unneeded_guests(service: &Service, guests: &[UserId]) -> Result<Vec<UserId>, Failed> {
+    let mut unneeded = guests.to_vec();
+    for events in service.counts.event_groups() {
+        // Nothing that is offered to their address keeps them, so it is left out.
+        let accounts = unneeded.iter().map(|&user| (user, String::new())).collect();
+        let needed = service.ask(linearizable(context()), events).needed_accounts(accounts).await?;
+        unneeded.retain(|user| !needed.value.contains(user));
+    }
+    Ok(unneeded)
 }
 
 async fn erase(service: &Service, user: UserId) -> Result<bool, Failed> {
@@ -128,12 +157,14 @@ async fn erase(service: &Service, user: UserId) -> Result<bool, Failed> {
 }
 
 /// Whether all of these events are over for so long that personal data is erased.
-pub(super) fn is_due(service: &Service, events: &[EventId]) -> bool {
+pub(super) fn is_due(
+    service: &Service,
+    events: &[EventId],
+    kept_for: impl Fn(&Event) -> Millis,
+) -> bool {
     let catalog = service.replicas.catalog.read();
     let now = service.retention_clock();
     events.iter().all(|&event| {
-        catalog
-            .event(event)
-            .is_some_and(|event| closes_at(event).plus(service.accounts.guests_kept_for) <= now)
+        catalog.event(event).is_some_and(|event| closes_at(event).plus(kept_for(event)) <= now)
     })
 }

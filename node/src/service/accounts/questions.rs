@@ -51,7 +51,9 @@ async fn due_reviews(
         let mut due = BTreeMap::new();
         for set in frozen.answer_sets() {
             let review = due.entry(set.key.event).or_insert_with(|| Review {
-                is_expired: is_due(&service, &[set.key.event]),
+                is_expired: is_due(&service, &[set.key.event], |_| {
+                    service.accounts.guests_kept_for
+                }),
                 keys: Vec::new(),
             });
             if review.is_expired || set.order.is_none() {

@@ -299,8 +299,9 @@ queries! {
     104 fn ended_holds(event: EventId, keys: Vec<AnswersKey>) -> Read<EndedHolds>;
     /// What a date in memory has lent to a bundle.
     110 fn loan(date: EventId, bundle: EventId) -> Read<Option<LoanCounts>>;
-    /// The valid tickets of a bundle, in memory or archived.
-    118 fn subscriptions(event: EventId, last_date: Option<EventId>) -> Read<Vec<Subscription>>;
+    /// The valid tickets of a bundle, in memory or archived. For a date, its changed tickets from
+    /// the bundle `from`.
+    118 fn subscriptions(event: EventId, from: Option<EventId>) -> Read<Vec<Subscription>>;
     /// What a bundle would refund if this date were cancelled.
     120 fn quote_shares(bundle: EventId, date: EventId) -> Read<ShareTotals>;
     /// What a seat of each level costs without an early discount or a surcharge, in minor units.

@@ -2,8 +2,9 @@
 //! the subscriber who renews them. The payment provider is not involved.
 
 use boxoffice_api::backend::{
-    BackendResult, BoxOffice, Caller, Context, Failure, HoldInput, InPersonSale, Page, Payment,
-    People, Person, Read, Renewals, ReservationFilter, ReservationView, WriteContext, Written,
+    BackendResult, BoxOffice, Caller, Context, HoldInput, InPersonSale, LinkedReservation, Page,
+    Payment, People, Person, Read, Renewals, ReservationFilter, ReservationView, WriteContext,
+    Written,
 };
 use boxoffice_ledger::command::{HoldBounds, PaymentCommand, ReservationAction, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Request, Slot, UserId};
@@ -17,8 +18,9 @@ use boxoffice_search::NameQuery;
 use super::hold::hold_of;
 use crate::new_id;
 use crate::service::Service;
-use crate::service::base::input::check_same_slot;
+use crate::service::base::input::{check_same_slot, invalid};
 use crate::service::base::writes::audited;
+use crate::service::views::reservation_links::prices_until;
 
 impl Service {
     /// The hold is neither shed nor bound to a sale round: someone is standing at the counter.
@@ -181,9 +183,10 @@ impl BoxOffice for Service {
             self.find_people(cx, found.iter().filter_map(|one| one.buyer).collect()).await?;
         let mut value =
             self.scan_sale(cx, move || page_of(found, &people, text.as_deref(), limit)).await?;
+        let known = self.reserved_event(cx, event).await?;
         for ReservationView { reservation, link, is_held_online, .. } in &mut value.items {
             *link = self.reservation_link(event, reservation.id);
-            *reservation = sale.with_true_expiry(reservation);
+            *reservation = reservation.as_shown(&known);
             *is_held_online = sale.is_held_by_link(reservation);
         }
         Ok(Read { value, revision, age_ms })
@@ -194,15 +197,18 @@ impl BoxOffice for Service {
         cx: Context,
         event: EventId,
         token: &str,
-    ) -> BackendResult<Read<Reservation>> {
+    ) -> BackendResult<Read<LinkedReservation>> {
         let id = self.reservation_of_link(event, token)?;
-        let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
-        match sale.check_link(id, Some(self.sale_end(event)), self.clock()) {
-            Ok(reservation) => {
-                Ok(Read { value: sale.with_true_expiry(reservation), revision, age_ms })
-            }
-            Err(refusal) => Err(Failure::Rejected(refusal, revision)),
-        }
+        let known = self.reserved_event(cx, event).await?;
+        let sale = self.frozen_sale(cx, event).await?;
+        let reservation = self.check_link(&known, &sale, id)?;
+        let deadline = reservation.payable_until(&known);
+        let price_ends = reservation.places.iter().filter_map(|&place| {
+            let policy = sale.value.price_view(sale.value.level_of(place))?.policy;
+            Some(prices_until(&policy, self.clock(), deadline).first()?.1)
+        });
+        let prices_until = price_ends.min().filter(|end| *end < deadline);
+        Ok(sale.map(|_| LinkedReservation { reservation, prices_until }))
     }
 
     async fn preview_renewals(
@@ -232,7 +238,18 @@ impl BoxOffice for Service {
         id: HoldId,
         action: ReservationAction,
     ) -> BackendResult<Written<()>> {
-        self.event_for(write.cx, write.caller, Role::Seller, event).await?;
+        let known = self.event_for(write.cx, write.caller, Role::Seller, event).await?;
+        let expires_at = match action {
+            ReservationAction::Create { expires_at, .. } => expires_at,
+            ReservationAction::Extend { expires_at } => Some(expires_at),
+            ReservationAction::Release { .. } => None,
+        };
+        // A bundle's group knows its end, and checks that itself.
+        if known.bundle().is_none() && expires_at > Some(known.reservations_end()) {
+            let refusal =
+                invalid("/expires_at", "after_doors", "must not be after the doors close");
+            self.refuse_if_new(write.cx, self.event_group(event), write.request, refusal).await?;
+        }
         self.staff_write(
             write,
             event,

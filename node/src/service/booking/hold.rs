@@ -21,6 +21,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use crate::booking::overload::{Arrival, HoldPermit, Pace};
 use crate::new_id;
 use crate::service::Service;
+use crate::service::base::context::linearizable;
 use crate::service::base::input::{check_same_slot, invalid};
 use crate::service::base::writes::Applied;
 
@@ -132,7 +133,9 @@ impl Booking for Service {
     ) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
-        if self.sale_view(event).is_some_and(|sale| sale.stage == SaleStage::Closed) {
+        if self.sale_view(event).is_some_and(|sale| sale.stage == SaleStage::Closed)
+            && !Box::pin(self.has_open_link(cx, event, hold)).await?
+        {
             // Held seats can still be paid until the hold expires, but not extended.
             let (revision, _) = self.fresh(cx, self.event_group(event)).await?;
             return Err(Failure::Rejected(
@@ -168,11 +171,30 @@ impl Service {
         input: HoldInput,
     ) -> BackendResult<Written<HoldInfo>> {
         let token = input.reservation_link.as_deref().unwrap_or_default();
-        let reservation = Some(self.reservation_of_link(event, token)?);
-        let bounds = self.hold_bounds(write.cx, write.caller, event).await?;
-        let command =
-            self.hold_command(write, event, input, HoldBounds { reservation, ..bounds }, None);
+        let id = self.reservation_of_link(event, token)?;
+        let known = self.reserved_event(write.cx, event).await?;
+        // Staff may just have extended it.
+        let found =
+            self.ask_event(linearizable(write.cx), event).open_reservation(event, id).await?;
+        let bounds = HoldBounds {
+            sales_end: Some(found.value.map_or(known.sales_end(), |one| one.payable_until(&known))),
+            reservation: Some(id),
+            ..self.hold_bounds(write.cx, write.caller, event).await?
+        };
+        let command = self.hold_command(write, event, input, bounds, None);
         hold_of(self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?)
+    }
+
+    /// Whether a hold is of a reservation whose link can still be paid.
+    async fn has_open_link(
+        &self,
+        cx: Context,
+        event: EventId,
+        hold: HoldId,
+    ) -> BackendResult<bool> {
+        let sale = self.frozen_sale(linearizable(cx), event).await?;
+        let Some(reservation) = sale.value.reservation_of_hold(hold) else { return Ok(false) };
+        Ok(self.check_link(&self.reserved_event(cx, event).await?, &sale, reservation.id).is_ok())
     }
 
     /// The number by which the ledger knows a sale round. Rounds of earlier incarnations of the

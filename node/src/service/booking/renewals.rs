@@ -1,19 +1,19 @@
 //! Reserves the seats of an earlier bundle for its buyers. That takes several entries, and each can
 //! be repeated, so a second request continues an interrupted one.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, People, Read, Renewals, SkippedRenewal, WriteContext,
     Written,
 };
-use boxoffice_ledger::command::{BundleAction, SeatCommand};
-use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::command::{BundleAction, EventStatus, SeatCommand};
+use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
 use boxoffice_ledger::limits::RENEWALS_MAX;
 use boxoffice_ledger::model::bundles::{Renewal, Subscription};
 use boxoffice_ledger::model::orders::{TicketPlace, order_of};
 use boxoffice_ledger::money::Money;
-use boxoffice_ledger::seats::{EventSale, RenewalObstacle};
+use boxoffice_ledger::seats::{EventSale, RenewalObstacle, moved_subscriptions};
 use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
@@ -22,7 +22,7 @@ use crate::service::base::input::invalid;
 
 /// What a request for renewals must send, and its result if no place is taken meanwhile.
 pub(super) struct RenewalPlan {
-    old: Vec<Subscription>,
+    old: Season,
     /// Those of one order are next to each other.
     new: Vec<Renewal>,
     /// The reservations of earlier requests that are still open.
@@ -30,7 +30,27 @@ pub(super) struct RenewalPlan {
     pub result: Renewals,
 }
 
+/// The tickets of the earlier bundle.
+struct Season {
+    bought: Vec<Subscription>,
+    /// The present places of the subscribers who were moved.
+    moved: BTreeMap<TicketId, Subscription>,
+}
+
 impl Service {
+    async fn read_season(&self, cx: Context, bundle: EventId) -> BackendResult<Season> {
+        let bought = self.ask_event(cx, bundle).subscriptions(bundle, None).await?.value;
+        let mut dates = Vec::new();
+        for date in self.view_of_sale(bundle)?.dates {
+            let id = date.event.id;
+            if date.event.status != EventStatus::Cancelled {
+                dates.push(self.ask_event(cx, id).subscriptions(id, Some(bundle)).await?.value);
+            }
+        }
+        self.scan_sale(cx, move || Season { moved: moved_subscriptions(&bought, &dates), bought })
+            .await
+    }
+
     pub(super) async fn plan_renewals(
         &self,
         cx: Context,
@@ -48,10 +68,10 @@ impl Service {
         let renewable = sale.value.check_renewable(self.clock());
         renewable.map_err(|refusal| Failure::Rejected(refusal, sale.revision))?;
 
-        let last_date = self.replicas.catalog.read().last_date(from);
-        let old = self.ask_event(cx, from).subscriptions(from, last_date).await?.value;
+        let old = self.read_season(cx, from).await?;
         // A buyer who seemed to have no address would never get the link.
-        let people = self.current_people(cx, old.iter().map(|one| one.buyer).collect()).await?;
+        let people =
+            self.current_people(cx, old.bought.iter().map(|one| one.buyer).collect()).await?;
         self.scan_sale(cx, move || sale.map(|sale| plan(&sale, old, people))).await
     }
 
@@ -81,45 +101,77 @@ impl Service {
 
         // A place of the plan may have been taken meanwhile.
         let sale = self.frozen_sale(linearizable(write.renewed().cx), event).await?.value;
-        let after = plan(&sale, old, result.people).result;
+        let mut after = plan(&sale, old, result.people).result;
+        let is_done = |one: &SkippedRenewal| sale.has_renewed(one.subscription.ticket);
+        after
+            .skipped
+            .extend(result.skipped.into_iter().filter(|one| one.instead.is_some() && is_done(one)));
         let value = Renewals { recipients: result.recipients, prices: result.prices, ..after };
         Ok(Written { value, revision: written.revision, replayed: false })
     }
 }
 
-fn plan(sale: &EventSale, old: Vec<Subscription>, people: People) -> RenewalPlan {
+/// Finds a place for each ticket that is not renewed yet. A subscriber whose present seat cannot be
+/// reserved gets the one that they bought, unless that is another subscriber's now.
+fn assign_places(
+    sale: &EventSale,
+    old: &Season,
+    people: &People,
+) -> (BTreeMap<TicketId, TicketPlace>, Vec<SkippedRenewal>) {
     let mut free_places: Vec<u32> = sale.area_counts().iter().map(|area| area.available).collect();
+    let mut seats = BTreeSet::new();
     let mut take_place = |one: &Subscription| {
         people.get(&one.buyer).ok_or(RenewalObstacle::BuyerErased)?;
         let place = sale.place_of(one)?;
-        if let TicketPlace::Area(area) = place {
-            let free = &mut free_places[usize::from(area.0)];
-            *free = free.checked_sub(1).ok_or(RenewalObstacle::Taken)?;
+        match place {
+            TicketPlace::Area(area) => {
+                let free = &mut free_places[usize::from(area.0)];
+                *free = free.checked_sub(1).ok_or(RenewalObstacle::Taken)?;
+            }
+            TicketPlace::Seat(seat) => {
+                seats.insert(seat).then_some(()).ok_or(RenewalObstacle::Taken)?
+            }
         }
         Ok(place)
     };
 
+    let mut places = BTreeMap::new();
+    let mut refused = Vec::new();
+    for bought in old.bought.iter().filter(|one| !sale.has_renewed(one.ticket)) {
+        let present = old.moved.get(&bought.ticket).unwrap_or(bought);
+        match take_place(present) {
+            Ok(place) => _ = places.insert(bought.ticket, place),
+            Err(reason) => refused.push((bought, present, reason)),
+        }
+    }
+
+    let mut skipped = Vec::new();
+    for (bought, present, reason) in refused {
+        let place = take_place(bought).ok();
+        places.extend(place.map(|place| (bought.ticket, place)));
+        let instead = place.map(|_| bought.label.clone());
+        skipped.push(SkippedRenewal { subscription: present.clone(), reason, instead });
+    }
+    (places, skipped)
+}
+
+fn plan(sale: &EventSale, old: Season, people: People) -> RenewalPlan {
+    let (places, skipped) = assign_places(sale, &old, &people);
     let mut new = Vec::new();
     let mut open = BTreeSet::new();
     let mut mailed = BTreeSet::new();
-    let mut skipped = Vec::new();
     let mut without_address = Vec::new();
-    for one in &old {
+    for one in &old.bought {
         let Subscription { ticket, buyer, receipt, .. } = *one;
         let id = HoldId::of_renewal(ticket, sale.id());
         let is_open = sale.reservation(id).is_some();
         let has_address = people.get(&buyer).is_none_or(|person| !person.email.is_empty());
         open.extend(is_open.then_some(id));
         let mut is_waiting = is_open;
-        if !sale.has_renewed(ticket) {
-            match take_place(one) {
-                Ok(place) => {
-                    new.push(Renewal { ticket, buyer, receipt, place, has_address });
-                    mailed.extend((has_address && !is_open).then_some(id));
-                    is_waiting = true;
-                }
-                Err(reason) => skipped.push(SkippedRenewal { subscription: one.clone(), reason }),
-            }
+        if let Some(&place) = places.get(&ticket) {
+            new.push(Renewal { ticket, buyer, receipt, place, has_address });
+            mailed.extend((has_address && !is_open).then_some(id));
+            is_waiting = true;
         }
         without_address.extend((is_waiting && !has_address).then(|| one.clone()));
     }

@@ -83,7 +83,7 @@ impl Bundles for Service {
     ) -> BackendResult<Read<Vec<LentPlaces>>> {
         let select = |ledger: &SeatLedger| {
             let sale = ledger.event(date)?;
-            Some(Vec::from_iter(sale.loans().map(|loan| (loan.bundle, sale.unsold_places(loan)))))
+            Some(Vec::from_iter(sale.loans().map(|loan| (loan.bundle, sale.kept_places(loan)))))
         };
         let found = self.find(cx, self.seats(date)?, select).await?;
         let found = found.ok_or(Failure::NotFound("event"))?;

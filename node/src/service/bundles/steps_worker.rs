@@ -61,6 +61,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 /// The steps that are due; `None` if this node does not lead the group, or no event there has any
 /// left.
 fn plan(service: &Service, group: GroupId) -> Option<Vec<BundleStep>> {
+    let level = service.cluster_level();
     let ledger = service.replicas.events.get(&group).filter(|_| leads(service, group))?.read();
     ledger.bundle_events().next()?;
     let steps = ledger.bundle_events().filter_map(|sale| {
@@ -68,7 +69,7 @@ fn plan(service: &Service, group: GroupId) -> Option<Vec<BundleStep>> {
         // the same, so staff can skip the wait by closing the sale.
         let is_closed = sale.state() == SaleState::Closed;
         let clock = if is_closed { service.clock() } else { service.retention_clock() };
-        service.compute_item(Worker::Bundles, sale.id(), || sale.bundle_steps(clock))
+        service.compute_item(Worker::Bundles, sale.id(), || sale.bundle_steps(clock, level))
     });
     Some(steps.flatten().collect())
 }
@@ -80,6 +81,7 @@ async fn attempt(service: &Service, step: BundleStep) {
         BundleAction::Stop => format!("the end of bundle {source}"),
         BundleAction::ReportShortage { bundle } => format!("places of {source} lent to {bundle}"),
         BundleAction::DateCancelled { .. } => format!("cancelled date {source} of bundle {target}"),
+        BundleAction::DateBlocked { .. } => format!("blocks of date {source} in bundle {target}"),
         _ => format!("date {target} of bundle {source}"),
     };
     if let Err(retry) = service.run_item(Worker::Bundles, id, send(service, &step)).await {

@@ -83,7 +83,8 @@ impl Service {
         (sale.value.reserved_until? > until).then(|| Problem {
             pointer: "/bundle/until".into(),
             code: "renewals_cut_short",
-            detail: "open reservations now end sooner than their buyers were told".into(),
+            detail: "open reservations now end sooner: subscribers are mailed, but callers are not"
+                .into(),
         })
     }
 

@@ -8,6 +8,7 @@ use fluent_bundle::FluentArgs;
 use crate::mail::{Email, bundles, notices};
 use crate::service::Service;
 use crate::service::base::context::{context_of_system, linearizable};
+use crate::service::views::reservation_links::prices_until;
 use crate::texts::{Texts, args};
 
 impl Service {
@@ -23,16 +24,19 @@ impl Service {
         let event = bundle.event.id;
         let found = self.ask_event(linearizable(cx), event).open_reservation(event, id).await?;
         let plan = self.replicas.catalog.read().plan(bundle.event.plan).cloned();
-        Ok(found.value.zip(plan).and_then(|(reservation, plan)| {
-            bundles::renewal(
-                texts,
-                to,
-                bundle,
-                &reservation,
-                &plan,
-                &self.reservation_link(event, id),
-            )
-        }))
+        let Some((reservation, plan)) = found.value.zip(plan) else { return Ok(None) };
+        let reservation = reservation.as_shown(&bundle.event);
+        let deadline = reservation.payable_until(&bundle.event);
+
+        let terms = self.ask_event(linearizable(cx), event).current_terms(event).await?.value.terms;
+        let today = bundle.sale.iter().flat_map(|sale| sale.prices.iter());
+        let prices = Vec::from_iter(today.enumerate().map(|(level, &price)| {
+            let policy = terms.pricing.get(level);
+            let timed = policy.map(|policy| prices_until(policy, self.clock(), deadline));
+            timed.filter(|timed| !timed.is_empty()).unwrap_or(vec![(price, deadline)])
+        }));
+        let link = self.reservation_link(event, id);
+        Ok(bundles::renewal(texts, to, bundle, &reservation, &plan, &prices, &link))
     }
 
     /// `None` if the places have come back meanwhile, or the house has no address.

@@ -18,7 +18,7 @@ use fluent_bundle::FluentArgs;
 
 use crate::mail::outdated::{Holdings, is_settled};
 use crate::mail::{
-    Compose, Email, MailedTicket, SendError, exchanges, incidents, notices, strangers,
+    Compose, Email, MailedTicket, SendError, bundles, exchanges, incidents, notices, strangers,
 };
 use crate::service::Service;
 use crate::service::base::context::{context_of_system, linearizable, with_half_the_time};
@@ -229,6 +229,10 @@ impl Service {
                 Box::pin(self.all_dates_email(cx, texts, notice, account, (ticket, step))).await
             }
             NoticeKind::Renewal(id) => Box::pin(self.renewal_email(cx, texts, to, event, id)).await,
+            NoticeKind::RenewalChanged(id, _) => {
+                let link = self.reservation_link(event.event.id, id);
+                Ok(bundles::renewal_changed(texts, to, event, &notice.news, self.clock(), &link))
+            }
             NoticeKind::SeatsHeld(hold) => {
                 let held = self
                     .ask_event(linearizable(cx), event.event.id)

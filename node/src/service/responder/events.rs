@@ -332,11 +332,15 @@ impl Local<'_> {
     pub async fn subscriptions(
         self,
         event: EventId,
-        last_date: Option<EventId>,
+        from: Option<EventId>,
     ) -> BackendResult<Read<Vec<Subscription>>> {
         let Read { value: sale, revision, age_ms } =
             self.service.frozen_sale(self.cx, event).await?;
-        let value = self.service.scan_sale(self.cx, move || sale.subscriptions(last_date)).await?;
+        let scan = move || match from.filter(|_| sale.bundle().is_none()) {
+            Some(bundle) => sale.changed_subscriptions(bundle),
+            None => sale.subscriptions(),
+        };
+        let value = self.service.scan_sale(self.cx, scan).await?;
         Ok(Read { value, revision, age_ms })
     }
 

@@ -5,6 +5,7 @@
 //! first success mails for all. An unknown outcome ends the request, because it may be that one.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use boxoffice_api::backend::{
     AllDatesView, BackendResult, Changed, Context, DateTicketView, Failure, TicketTarget,
@@ -31,20 +32,33 @@ pub(super) struct TicketStep {
     pub all_dates: Option<AllDates>,
 }
 
+/// What a request does to its tickets.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Transfer,
+    /// A code admits until its date is over, so this also reaches a date that has begun. It can
+    /// reach several holders, and each gets an e-mail.
+    NewCode,
+}
+
 impl Service {
-    /// Runs `step` for each ticket of the target. It must fail with "not found" for a ticket of
-    /// another holder.
+    /// Runs `step` for each ticket of the target. It must fail with "not found" for a ticket that
+    /// it leaves to another holder.
     pub(super) async fn on_tickets<T, F: Future<Output = BackendResult<Written<T>>>>(
         &self,
         write: WriteContext,
         target: TicketTarget,
+        purpose: Purpose,
         step: impl Fn(TicketStep) -> F,
     ) -> BackendResult<Written<Changed<T>>> {
         let event = self.event_of_ticket(write.cx, target.ticket).await?;
         let named = self.current_ticket(write.cx, event, target.ticket).await?;
         let named = named.ok_or(Failure::NotFound("ticket"))?;
-        let of_dates =
-            if target.all_dates { self.tickets_of_seat(write.cx, &named).await? } else { None };
+        let of_dates = if target.all_dates {
+            self.tickets_of_seat(write.cx, &named, purpose).await?
+        } else {
+            None
+        };
         let Some(of_dates) = of_dates else {
             let changed = vec![date_ticket(event, named.id, None)];
             let all_dates = target.all_dates.then(|| AllDatesView { changed, skipped: Vec::new() });
@@ -56,6 +70,7 @@ impl Service {
         let mut dates = AllDatesView::default();
         let mut first: Option<Written<T>> = None;
         let mut first_refusal = None;
+        let mut mailed = BTreeSet::new();
         for (date, id) in of_dates {
             let Some(ticket) = self.current_ticket(write.cx, date, id).await? else {
                 dates.skipped.push(date_ticket(date, id, Some(StateReason::TicketsPending)));
@@ -63,11 +78,14 @@ impl Service {
             };
             let derived = new_id::request(b"date", write.request.id.0, &date.0.to_le_bytes()).id;
             let write = WriteContext { request: Request { id: derived, ..write.request }, ..write };
-            let all_dates = Some(if first.is_none() { AllDates::First } else { AllDates::Quiet });
+            let holder = (purpose == Purpose::NewCode).then_some(ticket.user);
+            let all_dates =
+                Some(if mailed.contains(&holder) { AllDates::Quiet } else { AllDates::First });
             match step(TicketStep { write, ticket, named: named.clone(), all_dates }).await {
                 Ok(done) => {
                     dates.changed.push(date_ticket(date, id, None));
                     first.get_or_insert(done);
+                    mailed.insert(holder);
                 }
                 Err(failure) => {
                     if let Some(reason) = reason_to_skip(&failure)? {
@@ -81,21 +99,27 @@ impl Service {
         Ok(with_dates(first, Some(dates)))
     }
 
-    /// The tickets of the same seat on the coming dates of a bundle, last date first; `None` if the
-    /// ticket belongs to no bundle.
+    /// The tickets of the same seat on the dates that a request reaches, last date first; `None` if
+    /// the ticket belongs to no bundle.
     async fn tickets_of_seat(
         &self,
         cx: Context,
         ticket: &TicketRecord,
+        purpose: Purpose,
     ) -> BackendResult<Option<Vec<(EventId, TicketId)>>> {
         let (own_order, ordinal) = order_of(ticket.id);
         let origin = ticket.bundle.as_deref();
         let (bundle, order) = origin.map_or((ticket.event, own_order), |of| (of.event, of.order));
         let Some(coming) = self.coming_dates(cx, bundle).await? else { return Ok(None) };
 
+        let now = self.clock();
         let catalog = self.replicas.catalog.read();
-        let mut dates: Vec<_> = coming.into_iter().filter_map(|id| catalog.event(id)).collect();
-        dates.retain(|date| date.status != EventStatus::Cancelled);
+        let mut dates = catalog.event(bundle).map_or(Vec::new(), |known| catalog.dates_of(known));
+        dates.retain(|date| {
+            date.status != EventStatus::Cancelled
+                && (coming.contains(&date.id)
+                    || (purpose == Purpose::NewCode && !date.is_past(now)))
+        });
         dates.sort_by_key(|date| Reverse(date.expected_start()));
         let on = |date| (date, TicketId::of_order(OrderId::of_date(order, date), ordinal));
         Ok(Some(dates.into_iter().map(|date| on(date.id)).collect()))

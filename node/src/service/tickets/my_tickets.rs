@@ -339,6 +339,7 @@ impl Service {
             | Delivery::Incident { .. }
             | Delivery::WaitlistEnded { .. }
             | Delivery::Renewal { .. }
+            | Delivery::RenewalChanged { .. }
             | Delivery::Shortage { .. }
             | Delivery::ExchangeRefused { .. } => None,
         };

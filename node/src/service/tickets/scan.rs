@@ -14,8 +14,9 @@ use boxoffice_ledger::catalog::SeriesDate;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::gates::{DateGate, GateAccess, GateChange};
+use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{
-    Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome,
+    Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome, TicketRecord,
 };
 use boxoffice_ledger::outcome::{Rejection, StateReason};
 use boxoffice_ledger::time::Timestamp;
@@ -142,6 +143,7 @@ impl Gates for Service {
             .await?
             .value
             .ok_or(Failure::Unknown)?;
+        let ticket_type = self.type_at_gate(&ticket).or(ticket_type);
         let name = self.name_on_ticket(in_a_hurry(cx), &door.view.event, &ticket);
         let (name, initials) = futures::future::join(name, self.initials(cx, user)).await;
         Ok(applied.written(ScanView {
@@ -279,6 +281,10 @@ impl Gates for Service {
             next: (to < conflict_count).then_some(to),
         };
         Ok(Read { value, revision, age_ms })
+    }
+
+    fn type_at_gate(&self, ticket: &TicketRecord) -> Option<TicketType> {
+        self.replicas.catalog.read().type_at_gate(ticket).cloned()
     }
 
     async fn door_list(

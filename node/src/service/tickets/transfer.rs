@@ -15,7 +15,7 @@ use boxoffice_ledger::model::tickets::{
 use boxoffice_ledger::outcome::{Rejection, StateReason};
 use boxoffice_macros::async_trait;
 
-use super::all_dates::TicketStep;
+use super::all_dates::{Purpose, TicketStep};
 use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
@@ -42,7 +42,8 @@ impl Transfers for Service {
         if *self.own_account_now(write.cx, write.caller).await?.email == *to {
             return Err(invalid("/to", "own_address", "the ticket already belongs to you"));
         }
-        self.on_tickets(write, target, |step| self.offer(step, &to, notify)).await
+        self.on_tickets(write, target, Purpose::Transfer, |step| self.offer(step, &to, notify))
+            .await
     }
 
     async fn withdraw_offer(
@@ -50,7 +51,7 @@ impl Transfers for Service {
         write: WriteContext,
         target: TicketTarget,
     ) -> BackendResult<Written<Changed<()>>> {
-        self.on_tickets(write, target, |step| self.withdraw(step)).await
+        self.on_tickets(write, target, Purpose::Transfer, |step| self.withdraw(step)).await
     }
 
     async fn reissue_ticket(
@@ -58,10 +59,11 @@ impl Transfers for Service {
         write: WriteContext,
         target: TicketTarget,
     ) -> BackendResult<Written<Changed<()>>> {
-        self.on_tickets(write, target, |step| self.reissue(step)).await
+        self.on_tickets(write, target, Purpose::NewCode, |step| self.reissue(step)).await
     }
 
-    /// The seller has seen the person, so the limits for owners do not apply.
+    /// The seller has seen the person, so the limits for owners do not apply. A bundle's own ticket
+    /// stands for its seat whoever holds it, and a date's ticket for those of its holder.
     async fn replace_code(
         &self,
         write: WriteContext,
@@ -69,7 +71,8 @@ impl Transfers for Service {
     ) -> BackendResult<Written<Changed<()>>> {
         check_role(write.caller, Role::Seller)?;
         let replace = |TicketStep { write, ticket, named, all_dates }| {
-            let action = TicketAction::Reissue { ticket: ticket.id, user: named.user, all_dates };
+            let user = if named.bundle.is_some() { named.user } else { ticket.user };
+            let action = TicketAction::Reissue { ticket: ticket.id, user, all_dates };
             let event = ticket.event;
             self.staff_write(
                 write,
@@ -77,7 +80,7 @@ impl Transfers for Service {
                 SeatCommand::Ticket { request: write.request, event, action },
             )
         };
-        self.on_tickets(write, target, replace).await
+        self.on_tickets(write, target, Purpose::NewCode, replace).await
     }
 
     async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
@@ -109,7 +112,10 @@ impl Transfers for Service {
         target: TicketTarget,
     ) -> BackendResult<Written<Changed<TicketView>>> {
         let account = self.confirmed_account(write.cx, write.caller).await?;
-        match self.on_tickets(write, target, |step| self.accept(step, &account)).await {
+        match self
+            .on_tickets(write, target, Purpose::Transfer, |step| self.accept(step, &account))
+            .await
+        {
             Err(Failure::NotFound(_)) => Err(Failure::NotFound("offer")),
             other => other,
         }

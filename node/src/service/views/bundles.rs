@@ -10,7 +10,6 @@ use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::bundles::BundleTerms;
 use boxoffice_ledger::model::questions::Question;
-use boxoffice_ledger::model::ticket_types::TicketType;
 use strum::VariantArray;
 
 use crate::service::Service;
@@ -89,13 +88,6 @@ fn escapes(term: Term, bundle: &Side, date: &Side) -> bool {
         Term::MinAge => bundle.event.min_age < date.event.min_age,
         Term::Questions => required(&date.event)
             .any(|asked| !required(&bundle.event).any(|own| own.asks_same_as(asked))),
-        Term::TicketTypes => {
-            let is_known = |own: &TicketType| {
-                let mut types = other.ticket_types.iter();
-                types.any(|known| (&known.name, &known.gate_note) == (&own.name, &own.gate_note))
-            };
-            !own.ticket_types.iter().filter(|own| own.is_active).all(is_known)
-        }
         Term::Transfer => !other.entry.transfer,
         Term::PerUserLimit => {
             other.per_user_limit > 0 && !(1..=other.per_user_limit).contains(&own.per_user_limit)

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use boxoffice_ledger::command::{Event, RefundPolicy};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::model::bundles::{BundleTerms, Places};
 use boxoffice_ledger::model::orders::Order;
@@ -69,7 +70,10 @@ fn violation(bundle: &EventSale, date: &EventSale, known: DateStatus) -> Option<
     let lent = loan.map_or(0, |loan| loan.places.count());
     let capacity = bundle.bundle_status()?.capacity;
     let has_borrowed = bundle.bundle_status()?.phase != BundlePhase::Borrowing;
-    let is_behind = bundle.bundle_steps(Timestamp(0)).iter().any(|step| step.target == date.id());
+    let is_behind = bundle
+        .bundle_steps(Timestamp(0), FeatureLevel::newest())
+        .iter()
+        .any(|step| step.target == date.id());
     if (known.offered.is_some() && loan.is_none())
         || (has_borrowed && lent < capacity)
         || (is_ended && !bundle.is_bundle_stopped())

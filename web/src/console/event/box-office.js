@@ -261,7 +261,7 @@ function Choice({ sale, held, moved, exchange }) {
       }),
     )}
     ${subscribed && old && old.ownSeats.size > 0 && html`
-      <${OldSeats} of=${subscribed} seats=${[...old.ownSeats]} ...${{ blocks, setBlocks }} />
+      <${OldSeats} count=${old.ownSeats.size} ...${{ blocks, setBlocks }} />
     `}
     <${Action} look="button" run=${isMove ? move : hold}>
       ${t(isMove ? moveText : "c-continue", { count: picked || best })}

@@ -29,6 +29,8 @@ class StaffSelection {
      * @type {Set<number>}
      */
     this.lent = new Set();
+    /** Lent seats can be chosen to block them, but not to sell them. */
+    this.takesLent = false;
   }
 
   /** @param {number} seat */
@@ -55,12 +57,14 @@ class StaffSelection {
   }
 
   /**
-   * Seats that are held, sold or lent are left out.
+   * Seats that are held or sold are left out.
    * @param {number[]} seats
    */
   add(seats) {
     for (const seat of seats)
-      if ([FREE, BLOCKED].includes(this.sale.seats.states[seat]) && !this.isLent(seat))
+      if (
+        this.isLent(seat) ? this.takesLent : [FREE, BLOCKED].includes(this.sale.seats.states[seat])
+      )
         this.chosen.add(seat);
     this.sale.notify([]);
   }

@@ -113,7 +113,9 @@ function LeftOut({ from, renewals: { skipped, without_address: unreachable } }) 
       ${buyer.name || buyer.email || t("c-order", { receipt })}
     </a>
   `;
-  const rows = skipped.map((one) => [link(one), one.place, t(`c-renew-${one.reason}`)]);
+  const why = (/** @type {(typeof skipped)[0]} */ { reason, instead: place }) =>
+    [t(`c-renew-${reason}`), place && t("c-renew-instead", { place })].filter(Boolean).join(". ");
+  const rows = skipped.map((one) => [link(one), one.place, why(one)]);
   const head = [t("field-name"), t("c-places"), t("c-reason")];
   const title = t("c-renew-skipped", { count: rows.length });
   return html`

@@ -1,5 +1,5 @@
 // Reservations at the box office: find one by its name in any date of a series, then sell
-// or release its seats.
+// or release its seats, or extend it.
 
 import { ApiError } from "../../shared/api.js";
 import { dateLabel, isOver, shortDeadline } from "../../shared/format.js";
@@ -10,9 +10,9 @@ import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { hasStopped } from "../bundles/loans.js";
 import { read, useList, useLoad, useRead, write } from "../data.js";
-import { Action, Ask, Copy, Input, ListEnd, State, Table } from "../parts.js";
+import { Action, Ask, Copy, Fields, Input, ListEnd, State, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
-import { Parser } from "../values.js";
+import { localOf, Parser } from "../values.js";
 import { placeOf, placesOf } from "./print.js";
 import { Renewals } from "./renewals.js";
 
@@ -223,6 +223,32 @@ export function Reservations({ event, list, show }) {
 }
 
 /**
+ * Moves the deadline of a reservation.
+ * @param {{path: string, end: string, zone: string, close: () => void}} props `path` is that of
+ *   the reservation
+ */
+function Extend({ path, end, zone, close }) {
+  const deadline = {
+    name: "expires_at",
+    type: "datetime-local",
+    label: t("c-reserved-until"),
+    hint: t("c-extend-reservation-text"),
+    defaultValue: localOf(end, zone),
+    required: true,
+    wide: true,
+  };
+  const send = async (/** @type {Record<string, string>} */ values) => {
+    const parse = new Parser("", zone);
+    const later = parse.done(parse.time("expires_at", values.expires_at, true)) ?? "";
+    if (Date.parse(later) <= Date.parse(end)) throw new Error(t("c-extend-reservation-later"));
+    await write("POST", `${path}/extend`, { expires_at: later });
+    close();
+    announce(t("command-done"));
+  };
+  return html`<${Fields} submit=${t("c-extend-reservation")} fields=${[deadline]} send=${send} />`;
+}
+
+/**
  * The dialog that sells or releases the ticked seats of a reservation.
  * @param {{
  *   event: FullEvent,
@@ -287,6 +313,14 @@ export function Collect({ event, reservation, held, close }) {
         ${hold && !isOnline
           ? html`<p>${t("c-being-sold")}</p><${Action} run=${resume}>${t("c-resume-sale")}<//>`
           : choice}
+        ${reservation.expires_at && event.state !== "cancelled" && html`
+          <${Extend}
+            path="${path}/reservation/${id}"
+            end=${reservation.expires_at}
+            zone=${event.time_zone}
+            close=${close}
+          />
+        `}
         ${link && event.state !== "cancelled" && html`
           <${Copy}
             look="button outline"

@@ -30,6 +30,7 @@ const allocationField = () => ({
 export function Seats({ event, status }) {
   const { sale, error, load } = useStaffSale(event);
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
+  sale.selection.takesLent = true;
   return html`
     ${sale.model.count > 0 && html`
       <div class="with-side">
@@ -60,7 +61,8 @@ function Selected({ sale }) {
   const inState = (/** @type {number} */ state) =>
     [...selection.chosen].filter((seat) => seats.states[seat] === state && !isKept.has(seat));
   const free = inState(FREE);
-  const blocked = inState(BLOCKED);
+  const blocked = inState(BLOCKED).filter((seat) => !selection.isLent(seat));
+  const open = [...free, ...inState(BLOCKED).filter((seat) => selection.isLent(seat))];
   const send = (/** @type {string} */ route, /** @type {object} */ body) =>
     write("POST", `/event/${event.id}/${route}`, body).then(() => selection.clear());
   /**
@@ -88,7 +90,7 @@ function Selected({ sale }) {
           ${t("c-reserved-for", { name: nameOf(one) })}
         </a>
       `)}
-      ${command(t("c-block", { count: free.length }), "block", { action: "block", seats: free }, [
+      ${command(t("c-block", { count: open.length }), "block", { action: "block", seats: open }, [
         reasonField(),
       ])}
       ${command(

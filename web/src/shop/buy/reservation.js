@@ -114,12 +114,15 @@ function Places({ event, token, places, levels, read }) {
     if (notice && "error" in notice) throw notice.error;
   };
 
-  const { expires_at: expires, is_renewal: isRenewal } = places;
+  const { expires_at: expires, prices_until: pricesEnd, is_renewal: isRenewal } = places;
   return html`
     <div class="reservation">
       <h2>${t(isRenewal ? "reserved-renewal" : "reserved-title")}</h2>
       ${expires && html`
         <p><b>${t("reserved-until", { date: longDeadline(expires, event.time_zone) })}</b></p>
+      `}
+      ${pricesEnd && html`
+        <p>${t("reserved-prices-until", { date: longDeadline(pricesEnd, event.time_zone) })}</p>
       `}
       <${Form} submit=${t("to-payment")} send=${send}>
         <ul>

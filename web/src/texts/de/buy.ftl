@@ -161,6 +161,7 @@ waitlist-offer = Du bist dran. { $count ->
 reserved-title = Deine Reservierung
 reserved-renewal = Verlängere deine Plätze
 reserved-until = Für dich reserviert bis { $date }.
+reserved-prices-until = Diese Preise gelten bis { $date }. Danach ändern sie sich.
 reserved-rest = Plätze, die du weglässt, bleiben reserviert. Du kannst sie mit demselben Link bezahlen.
 reserved-choose = Wähle mindestens einen Platz.
 reserved-account = Du hast ein Konto?

@@ -101,7 +101,6 @@ c-differences-of-date = Die Bedingungen dieses Termins weichen von denen dieser 
 c-differs-tax_ppm = Steuersatz
 c-differs-min_age = Mindestalter
 c-differs-questions = Pflichtfragen
-c-differs-ticket_types = Ticketarten
 c-differs-transfer = Verbot der Weitergabe
 c-differs-per_user_limit = Limit pro Person
 c-differs-queue = Warteschlange
@@ -144,16 +143,12 @@ c-error-wrong_state-nothing_to_return = Diese Termine sind schon erstattet. Prü
 
 c-move-seats = Plätze wechseln
 c-move-subscriber = Ein Ticket aus einem Paket wechselt nur für diesen Termin und nur innerhalb seiner Preisstufe.
-c-old-seats-lent = { $count ->
-    [one] Der alte Platz bleibt an das Paket verliehen und geht am { $date } in den Verkauf. Wenn er defekt ist, sperre ihn dann.
-   *[other] Die alten Plätze bleiben an das Paket verliehen und gehen am { $date } in den Verkauf. Wenn sie defekt sind, sperre sie dann.
-}
 c-old-seats-block = { $count ->
     [one] Alten Platz sperren
    *[other] Alte Plätze sperren
 }
 c-old-seats-block-text = { $count ->
-    [one] Sonst geht er sofort in den Verkauf.
-   *[other] Sonst gehen sie sofort in den Verkauf.
+    [one] Sonst geht er in den Verkauf, sobald ihn das Paket nicht mehr braucht.
+   *[other] Sonst gehen sie in den Verkauf, sobald das Paket sie nicht mehr braucht.
 }
 c-error-wrong_state-from_bundle = Solange das Paket verkauft wird, können seine Tickets nur von Sitzplatz zu Sitzplatz wechseln.

@@ -309,5 +309,5 @@ c-warning-no_time_for_exchanges = Für einen Umtausch bleibt keine Zeit. Die Fri
 c-warning-no_time_for_single_tickets = Der erste Termin hat weniger als einen Tag, um die zurückgegebenen Plätze zu verkaufen. Wähle in den Einstellungen bei „Freie Plätze gehen zurück“ eine frühere Zeit.
 c-warning-bundle_ends_early = Das Verkaufsende eines Pakets verschiebt sich nicht mit diesem Termin.
 c-warning-differs_from_date = Die Bedingungen eines Pakets weichen von denen eines Termins ab.
-c-warning-renewals_cut_short = Offene Reservierungen enden jetzt früher als angekündigt. Sag den Betroffenen Bescheid, oder wähle einen späteren Zeitpunkt.
+c-warning-renewals_cut_short = Offene Reservierungen enden jetzt früher als angekündigt. Wer einen Link zum Verlängern bekommen hat, erhält eine E-Mail. Sag allen anderen Bescheid.
 c-warning-renewals_open = Es sind noch Verlängerungen offen, und sie zahlen den Tagespreis. Mit dieser Regel kann jede Verlängerung den Preis der nächsten erhöhen.

@@ -276,6 +276,23 @@ renewal =
     { $dates }
     .subject = Verlängere deine Plätze für { $name }
     .button = Plätze verlängern
+renewal-price = { $price } bis { $until }
+renewal-sooner =
+    Wir können deine Plätze für „{ $name }“ nur bis { $until } freihalten. Das ist früher als angekündigt, und es tut uns leid.
+
+    Wenn du noch nicht verlängert hast, öffne bis dahin diesen Link und bezahle:
+
+    { $link }
+    .subject = Neue Frist für deine Plätze für { $name }
+    .button = Plätze verlängern
+renewal-ended =
+    Der Verkauf von „{ $name }“ wurde früher beendet als angekündigt, und es tut uns leid. Plätze, die du nicht verlängert hast, sind nicht mehr für dich reserviert.
+
+    Frag an der Kasse, ob es sie noch für einzelne Termine gibt.
+    .subject = Deine Reservierung für { $name } ist beendet
+renewal-cancelled =
+    „{ $name }“ ist abgesagt, deshalb gibt es nichts zu verlängern. Deine Reservierung ist beendet, und für ihre Plätze hast du nichts bezahlt.
+    .subject = { cancelled.subject }
 only-lent-left =
     Für diesen Termin kann niemand ein Ticket kaufen, obwohl { $count ->
         [one] ein Platz unverkauft ist

@@ -161,6 +161,7 @@ waitlist-offer = It’s your turn. { $count ->
 reserved-title = Your reservation
 reserved-renewal = Renew your places
 reserved-until = Reserved for you until { $date }.
+reserved-prices-until = These prices apply until { $date }, and then they change.
 reserved-rest = The places that you leave out stay reserved. You can pay for them with the same link.
 reserved-choose = Choose at least one place.
 reserved-account = Do you have an account?

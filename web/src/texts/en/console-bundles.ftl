@@ -101,7 +101,6 @@ c-differences-of-date = This date’s terms differ from those of these bundles:
 c-differs-tax_ppm = tax rate
 c-differs-min_age = minimum age
 c-differs-questions = required questions
-c-differs-ticket_types = ticket types
 c-differs-transfer = ban on transfers
 c-differs-per_user_limit = limit per buyer
 c-differs-queue = queue
@@ -144,16 +143,12 @@ c-error-wrong_state-nothing_to_return = These dates are already refunded. Check 
 
 c-move-seats = Change seats
 c-move-subscriber = A ticket from a bundle moves only for this date, and only within its price level.
-c-old-seats-lent = { $count ->
-    [one] The old seat stays lent to the bundle, and goes on sale on { $date }. If it is broken, block it then.
-   *[other] The old seats stay lent to the bundle, and go on sale on { $date }. If they are broken, block them then.
-}
 c-old-seats-block = { $count ->
     [one] Block the old seat
    *[other] Block the old seats
 }
 c-old-seats-block-text = { $count ->
-    [one] Otherwise it goes on sale at once.
-   *[other] Otherwise they go on sale at once.
+    [one] Otherwise it goes on sale as soon as the bundle no longer needs it.
+   *[other] Otherwise they go on sale as soon as the bundle no longer needs them.
 }
 c-error-wrong_state-from_bundle = While the bundle is on sale, its tickets can only move from seat to seat.

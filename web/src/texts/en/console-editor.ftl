@@ -309,5 +309,5 @@ c-warning-no_time_for_exchanges = Buyers have no time for exchanges. The deadlin
 c-warning-no_time_for_single_tickets = The first date has less than a day to sell the seats that return. Set “Unsold seats return” to an earlier time, under Settings.
 c-warning-bundle_ends_early = The end of a bundle’s sale does not move with this date.
 c-warning-differs_from_date = A bundle’s terms differ from those of a date.
-c-warning-renewals_cut_short = Open reservations now end sooner than their buyers were told. Tell them, or choose a later time.
+c-warning-renewals_cut_short = Open reservations now end sooner than their buyers were told. Subscribers get an e-mail. Tell callers yourself.
 c-warning-renewals_open = Renewals are still open, and pay the price of the day. With this policy, each renewal can raise the price of the next.

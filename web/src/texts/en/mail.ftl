@@ -262,6 +262,23 @@ renewal =
     { $dates }
     .subject = Renew your places for { $name }
     .button = Renew your places
+renewal-price = { $price } until { $until }
+renewal-sooner =
+    We can keep your places for { $name } only until { $until }. That is sooner than we told you, and we are sorry.
+
+    If you have not renewed them yet, open this link by then, and pay:
+
+    { $link }
+    .subject = A new deadline for your places for { $name }
+    .button = Renew your places
+renewal-ended =
+    The sale of { $name } has ended sooner than we told you, and we are sorry. Places that you have not renewed are no longer reserved for you.
+
+    Ask the box office whether they are still free for single dates.
+    .subject = Your reservation for { $name } has ended
+renewal-cancelled =
+    { $name } is cancelled, so there is nothing to renew. Your reservation has ended, and you have paid nothing for its places.
+    .subject = { cancelled.subject }
 only-lent-left =
     Fans cannot buy a ticket for this date, although { $count ->
         [one] one place is

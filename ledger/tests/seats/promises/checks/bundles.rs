@@ -2,10 +2,10 @@
 //! Seats that the bundle cannot sell go back to the dates.
 
 use boxoffice_ledger::command::{BundleAction, SeatCommand};
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::ids::{EventId, TicketId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::bundles::BundleOrigin;
-use boxoffice_ledger::model::orders::{Order, Ticket};
+use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::SeatState;
@@ -21,6 +21,8 @@ pub fn check_step(step: &Step<'_>) -> Checked {
         require!(!step.is_refused(), "a step of a bundle succeeds", "{action:?}");
     }
 
+    check_blocks(step)?;
+
     let Some(terms) = step.before.bundle() else { return Ok(()) };
     let taken = |sale: &EventSale| sale.totals().held + sale.totals().sold;
     let until = terms.until.max(step.after.bundle().unwrap().until);
@@ -30,6 +32,23 @@ pub fn check_step(step: &Step<'_>) -> Checked {
         "{} places are taken",
         taken(step.after)
     );
+    Ok(())
+}
+
+/// A step that names blocked seats leaves none of them on sale, and no step lifts a block.
+fn check_blocks(step: &Step<'_>) -> Checked {
+    let SeatCommand::Bundle { action, .. } = step.command else { return Ok(()) };
+    let blocked = |sale: &EventSale| {
+        Vec::from_iter(sale.current_terms().blocked.into_iter().flat_map(|(seats, _)| seats))
+    };
+    let mut seats = blocked(step.before);
+    if let BundleAction::EndLoan { bundle, blocked: Some(named) } = action
+        && let Some(loan) = step.before.loan(*bundle).filter(|loan| !loan.is_ended)
+    {
+        seats.extend(named.iter().filter(|seat| loan.places.has_seat(**seat)).map(|seat| seat.0));
+    }
+    let after = blocked(step.after);
+    require!(seats.iter().all(|seat| after.contains(seat)), "a block outlasts a loan", "{seats:?}");
     Ok(())
 }
 
@@ -86,9 +105,8 @@ fn check_tickets(theatre: &Theatre, bundle: &EventSale, order: &Order, date: Eve
     let is_issued = |one: &&Order| {
         one.user == order.user && one.bundle.as_ref().is_some_and(|of| of.order == order.id)
     };
-    let face = |sale: &EventSale, ticket: &Ticket| {
-        let known = ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number));
-        (ticket.place, known.map(|known| known.name.clone()))
+    let type_of = |sale: &EventSale, id: TicketId| {
+        sale.ticket(id).unwrap().type_name(sale.terms()).map(str::to_owned)
     };
     let terms = bundle.bundle().unwrap();
     for (ordinal, (id, bought)) in order.tickets().enumerate() {
@@ -103,11 +121,11 @@ fn check_tickets(theatre: &Theatre, bundle: &EventSale, order: &Order, date: Eve
             .map(|(id, ticket)| {
                 let is_moved = theatre.books.moved.contains(&id);
                 let place = if is_moved { bought.place } else { ticket.place };
-                (face(sale, &Ticket { place, ..*ticket }), ticket.price)
+                (place, type_of(sale, id), ticket.price)
             })
             .collect();
         require!(
-            issued == [(face(bundle, bought), 0)],
+            issued == [(bought.place, type_of(bundle, id), 0)],
             "a bundle has exactly one ticket for each date that was not returned",
             "{} has {issued:?} on date {}",
             ticket_name(id),
@@ -128,6 +146,15 @@ fn check_date(theatre: &Theatre, date: Date) -> Checked {
                 "{} is valid",
                 ticket_name(id)
             );
+        }
+    }
+
+    for loan in sale.loans().filter(|loan| !loan.is_ended && !theatre.dates.is_cancelled(date)) {
+        let bundle = theatre.dates.sale(number_of(loan.bundle));
+        let blocked = sale.current_terms().blocked.into_iter().flat_map(|(seats, _)| seats);
+        for seat in blocked.map(SeatIndex).filter(|seat| loan.places.has_seat(*seat)) {
+            let is_on_sale = bundle.seat_state(seat) == Some(SeatState::Available);
+            require!(!is_on_sale, "a bundle offers no seat that a date has blocked", "{seat:?}");
         }
     }
 

@@ -14,7 +14,7 @@ use crate::render::{order_name, seat_name};
 use crate::script::ticket_id;
 
 /// Each with its weight.
-pub(super) const MOVES: [(usize, Move); 12] = [
+pub(super) const MOVES: [(usize, Move); 13] = [
     (14, work),
     (7, repeat),
     (8, buy),
@@ -27,6 +27,7 @@ pub(super) const MOVES: [(usize, Move); 12] = [
     (3, give_back),
     (4, move_subscriber),
     (2, play_date),
+    (4, block_lent_seat),
 ];
 
 /// The dates sell a little first, so that they lend different seats.
@@ -162,6 +163,22 @@ fn give_back(turn: &mut Turn<'_>) -> Option<()> {
         _ => format!("giveback {}", turn.seats(1, SeatState::Available)?),
     };
     turn.request(format!("audited {line}"));
+    Some(())
+}
+
+/// At a date or in the bundle. Staff often change their minds.
+fn block_lent_seat(turn: &mut Turn<'_>) -> Option<()> {
+    choose_bundle(turn)?;
+    let bundle = turn.date;
+    let seat = turn.seats(1, SeatState::Available)?;
+    turn.date = turn.pick([bundle, DATES[0], DATES[2]]);
+    turn.request(format!("audited block {seat}"));
+    if turn.one_in(2) {
+        turn.actions.push(Action::WorkOnBundle(bundle));
+    }
+    if turn.one_in(2) {
+        turn.request(format!("audited unblock {seat}"));
+    }
     Some(())
 }
 

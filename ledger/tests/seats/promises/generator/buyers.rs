@@ -125,6 +125,9 @@ pub(super) fn wait_for_seats(turn: &mut Turn<'_>) -> Option<()> {
 
 pub(super) fn choose_types(turn: &mut Turn<'_>, hold: &str, user: u64, count: usize) {
     let mut types = vec![turn.pick(["full", "full", "Child"])];
+    if turn.sale().bundle().is_some() && turn.one_in(2) {
+        types[0] = "Club";
+    }
     types.extend((1..count).map(|_| turn.pick(["Child", "Flat", "Baby", "Baby"])));
     turn.request(format!("types {hold} {} user={user}", types.join(" ")));
 }

@@ -14,14 +14,25 @@ pub(super) fn next(turn: &mut Turn<'_>) -> Option<()> {
     places.extend((places.len() < count).then(|| format!("Floor*{}", count - places.len())));
     let places = places.join(" ");
 
-    match turn.rng.u8(..7) {
+    match turn.rng.u8(..8) {
         0 => turn.request(format!("unreserve {name} {places}")),
         1 => staff::sell_to(turn, 1, &format!("{places} reservation={name}"), count),
         2 => turn.request("expire"),
+        7 => {
+            let expires = turn.theatre.seconds() + turn.pick([20, 900, 1_800]);
+            turn.request(format!("prolong {name} expires={expires}s"));
+        }
         kind => {
             let user = turn.pick(BUYERS);
             let hold = format!("h{}", turn.number);
+            let is_closed = turn.one_in(6);
+            if is_closed {
+                turn.request("close");
+            }
             turn.request(format!("hold {places} user={user} id={hold} reservation={name}"));
+            if is_closed {
+                turn.request("resume");
+            }
             if kind > 4 {
                 buyers::pay(turn, &hold, user);
             }

@@ -71,7 +71,9 @@ pub(super) fn open_sale(turn: &mut Turn<'_>, create: &str, is_raised: bool) -> O
         if is_raised { turn.pick(["exchange=200", "exchange=200", "exchange=0"]) } else { "" },
         if has_presale { "opens=80s" } else { "" },
     ];
-    turn.request(format!("{create} start=200000s {} {TYPES}", terms.join(" ")));
+    // No date has this type.
+    let own = if create.starts_with("bundle") { "type=Club:80%" } else { "" };
+    turn.request(format!("{create} start=200000s {} {TYPES} {own}", terms.join(" ")));
     turn.request("dates v=1 start=200000s");
     turn.request("open");
     if has_presale && turn.one_in(2) {
