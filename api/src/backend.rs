@@ -50,6 +50,7 @@ pub use cluster::status::*;
 pub use media::*;
 pub use payments::orders::*;
 pub use payments::pay::*;
+pub use payments::printed_number::*;
 pub use payments::questions::*;
 pub use payments::records::*;
 pub use payments::refund::*;

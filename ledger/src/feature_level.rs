@@ -17,6 +17,7 @@
 //! Level 3 replaces the price policy `demand`: see `seats/booking/demand.rs`. Its payments name
 //! the total that was shown, its holds why they ended, and its notices the refund that they report.
 //! A tier sells its number of places: see `seats/booking/tier_counts.rs`.
+//! A postponement can keep the entries of its event.
 //! Refunds wait for the house's balance, and no debt is closed during a dispute.
 //! It also lets guests join the account that has proved their address: see `accounts/proofs.rs`.
 

@@ -27,6 +27,7 @@ pub mod wallet;
 
 use boxoffice_api::backend::{EventView, TicketView};
 use boxoffice_ledger::command::{Event, Venue};
+use boxoffice_ledger::model::orders::Receipt;
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
@@ -42,6 +43,8 @@ pub struct Printed<'a> {
     pub name: Option<&'a str>,
     /// The name of the bundle for which it was issued.
     pub bundle: Option<&'a str>,
+    /// The receipt number of its order, or of its bundle's.
+    pub receipt: Option<Receipt>,
     /// The gates to go to, if only some admit it.
     pub gates: &'a [String],
     pub event: &'a Event,
@@ -66,6 +69,7 @@ impl<'a> Printed<'a> {
             ticket: &view.ticket,
             name: view.name.as_deref(),
             bundle: view.bundle.as_ref().map(|bundle| bundle.name.as_str()),
+            receipt: view.receipt,
             gates: &view.gates,
             event,
             venue,

@@ -14,13 +14,22 @@ export { DESKTOP, heading, PHONE, press } from "./devices.mjs";
 
 const AXE = readFileSync(new URL("../node_modules/axe-core/axe.min.js", import.meta.url), "utf8");
 
+const OPENAPI = readFileSync(new URL("../../docs/openapi.json", import.meta.url), "utf8");
+/** A name of one word, such as "until", is also English. The API's messages put it in backticks. */
+const API_NAMES = new Set(OPENAPI.match(/(?<=")[a-z]+(_[a-z0-9]+)+(?=": \{)/g));
+/** What no page may show, as the source of a regular expression. */
+const RAW_VALUE = ["undefined", "NaN\\b", "\\[object \\w+\\]", "Invalid Date", "`[\\w.]+`"]
+  .concat(`\\b(?:${[...API_NAMES].join("|")})\\b`)
+  .join("|");
+
 let browser;
 after(async () => (await browser)?.close());
 
 /**
  * A test whose body gets `device(options)`, which opens a page in a new browser profile. The test
  * fails on any error in a page or its console, such as a missing text or something that the content
- * security policy refuses. Each page lacks the functions that iOS 15 lacks.
+ * security policy refuses. It also fails if any page shows `undefined`, `NaN` or the name of an API
+ * field. Each page lacks the functions that iOS 15 lacks.
  */
 export function scenario(name, body, testOptions = {}) {
   test(name, testOptions, async () => {
@@ -29,14 +38,17 @@ export function scenario(name, body, testOptions = {}) {
     const device = async (options) => {
       const page = await openPage(await (browser ??= launch()), options);
       await page.addInitScript(removeNewFunctions);
+      await page.context().addInitScript(reportRawValues, RAW_VALUE);
       page.on("pageerror", (error) => complaints.push(error.stack));
-      page.on(
-        "console",
-        (line) =>
-          line.type() === "error" &&
-          !line.text().startsWith("Failed to load resource") &&
-          complaints.push(line.text()),
-      );
+      page
+        .context()
+        .on(
+          "console",
+          (line) =>
+            line.type() === "error" &&
+            !line.text().startsWith("Failed to load resource") &&
+            complaints.push(line.text()),
+        );
       pages.push(page);
       return page;
     };
@@ -54,6 +66,44 @@ export function scenario(name, body, testOptions = {}) {
         await page.context().close();
       }
     }
+  });
+}
+
+/**
+ * A script for `addInitScript`, which logs an error as soon as a page has a raw value, however
+ * briefly. The API's documentation and text that is marked as code are about such names.
+ */
+function reportRawValues(source) {
+  if (/^\/(docs|problem)/.test(location.pathname)) return;
+  const pattern = new RegExp(source);
+  const attributes = ["aria-label", "alt", "title", "placeholder", "data-label"];
+  const reported = new Set();
+  const check = (text) => {
+    const found = pattern.exec(text ?? "")?.[0];
+    if (!found || reported.has(text)) return;
+    reported.add(text);
+    console.error(`${location.pathname} shows ${found}: ${text}`);
+  };
+  const checkAttributes = (element) =>
+    attributes.forEach((name) => check(element.getAttribute(name)));
+  const visit = (node) => {
+    if ((node.closest ? node : node.parentElement)?.closest("code, script, style")) return;
+    if (node.nodeType === Node.TEXT_NODE) check(node.data);
+    if (node.nodeType === Node.ELEMENT_NODE) checkAttributes(node);
+    node.childNodes.forEach(visit);
+  };
+  new MutationObserver((changes) => {
+    for (const { type, target, addedNodes } of changes) {
+      if (type === "attributes") checkAttributes(target);
+      else (type === "childList" ? addedNodes : [target]).forEach(visit);
+    }
+    for (const input of document.querySelectorAll("input:not([readonly], [type=password])"))
+      check(/** @type {HTMLInputElement} */ (input).value);
+  }).observe(document, {
+    subtree: true,
+    childList: true,
+    characterData: true,
+    attributeFilter: attributes,
   });
 }
 

@@ -149,13 +149,14 @@ test("an expired token is renewed once", async () => {
 test("problems become readable messages", () => {
   assert.match(explain(402, { code: "payment_declined" }), /still held/);
   const errors = [
-    { pointer: "/terms/sales_end", detail: "must be in the future" },
-    { pointer: "/seats/0", detail: "is sold." },
-    { detail: "too short" },
+    { pointer: "/terms/sales_end", code: "invalid", detail: "must be before `until`" },
+    { pointer: "/name", code: "too_long", detail: "must have at most 120 characters" },
+    { pointer: "/areas/0/quantity", code: "out_of_range", detail: "must be from 1 to 50" },
   ];
   assert.equal(
     explain(422, { code: "validation_failed", errors }),
-    "Sales end: must be in the future. Seats: is sold. too short.",
+    "An entry is not valid. Check it, and try again. Use at most 120 characters. " +
+      "Enter a number from 1 to 50.",
   );
   assert.match(
     explain(422, {
@@ -165,7 +166,7 @@ test("problems become readable messages", () => {
     /too easy to guess/,
   );
   assert.match(explain(409, { code: "limit_reached", limit: 6, current: 6 }), /6 tickets/);
-  assert.equal(explain(418, { code: "new_code", detail: "Because." }), "Because.");
+  assert.match(explain(418, { code: "new_code", detail: "Because." }), /did not work/);
   assert.match(explain(502, {}), /try again/i);
 });
 

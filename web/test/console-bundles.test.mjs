@@ -59,6 +59,10 @@ test("the fixed amount of a ticket type is for all dates, and not for one", () =
     [undefined, 1600],
   );
   assert.deepEqual(body.prices, [3200, 3200]);
+
+  // Students pay half on the dates, and no more than that of a lower price.
+  const cheap = bundleBody({ ...blankBundle(dates, [], true), prices: [, "14"] }, choice).body;
+  assert.equal(cheap.ticket_types[1].amount, 700);
 });
 
 test("a bundle needs two dates and a place", () => {

@@ -1,10 +1,12 @@
-// A series in the console: repeated weeks, changes of later dates, and the takings of a month.
+// A series in the console: repeated weeks, changes of later dates, and the takings of a month. Also
+// the changes of two people to one date.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./english.mjs";
 import { blankForm, questionForm } from "../src/console/editor/form.js";
+import { merged } from "../src/console/editor/merge.js";
 import { linesOf, monthsAcross, totalsOf } from "../src/console/month.js";
 import { applied, sharedChanges } from "../src/console/series/changes.js";
 import { nextWeek } from "../src/console/values.js";
@@ -139,4 +141,63 @@ test("a later date keeps its own ids when a question is reworded or moved", () =
   const dinner = questionForm({ id: 2, label: "Dinner", first_label: "Mael" });
   assert.equal(carried([meal, age], own.with(2, dinner), true), "0 Talk, 1 Age, 2 Meal");
   assert.equal(carried([meal, age], own.with(2, dinner)), undefined);
+});
+
+const fixedType = (name, value) => ({ name, unit: "amount", value, active: true });
+const asked = (id, label) => questionForm({ id, label });
+const opened = {
+  ...blankForm("Europe/Berlin"),
+  types: [fixedType("Child", "10"), fixedType("Student", "15")],
+  questions: [asked(1, "Meal"), asked(2, "Needs")],
+  images: [{ id: "a" }, { id: "b" }],
+};
+const joined = (own, theirs) => merged(opened, { ...opened, ...own }, { ...opened, ...theirs });
+
+test("changes of different items and fields both stay", () => {
+  const own = {
+    types: [...opened.types, fixedType("Senior", "12")],
+    questions: [...opened.questions.toReversed(), asked(undefined, "Parking")],
+    images: [{ id: "b" }],
+    refunds: { ...opened.refunds, hours: "24" },
+  };
+  const theirs = {
+    types: [fixedType("Child", "8"), fixedType("Student", "15"), fixedType("Carer", "0")],
+    questions: [asked(1, "Dinner"), asked(2, "Needs"), asked(3, "Age")],
+    images: [...opened.images, { id: "c" }],
+    refunds: { ...opened.refunds, percent: "5" },
+  };
+  const { form, conflicts } = joined(own, theirs);
+  assert.deepEqual(conflicts, []);
+  assert.deepEqual(form.types, [...theirs.types, fixedType("Senior", "12")]);
+  assert.deepEqual(
+    form.questions.map(({ label }) => label),
+    ["Needs", "Dinner", "Parking", "Age"],
+  );
+  assert.deepEqual(form.images, [{ id: "b" }, { id: "c" }]);
+  assert.deepEqual([form.refunds.hours, form.refunds.percent], ["24", "5"]);
+});
+
+test("where both have changed the same, the colleague's value stays and its field is named", () => {
+  const { form, conflicts } = joined(
+    {
+      name: "Own",
+      description: "Own",
+      types: [fixedType("Child", "10"), fixedType("Student", "14")],
+    },
+    { name: "Theirs", types: [fixedType("Child", "10"), fixedType("Student", "16")] },
+  );
+  assert.deepEqual(conflicts, ["name", "types/1/value"]);
+  assert.deepEqual([form.name, form.description, form.types[1].value], ["Theirs", "Own", "16"]);
+});
+
+test("a save whose response was lost is no conflict, and adds nothing twice", () => {
+  const saved = {
+    types: [fixedType("Child", "9.00")],
+    questions: [...opened.questions, asked(3, "Parking")],
+  };
+  const own = {
+    types: [fixedType("Child", "9")],
+    questions: [...opened.questions, asked(undefined, "Parking")],
+  };
+  assert.deepEqual(joined(own, saved), { form: { ...opened, ...saved }, conflicts: [] });
 });

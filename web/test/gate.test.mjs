@@ -273,7 +273,7 @@ test("an entry that a slow node records after the phone has refused it is undone
   await scanner.sync();
   assert.deepEqual(
     writes.map(({ path }) => path),
-    ["scan", "undo"],
+    ["scan", "offline", "undo"],
   );
 });
 
@@ -342,6 +342,7 @@ test("the search ignores case and accents, and takes numbers as a whole", () => 
     ["Rowan O’Neil", "1", "2", 5],
   ];
   const tickets = people.map(([name, row, seat, receipt]) => ({
+    id: id("tkt", receipt),
     name,
     section: "Stalls",
     row,
@@ -366,6 +367,7 @@ test("the search ignores case and accents, and takes numbers as a whole", () => 
   for (const [query, receipts] of Object.entries(cases))
     assert.deepEqual(found(query), receipts, query);
   const seats = ["1", "10"].map((seat) => ({
+    id: id("tkt", 1),
     name: "",
     section: "Stalls",
     row: "A",
@@ -373,6 +375,35 @@ test("the search ignores case and accents, and takes numbers as a whole", () => 
     receipt: "K5F9QZ-7",
   }));
   assert.deepEqual(search(seats, "A10", "row seat"), [seats[1]]);
+});
+
+test("every number on a ticket or a receipt finds the ticket", () => {
+  const standing = { name: "", section: "Floor", row: "", seat: "" };
+  const tickets = [
+    { ...standing, id: "tkt_01k5xw3e9gq8r1m2n4p6s70000", receipt: "0XK3F9-1" },
+    { ...standing, id: "tkt_01k5xw3e9gq8r1m2n4p6s70001", receipt: "0XK3F9-1" },
+    { ...standing, id: "tkt_01k5xw3f00aaaaaaaaaaaa2000", receipt: "0XK3F9-12" },
+    {
+      ...standing,
+      id: "tkt_01k5xw3g00bbbbbbbbbbbb4000",
+      receipt: "0XK2ZZ-7",
+      bundle_order: "ord_01k5xw3g00cccccccccccc6000",
+    },
+  ];
+  for (const [query, expected] of Object.entries({
+    tkt_01k5xw3e9gq8r1m2n4p6s70000: [0],
+    "Ticket tkt_01k5xw3e9gq8r1m2n4p6s70001 (issue 1)": [1],
+    "Order ord_01k5xw3e9gq8r1m2n4p6s70000": [0, 1],
+    "OIK5 XW3F OOAA": [2],
+    p6s70001: [1],
+    "Receipt number: OXK3F9-12": [2],
+    "0xk3f9 1": [0, 1],
+    ord_01k5xw3g00cccccccccccc6000: [3],
+    ord_01k5xw3g00dddddddddddd6000: [],
+  })) {
+    const found = search(tickets, query, "row seat").map((one) => tickets.indexOf(one));
+    assert.deepEqual(found, expected, query);
+  }
 });
 
 test("a door list from after a restore refuses the tickets that it has lost", () => {
@@ -408,7 +439,7 @@ test("names are compared as in the search for events and orders", () => {
   ).match(/^[^#\n].*/gm);
   for (const [query, name, result] of lines.map((line) => line.split(" | "))) {
     const found = search(
-      [{ name, section: "", row: "", seat: "", receipt: "K5F9QZ-1" }],
+      [{ id: id("tkt", 1), name, section: "", row: "", seat: "", receipt: "K5F9QZ-1" }],
       query,
       "",
     );
@@ -531,7 +562,7 @@ test("offline, a ticket at the wrong gate stays unused, and learns its gates", a
   await scanner.sync();
   assert.deepEqual(
     writes.at(-1).scans.map(({ refused }) => refused),
-    [true, true, true, undefined],
+    [true, true, true, true, undefined],
   );
 });
 

@@ -2,6 +2,7 @@
 
 pub mod orders;
 pub mod pay;
+pub mod printed_number;
 pub mod questions;
 pub mod records;
 pub mod refund;

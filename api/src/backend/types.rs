@@ -11,7 +11,7 @@ use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, PerformerId, Request, UserId, VenueId};
 use boxoffice_ledger::model::bundles::BundleTerms;
 use boxoffice_ledger::model::language::Language;
-use boxoffice_ledger::model::orders::{Confirmation, Order};
+use boxoffice_ledger::model::orders::{Confirmation, Order, Receipt};
 use boxoffice_ledger::model::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
@@ -444,6 +444,8 @@ pub struct TicketView {
     pub code: Option<String>,
     /// The name on the ticket, if its event asks for names.
     pub name: Option<String>,
+    /// The receipt number of its order, or of its bundle's. Only drawings have it.
+    pub receipt: Option<Receipt>,
     /// Whether it has a code, and this node can sign a wallet file for it.
     pub has_wallet_file: bool,
     /// The names of the gates to go to, if only some admit it.

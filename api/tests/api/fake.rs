@@ -393,6 +393,7 @@ impl Fake {
             state: TicketState::Issued,
             code: None,
             name: None,
+            receipt: None,
             has_wallet_file: false,
             gates: Vec::new(),
             bundle: None,

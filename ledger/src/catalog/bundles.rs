@@ -225,7 +225,8 @@ fn check_own_terms(bundle: &Event, dates: &[&Event]) -> Check {
     if bundle.terms.refunds.who == RefundWho::Buyer {
         return Err(malformed("/refunds/who", "only staff can refund a bundle"));
     }
-    if (EntryTerms { scans_from: None, ..bundle.terms.entry }) != EntryTerms::default() {
+    let entry = EntryTerms { scans_from: None, kept_at: None, ..bundle.terms.entry };
+    if entry != EntryTerms::default() {
         return Err(malformed("/entry", "the terms of each date apply: change them there"));
     }
     if bundle.terms.exchange.is_some() {

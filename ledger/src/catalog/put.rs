@@ -131,9 +131,7 @@ impl CatalogLedger {
         new.topics = old.as_ref().map(|old| old.topics).unwrap_or_default();
         new.terms.version = old.as_ref().map_or(0, |old| old.terms.version);
         new.terms.entry.scans_from = match &old {
-            Some(old) if provisioned && new.is_postponed_from(old.expected_start()) => {
-                Some(self.now.clock)
-            }
+            Some(old) if provisioned && new.undoes_entries_of(old) => Some(self.now.clock),
             Some(old) => old.terms.entry.scans_from,
             None => None,
         };

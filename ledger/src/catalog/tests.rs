@@ -61,6 +61,10 @@ fn terms(line: &Line<'_>) -> SaleTerms {
         abandoned_holds_max: 0,
         hold_ttl: Millis::from_secs(line.number("ttl", 480)),
         orphan_rule: true,
+        entry: crate::model::tickets::EntryTerms {
+            kept_at: line.text("kept").map(|_| Timestamp(line.number("kept", 0))),
+            ..Default::default()
+        },
         ticket_types: line
             .text("types")
             .map_or_else(Vec::new, |names| names.split(',').map(free_type).collect()),
@@ -280,6 +284,10 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
                 event.known_start.map(|known| format!("{}:{}:{}", event.id.0, event.news, known.0))
             };
             return ledger.unannounced_events().filter_map(news).collect::<Vec<_>>().join(" ");
+        }
+        "show-scans" => {
+            let event = ledger.event(EventId(line.number("id", 0).into())).unwrap();
+            return if event.terms.entry.scans_from.is_some() { "undone" } else { "kept" }.into();
         }
         "show-gates" => return series_gates::show(ledger),
         "show-date" => {

@@ -188,6 +188,7 @@ impl Event {
         self.previous_start = None;
         self.first_start = None;
         self.terms.moves = None;
+        self.terms.entry.kept_at = None;
         self.set_due(Deadline::Refunds, due);
     }
 

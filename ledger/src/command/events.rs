@@ -352,6 +352,12 @@ impl Event {
         self.expected_start() > start.plus(DELAY_MAX)
     }
 
+    /// Whether this version postpones the `old` one, and does not keep its entries.
+    pub fn undoes_entries_of(&self, old: &Self) -> bool {
+        self.is_postponed_from(old.expected_start())
+            && self.terms.entry.kept_at == old.terms.entry.kept_at
+    }
+
     /// Sets how long the event lasts. If it now lasts for more than a day, tickets that admitted
     /// once admit on each day.
     pub fn set_duration(&mut self, duration: Option<Millis>) {

@@ -38,6 +38,7 @@ levels!(SeatCommand {
        Release PayBegin PayFail PayUnknown Confirm Captured Void OutboxAck ExpireReservations;
 } else {
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
+    Self::SetTerms { terms, .. } if terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
     Self::SetSale { action, .. } => action.feature_level(),
     Self::Payment(command) => command.feature_level(),
     Self::Block { action, .. } => action.feature_level(),
@@ -75,6 +76,7 @@ levels!(CatalogCommand {
     Self::PutEvent { event, .. } if event.questions().iter().any(|one| one.first_label.is_some()) => {
         FeatureLevel::THIRD
     }
+    Self::PutEvent { event, .. } if event.terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
     Self::Webhook(command) => command.feature_level(),
     Self::Member(command) => command.feature_level(),
     Self::BackupStatus(command) => command.feature_level(),

@@ -40,7 +40,7 @@ pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
 pub(crate) use refund::{REPEATED, round_to_step};
-pub use returns::{Parts, Return, ShareTotals};
+pub use returns::{DateRefunds, Debt, Parts, Return, ShareTotals};
 
 use super::bundles::BundleOrigin;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};

@@ -119,6 +119,18 @@ impl PromoTerms {
     }
 }
 
+/// Whether a code can be used now, or else the first reason why not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum PromoState {
+    Disabled,
+    Expired,
+    /// The limit of uses, of tickets, or the budget is reached. Holds count.
+    UsedUp,
+    NotStarted,
+    Active,
+}
+
 /// Who uses a code. The node that receives the request has checked the signature.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]

@@ -88,10 +88,14 @@ pub struct EntryTerms {
     /// the ticket is used.
     #[n(4)]
     pub transfer_until: Option<Timestamp>,
-    /// When the event was last postponed by more than [`DELAY_MAX`]. Earlier scans do not count.
-    /// Set only by the catalog.
+    /// When the event was last postponed by more than [`DELAY_MAX`] without its entries. Earlier
+    /// scans do not count. Set only by the catalog.
     #[n(5)]
     pub scans_from: Option<Timestamp>,
+    /// When the event was last postponed with its entries. A postponement keeps them if it comes
+    /// with a new value.
+    #[n(6)]
+    pub kept_at: Option<Timestamp>,
 }
 
 impl Default for EntryTerms {
@@ -106,6 +110,7 @@ impl Default for EntryTerms {
             transfer: true,
             transfer_until: None,
             scans_from: None,
+            kept_at: None,
         }
     }
 }

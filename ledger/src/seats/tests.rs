@@ -426,6 +426,7 @@ fn ticket_scenario() -> Vec<SeatCommand> {
         transfer: false,
         transfer_until: Some(Timestamp(7)),
         scans_from: Some(Timestamp(6)),
+        kept_at: None,
     };
     let scan = |direction, named: Option<(TicketId, u32)>, offline_at| {
         let claim = named.map(|(ticket, epoch)| Claim { event, ticket, epoch });

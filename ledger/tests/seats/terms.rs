@@ -68,6 +68,7 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
         ("out-then-in", _) => terms.entry.reentry = Reentry::OutThenIn,
         ("daily", _) => terms.entry.reentry = Reentry::Daily,
         ("scans-from", value) => terms.entry.scans_from = Some(moment(value)),
+        ("kept-at", value) => terms.entry.kept_at = Some(moment(value)),
         ("stay", _) => terms.entry.transfer = false,
         ("stay-from", value) => terms.entry.transfer_until = Some(moment(value)),
         ("pricing", value) => terms.pricing = value.split('|').map(price::policy).collect(),

@@ -136,7 +136,8 @@ fn place(canvas: &mut Canvas, y: f32, printed: &Printed<'_>) -> f32 {
     column.y
 }
 
-/// What a steward checks: the code, the name, the type and the price. Returns the position below.
+/// What a steward checks: the code, the name, the type, the price and the receipt number. Returns
+/// the position below.
 fn stub(canvas: &mut Canvas, printed: &Printed<'_>) -> f32 {
     let mut column = STUB;
     canvas.symbol(&mut column, printed.symbol);
@@ -145,6 +146,10 @@ fn stub(canvas: &mut Canvas, printed: &Printed<'_>) -> f32 {
         column.y += 2.0;
     }
     for line in type_and_price(printed) {
+        canvas.text(&mut column, BODY, &line);
+    }
+    if let Some(receipt) = printed.receipt {
+        let line = printed.texts.format("receipt-number", &args!(receipt = receipt.to_string()));
         canvas.text(&mut column, BODY, &line);
     }
     column.y

@@ -277,6 +277,7 @@ fn an_independent_reader_reads_the_drawing() {
     let printed = Printed {
         bundle: None,
         name: None,
+        receipt: None,
         texts: &english(),
         ticket: &ticket,
         event: &event,
@@ -348,6 +349,7 @@ fn any_name_and_any_place_give_a_small_page() {
             &[Printed {
                 bundle: None,
                 name: None,
+                receipt: None,
                 texts: &english(),
                 ticket,
                 event: &Event { name, ..event() },
@@ -377,6 +379,7 @@ fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
         let printed = Printed {
             bundle: None,
             name: None,
+            receipt: None,
             texts,
             ticket: &ticket,
             event,
@@ -418,6 +421,7 @@ fn a_ticket_from_a_bundle_names_it_instead_of_a_price() {
     let printed = Printed {
         bundle: Some("The Season"),
         name: None,
+        receipt: None,
         texts: &english(),
         ticket: &TicketRecord { price: 0, ..ticket() },
         event: &event(),

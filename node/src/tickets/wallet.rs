@@ -135,10 +135,12 @@ fn fields(printed: &Printed<'_>, site: &Site) -> Value {
         ("seat", "ticket-seat", ticket.seat_name.as_str()),
         ("name", "wallet-name", printed.name.unwrap_or_default()),
     ]);
+    let receipt = printed.receipt.map(|receipt| receipt.to_string()).unwrap_or_default();
     let back = list(&[
         ("details", "wallet-event", format!("{}\n{starts}", event.name).as_str()),
         ("venue", "wallet-venue", format!("{}\n{address}", venue.name).trim_end()),
         ("ticket", "wallet-ticket", format!("{}\n{}", printed.place(), ticket.id).as_str()),
+        ("receipt", "wallet-receipt", receipt.as_str()),
         ("gates", gate_label, gates.as_str()),
         ("bundle", "wallet-bundle", printed.bundle.unwrap_or_default()),
         ("changes", "wallet-changes", texts.get("wallet-changes.text").as_str()),

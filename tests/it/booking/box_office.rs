@@ -192,6 +192,9 @@ async fn orders_are_sold_found_refunded_and_add_up_to_the_cent() {
     );
     let managed = shop::managed_events(&staff, |one| one["id"] == event.as_str()).await;
     assert_eq!(managed[0]["revenue"]["amount"], 8000);
+    let seller = cluster().client(2, Role::Seller);
+    let listed = shop::managed_events(&seller, |one| one["id"] == event.as_str()).await;
+    assert_eq!(listed[0].get("revenue"), None, "sellers may read no reports");
     let rows = export(&staff, &format!("/event/{event}/order")).await;
     let sum = |column: usize| {
         rows.iter()

@@ -60,6 +60,13 @@ async fn an_address_finds_the_orders_of_its_account_its_guests_and_the_counter()
 
     assert_eq!(search(&seller, ticket).await, [id(&given)]);
     assert!(search(&seller, "ord_01k5xw3e9gq8r1m2n4p6s70000").await.is_empty());
+    let receipt = at_counter["receipt"].as_str().expect("a receipt number");
+    for typed in [receipt.to_owned(), receipt.to_lowercase().replace('-', "+").replace('0', "o")] {
+        assert_eq!(search(&seller, &typed).await, [id(&at_counter)], "{typed}");
+        let path = format!("/event/{concert}/order?q={typed}&consistency=linearizable");
+        assert_eq!(seller.get(&path).await.expect(200)["data"][0]["id"], at_counter["id"]);
+    }
+    assert!(search(&seller, &format!("{receipt}99")).await.is_empty());
     let page = seller.get(&format!("/order?q={}", id(&at_counter))).await.expect(200);
     let found = &page["data"][0];
     assert_eq!((id(&found["event"]), &found["order"]["buyer"]["name"]), (concert, &cash["name"]));

@@ -242,10 +242,15 @@ impl House {
         let printed = String::from_utf8(self.chain.run("pdftotext ticket.pdf -")).expect("UTF-8");
         let is_printed = |one: &&str| printed.split_whitespace().any(|word| word == *one);
         assert_eq!(Vec::from_iter(NAMES.into_iter().filter(is_printed)), [name], "the PDF");
+        let path_of_order = format!("/order/{}", text(&ticket["order"]));
+        let order = self.staff.get(&path_of_order).await.expect(200);
+        let receipt = text(order.get("receipt").unwrap_or(&order["bundle"]["receipt"]));
+        assert!(printed.contains(&format!("Receipt number: {receipt}")), "{printed}");
 
         let pass = self.chain.download(holder, &path).await.to_string();
         let is_in_pass = |one: &&str| pass.contains(&format!("\"value\":\"{one}\""));
         assert_eq!(Vec::from_iter(NAMES.into_iter().filter(is_in_pass)), [name], "the wallet file");
+        assert!(pass.contains(&format!("\"value\":\"{receipt}\"")), "{pass}");
 
         for list in ["gate/ticket".to_owned(), format!("ticket?q={name}")] {
             let found = self.staff.get(&format!("/event/{event}/{list}")).await.expect(200);

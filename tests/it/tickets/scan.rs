@@ -111,21 +111,29 @@ async fn a_ticket_admits_once_and_a_retried_scan_gets_the_same_response() {
         ada.get(&format!("/user/ticket/{ticket}?consistency=linearizable")).await.expect(200);
     assert_eq!(shown["state"], "checked_in");
 
-    let postpone = async |by| {
-        staff
-            .post(&format!("/event/{event}/postpone"), &json!({"starts_at": at_second(by)}))
-            .await
-            .expect(200)
-    };
-    postpone(SOON + 600).await;
+    let path = format!("/event/{event}/postpone");
+    let postpone = async |body: Value| staff.post(&path, &body).await;
+    let (soon, later) = (at_second(SOON), at_second(30 * 86_400));
+    let _ = postpone(json!({"starts_at": at_second(SOON + 600)})).await.expect(200);
     refused(scan(&staff, &event, "North", "n3", &good).await, "already_used");
-    postpone(30 * 86_400).await;
-    postpone(SOON).await;
-    assert_eq!(
-        scan(&staff, &event, "North", "n4", &good).await.expect(200)["entries"],
-        1,
-        "a postponement takes back all entries"
-    );
+
+    let silent = json!({"starts_at": later});
+    for reply in [
+        postpone(silent.clone()).await,
+        postpone(json!({})).await,
+        shop::change(&staff, &event, &silent).await,
+    ] {
+        let error = &reply.problem(422, "validation_failed")["errors"][0];
+        assert_eq!([&error["pointer"], &error["code"]], ["/entries", "has_entries"]);
+    }
+    let _ = postpone(json!({"starts_at": later, "entries": "keep"})).await.expect(200);
+    let _ = postpone(json!({"starts_at": soon})).await.expect(200);
+    refused(scan(&staff, &event, "North", "n4", &good).await, "already_used");
+
+    let undo = json!({"starts_at": later, "entries": "undo"});
+    let _ = shop::change(&staff, &event, &undo).await.expect(200);
+    let _ = postpone(json!({"starts_at": soon})).await.expect(200);
+    assert_eq!(scan(&staff, &event, "North", "n5", &good).await.expect(200)["entries"], 1);
 }
 
 #[tokio::test]

@@ -265,6 +265,7 @@ pub fn input(event: Event) -> EventInput {
         plan: None,
         performers: None,
         allow_overlap: true,
+        entries: Some(boxoffice_api::backend::Entries::Undo),
         problems: Vec::new(),
     }
 }

@@ -14,7 +14,7 @@ import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
 import { Events } from "./events.js";
 import { OrderSearch } from "./order-search.js";
-import { OverlapQuestion } from "./overlap.js";
+import { ScheduleQuestion } from "./schedule.js";
 import { Head, Section } from "./parts.js";
 import { ProblemsBanner } from "./problems.js";
 import { Takings } from "./takings.js";
@@ -103,7 +103,7 @@ export default function Console({ params }) {
       </header>
       ${allowed.includes("cluster") && page !== "cluster" && html`<${ProblemsBanner} />`}
       <main id="main" tabindex="-1" key=${user?.id}><${WarningsBanner} />${content()}</main>
-      <${OverlapQuestion} />
+      <${ScheduleQuestion} />
     </div>
   `;
 }

@@ -80,7 +80,10 @@ export async function write(method, path, body, { version, isQuiet = false, key 
     noteWarnings(answer);
     return answer;
   } catch (error) {
-    if (error instanceof ApiError && !error.unknown && !error.isTemporary) keys.delete(request);
+    if (!(error instanceof ApiError)) throw error;
+    if (!error.unknown && !error.isTemporary) keys.delete(request);
+    const [, resource, , part = resource] = path.split(/[/?]/);
+    error.action = `${method.toLowerCase()}-${part}`;
     throw error;
   } finally {
     if (!isQuiet) refresh();

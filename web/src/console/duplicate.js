@@ -8,7 +8,7 @@ import { Failure, useAction } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
 import { read, readAll, useRead, write } from "./data.js";
 import { useBinding } from "./editor/binding.js";
-import { schedule } from "./overlap.js";
+import { schedule } from "./schedule.js";
 import { fieldErrors, Opens, reasonOf } from "./parts.js";
 import { useDates } from "./series/dates.js";
 import { DAY, localOf, nextWeek, shifted } from "./values.js";

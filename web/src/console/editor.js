@@ -24,7 +24,7 @@ import {
 import { lookOfForm, PlanFields, storeOnVenue, takeVenuePlan } from "./editor/plan.js";
 import { PolicyChart, PolicyFields, TierList } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
-import { schedule } from "./overlap.js";
+import { schedule } from "./schedule.js";
 import { Action, Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
 import { sharedChanges } from "./series/changes.js";
 import { AllDates } from "./series/dates.js";

@@ -5,6 +5,7 @@ import { money, shortDate, startText } from "../shared/format.js";
 import { t } from "../shared/texts.js";
 import { html, useState } from "../vendor/preact.js";
 import { useList } from "./data.js";
+import { receiptOf } from "./event/print.js";
 import { Head, Input, ListEnd, reasonOf, Table } from "./parts.js";
 
 /** @import { Schema } from "../types.js" */
@@ -85,7 +86,7 @@ const cellsOf = ({ event, order }) => [
     ? html`${startText(event)} <span class="signal">${t("c-state-cancelled")}</span>`
     : startText(event),
   order.buyer.name || html`<span class="soft">${t("c-no-name")}</span>`,
-  order.receipt ?? order.bundle?.receipt,
+  receiptOf(order),
   t(`c-order-${order.state}`),
   order.confirmed_at && shortDate(order.confirmed_at, event.time_zone),
   order.tickets.length,

@@ -1,6 +1,6 @@
 // What the pages of the console are made of: headings, tables, figures, fields and forms.
 
-import { ApiError } from "../shared/api.js";
+import { ApiError, explainField } from "../shared/api.js";
 import { isOver, money, saleState } from "../shared/format.js";
 import { Input } from "../shared/input.js";
 import { api, useTitle } from "../shared/shop.js";
@@ -199,19 +199,19 @@ const sentence = (text = "") =>
   text.replace(/^./, (first) => first.toUpperCase()).replace(/[^.!?]$/, "$&.");
 
 /**
- * The message of a failed request, for staff: the server's reason for a conflict says more
- * than the text for fans.
+ * The message of a failed request, for staff. Where they have no text of their own, it is the one
+ * for fans.
  * @param {unknown} error
  */
 export function reasonOf(error) {
   if (!(error instanceof ApiError)) return messageOf(error);
-  const known = [`c-error-${error.code}-${error.problem.reason}`, `c-error-${error.code}`].find(
-    hasText,
-  );
-  if (known) return t(known);
-  return error.status === 409 && error.problem.detail
-    ? sentence(error.problem.detail)
-    : error.message;
+  const { code, problem, action } = error;
+  const ofFields = [...new Set(Object.values(fieldErrors(error)))].join(" ");
+  if (ofFields) return ofFields;
+  // Only the request tells what a conflict without a reason is about.
+  const ids = [`c-error-${code}-${problem.reason ?? action}`, `error-${code}-${problem.reason}`];
+  const known = [...ids, `c-error-${code}`].find(hasText);
+  return known ? t(known) : error.message;
 }
 
 /**
@@ -224,8 +224,8 @@ export function fieldErrors(error) {
   if (!(error instanceof ApiError)) return {};
   /** @type {Schema<"FieldError">[]} */
   const listed = error.problem.errors ?? (error.problem.pointer ? [error.problem] : []);
-  const text = (/** @type {Schema<"FieldError">} */ { code, detail }) =>
-    hasText(`c-invalid-${code}`) ? t(`c-invalid-${code}`) : sentence(detail);
+  const text = (/** @type {Schema<"FieldError">} */ one) =>
+    hasText(`c-invalid-${one.code}`) ? t(`c-invalid-${one.code}`) : explainField(one, true);
   return Object.fromEntries(listed.map((one) => [one.pointer.slice(1), text(one)]));
 }
 

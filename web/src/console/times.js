@@ -5,7 +5,7 @@ import { isoDay, shortDate, startText, timeOf } from "../shared/format.js";
 import { t } from "../shared/texts.js";
 import { html } from "../vendor/preact.js";
 import { refresh, useList } from "./data.js";
-import { schedule } from "./overlap.js";
+import { schedule } from "./schedule.js";
 import { Action, Fields, stateOf } from "./parts.js";
 import { byStart } from "./series/dates.js";
 import { DAY, Parser } from "./values.js";

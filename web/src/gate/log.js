@@ -11,7 +11,7 @@ import { ApiError } from "../shared/api.js";
  * @typedef {object} Line
  * @property {number} [number] set by the store
  * @property {"in" | "out" | "undo" | "seen" | "refused"} kind `seen` is an earlier use that a node
- *   named in a refusal. `refused` is a second use or a wrong gate, refused offline
+ *   named in a refusal. `refused` is a ticket of this date that was refused offline
  * @property {string} event
  * @property {string} [series] set if the gate's link is for a series
  * @property {string} gate

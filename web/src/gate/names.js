@@ -51,6 +51,38 @@ function spellings(text) {
 const fold = (text) =>
   ` ${plain(text).replace(/['’]/g, "").replace(/\d+/g, " $& ")} `.replace(SEPARATORS, " ");
 
+/** The digits of ids and receipt numbers. They lack the letters that look like others. */
+const BASE32 = "0123456789abcdefghjkmnpqrstvwxyz";
+/** So many digits of an id are enough to search for. */
+const ID_PART_MIN = 8;
+
+/** @param {string} text */
+const digits = (text) => text.replaceAll("o", "0").replace(/[il]/g, "1");
+
+/**
+ * The digits of the id of a ticket's order: its own without the last 16 bits.
+ * @param {string} id
+ */
+const orderOf = (id) => `${id.slice(4, -4)}${BASE32[BASE32.indexOf(id.slice(-4, -3)) & ~1]}000`;
+
+/**
+ * A test whether a query has a number that is printed on a ticket or on its receipt.
+ * @param {string} query
+ * @returns {(ticket: Listed) => boolean}
+ */
+function byNumber(query) {
+  const [, kind, rest = letters(query)] = /(tkt|ord)(?=0)(.*)/.exec(letters(query)) ?? [];
+  const typed = digits(rest);
+  const mayBeId = typed.length >= ID_PART_MIN && /\d/.test(query);
+  const isId = (/** @type {string} */ id) => id.includes(typed) || typed.includes(id);
+  return ({ id, receipt, bundle_order: bundle }) =>
+    (receipt !== "" && typed.endsWith(receipt.replace("-", "").toLowerCase())) ||
+    (mayBeId &&
+      (isId(id.slice(4)) ||
+        (kind !== "tkt" && isId(orderOf(id))) ||
+        (bundle !== undefined && isId(bundle.slice(4)))));
+}
+
 /** @type {WeakMap<Listed, {names: string, text: string}>} */
 const prepared = new WeakMap();
 
@@ -80,7 +112,7 @@ export function search(tickets, query, labels) {
   );
   const parts = words.map((word) => (/^(\d+|[a-z])$/.test(word) ? ` ${word} ` : word));
   const asName = query.split(/\s+/).map(spellings);
-  const asReceipt = letters(query).toUpperCase();
+  const hasNumber = byNumber(query);
   /** @type {Listed[]} */
   const best = [];
   /** @type {Listed[]} */
@@ -91,7 +123,7 @@ export function search(tickets, query, labels) {
     const isFound =
       asName.every((word) => word.some((spelling) => names.includes(spelling))) ||
       parts.every((part) => text.includes(part)) ||
-      (ticket.receipt && asReceipt.endsWith(ticket.receipt.replace("-", "")));
+      hasNumber(ticket);
     if (isFound) (text.includes(` ${words.join(" ")}`) ? best : others).push(ticket);
   }
   return [...best, ...others];

@@ -386,8 +386,8 @@ export class Scanner {
       listedAt,
     });
     if ("reason" in after) {
-      if ((after.used || after.reason === "wrong_gate") && direction === "in")
-        await this.log.add({ ...line, kind: "refused" }).catch(() => {});
+      // A node would have counted this refusal too.
+      await this.log.add({ ...line, kind: "refused" }).catch(() => {});
       return after;
     }
     const made = { ...line, after, place: this.detailsOf(ticket, date).place };

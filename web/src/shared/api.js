@@ -44,46 +44,49 @@ export class ApiError extends Error {
     this.unknown = facts.unknown ?? false;
     /** Whether the same request, with the same key, may succeed later. */
     this.isTemporary = facts.isTemporary ?? false;
+    /** What the console was doing, such as `patch-capacity`. */
+    this.action = "";
   }
 }
 
 /**
  * The message for the user about a problem document: the text `error-{code}-{reason}` or
- * `error-{code}`, or else the server's own words.
+ * `error-{code}`, or else a general one.
  * @param {number} status
  * @param {Problem} problem
  */
 export function explain(status, problem) {
   const { code = "", errors = [], limit, current: have = 0 } = problem;
-  if (code === "validation_failed" && errors.length > 0) return errors.map(explainField).join(" ");
+  if (code === "validation_failed" && errors.length > 0)
+    return errors.map((/** @type {object} */ error) => explainField(error)).join(" ");
   if (code === "limit_reached" && limit)
     return t(have > 0 ? "error-limit" : "error-limit-first", { limit, have });
   const known = [`error-${code}-${problem.reason ?? problem.decline_code}`, `error-${code}`].find(
     hasText,
   );
   if (known) return t(known);
-  if (problem.detail) return problem.detail;
   const usual = { 401: "unauthenticated", 404: "not_found", 429: "rate_limited" }[status];
-  return t(`error-${usual ?? "unavailable"}`);
+  return t(`error-${usual ?? (code && status < 500 ? "other" : "unavailable")}`);
 }
 
 /**
- * The message about one invalid field: the text `invalid-{field}-{code}` or `invalid-{field}`, or
- * else "Sale ends: must be in the future."
+ * The message about one invalid field: the first text that exists of `invalid-{field}-{code}`,
+ * `invalid-{field}`, `invalid-any-{code}` and `invalid-any`. The field is its whole path, or else
+ * the last part. The server's own words are for programmers, so only their limits are taken.
  * @param {Partial<Schema<"FieldError">>} error
+ * @param {boolean} [isForStaff] prefers the texts that begin with `c-field`
  */
-function explainField({ pointer = "", detail, code }) {
-  const name = pointer.startsWith("?")
-    ? "query"
-    : pointer
-        .split("/")
-        .filter((part) => /\D/.test(part))
-        .pop();
-  const known = [`invalid-${name}-${code}`, `invalid-${name}`].find(hasText);
-  if (known) return t(known);
-  const field = name?.replaceAll("_", " ");
-  const text = `${detail ?? code}`.replace(/[^.!?]$/, "$&.");
-  return field ? `${field[0]?.toUpperCase()}${field.slice(1)}: ${text}` : text;
+export function explainField({ pointer = "", detail = "", code }, isForStaff = false) {
+  const parts = pointer.startsWith("?") ? ["query"] : (pointer.match(/[a-z_]+/gi) ?? []);
+  const fields = [parts.join("-"), parts.at(-1)];
+  const endings = [...fields.flatMap((field) => [`${field}-${code}`, field]), `any-${code}`];
+  const ids = endings.flatMap((end) => [isForStaff ? `c-field-${end}` : "", `invalid-${end}`]);
+  const [, least, most] = /(?:from (\d+) to|at most) (\d+)/.exec(detail) ?? [];
+  const id = ids.find(hasText) ?? "invalid-any";
+  const hasLimits = id.endsWith("any-out_of_range") ? least : most;
+  // A maximum in the billions is only that of a data type.
+  const limits = hasLimits ? (most.length > 9 ? "least" : "known") : "unknown";
+  return t(id, { least: least ?? "", most: most ?? "", limits });
 }
 
 /**

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
-use boxoffice_ledger::model::promos::{PromoAction, PromoTerms};
+use boxoffice_ledger::model::promos::{PromoAction, PromoState, PromoTerms};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::{AllocationView, CodeUser, CodeView, Tally};
 use boxoffice_ledger::time::Timestamp;
@@ -15,8 +15,9 @@ use crate::backend::{BackendResult, Caller, Context, Page, Problem, Read, WriteC
 pub struct PromoView {
     pub code: String,
     pub terms: PromoTerms,
-    /// Whether it can be used.
+    /// Whether staff have it switched on.
     pub active: bool,
+    pub state: PromoState,
     pub created_at: Timestamp,
     /// Number of its uses, and the total of its discounts.
     pub tally: Tally,

@@ -9,6 +9,7 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
+use strum::{EnumString, VariantNames};
 
 use crate::backend::{
     BackendResult, Caller, Context, EventFilter, EventView, Page, Problem, Read, VenueInput, When,
@@ -33,9 +34,21 @@ pub struct EventInput {
     pub performers: Option<Vec<PerformerRef>>,
     /// Whether the venue may have another event at that time.
     pub allow_overlap: bool,
+    /// What becomes of its entries, if the new start postpones it.
+    pub entries: Option<Entries>,
     /// What is wrong with the request so far. The backend adds what it finds, and writes nothing if
     /// there is any.
     pub problems: Vec<Problem>,
+}
+
+/// What becomes of the entries of an event that is postponed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum Entries {
+    /// Used tickets stay used.
+    Keep,
+    /// Used tickets admit again.
+    Undo,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -160,6 +173,7 @@ pub trait Events: Send + Sync + 'static {
         starts_at: Option<Timestamp>,
         reason: Option<String>,
         allow_overlap: bool,
+        entries: Option<Entries>,
     ) -> BackendResult<Written<SavedEvent>>;
     /// Opens, pauses, resumes, closes or cancels the sale of an event. Cancelling also removes the
     /// event from lists.

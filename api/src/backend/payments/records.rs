@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use boxoffice_ledger::command::{Event, OrderRecord};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::model::orders::{ShareTotals, Takings, TaxRate, Tender};
+use boxoffice_ledger::model::orders::{DateRefunds, ShareTotals, Takings, TaxRate, Tender};
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
@@ -17,7 +17,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::backend::{
-    BackendResult, Caller, Context, EventView, Page, Read, TicketView, WriteContext, Written,
+    BackendResult, Caller, Context, EventView, Page, PrintedNumber, Read, TicketView, WriteContext,
+    Written,
 };
 use crate::wire::Text;
 
@@ -65,8 +66,7 @@ impl<I: ToString> Found<I> {
 pub enum OrderSearch {
     /// The buyer's normalised address.
     Email(String),
-    /// The id of one order.
-    Id(OrderId),
+    Number(PrintedNumber),
 }
 
 /// An order that an [`OrderSearch`] found.
@@ -137,6 +137,8 @@ pub struct MonthLine {
 pub struct ShareQuote {
     pub bundle: EventView,
     pub totals: ShareTotals,
+    /// Set once the date is cancelled.
+    pub refunds: Option<DateRefunds>,
 }
 
 /// The routes check the role. Exports need a coordinator.

@@ -4,7 +4,7 @@ use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PRICE_MAX;
 use boxoffice_ledger::model::promos::{
-    ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, normalize,
+    ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoState, PromoTerms, normalize,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,9 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
-use crate::http::json::{AmountBody, ListOut, MoneyOut, Rfc3339, clearable, money, nullable};
+use crate::http::json::{
+    AmountBody, ListOut, MoneyOut, Named, Rfc3339, clearable, money, nullable,
+};
 use crate::route::catalog::venues::WarningOut;
 use crate::state::App;
 
@@ -292,6 +294,8 @@ struct PromoOut<'a> {
     object: &'static str,
     code: &'a str,
     active: bool,
+    /// Whether it can be used now, or else why not. Uses in holds count.
+    state: Named<PromoState>,
     presale: bool,
     personal: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -342,6 +346,7 @@ impl<'a> PromoOut<'a> {
             object: "promo",
             code: &promo.code,
             active: promo.active,
+            state: Named(promo.state),
             presale: terms.is_presale(),
             personal: terms.is_personal(),
             percent_bps: terms.discount.percent_bps(),

@@ -30,10 +30,10 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::backend::{EventInput, PerformerRef, WriteContext};
+use crate::backend::{Entries, EventInput, PerformerRef, WriteContext};
 use crate::config::HOLD_TTL_S_MIN;
 use crate::endpoint::response::HttpResult;
-use crate::http::check::{Check, SERIES, email};
+use crate::http::check::{Check, SERIES, Variant, email};
 use crate::http::json::{AmountBody, LINE, Named, Text, clearable, nullable};
 use crate::route::booking::price_policy::body::{LevelTerms, PricePolicyBody, policies};
 use crate::state::App;
@@ -146,6 +146,10 @@ pub struct EventBody {
     pub draft: Option<bool>,
     /// Accepts that the venue has another event at that time.
     allow_overlap: Option<bool>,
+    /// Required if tickets have entered, and the start moves more than six hours later or to an
+    /// unknown date: `undo` lets them admit again, and with `keep` they stay used. Any other change
+    /// keeps them.
+    entries: Option<Variant<Entries>>,
     #[schemars(with = "Option<Vec<Text<MediaHash>>>", length(max = IMAGES_MAX))]
     images: Option<Vec<String>>,
     #[serde(default, deserialize_with = "nullable")]
@@ -253,6 +257,7 @@ impl EventBody {
                 plan: place.new_plan,
                 performers,
                 allow_overlap: self.allow_overlap == Some(true),
+                entries: check.variant("/entries", self.entries),
                 problems: check.into_problems(),
             },
             place.warnings,

@@ -15,11 +15,13 @@ use serde_json::json;
 use super::event_body::EventBody;
 use super::events::{EventFile, EventOut};
 use super::venues::WarningOut;
-use crate::backend::{Caller, Context, Freshness, Recipients, SavedEvent, WriteContext, Written};
+use crate::backend::{
+    Caller, Context, Entries, Freshness, Recipients, SavedEvent, WriteContext, Written,
+};
 use crate::endpoint::extract::{IfMatch, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{
     FieldFrozen, InvalidSaleTransition, NotFound, PreconditionRequired, VenueOccupied,
     VersionMismatch, WrongState,
@@ -207,9 +209,11 @@ async fn postpone(
     let mut check = Check::default();
     let starts_at = body.starts_at.map(|text| check.future("/starts_at", &text, app.now()));
     let reason = body.reason.map(|text| check.lines("/reason", &text, ANNOUNCEMENT_CHARS_MAX));
+    let entries = check.variant("/entries", body.entries);
     check.done()?;
     let allow_overlap = body.allow_overlap == Some(true);
-    let done = app.backend.postpone_event(write, event, starts_at, reason, allow_overlap).await?;
+    let done =
+        app.backend.postpone_event(write, event, starts_at, reason, allow_overlap, entries).await?;
     Ok(written(&done, &Problems::default()))
 }
 
@@ -282,4 +286,8 @@ struct PostponeBody {
     reason: Option<String>,
     /// Accepts that the venue has another event at that time.
     allow_overlap: Option<bool>,
+    /// Required if tickets have entered, and the start moves more than six hours later or to an
+    /// unknown date: `undo` lets them admit again, and with `keep` they stay used. Any other change
+    /// keeps them.
+    entries: Option<Variant<Entries>>,
 }

@@ -1,6 +1,7 @@
 //! The events that the caller manages, with their figures.
 
 use axum::extract::State;
+use boxoffice_ledger::command::Role;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -50,7 +51,7 @@ async fn list(
         .backend
         .managed_events(cx, caller, when, series.as_deref(), paging.limit, paging.cursor())
         .await?;
-    Ok(JsonResponse::page(&found, &paging, ManagedEventOut::new))
+    Ok(JsonResponse::page(&found, &paging, |one| ManagedEventOut::new(one, caller.role)))
 }
 
 /// An event with the figures that only its staff see.
@@ -58,8 +59,9 @@ async fn list(
 struct ManagedEventOut<'a> {
     #[serde(flatten)]
     event: EventOut<'a>,
-    /// What buyers paid and did not get back.
-    revenue: MoneyOut,
+    /// What buyers paid and did not get back. Only for coordinators, like the reports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revenue: Option<MoneyOut>,
     /// The number of orders with a failed refund that is still owed. GET /event/{id}/sale lists
     /// them.
     failed_refunds: usize,
@@ -68,11 +70,12 @@ struct ManagedEventOut<'a> {
 }
 
 impl<'a> ManagedEventOut<'a> {
-    fn new(managed: &'a ManagedEvent) -> Self {
+    fn new(managed: &'a ManagedEvent, role: Role) -> Self {
         let ManagedEvent { view, revenue, failed_refunds, open_disputes } = managed;
         Self {
             event: EventOut::new(view, Expand { venue: true, ..Expand::default() }),
-            revenue: MoneyOut { amount: *revenue, ..money(0, view.event.terms.currency) },
+            revenue: (role >= Role::Coordinator)
+                .then(|| MoneyOut { amount: *revenue, ..money(0, view.event.terms.currency) }),
             failed_refunds: *failed_refunds,
             open_disputes: *open_disputes,
         }

@@ -2,13 +2,11 @@
 
 use axum::extract::State;
 use axum::response::IntoResponse;
-use boxoffice_ledger::ids::{OrderId, TicketId};
-use boxoffice_ledger::model::orders::order_of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::orders::OrderOut;
-use crate::backend::OrderSearch;
+use crate::backend::{OrderSearch, PrintedNumber};
 use crate::endpoint::extract::{Linearizable, Paging, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse};
 use crate::endpoint::{EVENTS, Routes, SELLER};
@@ -36,8 +34,8 @@ pub fn routes(routes: &mut Routes) {
 
 #[derive(Deserialize, JsonSchema)]
 struct SearchQuery {
-    /// Required. The buyer's whole e-mail address, or the id of an order or of one of its tickets.
-    /// Case and spaces are ignored, and an order's id needs no `ord_`.
+    /// Required. The buyer's whole e-mail address, a receipt number, or the id of an order or of
+    /// one of its tickets. Case and spaces are ignored, and an id needs no prefix.
     q: Option<String>,
 }
 
@@ -57,7 +55,7 @@ async fn search(
     Query(query): Query<SearchQuery>,
 ) -> HttpResult {
     let search = query.q.as_deref().and_then(parse).ok_or_else(|| {
-        HttpProblem::field("?q", "invalid", "must be a whole e-mail address, or an order's id")
+        HttpProblem::field("?q", "invalid", "must be a whole e-mail address, receipt number or id")
     })?;
     let after = paging.position(|text| text.parse().ok())?;
     let found = app.backend.search_orders(cx, search, after, paging.limit).await?;
@@ -71,20 +69,13 @@ async fn search(
     Ok(page.into_response())
 }
 
-/// Reads an address or an id as somebody types it who hears it on the telephone.
+/// Reads an address or a number as somebody types it who hears it on the telephone.
 fn parse(text: &str) -> Option<OrderSearch> {
-    let text = text.split_whitespace().collect::<String>().to_lowercase();
     if text.contains('@') {
-        return check::email(&text).map(OrderSearch::Email);
+        let address = text.split_whitespace().collect::<String>().to_lowercase();
+        return check::email(&address).map(OrderSearch::Email);
     }
-    // Ids have none of these letters, because they look like digits.
-    let id = |prefix: &str| {
-        let rest = text.strip_prefix(prefix).unwrap_or(&text);
-        format!("{prefix}{}", rest.replace('o', "0").replace(['i', 'l'], "1"))
-    };
-    let order = OrderId::parse(&id(OrderId::PREFIX))
-        .or_else(|_| TicketId::parse(&id(TicketId::PREFIX)).map(|ticket| order_of(ticket).0));
-    order.ok().map(OrderSearch::Id)
+    PrintedNumber::read(text).map(OrderSearch::Number)
 }
 
 #[cfg(test)]
@@ -92,21 +83,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_and_ids_are_read_as_people_type_them() {
+    fn addresses_are_read_as_people_type_them() {
         for text in ["ada@example.org", " Ada@Example.ORG ", "ada @ example.\u{a0}org"] {
             assert_eq!(parse(text), Some(OrderSearch::Email("ada@example.org".into())), "{text}");
         }
-        let order = OrderId::parse("ord_01k5xw3e9gq8r1m2n4p6s70000").unwrap();
-        for text in [
-            "ord_01k5xw3e9gq8r1m2n4p6s70000",
-            " ORD_01K5 XW3E 9GQ8 R1M2 N4P6 S700 00",
-            "Olk5xw3e9gq8rIm2n4p6s7oooo",
-            &TicketId::of_order(order, 3).to_string(),
-        ] {
-            assert_eq!(parse(text), Some(OrderSearch::Id(order)), "{text}");
-        }
-        for text in [" ", "ada", "ada@", "0XK3F9-12", "ord_01k5", "evt_01k5xw3e9gq8r1m2n4p6s70000"]
-        {
+        for text in [" ", "ada", "ada@", "ord_01k5", "evt_01k5xw3e9gq8r1m2n4p6s70000"] {
             assert_eq!(parse(text), None, "{text}");
         }
     }

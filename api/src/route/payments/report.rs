@@ -6,8 +6,9 @@ use std::time::{Duration, Instant};
 
 use axum::extract::State;
 use axum::response::IntoResponse;
-use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::orders::{Takings, Tender};
+use boxoffice_ledger::ids::{EventId, OrderId};
+use boxoffice_ledger::model::orders::{DateRefunds, Receipt, Takings, Tender};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::Till;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -30,6 +31,9 @@ use crate::zones;
 /// How long the takings of a month may take. They can need many files of the archive.
 const MONTH_TIME: Duration = Duration::from_secs(30);
 
+/// The most debts that are listed for a bundle.
+const DEBTS_MAX: usize = 100;
+
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/report", COORDINATOR, EVENTS, show)
@@ -44,8 +48,8 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/shares", COORDINATOR, EVENTS, shares)
         .summary("getShares", "Ask what bundles would refund if the event were cancelled")
         .description(
-            "This comes on top of the `net` in the event's own report. If a bundle cannot be read, \
-             the request fails.",
+            "This comes on top of the `net` in the event's own report. After a cancellation, \
+             `refunds` has what is still open. If a bundle cannot be read, the request fails.",
         )
         .response(200, "The amounts at this moment.")
         .read();
@@ -207,6 +211,7 @@ async fn show(
         currency: Text(CurrencyCode(terms.currency)),
         decimals: decimals(terms.currency),
         orders: report.orders,
+        valid_orders: report.valid_orders,
         total: report.total.into(),
         by_day: lines(&report.by_day, |day| Some(day.to_string())),
         by_level: lines(&report.by_level, |level| {
@@ -230,12 +235,13 @@ async fn shares(
     Path(event): Path<EventId>,
 ) -> JsonResult<SharesOut> {
     let read = app.backend.shares(cx, caller, event).await?;
-    let bundles = read.value.iter().map(|ShareQuote { bundle, totals }| ShareLine {
+    let bundles = read.value.iter().map(|ShareQuote { bundle, totals, refunds }| ShareLine {
         event: Text(bundle.event.id),
         name: bundle.event.name.clone(),
         online: money(totals.online, bundle.event.terms.currency),
         in_person: money(totals.in_person, bundle.event.terms.currency),
         by_hand: money(totals.by_hand, bundle.event.terms.currency),
+        refunds: refunds.as_ref().map(|all| DateRefundsOut::new(all, bundle.event.terms.currency)),
     });
     Ok(JsonResponse::read(&read, SharesOut { object: "shares", bundles: bundles.collect() }))
 }
@@ -257,6 +263,8 @@ struct SalesReportOut {
     decimals: u32,
     /// The number of confirmed orders, including those that were refunded.
     orders: u64,
+    /// The number of orders that still have a valid ticket.
+    valid_orders: u64,
     total: TakingsOut,
     /// By the day at the venue, such as `2031-05-01`. A past day never changes, so later ones can
     /// be negative.
@@ -311,6 +319,46 @@ struct ShareLine {
     in_person: MoneyOut,
     /// What staff would owe, because the online payment is too old for a refund, or disputed.
     by_hand: MoneyOut,
+    /// Only once the date is cancelled. Its own `refunds` count these orders as done.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    refunds: Option<DateRefundsOut>,
+}
+
+/// The orders of a bundle that have not got back their share of a cancelled date.
+#[derive(Serialize, JsonSchema)]
+struct DateRefundsOut {
+    /// The number of orders whose refund is under way.
+    pending: u64,
+    /// The number of orders that staff must pay.
+    failed: usize,
+    /// What staff must pay for this date in all.
+    owed: MoneyOut,
+    /// The first 100 of those orders, by receipt number.
+    debts: Vec<DebtOut>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct DebtOut {
+    order: Text<OrderId>,
+    receipt: Text<Receipt>,
+    amount: MoneyOut,
+}
+
+impl DateRefundsOut {
+    fn new(DateRefunds { pending, debts }: &DateRefunds, currency: Currency) -> Self {
+        let owed = debts.iter().fold(0, |sum: u64, debt| sum.saturating_add(debt.amount));
+        let listed = debts.iter().take(DEBTS_MAX).map(|debt| DebtOut {
+            order: Text(debt.order),
+            receipt: Text(debt.receipt),
+            amount: money(debt.amount, currency),
+        });
+        Self {
+            pending: *pending,
+            failed: debts.len(),
+            owed: money(owed, currency),
+            debts: listed.collect(),
+        }
+    }
 }
 
 /// The takings of a month.

@@ -2,7 +2,7 @@
 //! is offline.
 
 use axum::extract::State;
-use boxoffice_ledger::ids::{EventId, TicketId};
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::model::orders::{Order, Receipt};
 use boxoffice_ledger::model::tickets::TicketState;
 use schemars::JsonSchema;
@@ -72,6 +72,7 @@ async fn list(
             receipt: Text(
                 sale.order_ref(record.order).map(Order::buyers_receipt).unwrap_or_default(),
             ),
+            bundle_order: record.bundle.as_ref().map(|origin| Text(origin.order)),
             section: &record.section,
             row: &record.row,
             seat: &record.seat_name,
@@ -102,6 +103,9 @@ struct DoorListEntryOut<'a> {
     lacks_name: bool,
     /// The receipt number of its order, or of its bundle's order.
     receipt: Text<Receipt>,
+    /// The order of the bundle for which it was issued.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bundle_order: Option<Text<OrderId>>,
     /// The section or area.
     section: &'a str,
     /// Empty in an area.

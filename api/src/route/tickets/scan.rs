@@ -239,8 +239,7 @@ struct OfflineScanBody {
     at: String,
     /// `in` (the default) or `out`.
     direction: Option<Variant<Direction>>,
-    /// Whether the gate refused the ticket as used, or as one for another gate. The scan then only
-    /// counts in the gate's `refused`.
+    /// Whether the gate refused the ticket. The scan then only counts in the gate's `refused`.
     refused: Option<bool>,
 }
 

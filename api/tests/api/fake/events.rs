@@ -130,6 +130,7 @@ impl Events for Fake {
         starts_at: Option<Timestamp>,
         _: Option<String>,
         _: bool,
+        _: Option<Entries>,
     ) -> BackendResult<Written<SavedEvent>> {
         self.enter("postpone_event")?;
         self.known(event)?;

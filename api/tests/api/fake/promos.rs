@@ -1,6 +1,6 @@
 //! The fake's promo codes: one with a discount of 3.00, one that is used up, and a personal one.
 
-use boxoffice_ledger::model::promos::{Discount, PromoAction, PromoReason, PromoTerms};
+use boxoffice_ledger::model::promos::{Discount, PromoAction, PromoReason, PromoState, PromoTerms};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{AllocationView, CodeUser, CodeView, Tally};
 use boxoffice_macros::async_trait;
@@ -25,6 +25,7 @@ impl Fake {
             code: code.into(),
             terms,
             active,
+            state: PromoState::Active,
             created_at: EXPIRES,
             tally,
             currency: euro(),

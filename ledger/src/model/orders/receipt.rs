@@ -21,6 +21,15 @@ pub struct Receipt {
 }
 
 impl Receipt {
+    /// The number with this prefix, in lower case. `None` if no receipt can have it.
+    pub fn from_parts(prefix: &str, serial: u64) -> Option<Self> {
+        let prefix = prefix.bytes().try_fold(0_u32, |value, letter| {
+            let digit = ALPHABET.iter().position(|known| *known == letter)?;
+            value.checked_mul(32)?.checked_add(digit as u32)
+        })?;
+        Self { prefix, serial }.issued()
+    }
+
     /// `None` until its order is confirmed.
     pub fn issued(self) -> Option<Self> {
         (self.serial > 0).then_some(self)

@@ -9,7 +9,8 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use super::{Order, round_to_step};
+use super::{Order, Receipt, round_to_step};
+use crate::ids::OrderId;
 use crate::model::bundles::{BundleTerms, DateSet};
 use crate::states::RefundState;
 
@@ -46,6 +47,29 @@ pub struct ShareTotals {
     /// Of online payments that are too old for a refund, or disputed. Staff would owe it.
     #[n(2)]
     pub by_hand: u64,
+}
+
+/// The orders of a bundle that have not got back their share of a cancelled date.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct DateRefunds {
+    /// The number of orders whose refund is not made yet, or not decided.
+    #[n(0)]
+    pub pending: u64,
+    /// The others, which staff must pay.
+    #[n(1)]
+    pub debts: Vec<Debt>,
+}
+
+/// What staff owe the buyer of an order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Debt {
+    #[n(0)]
+    pub order: OrderId,
+    #[n(1)]
+    pub receipt: Receipt,
+    /// In minor units.
+    #[n(2)]
+    pub amount: u64,
 }
 
 impl Return {

@@ -108,10 +108,9 @@ impl EventSale {
         }
 
         let tally = book.tallies.get(number).copied().unwrap_or_default();
-        let is_spent = (tally.tickets_left(terms) == Some(0)
-            || tally.budget_left(terms) == Some(0))
-            && !first_level::checks_spent_codes_late(feature_level);
-        if is_spent || terms.uses_max.is_some_and(|most| tally.uses() >= most) {
+        let is_spent =
+            tally.is_spent(terms) && !first_level::checks_spent_codes_late(feature_level);
+        if is_spent || tally.has_no_use_left(terms) {
             return Err(refused(PromoReason::UsedUp));
         }
         let by_user = by.user.and_then(|user| book.users.get(&(number as u16, user)));

@@ -80,7 +80,8 @@ impl Transaction<'_> {
         if self.sale.has_buyers() && !new.keeps_exchange_of(&promised, start) {
             terms.exchange = promised.exchange;
         }
-        let is_postponed = terms.entry.scans_from != old.entry.scans_from;
+        let undoes_scans = terms.entry.scans_from != old.entry.scans_from;
+        let is_postponed = undoes_scans || terms.entry.kept_at != old.entry.kept_at;
         let is_improved = !promised.refunds.is_as_good_as(&terms.refunds, start);
         if (is_postponed || is_improved) && !first_level::records_no_times(self.feature_level) {
             terms.refunds_opened_at = Some(self.now.at);
@@ -102,7 +103,7 @@ impl Transaction<'_> {
             SaleState::OnSale if has_moved && terms.opens_by_hand => SaleState::Published,
             _ => state,
         };
-        if is_postponed {
+        if undoes_scans {
             self.undo_all_scans();
         }
         if let Some(bundle) = terms.bundle.as_ref().filter(|_| state != SaleState::Cancelled) {

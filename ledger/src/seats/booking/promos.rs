@@ -22,7 +22,7 @@ use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, PersonId, UserId};
 use crate::model::orders::Order;
 use crate::model::plan::{AreaIndex, SeatIndex};
-use crate::model::promos::{AllocationIndex, Applied, PromoTerms};
+use crate::model::promos::{AllocationIndex, Applied, PromoState, PromoTerms};
 use crate::seats::event::EventSale;
 use crate::seats::records::{Cell, Hold};
 use crate::states::SeatState;
@@ -105,7 +105,30 @@ pub struct AllocationView {
     pub areas: Vec<(AreaIndex, u32)>,
 }
 
+impl Promo {
+    /// The state of this code with these uses.
+    pub fn state(&self, tally: Tally, clock: Timestamp) -> PromoState {
+        let terms = &self.terms;
+        match () {
+            () if !self.active => PromoState::Disabled,
+            () if terms.until.is_some_and(|until| until <= clock) => PromoState::Expired,
+            () if tally.is_spent(terms) || tally.has_no_use_left(terms) => PromoState::UsedUp,
+            () if terms.from.is_some_and(|from| clock < from) => PromoState::NotStarted,
+            () => PromoState::Active,
+        }
+    }
+}
+
 impl Tally {
+    /// Whether the limit of tickets or the budget is reached.
+    pub(crate) fn is_spent(&self, terms: &PromoTerms) -> bool {
+        self.tickets_left(terms) == Some(0) || self.budget_left(terms) == Some(0)
+    }
+
+    pub(crate) fn has_no_use_left(&self, terms: &PromoTerms) -> bool {
+        terms.uses_max.is_some_and(|most| self.uses() >= most)
+    }
+
     pub fn uses(&self) -> u32 {
         self.held.saturating_add(self.used)
     }

@@ -8,13 +8,14 @@ use alloc::boxed::Box;
 
 use crate::ids::{EventId, OrderId};
 use crate::model::bundles::{BundleTerms, DateSet};
-use crate::model::orders::{Actor, Order, Refund, ShareTotals, push_exact};
+use crate::model::orders::{Actor, DateRefunds, Debt, Order, Refund, ShareTotals, push_exact};
 use crate::money::{Currency, Money};
 use crate::outcome::{Rejection, StateReason};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
 use crate::seats::payments::refund_quote::{RefundQuote, RefundRequest, check_step, ordinals};
 use crate::seats::transaction::Transaction;
+use crate::states::RefundState;
 use crate::time::Timestamp;
 
 impl RefundRequest<'_> {
@@ -75,6 +76,31 @@ impl EventSale {
             *sum = sum.saturating_add(order.amount_of(&returned));
         }
         totals
+    }
+
+    /// How far this bundle has refunded a cancelled date. Reads all orders.
+    pub fn date_refunds(&self, date: EventId) -> DateRefunds {
+        let mut found = DateRefunds::default();
+        let Some(terms) = self.bundle() else { return found };
+        let date = terms.date_set(&[date]);
+        let has_date = |dates: DateSet| !(dates & date).is_empty();
+        for order in self.orders().filter(|order| order.is_confirmed()) {
+            let is_for_date =
+                |refund: &&Refund| refund.returned.as_ref().is_some_and(|it| has_date(it.dates()));
+            let refunds = || order.refunds.iter().filter(is_for_date);
+            let unpaid = refunds().fold(0, |sum: u64, refund| sum.saturating_add(refund.owed));
+            let amount = unpaid.min(order.due());
+            if amount > 0 {
+                found.debts.push(Debt { order: order.id, receipt: order.receipt, amount });
+            } else if has_date(order.open_dates(terms))
+                || refunds().any(|refund| refund.state == RefundState::Requested)
+                || unpaid.min(order.withheld()) > 0
+            {
+                found.pending += 1;
+            }
+        }
+        found.debts.sort_by_key(|debt| debt.receipt.serial);
+        found
     }
 
     /// The dates of the next return that a cancellation causes in an order, with its reason. Each

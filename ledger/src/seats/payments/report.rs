@@ -14,6 +14,8 @@ use crate::time::Timestamp;
 pub struct Report<Day> {
     /// The number of confirmed orders.
     pub orders: u64,
+    /// The number of orders that still have a valid ticket.
+    pub valid_orders: u64,
     pub total: Takings,
     /// A refund or dispute counts on its own day, not on that of the sale.
     pub by_day: BTreeMap<Day, Takings>,
@@ -68,6 +70,7 @@ impl EventSale {
         let mut report = Report::<Day>::default();
         for order in self.orders() {
             report.orders += u64::from(order.is_confirmed());
+            report.valid_orders += u64::from(order.is_confirmed() && order.has_valid_ticket());
             let tender = order.tender();
             let owed = report.owed.entry(tender).or_default();
             *owed = owed.saturating_add(order.due());

@@ -17,7 +17,7 @@ use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::Tree;
-use boxoffice_ledger::model::orders::{Exchange, Order, ShareTotals};
+use boxoffice_ledger::model::orders::{DateRefunds, Exchange, Order, Receipt, ShareTotals};
 use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -228,6 +228,8 @@ queries! {
     48 fn order(event: EventId, order: OrderId) -> Read<Option<FoundOrder>>;
     /// An order of any event of the group, from memory or from the archive.
     136 fn order_record(order: OrderId) -> Read<Option<OrderRecord>>;
+    /// The order that has this receipt number, from memory or from the archive.
+    195 fn order_with_receipt(event: EventId, receipt: Receipt) -> Read<Option<OrderRecord>>;
     /// Those of these orders whose events are in memory.
     49 fn orders_in_memory(orders: Vec<(EventId, OrderId)>) -> Read<Vec<(EventId, Order)>>;
     /// The events that may have orders, from this one on.
@@ -304,6 +306,8 @@ queries! {
     118 fn subscriptions(event: EventId, from: Option<EventId>) -> Read<Vec<Subscription>>;
     /// What a bundle would refund if this date were cancelled.
     120 fn quote_shares(bundle: EventId, date: EventId) -> Read<ShareTotals>;
+    /// How far a bundle has refunded a cancelled date.
+    196 fn date_refunds(bundle: EventId, date: EventId) -> Read<DateRefunds>;
     /// What a seat of each level costs without an early discount or a surcharge, in minor units.
     121 fn regular_prices(event: EventId) -> Read<Vec<u64>>;
     /// A reservation that is neither sold nor released.

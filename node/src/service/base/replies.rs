@@ -217,6 +217,9 @@ pub struct SaleFacts {
     pub has_buyers: bool,
     #[n(5)]
     pub has_opened: bool,
+    /// The number of tickets that have entered; `None` if the event is archived.
+    #[n(6)]
+    pub admitted: Option<u32>,
 }
 
 /// A seat map without its plan, which is in the catalog.

@@ -215,6 +215,7 @@ fn view(sale: &EventSale, (promo, tally): (&Promo, Tally), now: Timestamp) -> Pr
         code: promo.code.to_string(),
         terms: promo.terms.clone(),
         active: promo.active,
+        state: promo.state(tally, now),
         created_at: promo.created_at,
         tally,
         currency: sale.terms().currency,

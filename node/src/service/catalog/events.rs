@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Catalog, Context, EventFilter, EventInput, EventView, Events, Failure,
-    ManagedEvent, Page, Read, Recipients, SavedEvent, UnreachableBuyer, When, WriteContext,
-    Written,
+    BackendResult, Caller, Catalog, Context, Entries, EventFilter, EventInput, EventView, Events,
+    Failure, ManagedEvent, Page, Read, Recipients, SavedEvent, UnreachableBuyer, When,
+    WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_cluster_config::groups::CATALOG;
@@ -134,11 +134,12 @@ impl Events for Service {
         input: EventInput,
     ) -> BackendResult<Written<SavedEvent>> {
         check_role(write.caller, Role::Coordinator)?;
-        let allow_overlap = input.allow_overlap;
+        let EventInput { allow_overlap, entries, .. } = input;
         // Reading and storing a large plan can each use up the request's time.
         let has_plan = input.plan.is_some();
         let step = move || if has_plan { write.renewed() } else { write };
-        let event = self.prepare_event(step(), input).await?;
+        let mut event = self.prepare_event(step(), input).await?;
+        self.settle_entries(step(), &mut event, entries).await?;
         self.put_event(step(), event, allow_overlap).await
     }
 
@@ -230,10 +231,13 @@ impl Events for Service {
         starts_at: Option<Timestamp>,
         reason: Option<String>,
         allow_overlap: bool,
+        entries: Option<Entries>,
     ) -> BackendResult<Written<SavedEvent>> {
         let reason = reason.as_deref();
-        retry_if_changed(write, |write| self.postpone(write, id, starts_at, reason, allow_overlap))
-            .await
+        retry_if_changed(write, |write| {
+            self.postpone(write, id, starts_at, reason, allow_overlap, entries)
+        })
+        .await
     }
 
     /// The reason is stored first, because the e-mails start as soon as the sale is cancelled.

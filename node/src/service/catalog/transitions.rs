@@ -1,7 +1,9 @@
 //! Publishing, postponing and cancelling an event in the catalog. Unlike an edit, these name no
 //! version: each is made on the newest one.
 
-use boxoffice_api::backend::{BackendResult, Failure, SavedEvent, WriteContext, Written};
+use boxoffice_api::backend::{
+    BackendResult, Context, Entries, Failure, SavedEvent, WriteContext, Written,
+};
 use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{Event, EventStatus};
@@ -76,6 +78,7 @@ impl Service {
         starts_at: Option<Timestamp>,
         reason: Option<&str>,
         allow_overlap: bool,
+        entries: Option<Entries>,
     ) -> BackendResult<Written<SavedEvent>> {
         let WriteContext { cx, caller, request } = write;
         let mut event = self.event_to_manage(linearizable(cx), caller, id).await?;
@@ -112,7 +115,43 @@ impl Service {
         if let Some(refusal) = refusal {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
+        self.settle_entries(write, &mut event, entries).await?;
         self.put_event(write, event, allow_overlap).await
+    }
+
+    /// If this version postpones its event, makes it do with the entries what the request says.
+    /// Nothing restores entries, so a request that says nothing is refused if there are any.
+    pub(super) async fn settle_entries(
+        &self,
+        WriteContext { cx, request, .. }: WriteContext,
+        event: &mut Event,
+        entries: Option<Entries>,
+    ) -> BackendResult<()> {
+        let old = self.replicas.catalog.read().shared_event(event.id);
+        if !old.is_some_and(|old| old.provisioned && event.undoes_entries_of(&old)) {
+            return Ok(());
+        }
+        match entries {
+            Some(Entries::Undo) => (),
+            Some(Entries::Keep) => event.terms.entry.kept_at = Some(self.clock()),
+            None => {
+                if let Err(refusal) = self.check_no_entries(cx, event).await {
+                    self.refuse_if_new(cx, CATALOG, request, refusal).await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn check_no_entries(&self, cx: Context, event: &Event) -> BackendResult<()> {
+        self.recall_if_running(cx, event).await?;
+        let sale = self.ask_event(linearizable(cx), event.id).sale(event.id).await?.value;
+        let Some(count @ 1..) = sale.and_then(|sale| sale.admitted) else { return Ok(()) };
+        let detail = format!(
+            "is required, because tickets have entered ({count}): `undo` lets them admit again, \
+             and with `keep` they stay used"
+        );
+        Err(invalid("/entries", "has_entries", &detail))
     }
 
     /// Why an event cannot have its new start. The end of the sale has moved with it.

@@ -1,5 +1,6 @@
 //! The responses to the queries for event groups.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Failure, Read};
@@ -11,7 +12,9 @@ use boxoffice_ledger::ids::{
 use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::gates::{DateGate, Gate};
 use boxoffice_ledger::model::merkle::{TILE, Tree};
-use boxoffice_ledger::model::orders::{Exchange, Order, ShareTotals, order_of};
+use boxoffice_ledger::model::orders::{
+    DateRefunds, Exchange, Order, Receipt, ShareTotals, order_of,
+};
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::queue::pack;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -78,6 +81,7 @@ impl Local<'_> {
                     EventSale::has_buyers,
                 ),
                 has_opened: sale.is_none_or(|sale| sale.has_opened(self.service.clock())),
+                admitted: sale.map(EventSale::admitted),
             })
         })
         .await
@@ -257,6 +261,19 @@ impl Local<'_> {
         self.done(found.map(|found| OrderRecord::new(found.event, found.currency, &found.order)))
     }
 
+    pub async fn order_with_receipt(
+        self,
+        event: EventId,
+        receipt: Receipt,
+    ) -> BackendResult<Read<Option<OrderRecord>>> {
+        let sale = self.service.frozen_sale(self.cx, event).await?;
+        let find = move |sale: Arc<EventSale>| {
+            let order = sale.orders().find(|order| order.receipt == receipt)?;
+            Some(OrderRecord::new(event, sale.terms().currency, order))
+        };
+        self.service.scan_sale(self.cx, move || sale.map(find)).await
+    }
+
     pub async fn exchange_quote(
         self,
         buyer: UserId,
@@ -305,6 +322,15 @@ impl Local<'_> {
         date: EventId,
     ) -> BackendResult<Read<ShareTotals>> {
         self.service.shares_of_bundle(self.cx, bundle, date).await
+    }
+
+    pub async fn date_refunds(
+        self,
+        bundle: EventId,
+        date: EventId,
+    ) -> BackendResult<Read<DateRefunds>> {
+        let sale = self.service.frozen_sale(self.cx, bundle).await?;
+        self.service.scan_sale(self.cx, move || sale.map(|sale| sale.date_refunds(date))).await
     }
 
     pub async fn orders_after(

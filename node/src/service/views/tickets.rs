@@ -91,6 +91,7 @@ impl Service {
                 state,
                 code: None,
                 name: None,
+                receipt: None,
                 has_wallet_file: false,
             }
         };
@@ -132,6 +133,30 @@ impl Service {
         view
     }
 
+    /// Adds the receipt numbers. A ticket is of use without its number, so a group that does not
+    /// respond is left out.
+    async fn with_receipts(&self, cx: Context, mut views: Vec<TicketView>) -> Vec<TicketView> {
+        let cx = with_half_the_time(cx);
+        for view in &mut views {
+            view.receipt = view.ticket.bundle.as_ref().map(|origin| origin.receipt);
+        }
+        // A replica may not have an order yet whose tickets were just delivered.
+        for freshness in [Freshness::Local, Freshness::Linearizable] {
+            let lacking = views.iter().filter(|view| view.receipt.is_none());
+            let orders =
+                BTreeSet::from_iter(lacking.map(|view| (view.ticket.event, view.ticket.order)));
+            for (group, orders) in by_group(orders, |(event, _)| self.event_group(*event)) {
+                let read = self.ask(Context { freshness, ..cx }, group).orders_in_memory(orders);
+                for (_, order) in read.await.map(|read| read.value).unwrap_or_default() {
+                    for view in views.iter_mut().filter(|view| view.ticket.order == order.id) {
+                        view.receipt = order.receipt.issued();
+                    }
+                }
+            }
+        }
+        views
+    }
+
     /// `None` unless this node has a valid certificate for wallet files.
     pub fn wallet_signer(&self) -> Option<Arc<Signer>> {
         self.wallet.as_ref()?.signer(boxoffice_tls::now_s())
@@ -145,6 +170,10 @@ impl Service {
         views: Vec<TicketView>,
         format: TicketFormat,
     ) -> BackendResult<Bytes> {
+        let views = match format {
+            TicketFormat::Svg => views,
+            TicketFormat::Pdf | TicketFormat::Wallet => self.with_receipts(cx, views).await,
+        };
         let event = views.first().and_then(|view| view.event.as_ref());
         let event = &event.ok_or(Failure::NotFound("ticket"))?.event;
         let id = event.id;
@@ -201,6 +230,7 @@ impl Service {
         let brand = self.brand();
         let texts = self.languages.of(holder.language).clone();
         let views = self.ticket_views(cx, tickets, false).await;
+        let views = self.with_receipts(cx, views).await;
         let views = self.views_with_plans(self.with_names(cx, views).await);
         let drawn = in_background(move || {
             views

@@ -1,7 +1,7 @@
 // What an organiser has typed about a new bundle, its defaults, and how it becomes a request. Pure.
 
 import { t } from "../../shared/texts.js";
-import { DAY, decimalsOf, localOf, Parser, unscaled } from "../values.js";
+import { DAY, decimalsOf, localOf, Parser, scaled, unscaled } from "../values.js";
 
 /** @import { FullEvent } from "../../types.js" */
 /** @typedef {ReturnType<typeof blankBundle>} BundleForm */
@@ -168,8 +168,8 @@ export function pricesOf(form, choice) {
   const dates = all.filter(({ id }) => form.dates[id]);
   const first = dates[0] ?? all[0];
   const decimals = decimalsOf(first.prices[0].currency);
-  const suggested = (/** @type {number} */ single) => {
-    const amount = Math.floor((single * (100 - DISCOUNT_PERCENT)) / 100);
+  const suggested = (/** @type {number} */ single, most = Infinity) => {
+    const amount = Math.floor(Math.min((single * (100 - DISCOUNT_PERCENT)) / 100, most));
     return unscaled(amount - (amount % 10 ** decimals) || amount, decimals);
   };
   const isKnown = dates.every(({ id }) => regular[id]);
@@ -179,9 +179,17 @@ export function pricesOf(form, choice) {
       const single = dates.reduce((sum, { id }) => sum + (regular[id]?.[at] ?? 0), 0);
       return { at, single, text: form.prices[at] ?? (isKnown ? suggested(single) : "") };
     });
+  // A type can only reduce a price. It keeps at least the reduction that it has on the dates.
+  const [dearest] = levels
+    .map(({ single, text }) => ({ single, price: scaled(text, decimals) ?? -1 }))
+    .filter(({ price }) => price >= 0)
+    .sort((a, b) => b.price - a.price);
+  const most = (/** @type {number} */ single) =>
+    dearest && (dearest.price * Math.min(single, dearest.single || 1)) / (dearest.single || 1);
   const types = activeTypes(first).flatMap(({ name, amount }, at) => {
     const single = (amount ?? 0) * dates.length;
-    return amount ? [{ at, name, single, text: form.types[at] ?? suggested(single) }] : [];
+    const text = form.types[at] ?? suggested(single, most(single));
+    return amount ? [{ at, name, single, text }] : [];
   });
   return { dates, first, levels, types, isKnown };
 }

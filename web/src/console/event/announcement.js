@@ -5,7 +5,8 @@ import { Announcement } from "../../shared/prose.js";
 import { t } from "../../shared/texts.js";
 import { announce, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
-import { useRead, write } from "../data.js";
+import { read, useRead, write } from "../data.js";
+import { useOwnChanges } from "../editor/own-changes.js";
 import { Action, Fields, Opens, Section } from "../parts.js";
 import { Unreachable } from "./unreachable.js";
 
@@ -76,11 +77,18 @@ function Compose({ event, close }) {
     t("c-announcement"),
     event.announcement,
   );
+  const { changed } = useOwnChanges({ announcement: event.announcement ?? "" });
   /** @type {import("../data.js").Read<Schema<"Recipients">>} */
   const { data, error, reload, isFresh } = useRead(`/event/${event.id}/recipients`, 15_000);
   if (!data || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   const count = text === event.announcement ? 0 : data.count;
-  const send = async () => (await save(event, text), close(), announce(t("command-done")));
+  const send = async () => {
+    const newest = await read(`/event/${event.id}`);
+    if (changed({ announcement: text }, { announcement: newest.announcement ?? "" }).length > 0)
+      await save(newest, text);
+    close();
+    announce(t("command-done"));
+  };
   return html`
     <${Fields}
       look="button"

@@ -2,7 +2,7 @@
 
 import { checkAddress } from "../../shared/address.js";
 import { ApiError } from "../../shared/api.js";
-import { countdown, money } from "../../shared/format.js";
+import { countdown, dateLabel, money } from "../../shared/format.js";
 import { session, useNow } from "../../shared/shop.js";
 import { tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
@@ -14,12 +14,13 @@ import { Stepper, tierLeftText } from "../../shared/sale/parts.js";
 import { lentIn } from "../bundles/lent.js";
 import { hasStopped, LentPlaces } from "../bundles/loans.js";
 import { OldSeats } from "../bundles/old-seats.js";
-import { read, write } from "../data.js";
+import { read, useRead, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
 import { Answers } from "./answers.js";
 import { Difference, ExchangeNotice, useExchange } from "./exchange.js";
+import { Owed } from "./order.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
-import { placeOf, placesOf, PrintTickets } from "./print.js";
+import { placeOf, placesOf, PrintTickets, receiptOf } from "./print.js";
 import { Collect, nameOf, Reservations, Reserve, useReservations } from "./reservations.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
@@ -29,12 +30,15 @@ import { Collect, nameOf, Reservations, Reserve, useReservations } from "./reser
 const TICKETS_MAX = 50;
 const QUIET = { isQuiet: true };
 
+/** The release of the hold that the seller last left behind. */
+let leaving = Promise.resolve();
+
 /**
- * Whether an error says that a hold has ended.
+ * Null if an error says that a hold has ended.
  * @param {unknown} error
  */
-const isGone = (error) =>
-  error instanceof ApiError && ([404, 410].includes(error.status) || error.code === "hold_ended");
+const unlessGone = (error) =>
+  error instanceof ApiError && [404, 410].includes(error.status) ? null : Promise.reject(error);
 
 /**
  * A heading that takes the focus, because the button that led here is gone.
@@ -47,29 +51,49 @@ function Step({ children }) {
 }
 
 /**
- * The hold that the seller is taking money for. The tab remembers it, so that it survives a reload.
+ * The hold that the seller is taking money for. The tab remembers it until it knows how it ended,
+ * so a reload shows the hold again, or its sale if the response to that was lost.
  * @param {string} event
+ * @param {(sold: Sold) => void} setSold
  */
-function useHold(event) {
+function useHold(event, setSold) {
   const key = `boxoffice.console.${session.user?.id}.hold.${event}`;
   const [state, setState] = useState(
     /** @type {{hold?: Schema<"Hold"> | null, error?: unknown}} */ ({}),
   );
+  const own = useRef({ hold: state.hold, hasLeft: false }).current;
   const setHold = (/** @type {Schema<"Hold"> | null} */ hold) => {
+    if (own.hasLeft) return;
     if (hold) tabStore.setItem(key, hold.id);
     else tabStore.removeItem(key);
-    setState({ hold });
+    setState({ hold: (own.hold = hold) });
   };
-  const resume = () => {
+  const look = async () => {
+    await leaving;
     const id = tabStore.getItem(key);
-    if (!id) return setHold(null);
-    read(`/event/${event}/hold/${id}`).then(
-      (hold) => setHold(hold.state === "active" ? hold : null),
-      (error) => (isGone(error) ? setHold(null) : setState({ error })),
-    );
+    /** @type {Schema<"Hold"> | null} */
+    const hold = id && (await read(`/event/${event}/hold/${id}`).catch(unlessGone));
+    if (hold?.state === "converted") {
+      const order = await read(`/order/${hold.order}`);
+      setSold({ order, email: order.buyer.email });
+    }
+    setHold(hold?.state === "active" ? hold : null);
   };
-  useLayoutEffect(resume, [key]);
-  return { ...state, setHold, resume };
+  const resume = () =>
+    tabStore.getItem(key) ? void look().catch((error) => setState({ error })) : setHold(null);
+  const send = () => write("DELETE", `/event/${event}/hold/${own.hold?.id}`);
+  // A hold that cannot be released may have ended in another way.
+  const release = () =>
+    send().then(look, (error) => look().then(() => own.hold && Promise.reject(error)));
+  useLayoutEffect(() => {
+    resume();
+    // Seats that were not paid go back on sale, or to their reservation, when the seller leaves.
+    return () => {
+      own.hasLeft = true;
+      if (own.hold) leaving = send().catch(() => {});
+    };
+  }, []);
+  return { ...state, setHold, resume, release };
 }
 
 /** @param {import("../event.js").TabProps} props */
@@ -77,8 +101,8 @@ export function BoxOffice({ event, item }) {
   const exchange = useExchange(event);
   const code = useCode(event.id, { isInPerson: true });
   const { sale, error, load } = useStaffSale(event, exchange.movable, code);
-  const { hold, setHold, error: holdError, resume } = useHold(event.id);
   const [sold, setSold] = useState(/** @type {Sold | null} */ (null));
+  const { hold, setHold, error: holdError, resume, release } = useHold(event.id, setSold);
   const [shownId, show] = useState(item);
   const { list, touched, current } = useReservations(
     event.id,
@@ -88,12 +112,6 @@ export function BoxOffice({ event, item }) {
   // The reservation that is being sold. After a reload, it is read again.
   const [selling, setSelling] = useState(/** @type {typeof current} */ (undefined));
   const [said, setSaid] = useState("");
-  // Seats that were not paid go back on sale, or to their reservation, when the seller leaves.
-  const open = useRef(hold);
-  open.current = hold;
-  const release = () =>
-    open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`);
-  useLayoutEffect(() => () => void (release()?.catch(() => {}) && setHold(null)), []);
   if (exchange.loading) return html`<${Failure} ...${exchange.loading} />`;
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
   if (hold === undefined) return html`<${Failure} error=${holdError} retry=${resume} />`;
@@ -107,11 +125,7 @@ export function BoxOffice({ event, item }) {
     code.enter(""),
     sale.selection.clear()
   );
-  const cancel = async () => (
-    await release()?.catch((failure) => isGone(failure) || Promise.reject(failure)),
-    code.read(),
-    setHold(null)
-  );
+  const cancel = async () => (await release(), code.read());
   const held = (/** @type {Schema<"Hold">} */ next) => (
     setHold(next),
     setSold(null),
@@ -123,7 +137,7 @@ export function BoxOffice({ event, item }) {
     exchange.end(),
     setSold({ order, isMove: true })
   );
-  const next = () => (setSold(null), exchange.said && exchange.end());
+  const next = () => (setSold(null), sale.selection.clear(), exchange.said && exchange.end());
   const reserved = (/** @type {string} */ name) => (
     setHold(null),
     sale.selection.clear(),
@@ -383,6 +397,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
       ${t("c-held-for", { time: countdown(Date.parse(hold.expires_at), useNow()).text })}
     </p>
     <${Difference} ...${{ exchange, tender }} total=${hold.total} count=${places.length} />
+    ${tender !== "free" && html`<${CancelledDates} event=${event} />`}
     ${places.map(ticket)}
     <${Failure} error=${typing.error} retry=${() => choose(names)} />
     <${Fields}
@@ -407,6 +422,35 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
   `;
 }
 
+/**
+ * A bundle is sold at its full price. The share of a cancelled date is then owed to the buyer.
+ * @param {{event: FullEvent}} props
+ */
+function CancelledDates({ event }) {
+  const all = event.bundle?.dates ?? [];
+  const dates = all.filter(({ state }) => state === "cancelled").map((one) => dateLabel(one, all));
+  const args = { count: dates.length, dates: dates.join("; ") };
+  return dates.length > 0 && html`<p class="notice">${t("c-sell-cancelled", args)}</p>`;
+}
+
+/**
+ * What the buyer of a bundle gets back at once. The node works that out a moment after the sale.
+ * @param {{event: FullEvent, id: string}} props
+ */
+function Payout({ event, id }) {
+  /** @type {import("../data.js").Read<Schema<"Order">>} */
+  const { data: order, error, reload } = useRead(`/order/${id}`, 1000);
+  if (order?.owed) return html`<${Owed} order=${order} owed=${order.owed} isAtSale />`;
+  if (order?.refunded.amount) {
+    const amount = money(order.refunded, { exact: true });
+    return html`<p class="notice good">${t("c-payout-done", { amount })}</p>`;
+  }
+  return html`
+    ${!order?.refunds && html`<${CancelledDates} event=${event} />`}
+    <${Failure} error=${error} retry=${reload} />
+  `;
+}
+
 /** @param {{event: FullEvent, sold: Sold, next: () => void}} props */
 function Receipt({ event, sold: { order, email, isMove }, next }) {
   const total = money(order.total, { exact: true });
@@ -414,10 +458,11 @@ function Receipt({ event, sold: { order, email, isMove }, next }) {
     <${Step}>
       <span class="good">${isMove ? t("c-moved") : t("c-sold-for", { total })}</span>
     <//>
+    ${event.bundle && order.total.amount > 0 && html`<${Payout} event=${event} id=${order.id} />`}
     ${isMove && html`<p>${t("c-moved-text")}</p>`}
     <p>
       <a class="link" href="/console/e/${event.id}/orders/${order.id}">
-        ${t("c-order", { receipt: String(order.receipt) })}
+        ${t("c-order", { receipt: receiptOf(order) })}
       </a>
       ${email && html`<br />${t("c-mailed-to", { email })}`}
     </p>

@@ -2,9 +2,11 @@
 
 import { count, money, shortDeadline } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
+import { announce } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
-import { useList, useRead, write } from "../data.js";
-import { Ask, ListEnd, Opens, Section, Table } from "../parts.js";
+import { read, useList, useRead, write } from "../data.js";
+import { useOwnChanges } from "../editor/own-changes.js";
+import { Ask, Fields, ListEnd, Opens, Section, Table } from "../parts.js";
 import { decimalsOf, Invalid, localOf, Parser, unscaled } from "../values.js";
 import { MemberLinks, SharedLink } from "./links.js";
 
@@ -14,38 +16,39 @@ import { MemberLinks, SharedLink } from "./links.js";
 const LIMITS = /** @type {const} */ (["tickets_max", "uses_max", "per_user_max"]);
 
 /**
+ * What can be changed about a code, as its form shows it.
  * @param {Partial<Schema<"Promo">>} promo
  * @param {string} currency
  * @param {string} zone
+ * @returns {Values}
  */
-const limitFields = (promo, currency, zone) => [
-  ...LIMITS.map((name) => ({
-    name,
-    label: t(`c-code-${name}`),
-    inputmode: "numeric",
-    defaultValue: unscaled(promo[name]),
-    ...(name === "per_user_max" && { hint: t("c-code-per_user_max-text"), wide: true }),
-  })),
-  {
-    name: "budget",
-    label: t("c-code-budget"),
-    unit: currency,
-    defaultValue: unscaled(promo.budget?.amount, decimalsOf(currency)),
-    wide: true,
-  },
-  {
-    name: "from",
-    label: t("c-code-from"),
-    type: "datetime-local",
-    defaultValue: localOf(promo.from, zone),
-  },
-  {
-    name: "until",
-    label: t("c-code-until"),
-    type: "datetime-local",
-    defaultValue: localOf(promo.until, zone),
-  },
-];
+const valuesOf = (promo, currency, zone) => ({
+  ...Object.fromEntries(LIMITS.map((name) => [name, unscaled(promo[name])])),
+  budget: unscaled(promo.budget?.amount, decimalsOf(currency)),
+  from: localOf(promo.from, zone),
+  until: localOf(promo.until, zone),
+  active: promo.active ? "on" : "",
+});
+
+/**
+ * @param {Values} values
+ * @param {string} currency
+ */
+const limitFields = (values, currency) =>
+  [
+    ...LIMITS.map((name) => ({
+      name,
+      inputmode: "numeric",
+      ...(name === "per_user_max" && { hint: t("c-code-per_user_max-text"), wide: true }),
+    })),
+    { name: "budget", unit: currency, wide: true },
+    { name: "from", type: "datetime-local" },
+    { name: "until", type: "datetime-local" },
+  ].map((field) => ({
+    ...field,
+    label: t(`c-code-${field.name}`),
+    defaultValue: values[field.name],
+  }));
 
 /**
  * @param {Values} values
@@ -113,7 +116,7 @@ export function Codes({ event, status: { currency } }) {
       hint: t(isScheduled ? "c-presale-text" : "c-presale-unscheduled"),
     },
     { name: "personal", type: "checkbox", label: t("c-personal"), hint: t("c-personal-text") },
-    ...limitFields({}, currency, zone),
+    ...limitFields({}, currency),
   ];
   const rows = (codes.data?.data ?? []).map((promo) => cellsOf(promo, event, currency));
   const isExposed =
@@ -147,25 +150,13 @@ export function Codes({ event, status: { currency } }) {
  * @param {FullEvent} event
  * @param {string} currency
  */
-function cellsOf(promo, { id, time_zone: zone }, currency) {
-  const { code, uses, active, until, percent_bps: share } = promo;
-  const change = (/** @type {Values} */ values) => {
-    const parse = new Parser(currency, zone);
-    return write(
-      "PATCH",
-      `/event/${id}/promo/${encodeURIComponent(code)}`,
-      parse.done({ ...limitsOf(values, parse), active: "active" in values }),
-    );
-  };
+function cellsOf(promo, event, currency) {
+  const { id, time_zone: zone } = event;
+  const { code, uses, percent_bps: share } = promo;
   const used = (/** @type {number} */ part, /** @type {number | undefined} */ most) =>
     most === undefined ? count(part) : t("c-of", { part: count(part), whole: count(most) });
-  const fields = [
-    ...limitFields(promo, currency, zone),
-    { name: "active", type: "checkbox", label: t("c-code-active"), defaultChecked: active },
-  ];
-  const period = until ? t("c-until", { date: shortDeadline(until, zone) }) : t("c-code-active");
   const Links = promo.personal ? MemberLinks : SharedLink;
-  const state = active ? period : t("c-code-off");
+  const state = stateOf(promo, zone);
   const discount = share ? t("c-percent", { percent: share / 100 }) : money(promo.amount);
   return [
     html`<b>${code}</b>`,
@@ -188,19 +179,58 @@ function cellsOf(promo, { id, time_zone: zone }, currency) {
         title=${code}
         draw=${() => html`<${Links} event=${id} code=${code} />`}
       />${" · "}
-      <${Ask}
+      <${Opens}
         key=${code}
         look="link"
         label=${t("c-change")}
         title=${code}
-        submit=${t("c-save")}
-        fields=${fields}
-        send=${change}
-      >
-        <p class="hint">${t("c-empty-unlimited")}</p>
-      <//>
+        draw=${(/** @type {() => void} */ close) =>
+          html`<${Change} ...${{ promo, event, currency, close }} />`}
+      />
     `,
   ];
+}
+
+/**
+ * @param {Schema<"Promo">} promo
+ * @param {string} zone
+ */
+function stateOf({ state, from = "", until }, zone) {
+  if (state === "not_started") return t("c-code-not_started", { date: shortDeadline(from, zone) });
+  if (state === "active" && until) return t("c-until", { date: shortDeadline(until, zone) });
+  return t(`c-code-${state}`);
+}
+
+/**
+ * @param {{
+ *   promo: Schema<"Promo">,
+ *   event: FullEvent,
+ *   currency: string,
+ *   close: () => void,
+ * }} props
+ */
+function Change({ promo, event: { id, time_zone: zone }, currency, close }) {
+  const path = `/event/${id}/promo/${encodeURIComponent(promo.code)}`;
+  const { opened, changed } = useOwnChanges(valuesOf(promo, currency, zone));
+  const send = async (/** @type {Values} */ values) => {
+    const parse = new Parser(currency, zone);
+    const all = parse.done({ ...limitsOf(values, parse), active: "active" in values });
+    const names = changed({ active: "", ...values }, valuesOf(await read(path), currency, zone));
+    const own = Object.entries(all).filter(([name]) => names.includes(name));
+    await write("PATCH", path, Object.fromEntries(own));
+    close();
+    announce(t("command-done"));
+  };
+  const active = { name: "active", type: "checkbox", label: t("c-code-active") };
+  const fields = [
+    ...limitFields(opened, currency),
+    { ...active, defaultChecked: Boolean(opened.active) },
+  ];
+  return html`
+    <${Fields} look="button" submit=${t("c-save")} fields=${fields} send=${send}>
+      <p class="hint">${t("c-empty-unlimited")}</p>
+    <//>
+  `;
 }
 
 /** @param {{id: string, list: import("../data.js").Read<Schema<"ListOfAllocation">>}} props */

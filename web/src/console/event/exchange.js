@@ -13,7 +13,7 @@ import { html, useState } from "../../vendor/preact.js";
 import { read, readAll, useList, useLoad, useRead, write } from "../data.js";
 import { Action, Ask, reasonOf } from "../parts.js";
 import { carryAnswers } from "./exchanged-answers.js";
-import { placeOf } from "./print.js";
+import { placeOf, receiptOf } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 /**
@@ -210,7 +210,7 @@ export function ExchangeNotice(props) {
     `;
   const { order, tickets } = begun;
   const isOpen = Boolean(isSold || error);
-  const args = { count: tickets.length, receipt: String(order.receipt ?? order.bundle?.receipt) };
+  const args = { count: tickets.length, receipt: receiptOf(order) };
   const isSeated = movable?.tickets.some(({ seat }) => seat);
   const usual = isSeated
     ? "c-moving"

@@ -6,6 +6,7 @@ import { t } from "../../shared/texts.js";
 import { Dialog, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { read, useRead, write } from "../data.js";
+import { useOwnChanges } from "../editor/own-changes.js";
 import { Action, Ask, Input, Opens, Table } from "../parts.js";
 import { Invalid } from "../values.js";
 import { GateForm } from "./gate-form.js";
@@ -62,7 +63,7 @@ export function Gates({ event, gates }) {
   const sorted = [...gates].sort((a, b) => a.gate.localeCompare(b.gate, [], { numeric: true }));
   const rows = sorted.map((gate) => [
     html`<${About} event=${event} gate=${gate} />`,
-    ...[gate.in, gate.out, gate.refused].map(count),
+    ...[gate.in - gate.undone, gate.out, gate.refused].map(count),
     html`<${Actions} key=${gate.gate} ...${{ event, gate, names, connect }} />`,
   ]);
   const open = gates.filter((gate) => !gate.is_closed);
@@ -96,6 +97,7 @@ function About({ event, gate }) {
   const facts = [
     event.series && t(isOfSeries(gate) ? "c-gate-every-date" : "c-gate-this-date"),
     isException(gate) ? t("c-gate-exception", { sections }) : sections,
+    gate.undone > 0 && t("c-gate-undone", { count: gate.undone }),
   ];
   return html`
     <div class="gate-about">
@@ -115,16 +117,8 @@ function About({ event, gate }) {
  */
 function Actions({ event, gate, names, connect }) {
   const isSeries = isOfSeries(gate);
-  const draw = (/** @type {() => void} */ close) => {
-    const send = async (/** @type {Scope} */ scope) => {
-      await changeGate(event, gate, scope, names);
-      // The links of one date do not work on the others.
-      if (scope.isSeries && !isSeries) await connect(gate.gate, true);
-      close();
-    };
-    const scope = { isSeries: isSeries && !isException(gate), sections: gate.sections };
-    return html`<${GateForm} hasSeries=${Boolean(event.series)} ...${{ names, scope, send }} />`;
-  };
+  const draw = (/** @type {() => void} */ close) =>
+    html`<${Change} ...${{ event, gate, names, connect, close }} />`;
   return html`
     <div class="actions">
       <${Action} look="link" run=${() => connect(gate.gate, isSeries)}>
@@ -141,6 +135,27 @@ function Actions({ event, gate, names, connect }) {
       `}
     </div>
   `;
+}
+
+/** @param {Parameters<typeof Actions>[0] & {close: () => void}} props */
+function Change({ event, gate, names, connect, close }) {
+  const isSeries = isOfSeries(gate);
+  const valuesOf = (/** @type {{sections?: string[]} | undefined} */ scope) => ({
+    sections: scope?.sections?.toSorted().join(", ") ?? t("c-gate-all-tickets"),
+  });
+  const { changed } = useOwnChanges(valuesOf(gate));
+  const send = async (/** @type {Scope} */ scope) => {
+    /** @type {Schema<"ScanReport">} */
+    const { gates } = await read(`/event/${event.id}/scan?limit=1`);
+    const newest = gates.find((one) => one.gate === gate.gate) ?? gate;
+    const { sections } = changed(valuesOf(scope), valuesOf(newest)).length > 0 ? scope : newest;
+    await changeGate(event, newest, { ...scope, sections }, names);
+    // The links of one date do not work on the others.
+    if (scope.isSeries && !isSeries) await connect(gate.gate, true);
+    close();
+  };
+  const scope = { isSeries: isSeries && !isException(gate), sections: gate.sections };
+  return html`<${GateForm} hasSeries=${Boolean(event.series)} ...${{ names, scope, send }} />`;
 }
 
 /**

@@ -14,7 +14,7 @@ import { Action, Ask, Figures, reasonField, State, Table } from "../parts.js";
 import { Invalid, Parser } from "../values.js";
 import { Answers } from "./answers.js";
 import { BeginExchange, RefundWarning } from "./exchange.js";
-import { placeOf, PrintTickets } from "./print.js";
+import { placeOf, PrintTickets, receiptOf } from "./print.js";
 import { ReplaceCodes } from "./reissue.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
@@ -91,7 +91,7 @@ export function Order({ event, id }) {
           <h2>
             ${[order.receipt && t("c-order", { receipt: String(order.receipt) }), buyer.name]
               .filter(Boolean)
-              .join(", ") || id}
+              .join(", ") || receiptOf(order) || id}
           </h2>
           <p class="soft">
             ${[buyer.email, at && shortDate(at, event.time_zone)].filter(Boolean).join(", ")}
@@ -125,7 +125,9 @@ export function Order({ event, id }) {
         <${Answers} event=${event} order=${order} />
       `}
       ${event.bundle && at && html`<${Dates} order=${order} dates=${event.bundle.dates} />`}
-      <${Movements} order=${order} event=${event} />
+      ${order.bundle
+        ? html`<${BundleRefunds} event=${event} id=${order.bundle.order} />`
+        : html`<${Movements} order=${order} dates=${event.bundle?.dates} zone=${event.time_zone} />`}
     </div>
   `;
 }
@@ -177,11 +179,12 @@ const Replaced = ({ event, order, state, refund }) => html`
   </p>
 `;
 
-/** @param {{order: Schema<"Order">, owed: Schema<"Money">}} props */
-function Owed({ order: { id, state, in_person: tender }, owed }) {
+/** @param {{order: Schema<"Order">, owed: Schema<"Money">, isAtSale?: boolean}} props */
+export function Owed({ order: { id, state, in_person: tender }, owed, isAtSale }) {
   const text = state === "charged_back" ? "c-owed-after-dispute" : "c-owed";
   const refund = (/** @type {object} */ body) => write("POST", `/order/${id}/refund`, body);
   const writeOff =
+    !isAtSale &&
     session.hasRole("coordinator") &&
     html`
     <${Ask}
@@ -195,7 +198,9 @@ function Owed({ order: { id, state, in_person: tender }, owed }) {
   if (tender) {
     return html`
       <div class="stack">
-        <p class="notice error">${t(`c-hand-back-${tender}`, { amount: exact(owed) })}</p>
+        <p class="notice error" role="status">
+          ${t(isAtSale ? "c-payout" : `c-hand-back-${tender}`, { amount: exact(owed) })}
+        </p>
         <div class="actions">
           <${Action} run=${() => refund({ amount: owed.amount })}>
             ${t("c-handed-back", { amount: exact(owed) })}
@@ -404,12 +409,45 @@ function RefundAmount({ order }) {
   `;
 }
 
-/** @param {{order: Schema<"Order">, event: FullEvent}} props */
-function Movements({ order, event: { bundle, time_zone: zone } }) {
+/**
+ * A date's order has no money. This shows the refunds for the date in the order of its bundle.
+ * @param {{event: FullEvent, id: string}} props
+ */
+function BundleRefunds({ event, id }) {
+  /** @type {import("../data.js").Read<Schema<"Order">>} */
+  const { data: order, error, reload } = useRead(`/order/${id}`, REFRESH_MS);
+  const refunds = order?.refunds?.filter((one) => returnedOn([one], event.id).length > 0) ?? [];
+  /** @type {import("../data.js").Read<FullEvent>} */
+  const { data: bundle } = useRead(order && refunds.length > 0 ? `/event/${order.event}` : null);
+  const own = { ...order, refunds, attempts: [], disputes: [] };
+  return html`
+    <${Failure} error=${error} retry=${reload} />
+    ${refunds.length > 0 && html`
+      <div class="stack">
+        <h3>${t("c-in-bundle-order")}</h3>
+        ${order?.owed && html`
+          <p class="notice error">${t("c-owed-in-bundle", { amount: exact(order.owed) })}</p>
+        `}
+        <${Movements} order=${own} dates=${bundle?.bundle?.dates} zone=${event.time_zone} isPart />
+      </div>
+    `}
+  `;
+}
+
+/**
+ * @param {{
+ *   order: Schema<"Order">,
+ *   dates?: Schema<"IncludedDate">[],
+ *   zone: string,
+ *   isPart?: boolean,
+ * }} props `dates` are those of its bundle. `isPart` if the order lacks the later payouts of staff
+ */
+function Movements({ order, dates = [], zone, isPart }) {
   const { attempts = [], refunds = [], disputes = [] } = order;
   // What waits at the box office has not moved yet.
-  const paid = refunds.filter((one) => one.failure_code !== "in_person");
+  const paid = refunds.filter((one) => isPart || one.failure_code !== "in_person");
   const labelOf = (/** @type {Schema<"Refund">} */ refund) => {
+    if (refund.failure_code === "in_person") return "c-refund-at-box-office";
     if (refund.written_off) return "c-order-refund_written_off";
     if (refund.paid_elsewhere) return "c-refund-elsewhere";
     if (refund.waits_for_funds) return "c-refund-waiting";
@@ -417,6 +455,10 @@ function Movements({ order, event: { bundle, time_zone: zone } }) {
     return isPaidToStaff(order) ? "c-refund-by-staff" : `c-refund-${refund.state}`;
   };
   const reasonOf = (/** @type {Schema<"Refund">} */ refund) => {
+    const { failure_code: code } = refund;
+    if (code?.endsWith("_disputed")) return t("c-reason-disputed");
+    if (code === "payment_too_old") return t("c-reason-too-old");
+    if (code && code !== "in_person") return html`<code>${code}</code>`;
     const text = refund.replaced_by ? "c-exchange-reason" : RETURN_REASONS.get(refund.reason);
     return text ? t(text) : refund.reason;
   };
@@ -425,7 +467,6 @@ function Movements({ order, event: { bundle, time_zone: zone } }) {
     if (refund.written_off) return exact(refund.written_off);
     return back.amount > 0 ? `−${exact(back)}` : exact(back);
   };
-  const dates = bundle?.dates ?? [];
   const datesOf = (/** @type {Schema<"Refund">} */ refund) =>
     dates
       .filter(({ id }) => returnedOn([refund], id).length > 0)
@@ -442,9 +483,7 @@ function Movements({ order, event: { bundle, time_zone: zone } }) {
     ...paid.map((one) => [
       one.requested_at,
       [t(labelOf(one)), datesOf(one)],
-      one.failure_code?.endsWith("_disputed")
-        ? t("c-reason-disputed")
-        : (one.failure_code ?? reasonOf(one)),
+      reasonOf(one),
       one.provider_id,
       amountOf(one),
     ]),

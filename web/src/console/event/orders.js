@@ -10,6 +10,7 @@ import { fileName, saveWorkbook } from "../export.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
 import { Order, paymentOf, stateOf } from "./order.js";
+import { receiptOf } from "./print.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
@@ -147,7 +148,7 @@ function OtherDates({ event, query }) {
  * @param {Schema<"Order">} order
  */
 const cellsOf = (event, order) => [
-  order.receipt ?? order.bundle?.receipt,
+  receiptOf(order),
   html`
     <a class="row-link" href="/console/e/${event.id}/orders/${order.id}">
       ${order.buyer.name || t("c-no-name")}

@@ -56,7 +56,7 @@ export function Overview({ event, status }) {
     <div class="stack roomy">
       <${Incidents} event=${event.id} incidents=${status.incidents} />
       <${Debts} status=${status} report=${report} />
-      ${refunds && html`<${Refunds} refunds=${refunds} report=${report} />`}
+      ${refunds && html`<${Refunds} id=${event.id} refunds=${refunds} report=${report} />`}
       <${Differences} event=${event} />
       <${Figures} items=${figures} />
       <${Loans} event=${event} />
@@ -73,18 +73,53 @@ export function Overview({ event, status }) {
 }
 
 /**
- * The refunds of a cancelled event.
- * @param {{refunds: Schema<"RefundCounts">, report?: Report}} props
+ * The refunds of a cancelled event. Those for tickets from bundles are in the bundles' orders.
+ * @param {{id: string, refunds: Schema<"RefundCounts">, report?: Report}} props
  */
-function Refunds({ refunds, report }) {
+function Refunds({ id, refunds, report }) {
+  /** @type {import("../data.js").Read<Schema<"Shares">>} */
+  const { data, error, reload } = useRead(`/event/${id}/shares`, 5000);
+  if (!data) return html`<${Failure} error=${error} retry=${reload} />`;
+  const counts = { ...refunds };
+  for (const { refunds: { pending = 0, failed = 0 } = {} } of data.bundles) {
+    counts.pending += pending;
+    counts.failed += failed;
+    counts.done = Math.max(0, counts.done - pending - failed);
+  }
   const byStaff = ["cash", "terminal"].filter((key) => report?.owed[key]);
   return html`
     <div class="notice">
-      <p>${t("c-refund-progress", { ...refunds })}</p>
+      <p>${t("c-refund-progress", counts)}</p>
       ${report &&
         byStaff.map((key) => html`
           <p>${t(`c-hand-back-${key}`, { amount: sum(report.owed[key], report.currency) })}</p>
         `)}
+    </div>
+    <${Failure} error=${error} retry=${reload} />
+    ${data.bundles.map((line) => html`<${BundleDebts} ...${line} />`)}
+  `;
+}
+
+/**
+ * The orders of a bundle whose share of a cancelled date staff must pay.
+ * @param {Schema<"ShareLine">} props
+ */
+function BundleDebts({ event, name, refunds }) {
+  if (!refunds?.failed) return null;
+  const { failed, owed, debts } = refunds;
+  const exact = (/** @type {Schema<"Money">} */ amount) => money(amount, { exact: true });
+  const rows = debts.map(({ order, receipt, amount }) => [
+    html`<a class="row-link" href="/console/e/${event}/orders/${order}">${receipt}</a>`,
+    exact(amount),
+  ]);
+  const head = [t("c-number"), t("c-order-refund_owed")];
+  return html`
+    <div class="stack">
+      <p class="notice error">${t("c-bundle-debts", { name, count: failed, amount: exact(owed) })}</p>
+      <${Table} label=${name} main=${0} head=${head} right=${[1]} rows=${rows} />
+      ${failed > rows.length && html`
+        <p class="hint">${t("c-of", { part: count(rows.length), whole: count(failed) })}</p>
+      `}
     </div>
   `;
 }

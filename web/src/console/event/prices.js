@@ -6,7 +6,7 @@ import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html, useRef, useState } from "../../vendor/preact.js";
-import { useRead, write } from "../data.js";
+import { read, useRead, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
 import { levelForm, policyBody } from "../editor/policy.js";
 import { PolicyChart, PolicyFields, TierList, tierName } from "../editor/pricing.js";
@@ -72,7 +72,7 @@ function changeOf(event, level, before, after) {
 function Correction({ event, level, close }) {
   const { currency } = level.price;
   const { id, version, time_zone: zone } = event;
-  const [base] = useState(() => levelForm(level, zone));
+  const [base, setBase] = useState(() => levelForm(level, zone));
   const binding = useBinding(() => ({ ...base, reason: "" }));
   const { form, field, refuse } = binding;
   const [needsPause, setNeedsPause] = useState(false);
@@ -89,6 +89,14 @@ function Correction({ event, level, close }) {
     const reason = parse.text("reason", form.reason);
     refuse({ ...parse.errors });
     if (Object.keys(parse.errors).length > 0) return;
+    // The request replaces the whole policy, with all its tiers.
+    const { levels } = await read(`/event/${event.id}/price`);
+    const newest = levelForm(levels[level.level], zone);
+    if (!isSame(newest, base) && !isSame({ ...newest, reason: form.reason }, form)) {
+      setBase(newest);
+      binding.set("", { ...newest, reason: form.reason });
+      return refuse({ request: t("c-colleague-won") });
+    }
     if (needsPause && !hasPaused.current) (await move("pause"), (hasPaused.current = true));
     try {
       // Tiers have their own prices.

@@ -28,6 +28,12 @@ export const placesOf = ({ seats, areas = [] }) => [
   ...areas.flatMap((area) => Array(area.quantity).fill({ area })),
 ];
 
+/**
+ * The receipt number that the buyer has: that of the order, or of its bundle's.
+ * @param {Schema<"Order">} order
+ */
+export const receiptOf = (order) => order.receipt ?? order.bundle?.receipt ?? "";
+
 /** @param {{event: FullEvent, order: Schema<"Order">, look?: string}} props */
 export const PrintTickets = ({ event, order, look }) => html`
   <${Action} look=${look} run=${() => printTickets(order)}>
@@ -37,15 +43,15 @@ export const PrintTickets = ({ event, order, look }) => html`
 
 /**
  * Prints the valid tickets of an order, or else downloads them.
- * @param {{id: string, receipt?: string}} order
+ * @param {Schema<"Order">} order
  */
-async function printTickets({ id, receipt }) {
+async function printTickets(order) {
   const pdf = await api
-    .post(`/order/${id}/print`, undefined, { accept: "application/pdf" })
+    .post(`/order/${order.id}/print`, undefined, { accept: "application/pdf" })
     .catch((error) => {
       throw error.status === 404 ? new Error(t("c-nothing-to-print")) : error;
     });
-  const save = () => download(pdf, `${receipt ?? id}.pdf`);
+  const save = () => download(pdf, `${receiptOf(order)}.pdf`);
   // Safari does not print all pages of a PDF in a frame.
   if (!navigator.pdfViewerEnabled || navigator.vendor.startsWith("Apple")) save();
   else printInFrame(pdf).catch(save);

@@ -232,15 +232,16 @@ function Postpone({ id, end, zone }) {
 /** @param {{id: string, draw: Schema<"QueueDraw">}} props */
 function Pace({ id, draw }) {
   const setPace = async (/** @type {Record<string, string>} */ values) => {
-    await write("PATCH", `/event/${id}/queue`, {
-      active_max: Number(values.active_max),
-      rate_max: Number(values.rate_max),
-    });
+    // A colleague may just have changed the other limit.
+    const changes = Object.entries(values)
+      .map(([name, text]) => /** @type {const} */ ([name, Number(text)]))
+      .filter(([name, limit]) => limit !== Reflect.get(draw, name));
+    if (changes.length > 0) await write("PATCH", `/event/${id}/queue`, Object.fromEntries(changes));
     return t("c-saved");
   };
   return html`
     <${Section} id="pace" title=${t("c-pace")} text=${t("c-pace-text")}>
-      <${Fields} submit=${t("c-save")} fields=${paceFields(draw)} send=${setPace} />
+      <${Fields} submit=${t("c-save")} fields=${paceFields(draw)} send=${setPace} clears />
     <//>
   `;
 }

@@ -10,8 +10,9 @@ import { read, useList, useRead, write } from "../data.js";
 import { showRefusal, VenueFields } from "../editor.js";
 import { useBinding } from "../editor/binding.js";
 import { bodyOf, changesOf, formOf, requestOf } from "../editor/form.js";
+import { merged } from "../editor/merge.js";
 import { About, Fold, Terms } from "../editor/sections.js";
-import { schedule } from "../overlap.js";
+import { schedule } from "../schedule.js";
 import { netTickets } from "../month.js";
 import { Action, Ask, Section, sum } from "../parts.js";
 import { sharedChanges } from "../series/changes.js";
@@ -90,6 +91,23 @@ function correctable(form) {
   return { ...body, venue: form.venue.id };
 }
 
+/**
+ * The body of the request that turns the form `base` of an event into `form`.
+ * @param {EventForm} form
+ * @param {EventForm} base
+ * @param {FullEvent} event
+ * @param {boolean} hasOpened
+ */
+function changesIn(form, base, event, hasOpened) {
+  const changes = changesOf(correctable(form), correctable(base));
+  // At a venue in another time zone, the typed times stay and become other moments. Those that
+  // cannot be typed stay as they are.
+  if (hasOpened) delete changes.on_sale_at;
+  if (event.date_unknown) delete changes.starts_at;
+  else if (form.start !== base.start) changes.starts_at = correctable(form).starts_at;
+  return changes;
+}
+
 /** @param {{event: FullEvent, layout: Schema<"CompactLayout">, hasOpened: boolean}} props */
 function Details({ event, layout, hasOpened }) {
   const [base, setBase] = useState(() => unsaved.get(event.id)?.base ?? formOf(event, layout));
@@ -100,14 +118,8 @@ function Details({ event, layout, hasOpened }) {
   const { isBusy, run } = useAction();
   const [isSaved, setSaved] = useState(false);
   const [isAsking, setAsking] = useState(false);
-  // Only what was changed here is sent, so a colleague's correction of another field stays.
-  const changes = changesOf(correctable(form), correctable(base));
-  // At a venue in another time zone, the typed times stay and become other moments. Those that
-  // cannot be typed stay as they are.
-  if (hasOpened) delete changes.on_sale_at;
-  if (event.date_unknown) delete changes.starts_at;
-  else if (form.start !== base.start) changes.starts_at = correctable(form).starts_at;
-  const isChanged = Object.keys(changes).length > 0;
+  const typed = changesIn(form, base, event, hasOpened);
+  const isChanged = Object.keys(typed).length > 0;
   const reset = (/** @type {FullEvent} */ from) => {
     const next = formOf(from, layout);
     setBase(next);
@@ -116,26 +128,44 @@ function Details({ event, layout, hasOpened }) {
   useLayoutEffect(
     () => void (isChanged ? unsaved.set(event.id, { form, base }) : unsaved.delete(event.id)),
   );
-  useLayoutEffect(() => void (isChanged || reset(event)), [event.version]);
-  const save = async (/** @type {boolean} */ isConfirmed) => {
+  // A conflict can leave nothing to save, and its notice must stay.
+  const isKept = isChanged || Object.keys(binding.errors).length > 0;
+  useLayoutEffect(() => void (isKept || reset(event)), [event.version]);
+  /**
+   * Saves on top of the newest version, so that what a colleague has saved stays.
+   * @param {boolean} isConfirmed
+   * @returns {Promise<void>}
+   */
+  const save = async (isConfirmed) => {
     const { errors } = bodyOf(form);
     binding.refuse(errors);
     if (Object.keys(errors).length > 0) return;
     const path = `/event/${event.id}`;
-    if (
-      !isConfirmed &&
-      !event.bundle &&
-      MAILED.some((name) => name in changes) &&
-      (await read(`${path}/sale`)).sold > 0
-    )
-      return setAsking(true);
-    const send = (/** @type {number} */ version) => schedule("PATCH", path, changes, { version });
-    await send(event.version).catch(async (error) => {
-      if (!(error instanceof ApiError && error.code === "version_mismatch")) throw error;
-      await send((await read(path)).version);
-    });
+    const readEvent = () => read(`${path}?expand=venue,performers`);
+    const newest = await readEvent();
+    const theirs = formOf(newest, layout);
+    const { form: both, conflicts } = merged(base, form, theirs);
+    const changes = changesIn(both, theirs, newest, hasOpened);
+    // The paths of errors are those of the joined form.
+    const showBoth = () => (setBase(theirs), binding.set("", both));
+    if (conflicts.length > 0) {
+      showBoth();
+      setSaved(false);
+      const marks = Object.fromEntries(conflicts.map((at) => [at, t("c-colleague-value")]));
+      return binding.refuse({ request: t("c-colleague-won"), ...marks });
+    }
+    const isMailed = !event.bundle && MAILED.some((name) => name in changes);
+    if (!isConfirmed && isMailed && (await read(`${path}/sale`)).sold > 0) return setAsking(true);
+    try {
+      if (Object.keys(changes).length > 0)
+        await schedule("PATCH", path, changes, { version: newest.version });
+    } catch (error) {
+      if (error instanceof ApiError && error.code === "version_mismatch") return save(isConfirmed);
+      if (error instanceof ApiError && error.status === 422) showBoth();
+      throw error;
+    }
     offerToLaterDates(event, { changes: sharedChanges(base, form) });
-    reset(await read(`${path}?expand=venue,performers`));
+    reset(await readEvent());
     setSaved(true);
   };
   const submit = (isConfirmed = false) => (
@@ -192,7 +222,7 @@ function Details({ event, layout, hasOpened }) {
       ${isAsking && html`
         <${Confirm}
           event=${event}
-          isMoved=${"starts_at" in changes}
+          isMoved=${"starts_at" in typed}
           close=${() => setAsking(false)}
           save=${submit}
         />
@@ -309,7 +339,7 @@ function Affected({ event, isCancelled }) {
   /** @type {import("../data.js").Read<Schema<"SalesReport">>} */
   const { data: report, error, reload, isFresh } = useRead(`/event/${event.id}/report`);
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
-  const { orders, total, currency } = report;
+  const { valid_orders: orders, total, currency } = report;
   const tickets = netTickets(total);
   return html`
     <p><b>${event.name}<br />${startText({ ...event, date_unknown: false }, longDate)}</b></p>

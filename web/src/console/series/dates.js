@@ -5,7 +5,7 @@ import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
 import { readAll, refresh, useLoad } from "../data.js";
-import { schedule } from "../overlap.js";
+import { schedule } from "../schedule.js";
 import { Action, fieldErrors, Opens, reasonOf, State, Table } from "../parts.js";
 
 /** @import { FullEvent } from "../../types.js" */

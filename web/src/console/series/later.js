@@ -11,7 +11,7 @@ import { html, useState } from "../../vendor/preact.js";
 import { read, refresh, useLoad, write } from "../data.js";
 import { formOf } from "../editor/form.js";
 import { levelForm } from "../editor/policy.js";
-import { schedule } from "../overlap.js";
+import { schedule } from "../schedule.js";
 import { stateOf } from "../parts.js";
 import { applied, isMailed } from "./changes.js";
 import { byStart, datesOf, FailedDates, forEachDate } from "./dates.js";

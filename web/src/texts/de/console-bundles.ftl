@@ -134,6 +134,19 @@ c-return-online = { $amount } gehen auf dem Zahlungsweg zurück.
 c-return-by-hand = Das wurde an der Kasse verkauft, daher musst du { $amount } selbst zurückgeben.
 c-return-for-nothing = Ohne Erstattung zurücknehmen
 c-returned-for-nothing = Ohne Erstattung zurückgenommen
+c-in-bundle-order = Erstattungen in der Bestellung des Pakets
+c-owed-in-bundle = Es stehen noch { $amount } aus. Öffne die Bestellung des Pakets, um sie auszuzahlen.
+c-refund-at-box-office = Erstattung an der Kasse
+c-bundle-debts = Dein Team schuldet { $amount } für den Anteil dieses Termins an „{ $name }“, in { $count ->
+    [one] 1 Bestellung
+   *[other] { $count } Bestellungen
+}. Öffne eine Bestellung, um die Auszahlung einzutragen.
+c-sell-cancelled = { $count ->
+    [one] Ein Termin ist abgesagt: { $dates }. Seinen Anteil
+   *[other] { $count } Termine sind abgesagt: { $dates }. Ihre Anteile
+} zahlst du direkt nach dem Verkauf zurück.
+c-payout = Zahle jetzt { $amount } für das Abgesagte zurück.
+c-payout-done = { $amount } zurückgezahlt.
 c-reason-date-cancelled = Termin abgesagt
 c-reason-bundle-cancelled = Paket abgesagt
 c-returned-tickets = Erstattet: { $count } von { $all }

@@ -198,6 +198,7 @@ c-refunds-waiting = Erstattungen von { $amount } für { $count ->
 c-repeat-refunds = Alle offenen Erstattungen erneut senden
 c-reason-repeated = Nach einem Fehlschlag wiederholt
 c-reason-disputed = Die Zahlung ist angefochten
+c-reason-too-old = Die Zahlung ist zu alt
 c-balance = Dein Guthaben beim Zahlungsanbieter beträgt { $amount }.
 c-balance-text = Online-Erstattungen werden aus deinem Guthaben gezahlt. Reicht es nicht, warten sie, bis du es beim Anbieter auflädst.
 c-refund-part = Betrag erstatten
@@ -361,7 +362,10 @@ c-code-budget = Max. Rabatt insgesamt
 c-code-from = Gültig ab
 c-code-until = Gültig bis
 c-code-active = Aktiv
-c-code-off = Ausgeschaltet
+c-code-disabled = Ausgeschaltet
+c-code-not_started = Ab { $date }
+c-code-expired = Abgelaufen
+c-code-used_up = Aufgebraucht
 c-until = Bis { $date }
 c-allocations = Zurückgelegt
 c-allocations-text = Diese Plätze gibt es nur mit einem Code.
@@ -403,6 +407,10 @@ c-add-gate = Eingang hinzufügen
 c-in = Hinein
 c-out = Hinaus
 c-refused = Abgewiesen
+c-gate-undone = { $count ->
+    [one] 1 Einlass zurückgenommen
+   *[other] { $count } Einlässe zurückgenommen
+}
 c-connect = Handy verbinden
 c-reopen-gate = Wieder öffnen
 c-close-gate = Eingang schließen
@@ -489,7 +497,7 @@ c-unreachable-orders = { $count ->
 c-already-scanned = { $count ->
     [one] 1 Ticket ist schon gescannt.
    *[other] { $count } Tickets sind schon gescannt.
-} Gescannte Tickets gelten wieder, wenn der Beginn mehr als 6 Stunden später liegt oder offen bleibt. Sonst bleiben sie entwertet.
+} Liegt der Beginn mehr als 6 Stunden später oder bleibt er offen, entscheidest du gleich, ob sie wieder gelten. Sonst bleiben sie entwertet.
 c-new-start = Neuer Beginn
 c-new-start-text = In der Ortszeit ({ $zone }). Lass das Feld leer, wenn der Termin noch offen ist.
 c-cancel-event = Veranstaltung absagen

@@ -113,7 +113,7 @@ gate-do-storage = Verlasse den privaten Modus oder gib Speicher frei, und öffne
 ## The door list and the last scans
 
 gate-find = Namen suchen
-gate-search = Name, Belegnummer oder Platz
+gate-search = Name, Platz oder eine Nummer vom Ticket
 gate-search-labels = Reihe Platz Beleg
 gate-list-age = { $count ->
     [one] 1 Ticket

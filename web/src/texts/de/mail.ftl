@@ -128,6 +128,7 @@ wallet-name = Für
 wallet-event = Veranstaltung
 wallet-venue = Ort
 wallet-ticket = Ticket
+wallet-receipt = Belegnummer
 wallet-seller = Fragen
 wallet-changes = Änderungen
     .text = Dieses Ticket aktualisiert sich nicht von selbst. Ändert sich der Termin, der Platz oder der Code, füge es im Shop erneut hinzu.

@@ -121,6 +121,7 @@ error-request_timeout = Deine Verbindung ist gerade zu langsam. Versuche es noch
 error-interrupted = Die Verbindung ist abgebrochen. Vielleicht hat es trotzdem geklappt. Prüfe dein Netz und versuche es noch einmal. Nichts wird doppelt gebucht oder bezahlt.
 error-outcome_unknown = Wir konnten deine Anfrage nicht bestätigen. Versuche es noch einmal. Nichts wird doppelt gebucht oder bezahlt.
 error-internal = Bei uns ist etwas schiefgegangen. Sieh in deinen Tickets nach, bevor du es noch einmal versuchst.
+error-other = Das hat nicht geklappt. Lade die Seite neu und versuche es erneut.
 error-rate_limited = Zu viele Anfragen. Warte eine Minute und versuche es noch einmal.
 error-wait = Gerade gibt es zu viele Anfragen.
 error-wait-seconds = Versuche es in { $seconds } Sekunden noch einmal.
@@ -144,11 +145,29 @@ error-limit = Pro Person gibt es höchstens { $limit } Tickets, und du hast scho
 error-limit-first = Pro Person gibt es höchstens { $limit } Tickets. Wähle weniger.
 invalid-query = Danach können wir nicht suchen. Kürze den Text oder entferne einen Filter.
 invalid-email = Gib eine E-Mail-Adresse wie ada@example.com ein.
+invalid-any = Eine Eingabe ist ungültig. Prüfe sie und versuche es erneut.
+invalid-any-empty = Ein Feld ist leer. Fülle es aus.
+invalid-any-control_character = Der Text enthält ein Zeichen, das sich nicht anzeigen lässt. Tippe ihn neu, statt ihn einzufügen.
+invalid-any-direction_character = { invalid-any-control_character }
+invalid-any-too_long = { $limits ->
+    [known] Verwende höchstens { $most } Zeichen.
+   *[unknown] Der Text ist zu lang. Kürze ihn.
+}
+invalid-any-too_many = { $limits ->
+    [known] Wähle höchstens { $most }.
+   *[unknown] Das sind zu viele. Wähle weniger.
+}
+invalid-any-out_of_range = { $limits ->
+    [known] Gib eine Zahl von { $least } bis { $most } ein.
+    [least] Gib mindestens { $least } ein.
+   *[unknown] Das ist zu wenig oder zu viel. Gib einen anderen Wert ein.
+}
 address-meant = Meinst du { $meant }?
 address-incomplete = Diese Adresse sieht unvollständig aus. Prüfe sie.
 address-correct = Ja, korrigieren
 address-keep = { $typed } behalten
 invalid-password-too_common = Dieses Passwort ist zu leicht zu erraten. Nimm zum Beispiel drei Wörter, die nichts miteinander zu tun haben.
+invalid-password-out_of_range = Verwende 8 bis 128 Zeichen.
 
 ## Home and search
 

@@ -134,6 +134,19 @@ c-return-online = The buyer gets { $amount } back the way they paid.
 c-return-by-hand = This was sold at the box office, so you must hand back { $amount } yourself.
 c-return-for-nothing = Take back without a refund
 c-returned-for-nothing = Taken back without a refund
+c-in-bundle-order = Refunds in the bundle’s order
+c-owed-in-bundle = The buyer is still owed { $amount }. Open the bundle’s order to pay it.
+c-refund-at-box-office = Refund at the box office
+c-bundle-debts = Your staff owe { $amount } for this date’s share of “{ $name }”, in { $count ->
+    [one] 1 order
+   *[other] { $count } orders
+}. Open an order to record its payout.
+c-sell-cancelled = { $count ->
+    [one] One date is cancelled: { $dates }. You hand back its share
+   *[other] { $count } dates are cancelled: { $dates }. You hand back their shares
+} right after the sale.
+c-payout = Hand back { $amount } now, for what is cancelled.
+c-payout-done = { $amount } handed back.
 c-reason-date-cancelled = Date cancelled
 c-reason-bundle-cancelled = Bundle cancelled
 c-returned-tickets = Refunded: { $count } of { $all }

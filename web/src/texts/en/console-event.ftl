@@ -198,6 +198,7 @@ c-refunds-waiting = Refunds of { $amount } for { $count ->
 c-repeat-refunds = Send all open refunds again
 c-reason-repeated = Repeated after a failure
 c-reason-disputed = The payment is disputed
+c-reason-too-old = The payment is too old
 c-balance = Your balance at the payment provider is { $amount }.
 c-balance-text = Online refunds are paid from your balance. Those that it does not cover wait until you top it up at the provider.
 c-refund-part = Refund an amount
@@ -361,7 +362,10 @@ c-code-budget = Most discount in total
 c-code-from = Valid from
 c-code-until = Valid until
 c-code-active = Active
-c-code-off = Switched off
+c-code-disabled = Switched off
+c-code-not_started = From { $date }
+c-code-expired = Expired
+c-code-used_up = Used up
 c-until = Until { $date }
 c-allocations = Set aside
 c-allocations-text = Only people with a code can buy these places.
@@ -402,6 +406,10 @@ c-add-gate = Add gate
 c-in = In
 c-out = Out
 c-refused = Refused
+c-gate-undone = { $count ->
+    [one] 1 entry taken back
+   *[other] { $count } entries taken back
+}
 c-connect = Connect a phone
 c-reopen-gate = Open again
 c-close-gate = Close gate
@@ -488,7 +496,7 @@ c-unreachable-orders = { $count ->
 c-already-scanned = { $count ->
     [one] 1 ticket is already scanned.
    *[other] { $count } tickets are already scanned.
-} Scanned tickets admit again if the start moves more than 6 hours later, or is left open. Otherwise they stay used.
+} If the start moves more than 6 hours later, or is left open, you choose next whether they admit again. Otherwise they stay used.
 c-new-start = New start
 c-new-start-text = At the venue’s time ({ $zone }). Leave it empty if you do not know it yet.
 c-cancel-event = Cancel the event

@@ -113,7 +113,7 @@ gate-do-storage = Leave private browsing or free some space, and open the link a
 ## The door list and the last scans
 
 gate-find = Find by name
-gate-search = Name, receipt number or seat
+gate-search = Name, seat, or a number on the ticket
 gate-search-labels = row seat receipt
 gate-list-age = { $count ->
     [one] 1 ticket

@@ -114,6 +114,7 @@ wallet-name = For
 wallet-event = Event
 wallet-venue = Venue
 wallet-ticket = Ticket
+wallet-receipt = Receipt number
 wallet-seller = Questions
 wallet-changes = Changes
     .text = This ticket does not update itself. If its date, seat or code changes, add it again from the shop.

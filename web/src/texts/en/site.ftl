@@ -121,6 +121,7 @@ error-request_timeout = Your connection is too slow right now. Try again.
 error-interrupted = The connection broke, so this may or may not have gone through. Check your network and try again. Nothing is booked or charged twice.
 error-outcome_unknown = We could not confirm your request. Try again. Nothing is booked or charged twice.
 error-internal = Something went wrong on our side. Check your tickets before you try again.
+error-other = That did not work. Reload the page, and try again.
 error-rate_limited = Too many requests. Wait a minute and try again.
 error-wait = There are too many requests right now.
 error-wait-seconds = Try again in { $seconds } seconds.
@@ -144,11 +145,29 @@ error-limit = The limit is { $limit } tickets per person, and you already have {
 error-limit-first = The limit is { $limit } tickets per person. Choose fewer.
 invalid-query = We can’t search for that. Shorten the text, or remove a filter.
 invalid-email = Enter an e-mail address such as ada@example.com.
+invalid-any = An entry is not valid. Check it, and try again.
+invalid-any-empty = A field is empty. Fill it in.
+invalid-any-control_character = The text has a character that cannot be shown. Type it again instead of pasting it.
+invalid-any-direction_character = { invalid-any-control_character }
+invalid-any-too_long = { $limits ->
+    [known] Use at most { $most } characters.
+   *[unknown] The text is too long. Shorten it.
+}
+invalid-any-too_many = { $limits ->
+    [known] Choose at most { $most }.
+   *[unknown] These are too many. Choose fewer.
+}
+invalid-any-out_of_range = { $limits ->
+    [known] Enter a number from { $least } to { $most }.
+    [least] Enter at least { $least }.
+   *[unknown] This is too little or too much. Enter another value.
+}
 address-meant = Did you mean { $meant }?
 address-incomplete = This address looks incomplete. Check it.
 address-correct = Yes, correct it
 address-keep = Keep { $typed }
 invalid-password-too_common = This password is too easy to guess. Try three unrelated words.
+invalid-password-out_of_range = Use 8 to 128 characters.
 
 ## Home and search
 

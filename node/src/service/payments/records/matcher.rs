@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use boxoffice_api::backend::{People, SaleAnswers};
+use boxoffice_api::backend::{People, PrintedNumber, SaleAnswers};
 use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, Receipt, TicketPlace, order_of};
 use boxoffice_ledger::model::plan::{Plan, SeatIndex};
@@ -16,8 +16,10 @@ pub struct Matcher {
     /// As it was typed, for the provider's ids.
     text: String,
     users: HashSet<UserId>,
-    receipt: Option<u64>,
+    receipt: Option<Receipt>,
     order: Option<OrderId>,
+    /// The id of a bundle's order or ticket finds the orders of its dates.
+    bundle_order: Option<OrderId>,
     /// By their id, or by the name on them.
     tickets: HashSet<TicketId>,
     /// Ascending.
@@ -39,21 +41,22 @@ pub fn users_of(sale: &EventSale) -> Vec<UserId> {
     users
 }
 
-/// Reads a whole receipt number of this event, or its last part.
-fn receipt_serial(sale: &EventSale, text: &str) -> Option<u64> {
-    let receipt = Receipt {
-        prefix: sale.terms().receipt_prefix,
-        serial: text.rsplit('-').next()?.parse().ok()?,
-    };
-    (!text.contains('-') || receipt.to_string().eq_ignore_ascii_case(text))
-        .then_some(receipt.serial)
-}
-
 impl Matcher {
     pub fn new(text: &str, sale: &EventSale, people: People, answers: &SaleAnswers) -> Self {
         let text = text.trim();
         let query = NameQuery::new(if text.starts_with('#') { "" } else { text });
-        let mut tickets: HashSet<TicketId> = TicketId::parse(text).into_iter().collect();
+        // The last part of a receipt number is enough within its event.
+        let serial = text.trim_start_matches('#').parse().unwrap_or(0);
+        let mut receipt = Receipt { prefix: sale.terms().receipt_prefix, serial }.issued();
+        let mut order = None;
+        let mut ticket = None;
+        match PrintedNumber::read(text) {
+            Some(PrintedNumber::Order(id)) => order = Some(id),
+            Some(PrintedNumber::Ticket(id)) => ticket = Some(id),
+            Some(PrintedNumber::Receipt(whole)) => receipt = receipt.or(Some(whole)),
+            None => (),
+        }
+        let mut tickets = HashSet::from_iter(ticket);
         if !answers.known.is_empty() {
             let all = sale.orders().flat_map(|order| order.tickets().map(|(id, _)| id));
             tickets.extend(
@@ -67,8 +70,9 @@ impl Matcher {
         Self {
             text: text.into(),
             users: named.chain(UserId::parse(text).ok()).collect(),
-            receipt: receipt_serial(sale, text.trim_start_matches('#')),
-            order: OrderId::parse(text).ok(),
+            receipt,
+            order,
+            bundle_order: order.or(ticket.map(|ticket| order_of(ticket).0)),
             tickets,
             seats: seats(sale.plan(), text),
         }
@@ -92,14 +96,8 @@ impl Matcher {
     fn is_whole_order(&self, order: &Order) -> bool {
         self.users.contains(&order.user)
             || self.order == Some(order.id)
-            || order.bundle.as_ref().is_some_and(|origin| {
-                self.order == Some(origin.order)
-                    || origin
-                        .receipt
-                        .to_string()
-                        .eq_ignore_ascii_case(self.text.trim_start_matches('#'))
-            })
-            || order.receipt.issued().is_some_and(|receipt| self.receipt == Some(receipt.serial))
+            || order.bundle.as_ref().is_some_and(|origin| self.bundle_order == Some(origin.order))
+            || self.receipt == Some(order.buyers_receipt())
             || order.attempts.iter().any(|attempt| *attempt.reference == *self.text)
     }
 }

@@ -1,11 +1,15 @@
-//! The search for a buyer's orders in all events. It scans no sale: user groups have the orders of
-//! an address, and an id names the group of its order.
+//! The search for a buyer's orders in all events. User groups have the orders of an address, an id
+//! names the group of its order, and a receipt number its event. So it scans one sale at most.
 
 use std::cmp::Reverse;
 
-use boxoffice_api::backend::{BackendResult, Context, OrderMatch, OrderSearch, Page, Read};
-use boxoffice_ledger::command::OrderRecord;
+use boxoffice_api::backend::{
+    BackendResult, Context, OrderMatch, OrderSearch, Page, PrintedNumber, Read,
+};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{Event, OrderRecord};
 use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::model::orders::{Receipt, order_of};
 
 use crate::new_id;
 use crate::service::Service;
@@ -21,9 +25,8 @@ impl Service {
     ) -> BackendResult<Read<Page<OrderMatch>>> {
         let Read { value: orders, revision, age_ms } = match search {
             OrderSearch::Email(email) => self.orders_at(cx, email, after, limit + 1).await?,
-            OrderSearch::Id(order) => {
-                let group = self.counts.of_event_slot(order.slot().number());
-                self.ask(cx, group).order_record(order).await?.map(Vec::from_iter)
+            OrderSearch::Number(number) => {
+                self.order_with_number(cx, number).await?.map(Vec::from_iter)
             }
         };
         let with_event =
@@ -31,6 +34,34 @@ impl Service {
         let matches = orders.into_iter().map(with_event).collect::<BackendResult<_>>()?;
         let value = page_of(matches, limit, |one: &OrderMatch| one.order.id.to_string());
         Ok(Read { value, revision, age_ms })
+    }
+
+    async fn order_with_number(
+        &self,
+        cx: Context,
+        number: PrintedNumber,
+    ) -> BackendResult<Read<Option<OrderRecord>>> {
+        let order = match number {
+            PrintedNumber::Order(order) => order,
+            PrintedNumber::Ticket(ticket) => order_of(ticket).0,
+            PrintedNumber::Receipt(receipt) => return self.order_of_receipt(cx, receipt).await,
+        };
+        self.ask(cx, self.counts.of_event_slot(order.slot().number())).order_record(order).await
+    }
+
+    async fn order_of_receipt(
+        &self,
+        cx: Context,
+        receipt: Receipt,
+    ) -> BackendResult<Read<Option<OrderRecord>>> {
+        let has_prefix =
+            |event: &&Event| event.provisioned && event.terms.receipt_prefix == receipt.prefix;
+        let select = |catalog: &CatalogLedger| catalog.events().find(has_prefix).map(|one| one.id);
+        let found = self.read(self.for_catalog(cx), &self.replicas.catalog, select).await?;
+        match found.value {
+            Some(event) => self.ask_event(cx, event).order_with_receipt(event, receipt).await,
+            None => Ok(found.map(|_| None)),
+        }
     }
 
     /// At least the `limit` newest orders of an address. Its guests are in the group of the

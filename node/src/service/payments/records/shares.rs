@@ -1,8 +1,8 @@
-//! What bundles would refund if one of their dates were cancelled.
+//! What bundles would refund if one of their dates were cancelled, and what they still owe for it.
 
 use boxoffice_api::backend::{BackendResult, Context, Read, ShareQuote};
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::Event;
+use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::orders::ShareTotals;
 
@@ -21,10 +21,15 @@ impl Service {
         };
         let bundles = self.read(self.for_catalog(cx), &self.replicas.catalog, select).await?;
 
+        let is_cancelled = self.view_of_sale(date)?.event.status == EventStatus::Cancelled;
         let mut quotes = Vec::new();
         for &id in &bundles.value {
             let totals = self.ask_event(cx, id).quote_shares(id, date).await?.value;
-            quotes.push(ShareQuote { bundle: self.view_of_sale(id)?, totals });
+            let mut refunds = None;
+            if is_cancelled {
+                refunds = Some(self.ask_event(cx, id).date_refunds(id, date).await?.value);
+            }
+            quotes.push(ShareQuote { bundle: self.view_of_sale(id)?, totals, refunds });
         }
         Ok(bundles.map(|_| quotes))
     }
