@@ -48,6 +48,8 @@ pub const OPERATE: Option<Scope> = Some(Scope::Operate);
 
 /// Largest request body of a route that sets no other limit, in bytes.
 const BODY_BYTES_MAX: usize = 64 * 1024;
+/// Largest body of staff that lists seats, prices or codes by the thousand, in bytes.
+pub const LIST_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Collects routes. Role and scope are required arguments: if they were extractors, a forgotten one
 /// would make a route public.

@@ -11,6 +11,7 @@ pub mod proofs;
 pub mod refill;
 mod terms;
 pub mod unlisted_proxies;
+pub mod uploads;
 pub mod visitor;
 
 use std::net::IpAddr;
@@ -53,6 +54,7 @@ pub struct Limits {
     pub declines: declines::Declines,
     pub proofs: Arc<proofs::Proofs>,
     pub unlisted_proxies: unlisted_proxies::UnlistedProxies,
+    pub uploads: uploads::Uploads,
     requests: Semaphore,
     sockets: Arc<Semaphore>,
     sockets_max: usize,
@@ -154,6 +156,7 @@ impl Limits {
             unlisted_proxies: Default::default(),
             customers: LookUps::default(),
             key_owners: LookUps::default(),
+            uploads: uploads::Uploads::default(),
             requests: Semaphore::new(config.requests_max),
             sockets: Arc::new(Semaphore::new(config.sockets_max)),
             sockets_max: config.sockets_max,

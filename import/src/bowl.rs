@@ -12,7 +12,7 @@ use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind
 
 use super::draft::PALETTE;
 use super::order::CapacityOutOfRange;
-use super::rings::{Ring, at, fit, reserve_wheelchairs};
+use super::rings::{Ring, at, fit, reserve_wheelchairs, wheelchair_pairs};
 
 /// The possible numbers of seats.
 pub const CAPACITIES: RangeInclusive<u32> = 1_000..=150_000;
@@ -42,8 +42,8 @@ const SIDES: [(Side, usize); 8] = [
     (Side::Corner { from: 3 }, 5),
 ];
 
-/// Tiers from the pitch outwards: name, color of the long sides, color of the ends, wheelchair
-/// pairs in the last row of each block.
+/// Tiers from the pitch outwards: name, color of the long sides, color of the ends, and the most
+/// wheelchair pairs in the last row of each block.
 const TIERS: [(&str, u32, u32, usize); 3] = [
     ("Lower tier", PALETTE[2], PALETTE[4], 4),
     ("Middle tier", PALETTE[3], PALETTE[1], 2),
@@ -105,7 +105,9 @@ pub fn bowl(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
                 })
                 .collect();
             if let Some(last) = rows.last_mut() {
-                reserve_wheelchairs(&mut last.seats, pairs);
+                let below: usize = TIERS[..tier].iter().map(|lower| lower.3).sum();
+                let wanted = wheelchair_pairs(capacity, number, blocks.len());
+                reserve_wheelchairs(&mut last.seats, wanted.saturating_sub(below).min(pairs));
             }
             if !rows.is_empty() {
                 plan.sections
@@ -220,6 +222,14 @@ mod tests {
             "a bowl must have from 1000 to 150000 seats"
         );
         assert!(bowl("Bowl", 150_001).is_err());
+    }
+
+    #[test]
+    fn a_small_house_has_about_two_places_in_a_hundred_for_wheelchairs_and_companions() {
+        let special =
+            |plan: Plan| seats(&plan).filter(|one| one.kind != SeatKind::Standard).count();
+        assert_eq!([1_400, 18_000].map(|size| special(bowl("Bowl", size).unwrap())), [28, 360]);
+        assert_eq!([50, 400].map(|size| special(crate::hall::hall("Hall", size).unwrap())), [2, 8]);
     }
 
     #[test]

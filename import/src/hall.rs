@@ -8,7 +8,7 @@ use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind
 
 use super::draft::PALETTE;
 use super::order::CapacityOutOfRange;
-use super::rings::{Ring, at, fit, reserve_wheelchairs};
+use super::rings::{Ring, at, fit, reserve_wheelchairs, wheelchair_pairs};
 
 /// The possible numbers of seats.
 pub const CAPACITIES: RangeInclusive<u32> = 50..=10_000;
@@ -75,7 +75,8 @@ pub fn hall(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
                 })
                 .collect();
             if let Some(last) = rows.last_mut().filter(|_| level_index.0 == 1) {
-                reserve_wheelchairs(&mut last.seats, 2);
+                let pairs = wheelchair_pairs(capacity, block, BLOCKS.len());
+                reserve_wheelchairs(&mut last.seats, pairs.min(2));
             }
             if !rows.is_empty() {
                 plan.sections.push(Section { name: format!("{place} {side}"), rows });

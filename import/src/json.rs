@@ -8,7 +8,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::fmt;
 
-use boxoffice_ledger::model::plan::NAME_BYTES_MAX;
+use boxoffice_ledger::model::plan::{NAME_BYTES_MAX, SEATS_MAX};
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 
@@ -36,23 +36,30 @@ pub(super) fn parse(
     bytes: &[u8],
     fields: &[&str],
 ) -> Result<(Value, BTreeSet<String>), serde_json::Error> {
-    let objects = Cell::new(0);
-    let values = Cell::new(0);
+    let counts = Counts::default();
     let names = RefCell::default();
     let mut deserializer = serde_json::Deserializer::from_slice(bytes);
-    let value = FieldFilter { fields, objects: &objects, values: &values, names: &names }
+    let value = FieldFilter { fields, counts: &counts, names: &names, is_seats: false }
         .deserialize(&mut deserializer)?;
     deserializer.end()?;
     Ok((value, names.into_inner()))
+}
+
+#[derive(Default)]
+struct Counts {
+    objects: Cell<u32>,
+    values: Cell<u32>,
+    seats: Cell<u32>,
 }
 
 /// Builds a [`Value`] that has only the listed fields.
 #[derive(Clone, Copy)]
 struct FieldFilter<'a> {
     fields: &'a [&'a str],
-    objects: &'a Cell<u32>,
-    values: &'a Cell<u32>,
+    counts: &'a Counts,
     names: &'a RefCell<BTreeSet<String>>,
+    /// Whether the value is a field `seats`, which all formats have.
+    is_seats: bool,
 }
 
 impl FieldFilter<'_> {
@@ -70,7 +77,7 @@ impl<'de> DeserializeSeed<'de> for FieldFilter<'_> {
     type Value = Value;
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<Value, D::Error> {
-        Self::count(self.values, VALUES_MAX, "values")?;
+        Self::count(&self.counts.values, VALUES_MAX, "values")?;
         deserializer.deserialize_any(self)
     }
 }
@@ -108,21 +115,25 @@ impl<'de> Visitor<'de> for FieldFilter<'_> {
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Value, A::Error> {
         let mut items = Vec::new();
-        while let Some(item) = seq.next_element_seed(self)? {
+        while let Some(item) = seq.next_element_seed(Self { is_seats: false, ..self })? {
+            if self.is_seats {
+                Self::count(&self.counts.seats, SEATS_MAX, "seats")?;
+            }
             items.push(item);
         }
         Ok(Value::Array(items))
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Value, A::Error> {
-        Self::count(self.objects, OBJECTS_MAX, "objects")?;
+        Self::count(&self.counts.objects, OBJECTS_MAX, "objects")?;
         let mut fields = Map::new();
         while let Some(name) = map.next_key::<String>()? {
             if self.names.borrow().len() < LISTED_MAX && !self.names.borrow().contains(&name) {
                 self.names.borrow_mut().insert(name.chars().take(LABEL_BYTES_MAX).collect());
             }
             if self.fields.contains(&name.as_str()) {
-                fields.insert(name, map.next_value_seed(self)?);
+                let value = map.next_value_seed(Self { is_seats: name == "seats", ..self })?;
+                fields.insert(name, value);
             } else {
                 map.next_value::<IgnoredAny>()?;
             }
@@ -325,6 +336,8 @@ mod tests {
         assert!(parse(objects.as_bytes(), &[]).unwrap_err().to_string().contains("objects"));
         let values = format!("[{}0]", "0,".repeat(VALUES_MAX as usize));
         assert!(parse(values.as_bytes(), &[]).unwrap_err().to_string().contains("values"));
+        let seats = format!(r#"{{"seats":[{} and no JSON"#, "0,".repeat(SEATS_MAX as usize + 1));
+        assert!(parse(seats.as_bytes(), &["seats"]).unwrap_err().to_string().contains("seats"));
         let deep = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
         assert!(parse(deep.as_bytes(), &[]).is_err());
     }

@@ -48,6 +48,13 @@ pub(super) fn reserve_wheelchairs(seats: &mut [Seat], pairs: usize) {
     }
 }
 
+/// A block's part of the wheelchair places: one with its companion for each 100 seats of the house,
+/// spread evenly over `blocks`.
+pub(super) fn wheelchair_pairs(capacity: u32, block: usize, blocks: usize) -> usize {
+    let before = |block: usize| (capacity.div_ceil(100) as usize * block).div_ceil(blocks);
+    before(block + 1) - before(block)
+}
+
 pub(super) fn at((x, y): (f64, f64)) -> Point {
     Point { x: x.round() as i32, y: y.round() as i32 }
 }

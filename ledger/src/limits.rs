@@ -55,8 +55,11 @@ pub const PRICE_MAX: u64 = 1_000_000_000_000;
 /// of the configuration.
 pub const HOLD_TTL_RANGE: RangeInclusive<Millis> = Millis::from_secs(1)..=Millis::from_mins(30);
 
-/// The most seats and area places in one hold.
+/// The most seats and area places in one hold that is paid online.
 pub const HOLD_ITEMS_MAX: u32 = 50;
+
+/// The most tickets of one order, which only a hold at the box office can have.
+pub const ORDER_TICKETS_MAX: u32 = 200;
 
 /// The most seats that one command blocks or allocates.
 pub const BLOCK_SEATS_MAX: usize = 10_000;
@@ -69,10 +72,10 @@ pub const BUNDLE_DATES_RANGE: RangeInclusive<usize> = 2..=40;
 pub const DATE_BUNDLES_MAX: usize = 32;
 
 /// The most numbered seats of a bundle. A date lends them in one command.
-pub const BUNDLE_SEATS_MAX: usize = BLOCK_SEATS_MAX;
+pub const BUNDLE_SEATS_MAX: usize = 60_000;
 
 /// The most tickets that a bundle sends to a date in one command.
-pub const ISSUE_TICKETS_MAX: usize = 200;
+pub const ISSUE_TICKETS_MAX: usize = ORDER_TICKETS_MAX as usize;
 
 /// The most open reservations of an event under a caller's name. Renewals do not count.
 pub const RESERVATIONS_MAX: usize = 2_000;

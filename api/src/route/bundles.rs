@@ -16,7 +16,7 @@ use crate::backend::{
 };
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
+use crate::endpoint::{COORDINATOR, EVENTS, LIST_BYTES_MAX, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
 use crate::http::json::{ListOut, PlacesBody, SeatRef};
@@ -47,6 +47,7 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .post("/event/{id}/give-back", COORDINATOR, EVENTS, give_back)
+        .body_max(LIST_BYTES_MAX)
         .summary("giveBack", "Give free places of a bundle back to its dates")
         .description(
             "The bundle can never sell them again. Seats and places that are not free are \

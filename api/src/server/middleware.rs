@@ -32,6 +32,7 @@ use crate::http::compression::{self, Coding};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::{headers, idempotency, json};
 use crate::limits::allowances::Verdict;
+use crate::limits::uploads::Uploads;
 use crate::state::{App, AppState};
 
 /// Longest path and query, in bytes.
@@ -142,6 +143,11 @@ async fn check_and_run(
     if !body.is_empty() {
         check_media_type(route.body_kind, &parts.headers)?;
     }
+
+    // Images have a limit of their own, for their decoding.
+    let is_large = Uploads::is_large(&body) && !matches!(route.body_kind, BodyKind::Image);
+    let _turn = if is_large { Some(Box::pin(app.limits.uploads.turn()).await?) } else { None };
+    let cx = &if is_large { cx.renewed() } else { *cx };
 
     // The body may have taken long to arrive, and access may have been revoked meanwhile.
     if authenticate::needs_quorum(route) {

@@ -8,6 +8,7 @@
 mod accounts;
 mod backup;
 mod blanks;
+mod body_limits;
 mod booking;
 mod catalog;
 mod changes;

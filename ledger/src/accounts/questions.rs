@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::{ANSWERS, AccountLedger, REVIEWS_MAX, check};
 use crate::digest::{Accumulator, hash_record};
 use crate::ids::{OrderId, Request, UserId};
-use crate::limits::HOLD_ITEMS_MAX;
+use crate::limits::ORDER_TICKETS_MAX;
 use crate::model::questions::{
     ANSWER_CHARS_MAX, ANSWERS_BYTES_MAX, Answer, AnswerSet, AnswersKey, QUESTIONS_MAX,
 };
@@ -129,7 +129,7 @@ impl AccountLedger {
 fn check_size(answers: &[Answer]) -> Result<(), Rejection> {
     let fits = |Answer { field, text }: &Answer| {
         usize::from(field.question.0) < QUESTIONS_MAX
-            && field.ticket.is_none_or(|ticket| u32::from(ticket) < HOLD_ITEMS_MAX)
+            && field.ticket.is_none_or(|ticket| u32::from(ticket) < ORDER_TICKETS_MAX)
             && text.chars().count() <= ANSWER_CHARS_MAX
     };
     let bytes: usize = answers.iter().map(|answer| answer.text.len()).sum();

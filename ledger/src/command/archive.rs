@@ -7,6 +7,7 @@ use minicbor::{CborLen, Decode, Encode};
 
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId};
+use crate::seats::MonthSum;
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]
@@ -29,6 +30,9 @@ pub enum ArchiveCommand {
         /// See [`Stub::months`](crate::seats::Stub::months). The ledger knows no time zones.
         #[n(4)]
         months: Option<Vec<u32>>,
+        /// See [`Stub::sums`](crate::seats::Stub::sums).
+        #[n(5)]
+        sums: Option<Vec<MonthSum>>,
     },
     /// A piece of the content of an event's newest file. The last piece brings the event back into
     /// memory. Any piece other than the next one is ignored.

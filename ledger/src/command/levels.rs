@@ -11,7 +11,9 @@ use super::{
     SeatCommand, SessionCommand,
 };
 use crate::feature_level::FeatureLevel;
+use crate::limits::BLOCK_SEATS_MAX;
 use crate::model::backup::BackupCommand;
+use crate::model::bundles::BundleTerms;
 use crate::model::members::MemberCommand;
 use crate::model::promos::PromoAction;
 use crate::model::queue::QueueAction;
@@ -32,6 +34,11 @@ macro_rules! levels {
     };
 }
 
+/// Whether a bundle has more seats than level 2 allows.
+fn is_large(bundle: &BundleTerms) -> bool {
+    bundle.places.seats.len() > BLOCK_SEATS_MAX
+}
+
 levels!(SeatCommand {
     1: Pulse Raise;
     2: PlanChunk CreateEvent SetTerms SetPolicy SetDates Reprice SetCapacity SetTypes Hold Extend
@@ -39,6 +46,9 @@ levels!(SeatCommand {
 } else {
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
     Self::SetTerms { terms, .. } if terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
+    Self::CreateEvent { terms, .. } if terms.bundle.as_deref().is_some_and(is_large) => {
+        FeatureLevel::THIRD
+    }
     Self::SetSale { action, .. } => action.feature_level(),
     Self::Payment(command) => command.feature_level(),
     Self::Block { action, .. } => action.feature_level(),
@@ -76,6 +86,7 @@ levels!(CatalogCommand {
     Self::PutEvent { event, .. } if event.questions().iter().any(|one| one.first_label.is_some()) => {
         FeatureLevel::THIRD
     }
+    Self::PutEvent { event, .. } if event.bundle().is_some_and(is_large) => FeatureLevel::THIRD,
     Self::PutEvent { event, .. } if event.terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
     Self::Webhook(command) => command.feature_level(),
     Self::Member(command) => command.feature_level(),
@@ -100,7 +111,7 @@ levels!(TicketAction {
     2: SetGate SetGateSections AddScanner Scan UndoScan Offer Withdraw Claim Decline Reissue
        ChangeSeats EraseReasons;
 });
-levels!(PromoAction { 2: Create Change Allocate; });
+levels!(PromoAction { 2: Create Change Allocate; 3: Duplicate; });
 levels!(QueueCommand {
     2: Create Join Close Draw Admit Enter Restored JoinWaitlist LeaveWaitlist SalesEnd Watch Void;
 } else {
@@ -113,7 +124,9 @@ levels!(BundleAction {
 } else {
     Self::EndLoan { blocked: Some(_), .. } => FeatureLevel::THIRD,
 });
-levels!(ArchiveCommand { 2: Archive Recall Fence; });
+levels!(ArchiveCommand { 2: Archive Recall Fence; } else {
+    Self::Archive { sums: Some(_), .. } => FeatureLevel::THIRD,
+});
 levels!(SessionCommand { 1: Open Rotate End EndAll; });
 levels!(PasswordCommand { 1: Rehash; 2: Set AskReset Reset; });
 levels!(EmailCommand {

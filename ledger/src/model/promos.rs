@@ -24,7 +24,10 @@ use strum::{IntoStaticStr, VariantNames};
 pub const CODE_CHARS: RangeInclusive<usize> = 3..=40;
 
 /// The most codes of an event.
-pub const CODES_MAX: usize = 1_000;
+pub const CODES_MAX: usize = 20_000;
+
+/// The most codes that one command creates.
+pub const DUPLICATES_MAX: usize = 5_000;
 
 /// The most allocations of an event.
 pub const ALLOCATIONS_MAX: usize = 100;
@@ -202,6 +205,15 @@ pub enum PromoAction {
         /// The number of places in each area.
         #[n(3)]
         areas: alloc::vec::Vec<(AreaIndex, u32)>,
+    },
+    /// Create codes with the terms of another, all or none. Each counts its own uses.
+    #[n(3)]
+    Duplicate {
+        #[n(0)]
+        code: String,
+        /// Normalised.
+        #[n(1)]
+        codes: alloc::vec::Vec<String>,
     },
 }
 

@@ -180,7 +180,8 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Ticket { request, .. }
         | SeatCommand::Promo {
             request,
-            action: PromoAction::Create { .. } | PromoAction::Change { .. },
+            action:
+                PromoAction::Create { .. } | PromoAction::Duplicate { .. } | PromoAction::Change { .. },
             ..
         }
         | SeatCommand::SetCapacity { request, .. }

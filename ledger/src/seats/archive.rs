@@ -16,11 +16,11 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::SeatLedger;
 use super::booking::lifecycle::not_found;
 use super::event::EventSale;
 use super::payments::pay::wrong;
 use super::validate::event_of;
+use super::{MonthSum, SeatLedger};
 use crate::command::{
     ArchiveCommand, ArchiveFile, BundleAction, PaymentCommand, QueueCommand, SaleSummary,
     SeatCommand,
@@ -41,7 +41,7 @@ use stubs::{Stub, Stubs};
 /// whose commands are audited.
 #[deny(clippy::wildcard_enum_match_arm)]
 pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
-    use PromoAction::{Allocate, Change, Create};
+    use PromoAction::{Allocate, Change, Create, Duplicate};
     let recalls = match command {
         SeatCommand::Audited(audited) => return event_of(&audited.command),
         SeatCommand::Confirm { .. } | SeatCommand::SetTerms { .. } => true,
@@ -112,7 +112,10 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | QueueCommand::Watch { .. }
             | QueueCommand::Void { .. },
         )
-        | SeatCommand::Promo { action: Create { .. } | Change { .. } | Allocate { .. }, .. }
+        | SeatCommand::Promo {
+            action: Create { .. } | Duplicate { .. } | Change { .. } | Allocate { .. },
+            ..
+        }
         | SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::SetSale { .. }
@@ -176,8 +179,8 @@ impl SeatLedger {
         changes: &mut Vec<Change>,
     ) -> Result<(), Rejection> {
         match *command {
-            ArchiveCommand::Archive { event, file, digest, fences, ref months } => {
-                self.archive(event, file, digest, fences, months.clone(), changes)
+            ArchiveCommand::Archive { event, file, digest, fences, ref months, ref sums } => {
+                self.archive(event, file, digest, fences, (months.clone(), sums.clone()), changes)
             }
             ArchiveCommand::Recall { event, file, offset, ref bytes } => {
                 self.recall(event, file, offset, bytes, changes)
@@ -195,7 +198,7 @@ impl SeatLedger {
         file: ArchiveFile,
         digest: Digest,
         fences: u64,
-        months: Option<Vec<u32>>,
+        (months, sums): (Option<Vec<u32>>, Option<Vec<MonthSum>>),
         changes: &mut Vec<Change>,
     ) -> Result<(), Rejection> {
         if self.stubs.archived(event).is_some() {
@@ -219,7 +222,7 @@ impl SeatLedger {
             return Err(wrong("the event changed while its file was written: try again"));
         }
 
-        let stub = Stub::of(sale, file, months, self.stubs.get(event));
+        let stub = Stub::of(sale, file, months, sums, self.stubs.get(event));
         self.stubs.put(stub);
         self.events.remove(&event);
         self.digest.remove(digest.0);
@@ -317,6 +320,7 @@ impl Stub {
         sale: &EventSale,
         file: ArchiveFile,
         months: Option<Vec<u32>>,
+        sums: Option<Vec<MonthSum>>,
         before: Option<&Self>,
     ) -> Self {
         let orders = sale.orders.sorted();
@@ -342,6 +346,7 @@ impl Stub {
             orders,
             revenue: sale.revenue(),
             months,
+            sums,
         }
     }
 

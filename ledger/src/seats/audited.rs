@@ -286,6 +286,7 @@ fn describe_allocation(action: &PromoAction) -> Option<String> {
 fn describe_promo(action: &PromoAction) -> String {
     match action {
         PromoAction::Create { code, .. } => format!("{code}: created"),
+        PromoAction::Duplicate { code, codes } => format!("{code}: {} copies", codes.len()),
         PromoAction::Change { code, active: Some(active), terms: None } => {
             format!("{code}: switched {}", if *active { "on" } else { "off" })
         }

@@ -18,6 +18,7 @@ use super::booking::waitlist::Waitlist;
 use super::bundles::loans::Loans;
 use super::bundles::state::BundleBook;
 use super::hashes;
+use super::payments::sums::Sums;
 use super::queue::Queue;
 use super::records::{AreaCell, Counts, Hold, UserCount};
 use super::seat_records::Cells;
@@ -81,9 +82,7 @@ pub struct EventSale {
     pub(crate) users_holding: u32,
     /// Those users, if the event has a queue.
     pub(crate) holding: CowSet<UserId>,
-    /// The sum of [`Order::net`] over all orders. It wraps, so that changes can be taken back
-    /// exactly.
-    pub(crate) revenue: i64,
+    pub(crate) sums: Sums,
     /// The start of each day in UTC on which its orders have movements.
     pub(crate) movement_days: BTreeSet<Timestamp>,
 }
@@ -148,7 +147,7 @@ impl EventSale {
             cards: CowMap::new(),
             users_holding: 0,
             holding: CowSet::new(),
-            revenue: 0,
+            sums: Sums::default(),
             movement_days: BTreeSet::new(),
             head: Head {
                 terms_hash: hashes::terms(id, plan_hash, &terms),
@@ -252,7 +251,7 @@ impl EventSale {
 
     /// What buyers paid and did not get back, in minor units.
     pub fn revenue(&self) -> i64 {
-        self.revenue
+        self.sums.revenue
     }
 
     /// The summary for the catalog.
@@ -357,11 +356,11 @@ impl EventSale {
     /// Rebuilds the invalidated tickets, the board and the counters from the records.
     pub(crate) fn derive(&mut self) {
         self.dead = CowSet::new();
-        self.revenue = 0;
+        self.sums = Sums::default();
         self.loans.clear_counts();
         for (_, order) in self.orders.sorted() {
             self.loans.count_tickets(order, 1);
-            self.revenue = self.revenue.wrapping_add(order.net());
+            self.sums.add(order);
             self.movement_days.extend(order.movement_days());
             order
                 .tickets()

@@ -559,7 +559,7 @@ fn check_derived(sale: &EventSale) -> Check {
     fresh.derive();
     must!(fresh.totals == sale.totals, "totals are {:?}, not {:?}", fresh.totals, sale.totals);
     must!(fresh.sections == sale.sections, "a section's counters are wrong");
-    must!(fresh.revenue == sale.revenue, "the revenue is {}, not {}", fresh.revenue, sale.revenue);
+    must!(fresh.sums == sale.sums, "the sums are {:?}, not {:?}", fresh.sums, sale.sums);
     must!(fresh.levels == sale.levels, "a level's counters are wrong");
     must!(fresh.loans == sale.loans, "the tickets of a loan do not match the orders");
     must!(fresh.board == sale.board, "the index of free seats does not match the seats");

@@ -10,3 +10,4 @@ pub mod refund_progress;
 pub mod refund_quote;
 mod repeat;
 pub mod report;
+pub(crate) mod sums;

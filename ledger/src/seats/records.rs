@@ -8,7 +8,7 @@ use core::slice;
 
 use crate::command::SaleTerms;
 use crate::ids::{HoldId, OrderId, UserId};
-use crate::limits::HOLD_ITEMS_MAX;
+use crate::limits::ORDER_TICKETS_MAX;
 use crate::model::orders::{Exchange, TicketPlace, divide, signed};
 use crate::model::origin::Origin;
 use crate::model::plan::{AreaIndex, SeatIndex};
@@ -100,7 +100,7 @@ impl<'b, C> Decode<'b, C> for Items {
         let items: Vec<Item> = Vec::decode(decoder, context)?;
         let is_sound = |item: &Item| {
             item.count == 1
-                || (matches!(item.place, TicketPlace::Area(_)) && item.count <= HOLD_ITEMS_MAX)
+                || (matches!(item.place, TicketPlace::Area(_)) && item.count <= ORDER_TICKETS_MAX)
         };
         if items.iter().all(is_sound) {
             Ok(Self::new(items))

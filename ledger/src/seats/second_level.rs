@@ -2,6 +2,8 @@
 //! finalized, and whenever it replays its old log, so they must never change.
 
 use crate::feature_level::FeatureLevel;
+use crate::limits::{BUNDLE_SEATS_MAX, ORDER_TICKETS_MAX};
+use crate::model::promos::CODES_MAX;
 
 /// Whether a sale can have the price policy `demand`. `booking/demand.rs` replaces it.
 pub(super) fn keeps_demand(feature_level: FeatureLevel) -> bool {
@@ -52,4 +54,19 @@ pub(super) fn keeps_blocks_out_of_loans(feature_level: FeatureLevel) -> bool {
 /// Whether a date's ticket from a bundle loses a type that the date does not have.
 pub(super) fn drops_types_of_bundles(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
+}
+
+/// The most tickets of an order.
+pub(super) fn order_tickets_max(feature_level: FeatureLevel) -> u32 {
+    if feature_level < FeatureLevel::THIRD { 50 } else { ORDER_TICKETS_MAX }
+}
+
+/// The most numbered seats of a bundle.
+pub(super) fn bundle_seats_max(feature_level: FeatureLevel) -> usize {
+    if feature_level < FeatureLevel::THIRD { 10_000 } else { BUNDLE_SEATS_MAX }
+}
+
+/// The most promo codes of an event.
+pub(super) fn codes_max(feature_level: FeatureLevel) -> usize {
+    if feature_level < FeatureLevel::THIRD { 1_000 } else { CODES_MAX }
 }

@@ -278,7 +278,7 @@ impl Transaction<'_> {
         });
         let paid = self.sale.card_use(&order);
         self.sale.recount_card(Default::default(), paid);
-        self.sale.revenue = self.sale.revenue.wrapping_add(order.net());
+        self.sale.sums.add(&order);
         self.sale.movement_days.extend(order.movement_days());
         self.schedule.note_exchange(self.sale.id, &order);
         self.sale.prices.count_tickets(&order, 1);
@@ -296,7 +296,7 @@ impl Transaction<'_> {
         let tickets = self.sale.tickets_for_dates(id);
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
         let before = (order.state, order.refunded);
-        let net = order.net();
+        self.sale.sums.remove(order);
         self.digest.remove(hashes::order(event, order));
         self.sale.prices.count_tickets(order, -1);
         self.sale.loans.count_tickets(order, -1);
@@ -306,7 +306,7 @@ impl Transaction<'_> {
         order.cancel_unpaid_exchange();
         order.record_movements(self.now.at);
         self.schedule.note_exchange(event, order);
-        self.sale.revenue = self.sale.revenue.wrapping_sub(net).wrapping_add(order.net());
+        self.sale.sums.add(order);
         self.sale.movement_days.extend(order.movement_days());
         self.digest.add(hashes::order(event, order));
         if before != (order.state, order.refunded) {

@@ -11,8 +11,8 @@ use alloc::format;
 use alloc::string::String;
 
 use super::event::EventSale;
-use super::first_level;
 use super::tickets::transfer::is_valid_email;
+use super::{first_level, second_level};
 use crate::command::{Choice, HoldBounds, ReservationAction, SaleAction, SeatCommand};
 use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, HoldId, OrderId, TicketId};
@@ -76,18 +76,19 @@ pub(crate) fn check(
     sale: Option<&EventSale>,
     feature_level: FeatureLevel,
 ) -> Result<(), Rejection> {
+    let most = second_level::order_tickets_max(feature_level);
     match command {
         SeatCommand::CreateEvent { terms, .. } | SeatCommand::SetTerms { terms, .. } => {
             terms.check()
         }
         SeatCommand::SetCapacity { area, capacity, .. } => check_capacity(*area, *capacity, sale),
         SeatCommand::Hold { event, hold, choice, promo, bounds, replaces, .. } => {
-            replaces.as_ref().map_or(Ok(()), |old| check_tickets(&old.tickets))?;
+            replaces.as_ref().map_or(Ok(()), |old| check_tickets(&old.tickets, most))?;
             let is_plain = promo.is_none() && replaces.is_none();
             check_reserved_hold(bounds, choice, is_plain, feature_level)?;
             check_hold_slot(*event, *hold)?;
             promo.as_deref().map_or(Ok(()), |code| promos::check_code("/promo", code))?;
-            check_choice(choice, sale)
+            check_choice(choice, sale, if bounds.is_in_person { most } else { HOLD_ITEMS_MAX })
         }
         SeatCommand::Extend { event, hold, .. }
         | SeatCommand::Release { event, hold, .. }
@@ -106,13 +107,13 @@ pub(crate) fn check(
             check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)
         }
-        SeatCommand::Payment(command) => payments::check(command, sale),
+        SeatCommand::Payment(command) => payments::check(command, sale, most),
         SeatCommand::Queue(command) => queue::check(command),
         SeatCommand::PayUnknown { event, order, .. }
         | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
         SeatCommand::Void { tickets, reason, .. } => {
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
-            check_tickets(tickets)
+            check_tickets(tickets, most)
         }
         SeatCommand::Block { seats, reason, .. } => {
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
@@ -124,9 +125,9 @@ pub(crate) fn check(
             }
             check_seats(seats, sale)
         }
-        SeatCommand::Reservation { action, .. } => check_reservation(action, sale),
-        SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action, sale),
-        SeatCommand::Bundle { action, .. } => bundles::check(action, sale),
+        SeatCommand::Reservation { action, .. } => check_reservation(action, sale, most),
+        SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action, sale, most),
+        SeatCommand::Bundle { action, .. } => bundles::check(action, sale, feature_level),
         SeatCommand::Promo { action, .. } => promos::check(action, sale),
         SeatCommand::SetPolicy { policy, price, reason, .. } => {
             check_policy(policy, *price, reason)
@@ -226,6 +227,7 @@ fn at_most(pointer: &str, text: &str, bytes: usize) -> Result<(), Rejection> {
 fn check_reservation(
     action: &ReservationAction,
     sale: Option<&EventSale>,
+    most: u32,
 ) -> Result<(), Rejection> {
     match action {
         ReservationAction::Create { name, .. } if !name.contains(char::is_alphanumeric) => {
@@ -237,7 +239,7 @@ fn check_reservation(
         }
         ReservationAction::Extend { .. } => Ok(()),
         ReservationAction::Release { seats, areas } => {
-            check_choice(&Choice::Chosen { seats: seats.clone(), areas: areas.clone() }, sale)
+            check_choice(&Choice::Chosen { seats: seats.clone(), areas: areas.clone() }, sale, most)
         }
     }
 }
@@ -271,6 +273,7 @@ fn check_ticket(
     event: EventId,
     action: &TicketAction,
     sale: Option<&EventSale>,
+    most: u32,
 ) -> Result<(), Rejection> {
     let ticket = match action {
         TicketAction::Scan(scan) => {
@@ -287,10 +290,11 @@ fn check_ticket(
             ticket
         }
         TicketAction::ChangeSeats(SeatChange { tickets, seats, areas, .. }) => {
-            check_tickets(tickets)?;
+            check_tickets(tickets, most)?;
             return check_choice(
                 &Choice::Chosen { seats: seats.clone(), areas: areas.clone() },
                 sale,
+                most,
             );
         }
         TicketAction::EraseReasons { order } => return check_order_slot(event, *order),
@@ -328,13 +332,13 @@ fn check_gate(name: &str) -> Result<(), Rejection> {
     chars_at_most("/gate", name, GATE_CHARS_MAX)
 }
 
-fn check_choice(choice: &Choice, sale: Option<&EventSale>) -> Result<(), Rejection> {
+fn check_choice(choice: &Choice, sale: Option<&EventSale>, most: u32) -> Result<(), Rejection> {
     match choice {
         Choice::Best { quantity, section, .. } => {
-            if *quantity == 0 || *quantity > HOLD_ITEMS_MAX {
+            if *quantity == 0 || *quantity > most {
                 return Err(malformed(
                     "/best/quantity",
-                    format!("{quantity}: 1 to {HOLD_ITEMS_MAX} are allowed"),
+                    format!("{quantity}: 1 to {most} are allowed"),
                 ));
             }
             match (section, sale) {
@@ -350,10 +354,10 @@ fn check_choice(choice: &Choice, sale: Option<&EventSale>) -> Result<(), Rejecti
             if items == 0 && areas.is_empty() {
                 return Err(malformed("/seats", "choose at least one seat or place"));
             }
-            if items > u64::from(HOLD_ITEMS_MAX) {
+            if items > u64::from(most) {
                 return Err(malformed(
                     "/seats",
-                    format!("{items} seats and places: at most {HOLD_ITEMS_MAX} are allowed"),
+                    format!("{items} seats and places: at most {most} are allowed"),
                 ));
             }
             check_seats(seats, sale)?;
@@ -389,14 +393,14 @@ fn check_areas(areas: &[(AreaIndex, u32)], sale: Option<&EventSale>) -> Result<(
     Ok(())
 }
 
-fn check_tickets(tickets: &[TicketId]) -> Result<(), Rejection> {
+fn check_tickets(tickets: &[TicketId], most: u32) -> Result<(), Rejection> {
     let Some(&first) = tickets.first() else {
         return Err(malformed("/tickets", "name at least one ticket"));
     };
-    if tickets.len() > HOLD_ITEMS_MAX as usize {
+    if tickets.len() > most as usize {
         return Err(malformed(
             "/tickets",
-            format!("{} tickets: at most {HOLD_ITEMS_MAX} are allowed", tickets.len()),
+            format!("{} tickets: at most {most} are allowed", tickets.len()),
         ));
     }
     if let Some(place) = tickets.iter().position(|&ticket| order_of(ticket).0 != order_of(first).0)

@@ -4,6 +4,7 @@
 use boxoffice_ledger::command::{
     ArchiveCommand, ArchiveFile, Audited, PaymentCommand, SeatCommand,
 };
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{ArchiveId, EventId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Actor, RefundReport};
@@ -139,6 +140,8 @@ fn file_of(ledger: &SeatLedger, event: EventId) -> File {
             digest: encoded.digest,
             fences: ledger.stubs().fences(),
             months: Some(vec![203_105]),
+            sums: Some(ledger.event(event).unwrap().month_sums(|_| 203_105))
+                .filter(|_| ledger.feature_level() >= FeatureLevel::THIRD),
         },
         pieces: (0..).zip(encoded.content.chunks(100)).map(piece).collect(),
         content: encoded.content,
@@ -234,7 +237,14 @@ fn an_event_with_anything_open_stays_in_memory() {
         assert_refused(
             &run(
                 &mut ledger,
-                &ArchiveCommand::Archive { event: event(), file, digest, fences: 0, months: None },
+                &ArchiveCommand::Archive {
+                    event: event(),
+                    file,
+                    digest,
+                    fences: 0,
+                    months: None,
+                    sums: None,
+                },
             ),
             words,
         );

@@ -22,6 +22,11 @@ pub fn action(words: &Words<'_>) -> PromoAction {
         return PromoAction::Change { code, active: Some(words.plain[0] == "codeon"), terms: None };
     }
 
+    if words.plain[0] == "codecopy" {
+        let codes = words.plain[2..].iter().map(ToString::to_string).collect();
+        return PromoAction::Duplicate { code, codes };
+    }
+
     let discount = match (words.number("percent"), words.number("fixed")) {
         (Some(bps), _) => Discount::Percent(bps as u32),
         (_, Some(amount)) => Discount::Fixed(amount),

@@ -521,7 +521,7 @@ impl Script {
             ),
             "pulse" => SeatCommand::Pulse,
             "reprice" | "policy" | "dates" => price::command(self.sale(), words, request),
-            "code" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {
+            "code" | "codecopy" | "codeset" | "codeoff" | "codeon" | "aside" | "putback" => {
                 SeatCommand::Promo { request, event, action: self.promo(words) }
             }
             _ => staff::command(self.sale(), words, request),

@@ -133,7 +133,7 @@ impl GroupCore {
         let Parts { id, node, tuning, founders, context, peers, runtime } = parts;
         let queue = Arc::new(Queue::new(
             tuning.waiting_max,
-            tuning.batch_bytes_max,
+            boxoffice_cluster_config::limits::COMMAND_BYTES_MAX,
             tuning.in_flight_batches,
         ));
         Self {

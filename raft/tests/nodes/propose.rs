@@ -87,7 +87,8 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
         })
         .await;
         while fill().is_ok() {}
-        let large = Bytes::from(vec![b'+'; cluster.tuning.batch_bytes_max + 1]);
+        let large =
+            Bytes::from(vec![b'+'; boxoffice_cluster_config::limits::COMMAND_BYTES_MAX + 1]);
         let refusals = async {
             (group.propose(Bytes::from_static(b"+1"), far).await, group.propose(large, far).await)
         };

@@ -88,6 +88,7 @@ impl Script<'_, '_> {
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "promo": "TENTH"})).await;
         self.call(&buyer, "createHold", &path, json!({"best": {"quantity": 1}, "promo": "FANS"}))
             .await;
+        self.call(&staff, "copyPromo", &code, json!({"codes": ["tenth-a", "tenth-b"]})).await;
         self.call(&staff, "getPromo", &code, Value::Null).await;
         self.call(
             &staff,

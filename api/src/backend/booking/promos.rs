@@ -47,6 +47,14 @@ pub trait Promotions: Send + Sync + 'static {
         event: EventId,
         action: PromoAction,
     ) -> BackendResult<Written<PromoView>>;
+    /// Creates codes with the terms of `code`, all or none.
+    async fn copy_promo(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        code: String,
+        codes: Vec<String>,
+    ) -> BackendResult<Written<()>>;
     /// The codes, oldest first.
     async fn promos(
         &self,

@@ -16,7 +16,7 @@ use super::seat_map::SeatOut;
 use crate::backend::{AllocationInput, Caller, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{JsonResponse, JsonResult};
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::{COORDINATOR, EVENTS, LIST_BYTES_MAX, Routes};
 use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{SeatUnavailable, WrongState};
 use crate::http::json::{ListOut, PlacesBody, SeatRef};
@@ -27,6 +27,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/allocation", COORDINATOR, EVENTS, allocate)
+        .body_max(LIST_BYTES_MAX)
         .summary("allocate", "Add or remove seats of an allocation")
         .description(
             "Changes all listed seats and places or none. Seats in an allocation can be held only \
@@ -98,6 +99,7 @@ struct AllocationBody {
     #[schemars(length(min = 1, max = ALLOCATION_CHARS_MAX))]
     name: String,
     action: Variant<AllocationAction>,
+    #[schemars(length(max = BLOCK_SEATS_MAX))]
     seats: Option<Vec<SeatRef>>,
     areas: Option<Vec<PlacesBody>>,
 }

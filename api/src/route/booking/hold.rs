@@ -5,7 +5,7 @@ use axum::extract::State;
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_ledger::command::Choice;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId, UserId};
-use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, ORDER_TICKETS_MAX};
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
@@ -150,7 +150,9 @@ async fn create(
     }
     let shape = shape(
         &body,
-        if is_in_person || is_by_link {
+        if is_in_person {
+            ORDER_TICKETS_MAX as usize
+        } else if is_by_link {
             HOLD_ITEMS_MAX as usize
         } else {
             app.config.seats_per_hold_max
@@ -414,7 +416,7 @@ struct HoldBody {
 #[serde(deny_unknown_fields)]
 struct TypesBody {
     /// The name of a type for each of the hold's `tickets`, or null for the full price.
-    #[schemars(length(min = 1, max = HOLD_ITEMS_MAX))]
+    #[schemars(length(min = 1, max = ORDER_TICKETS_MAX))]
     ticket_types: Vec<Option<String>>,
 }
 

@@ -4,7 +4,8 @@ use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PRICE_MAX;
 use boxoffice_ledger::model::promos::{
-    ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoState, PromoTerms, normalize,
+    ALLOCATION_CHARS_MAX, BPS_MAX, DUPLICATES_MAX, Discount, PromoAction, PromoState, PromoTerms,
+    normalize,
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -12,10 +13,11 @@ use serde_json::{Value, json};
 
 use crate::backend::{Caller, Context, Freshness, PromoView, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, PathParam};
-use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::{COORDINATOR, EVENTS, LIST_BYTES_MAX, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::WrongState;
+use crate::http::error::HttpProblem;
 use crate::http::json::{
     AmountBody, ListOut, MoneyOut, Named, Rfc3339, clearable, money, nullable,
 };
@@ -35,6 +37,15 @@ pub fn routes(routes: &mut Routes) {
         .response(201, "The promo code.")
         .written()
         .location()
+        .problems(&[WrongState]);
+    routes
+        .post("/event/{id}/promo/{promo}/copies", COORDINATOR, EVENTS, copy)
+        .body_max(LIST_BYTES_MAX)
+        .summary("copyPromo", "Create many promo codes with the terms of this one")
+        .description("Creates all or none. Each is active, and has the limits for itself.")
+        .request(json!({"codes": ["GUEST-7KQ2M", "GUEST-X94TD"]}))
+        .response(204, "The codes are created.")
+        .header("Boxoffice-Revision", true)
         .problems(&[WrongState]);
     routes
         .get("/event/{id}/promo", COORDINATOR, EVENTS, list)
@@ -96,6 +107,24 @@ async fn create(
     let code: String = form_urlencoded::byte_serialize(done.value.code.as_bytes()).collect();
     Ok(JsonResponse::written(&done, PromoOut::new(&done.value))
         .created(format_args!("/event/{event}/promo/{code}")))
+}
+
+async fn copy(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, PromoCode(code))): Path<(EventId, PromoCode)>,
+    Json(body): Json<PromoCopiesBody>,
+) -> HttpResult<NoContent> {
+    let mut check = Check::default();
+    if body.codes.len() > DUPLICATES_MAX {
+        let detail = format!("must have at most {DUPLICATES_MAX} codes: send them in parts");
+        return Err(HttpProblem::field("/codes", "too_many", detail));
+    }
+    let codes = body.codes.iter().enumerate();
+    let codes =
+        codes.map(|(at, text)| code_of(&mut check, &format!("/codes/{at}"), text)).collect();
+    check.done()?;
+    Ok(NoContent::written(&app.backend.copy_promo(write, event, code, codes).await?))
 }
 
 async fn list(
@@ -164,16 +193,20 @@ async fn change(
     Ok(JsonResponse::written(&done, PromoOut::new(&done.value)))
 }
 
-fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
-    let mut check = Check::default();
-    let code = normalize(&body.code).unwrap_or_else(|| {
+fn code_of(check: &mut Check, pointer: &str, text: &str) -> String {
+    normalize(text).unwrap_or_else(|| {
         check.add_problem(
-            "/code",
+            pointer,
             "invalid",
             "must have 3 to 40 letters, digits, hyphens or underscores",
         );
         String::new()
-    });
+    })
+}
+
+fn terms(body: &PromoBody) -> HttpResult<(String, PromoTerms)> {
+    let mut check = Check::default();
+    let code = code_of(&mut check, "/code", &body.code);
     let discount = match (body.percent_bps, &body.amount) {
         (Some(_), Some(_)) => {
             check.add_problem("/amount", "conflict", "must not be combined with percent_bps");
@@ -260,6 +293,14 @@ struct PromoBody {
     from: Option<String>,
     #[schemars(with = "Option<Rfc3339>")]
     until: Option<String>,
+}
+
+/// Body of `POST /event/{id}/promo/{code}/copies`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PromoCopiesBody {
+    #[schemars(length(min = 1, max = DUPLICATES_MAX), inner(pattern(CODE)))]
+    codes: Vec<String>,
 }
 
 /// Body of `PATCH /event/{id}/promo/{code}`.

@@ -16,7 +16,7 @@ use crate::backend::{Caller, Context, Revision, SaleStatus, WriteContext};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::step_up::StepUp;
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::{COORDINATOR, EVENTS, LIST_BYTES_MAX, Routes};
 use crate::http::check::{Check, Variant};
 use crate::http::error::Code::{InvalidSaleTransition, SeatUnavailable, WrongState};
 use crate::http::error::HttpProblem;
@@ -73,6 +73,7 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .post("/event/{id}/block", COORDINATOR, EVENTS, block)
+        .body_max(LIST_BYTES_MAX)
         .summary("blockSeats", "Block or unblock seats")
         .description(
             "`block` takes seats off sale, and `unblock` puts them back on sale. `kill` removes \

@@ -31,7 +31,7 @@ use crate::http::json::Expand;
 use crate::state::App;
 
 /// Largest body of an event with its plan, in bytes. `POST /layout` takes larger plans.
-const EVENT_BYTES_MAX: usize = 4 * 1024 * 1024;
+const EVENT_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 pub fn routes(routes: &mut Routes) {
     routes

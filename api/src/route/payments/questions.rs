@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId};
-use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::limits::ORDER_TICKETS_MAX;
 use boxoffice_ledger::model::questions::{
     ANSWER_CHARS_MAX, Answer, Entry, EntryValue, QUESTIONS_MAX, QuestionKind, Submission,
     answer_pointer,
@@ -182,7 +182,7 @@ struct AnswersBody {
     order: Option<ById>,
     /// The same for each ticket: first the hold's seats, then the places in its areas. The order's
     /// `tickets` have the same positions.
-    #[schemars(length(max = HOLD_ITEMS_MAX))]
+    #[schemars(length(max = ORDER_TICKETS_MAX))]
     tickets: Option<Vec<ById>>,
 }
 
@@ -190,7 +190,7 @@ impl AnswersBody {
     fn checked(self) -> HttpResult<Submission> {
         let tickets = self.tickets.unwrap_or_default();
         let mut sent = Submission { tickets: tickets.len(), entries: Vec::new() };
-        if sent.tickets > HOLD_ITEMS_MAX as usize {
+        if sent.tickets > ORDER_TICKETS_MAX as usize {
             let detail = "must have one object for each ticket";
             return Err(HttpProblem::field("/tickets", "wrong_length", detail));
         }

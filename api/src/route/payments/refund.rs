@@ -28,7 +28,7 @@ use crate::route::catalog::event_body::distinct;
 use crate::state::{App, AppState};
 
 /// Most tickets in one refund.
-pub const REFUND_TICKETS_MAX: usize = 50;
+pub const REFUND_TICKETS_MAX: usize = boxoffice_ledger::limits::ORDER_TICKETS_MAX as usize;
 
 const DATES_MAX: usize = *BUNDLE_DATES_RANGE.end();
 

@@ -40,6 +40,16 @@ impl Fake {
 
 #[async_trait]
 impl Promotions for Fake {
+    async fn copy_promo(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        _: String,
+        _: Vec<String>,
+    ) -> BackendResult<Written<()>> {
+        self.stub()
+    }
+
     async fn put_promo(
         &self,
         _: WriteContext,
@@ -57,7 +67,7 @@ impl Promotions for Fake {
                 terms.unwrap_or(self.summer()),
                 active.unwrap_or(true),
             )),
-            PromoAction::Allocate { .. } => Err(Failure::Unknown),
+            PromoAction::Allocate { .. } | PromoAction::Duplicate { .. } => Err(Failure::Unknown),
         }
     }
 

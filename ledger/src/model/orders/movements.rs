@@ -69,7 +69,7 @@ impl Takings {
         self.gross.saturating_sub(self.refunded).saturating_sub(self.charged_back)
     }
 
-    fn combine(&mut self, other: Self, operation: fn(i64, i64) -> i64) {
+    pub(crate) fn combine(&mut self, other: Self, operation: fn(i64, i64) -> i64) {
         *self = Self {
             tickets: operation(self.tickets, other.tickets),
             refunded_tickets: operation(self.refunded_tickets, other.refunded_tickets),

@@ -12,6 +12,7 @@ use crate::codec::{CodecError, read_record};
 use crate::command::ArchiveFile;
 use crate::digest::{Accumulator, RecordHasher, hash_record};
 use crate::ids::{ArchiveId, EventId, OrderId, Slot};
+use crate::seats::MonthSum;
 use crate::seats::records::Counts;
 use crate::snapshot::FrameWriter;
 use crate::states::SaleState;
@@ -60,6 +61,9 @@ pub struct Stub {
     /// `None` = unknown.
     #[n(11)]
     pub months: Option<Vec<u32>>,
+    /// The takings of these months, so that a report needs no file. From feature level 3 on.
+    #[n(12)]
+    pub sums: Option<Vec<MonthSum>>,
 }
 
 /// A file that a stub names. Every replica keeps it, and so do backups.

@@ -122,6 +122,7 @@ impl Transaction<'_> {
 
     /// Records whether seats are blocked. Their states stay as they are.
     pub(crate) fn mark_blocked(&mut self, seats: &[SeatIndex], is_blocked: bool) {
+        let mut changed = Vec::new();
         for &seat in seats {
             let hash = hashes::blocked(self.sale.id, seat);
             if is_blocked && self.sale.blocked.insert(seat) {
@@ -131,7 +132,8 @@ impl Transaction<'_> {
             } else {
                 continue;
             }
-            self.note_block_in_loan(seat);
+            changed.push(seat);
         }
+        self.note_blocks_in_loans(&changed);
     }
 }

@@ -1,19 +1,22 @@
 //! Promo codes: creating and changing them, their effect on a hold, and counting their uses.
 
 use alloc::format;
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::slice;
 
 use super::code_access::Usable;
 use super::lifecycle::not_found;
-use super::promos::{Promo, Stage, Tally, hash_promo};
+use super::promos::{Promo, Stage, hash_promo};
 use crate::command::HoldBounds;
 use crate::ids::{OrderId, UserId};
 use crate::model::change::Change;
-use crate::model::promos::{Applied, CODES_MAX, PromoAction, PromoReason, PromoTerms, Proof};
+use crate::model::promos::{Applied, PromoAction, PromoReason, PromoTerms, Proof};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::payments::pay::wrong;
 use crate::seats::records::{Hold, Items};
+use crate::seats::second_level;
 use crate::seats::transaction::Transaction;
 
 pub(crate) fn refused(reason: PromoReason) -> Rejection {
@@ -24,7 +27,13 @@ impl Transaction<'_> {
     /// Runs a command about promo codes and allocations.
     pub(crate) fn promo_action(&mut self, action: &PromoAction) -> Result<SeatOutcome, Rejection> {
         match action {
-            PromoAction::Create { code, terms, .. } => self.create_promo(code, terms),
+            PromoAction::Create { code, terms, .. } => {
+                self.create_promos(slice::from_ref(code), terms)
+            }
+            PromoAction::Duplicate { code, codes } => {
+                let (original, _) = self.sale.promo(code).ok_or_else(|| not_found("code"))?;
+                self.create_promos(codes, &original.terms.clone())
+            }
             PromoAction::Change { code, active, terms } => {
                 self.change_promo(code, *active, terms.as_ref())
             }
@@ -37,13 +46,22 @@ impl Transaction<'_> {
         }
     }
 
-    fn create_promo(&mut self, code: &str, terms: &PromoTerms) -> Result<SeatOutcome, Rejection> {
+    /// Creates all codes or none.
+    fn create_promos(
+        &mut self,
+        codes: &[String],
+        terms: &PromoTerms,
+    ) -> Result<SeatOutcome, Rejection> {
         self.check_can_be_active(terms)?;
         let book = &mut self.sale.promos;
-        if book.number(code).is_some() {
-            return Err(wrong("the event already has this code"));
+        match (codes, codes.iter().find(|code| book.number(code).is_some())) {
+            (_, None) => (),
+            ([_], _) => return Err(wrong("the event already has this code")),
+            (_, Some(code)) => {
+                return Err(wrong(&format!("the event already has the code {code}")));
+            }
         }
-        if book.codes.len() >= CODES_MAX {
+        if book.codes.len() + codes.len() > second_level::codes_max(self.feature_level) {
             return Err(wrong("the event has the maximum number of codes"));
         }
 
@@ -51,16 +69,17 @@ impl Transaction<'_> {
         let allocation = named
             .map(|name| book.allocation(name).ok_or_else(|| not_found("allocation")))
             .transpose()?;
-        let promo = Promo {
-            code: code.into(),
-            terms: terms.clone(),
-            active: true,
-            created_at: self.now.at,
-            allocation,
-        };
-        self.digest.add(hash_promo(self.sale.id, &promo));
-        Arc::make_mut(&mut book.codes).push(promo);
-        book.tallies.push(Tally::default());
+        for code in codes {
+            let promo = Promo {
+                code: code.as_str().into(),
+                terms: terms.clone(),
+                active: true,
+                created_at: self.now.at,
+                allocation,
+            };
+            self.digest.add(hash_promo(self.sale.id, &promo));
+            book.push(promo);
+        }
         self.changes.extend(terms.is_presale().then_some(Change::Presale { event: self.sale.id }));
         Ok(SeatOutcome::Done)
     }

@@ -5,7 +5,8 @@
 //!  codes        terms, active or not                      } records: in the digest
 //!  allocations  name, free places of areas                } and in snapshots
 //!  members      the allocation of each seat that has one  }
-//!  tallies      uses and discounts, by holds and orders   } derived
+//!  numbers      the position of each code                 } derived
+//!  tallies      uses and discounts, by holds and orders   }
 //!  users        uses by account                           }
 //!  persons      uses by person                            }
 //! ```
@@ -42,6 +43,7 @@ pub(crate) struct PromoBook {
     pub(crate) allocations: Arc<Vec<Allocation>>,
     /// The allocation of each seat that has one, whether the seat is free or not.
     pub(crate) members: CowMap<u32, AllocationIndex>,
+    numbers: CowMap<Arc<str>, u16>,
     /// Indexed by the number of the code.
     pub(crate) tallies: Vec<Tally>,
     /// Uses by number of the code and account; never zero.
@@ -157,7 +159,13 @@ pub(crate) const fn kept_for(allocation: AllocationIndex) -> Cell {
 impl PromoBook {
     /// A code's number.
     pub(crate) fn number(&self, code: &str) -> Option<usize> {
-        self.codes.iter().position(|promo| &*promo.code == code)
+        self.numbers.get(code).map(|&number| number.into())
+    }
+
+    pub(crate) fn push(&mut self, promo: Promo) {
+        self.numbers.insert(promo.code.clone(), self.codes.len() as u16);
+        Arc::make_mut(&mut self.codes).push(promo);
+        self.tallies.push(Tally::default());
     }
 
     /// An allocation's number.

@@ -4,6 +4,7 @@
 //! not sell that seat meanwhile. The bundle's own blocks reach all its dates with the end of the
 //! loans: until then, no date can sell those seats.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
@@ -86,9 +87,10 @@ impl EventSale {
 }
 
 impl Transaction<'_> {
-    /// Notes that a block was set or lifted, in case the seat is lent.
-    pub(crate) fn note_block_in_loan(&mut self, seat: SeatIndex) {
-        if let Some(bundle) = self.sale.loans.of_seat(seat).map(|loan| loan.bundle) {
+    /// Notes that blocks were set or lifted, in each loan that has one of these seats.
+    pub(crate) fn note_blocks_in_loans(&mut self, seats: &[SeatIndex]) {
+        let loans = seats.iter().filter_map(|&seat| self.sale.loans.of_seat(seat));
+        for bundle in BTreeSet::from_iter(loans.map(|loan| loan.bundle)) {
             self.change_loan(bundle, |loan| {
                 loan.blocks_version = Some(loan.blocks_version.unwrap_or(0).saturating_add(1));
             });

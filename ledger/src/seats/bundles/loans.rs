@@ -46,7 +46,7 @@ pub struct Loan {
     /// Whether staff were told that only lent places are free.
     #[n(4)]
     is_shortage_reported: bool,
-    /// How often a block on one of its seats was set or lifted; `None` = never.
+    /// How often blocks on its seats were set or lifted; `None` = never.
     #[n(5)]
     pub(super) blocks_version: Option<u32>,
     /// The version that the bundle knows.

@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use crate::ids::OrderId;
-use crate::model::orders::{ExchangeState, Order};
+use crate::model::orders::{ExchangeState, Order, Takings};
 use crate::seats::event::EventSale;
 use crate::states::{OrderState, RefundState, SaleState};
 
@@ -54,46 +54,65 @@ impl EventSale {
         self.orders.first_where(max, key, fits)
     }
 
-    /// Counts the orders by the state of their refunds. Reads all orders.
+    /// Counts the orders by the state of their refunds. Only a cancelled bundle reads them all,
+    /// because it keeps its tickets for played dates.
     pub fn refund_progress(&self) -> RefundProgress {
-        let mut progress = RefundProgress::default();
-        for order in self.orders().filter(|order| order.is_confirmed()) {
-            progress.orders += 1;
-            // A cancelled bundle keeps its tickets for played dates.
-            let is_due = if self.bundle().is_some() && self.state() == SaleState::Cancelled {
-                self.is_refund_due(order)
-            } else {
-                order.has_valid_ticket()
-            };
-            if is_due || order.refunds.iter().any(|refund| refund.state == RefundState::Requested) {
-                progress.pending += 1;
-            } else if order.due() > 0 {
-                progress.failed += 1;
-            } else if order.withheld() > 0 {
-                progress.pending += 1;
-            } else {
-                progress.done += 1;
-            }
+        if self.bundle().is_none() || self.state() != SaleState::Cancelled {
+            return self.sums.refunds;
         }
+        let mut progress = RefundProgress::default();
+        self.orders().for_each(|order| progress.count(order, self.is_refund_due(order), 1));
         progress
     }
 
-    /// Finds the orders that staff should look at. Reads all orders.
+    /// The sum of the movements of all orders.
+    pub fn takings(&self) -> Takings {
+        self.sums.takings
+    }
+
+    /// The orders that staff should look at.
     pub fn incidents(&self) -> Incidents {
         let mut found = Incidents::default();
-        for order in self.orders() {
-            found.refund_failed.extend((order.due() > 0).then_some(order.id));
-            let waiting = order.refunds.iter().filter(|refund| refund.waits_for_funds());
-            let sum = waiting.fold(0, |sum: u64, refund| sum.saturating_add(refund.amount));
-            found.refund_waiting.extend((sum > 0).then_some(order.id));
-            found.waiting_sum = found.waiting_sum.saturating_add(sum);
-            found.disputed.extend(order.has_undecided_dispute().then_some(order.id));
-            let is_refused = order.exchange_state() == Some(ExchangeState::Refused);
-            found
-                .exchange_refused
-                .extend((is_refused && order.has_valid_ticket()).then_some(order.id));
-            found.charged_back.extend((order.state == OrderState::ChargedBack).then_some(order.id));
-        }
+        let orders = self.sums.incidents.iter().filter_map(|id| self.orders.get(&id));
+        orders.for_each(|order| found.add(order));
         found
     }
+}
+
+impl RefundProgress {
+    /// Adds an order, or with a `sign` of -1 removes it. `is_due`: it has tickets to refund.
+    pub(super) fn count(&mut self, order: &Order, is_due: bool, sign: i64) {
+        if !order.is_confirmed() {
+            return;
+        }
+        let is_asked = order.refunds.iter().any(|refund| refund.state == RefundState::Requested);
+        let state = match () {
+            () if is_due || is_asked => &mut self.pending,
+            () if order.due() > 0 => &mut self.failed,
+            () if order.withheld() > 0 => &mut self.pending,
+            () => &mut self.done,
+        };
+        *state = state.wrapping_add_signed(sign);
+        self.orders = self.orders.wrapping_add_signed(sign);
+    }
+}
+
+impl Incidents {
+    fn add(&mut self, order: &Order) {
+        self.refund_failed.extend((order.due() > 0).then_some(order.id));
+        let waiting = order.refunds.iter().filter(|refund| refund.waits_for_funds());
+        let sum = waiting.fold(0, |sum: u64, refund| sum.saturating_add(refund.amount));
+        self.refund_waiting.extend((sum > 0).then_some(order.id));
+        self.waiting_sum = self.waiting_sum.saturating_add(sum);
+        self.disputed.extend(order.has_undecided_dispute().then_some(order.id));
+        let is_refused = order.exchange_state() == Some(ExchangeState::Refused);
+        self.exchange_refused.extend((is_refused && order.has_valid_ticket()).then_some(order.id));
+        self.charged_back.extend((order.state == OrderState::ChargedBack).then_some(order.id));
+    }
+}
+
+pub(super) fn has_incident(order: &Order) -> bool {
+    let mut found = Incidents::default();
+    found.add(order);
+    found != Incidents::default()
 }

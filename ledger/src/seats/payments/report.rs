@@ -1,6 +1,9 @@
 //! Adds up the movements of an event's orders.
 
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use minicbor::{CborLen, Decode, Encode};
 
 use crate::ids::UserId;
 use crate::model::orders::{Movement, Takings, TaxRate, Tender};
@@ -38,27 +41,40 @@ pub struct Till<Day> {
     pub tender: Tender,
 }
 
+/// The takings of an event in one month, with one means of payment and one tax rate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct MonthSum {
+    /// At the venue, such as 203105 for May 2031.
+    #[n(0)]
+    pub month: u32,
+    #[n(1)]
+    pub tender: Option<Tender>,
+    #[n(2)]
+    pub tax: TaxRate,
+    #[n(3)]
+    pub takings: Takings,
+}
+
 impl EventSale {
     /// The start of each day in UTC on which its orders have movements, ascending. Reads no order.
     pub fn movement_days(&self) -> impl Iterator<Item = Timestamp> {
         self.movement_days.iter().copied()
     }
 
-    /// The takings of a period, by tender and tax rate. Tickets from bundles are left out, because
-    /// the bundles count them. Reads all orders.
-    pub fn takings_in(
-        &self,
-        is_in_period: impl Fn(Timestamp) -> bool,
-    ) -> BTreeMap<(Option<Tender>, TaxRate), Takings> {
+    /// The takings of all months, ascending. Tickets from bundles are left out, because the bundles
+    /// count them. Reads all orders.
+    pub fn month_sums(&self, month_of: impl Fn(Timestamp) -> u32) -> Vec<MonthSum> {
         let mut sums = BTreeMap::<_, Takings>::new();
         for order in self.orders().filter(|order| order.bundle.is_none()) {
             let tender = order.tender();
-            for movement in order.movements().filter(|movement| is_in_period(movement.at)) {
-                *sums.entry((tender, order.tax)).or_default() += movement.takings;
+            for movement in order.movements() {
+                let key = (month_of(movement.at), tender, order.tax);
+                *sums.entry(key).or_default() += movement.takings;
             }
         }
         sums.retain(|_, sum| *sum != Takings::default());
-        sums
+        let sum = |((month, tender, tax), takings)| MonthSum { month, tender, tax, takings };
+        sums.into_iter().map(sum).collect()
     }
 
     /// Reads all orders. The ledger knows no time zones, so the caller says to which day a moment

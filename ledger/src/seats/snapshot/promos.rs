@@ -52,7 +52,7 @@ pub(super) fn read(sale: &mut EventSale, kind: u8, bytes: &[u8]) -> Result<(), C
                         .ok_or_else(|| CodecError::broken("a code of an unknown allocation"))?,
                 ),
             };
-            Arc::make_mut(&mut book.codes).push(promo);
+            book.push(promo);
             Ok(())
         }
         _ => Err(CodecError::unknown("a kind of snapshot record")),

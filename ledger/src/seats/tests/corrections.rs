@@ -166,7 +166,9 @@ fn corrections_survive_encoding() {
 #[test]
 fn damage_to_corrections_in_memory_is_noticed() {
     let wound = |hurt: fn(&mut EventSale)| damage(corrected(), hurt);
-    wound(|sale| sale.revenue += 1);
+    wound(|sale| sale.sums.revenue += 1);
+    wound(|sale| sale.sums.takings.tax += 1);
+    wound(|sale| sale.sums.refunds.done += 1);
     wound(|sale| sale.areas[0].capacity += 1);
     wound(|sale| sale.book.gates[0].undone = 0);
     wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().in_person = None);

@@ -4,38 +4,46 @@ use alloc::{format, vec};
 
 use super::{check_areas, check_seats, malformed};
 use crate::command::BundleAction;
+use crate::feature_level::FeatureLevel;
 use crate::ids::EventId;
-use crate::limits::{BUNDLE_SEATS_MAX, HOLD_ITEMS_MAX, ISSUE_TICKETS_MAX, RENEWALS_MAX};
+use crate::limits::{ISSUE_TICKETS_MAX, RENEWALS_MAX};
 use crate::model::bundles::{BundleOrder, Places};
 use crate::model::orders::TicketPlace;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
+use crate::seats::second_level;
 
-pub(super) fn check(action: &BundleAction, sale: Option<&EventSale>) -> Result<(), Rejection> {
+pub(super) fn check(
+    action: &BundleAction,
+    sale: Option<&EventSale>,
+    feature_level: FeatureLevel,
+) -> Result<(), Rejection> {
+    let seats_max = second_level::bundle_seats_max(feature_level);
     match action {
         BundleAction::Lend { places, .. } | BundleAction::Reduce { to: places, .. } => {
             check_is_date(sale)?;
-            check_places(places, sale)
+            check_places(places, sale, seats_max)
         }
         BundleAction::Issue { orders, .. } => {
             check_is_date(sale)?;
-            check_orders(orders, sale)
+            check_orders(orders, sale, second_level::order_tickets_max(feature_level))
         }
         BundleAction::EndLoan { blocked, .. } => {
             check_is_date(sale)?;
             check_places(
                 &Places { seats: blocked.clone().unwrap_or_default(), areas: vec![] },
                 sale,
+                seats_max,
             )
         }
         BundleAction::DateBlocked { seats, .. } => {
-            check_places(&Places { seats: seats.clone(), areas: vec![] }, sale)
+            check_places(&Places { seats: seats.clone(), areas: vec![] }, sale, seats_max)
         }
         BundleAction::BlocksReported { .. }
         | BundleAction::CancellationReported { .. }
         | BundleAction::ReportShortage { .. } => check_is_date(sale),
         BundleAction::Lent { places, .. } | BundleAction::GiveBack { places, .. } => {
-            check_places(places, sale)
+            check_places(places, sale, seats_max)
         }
         BundleAction::Renew { renewals, extended, .. }
             if renewals.len().max(extended.len()) > RENEWALS_MAX =>
@@ -80,20 +88,24 @@ fn check_is_date(sale: Option<&EventSale>) -> Result<(), Rejection> {
     }
 }
 
-fn check_places(places: &Places, sale: Option<&EventSale>) -> Result<(), Rejection> {
-    if places.seats.len() > BUNDLE_SEATS_MAX || !places.is_normalised() {
-        let detail = format!("at most {BUNDLE_SEATS_MAX} seats, ascending, without duplicates");
+fn check_places(places: &Places, sale: Option<&EventSale>, most: usize) -> Result<(), Rejection> {
+    if places.seats.len() > most || !places.is_normalised() {
+        let detail = format!("at most {most} seats, ascending, without duplicates");
         return Err(malformed("/places", detail));
     }
     check_seats(&places.seats, sale)?;
     check_areas(&places.areas, sale)
 }
 
-fn check_orders(orders: &[BundleOrder], sale: Option<&EventSale>) -> Result<(), Rejection> {
+fn check_orders(
+    orders: &[BundleOrder],
+    sale: Option<&EventSale>,
+    most: u32,
+) -> Result<(), Rejection> {
     let tickets = || orders.iter().flat_map(|order| &order.tickets);
-    let fits = |order: &BundleOrder| (1..=HOLD_ITEMS_MAX as usize).contains(&order.tickets.len());
+    let fits = |order: &BundleOrder| (1..=most as usize).contains(&order.tickets.len());
     if tickets().count() > ISSUE_TICKETS_MAX || !orders.iter().all(fits) {
-        let detail = format!("1 to {HOLD_ITEMS_MAX} tickets each, and {ISSUE_TICKETS_MAX} in all");
+        let detail = format!("1 to {most} tickets each, and {ISSUE_TICKETS_MAX} in all");
         return Err(malformed("/orders", detail));
     }
     tickets().try_for_each(|ticket| match ticket.place {

@@ -14,7 +14,11 @@ use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
 
 /// See `check` in the parent module.
-pub(super) fn check(command: &PaymentCommand, sale: Option<&EventSale>) -> Result<(), Rejection> {
+pub(super) fn check(
+    command: &PaymentCommand,
+    sale: Option<&EventSale>,
+    most: u32,
+) -> Result<(), Rejection> {
     match command {
         PaymentCommand::Note { event, order, reference, action, .. } => {
             check_order_slot(*event, *order)?;
@@ -47,13 +51,13 @@ pub(super) fn check(command: &PaymentCommand, sale: Option<&EventSale>) -> Resul
                 }
                 None => (),
             }
-            check_refund(*order, tickets)
+            check_refund(*order, tickets, most)
         }
         PaymentCommand::SellInPerson { event, hold, order, sale, .. } => {
             check_tender(sale.tender)?;
             super::check_hold_slot(*event, *hold).and(super::new_order(*event, *order))
         }
-        PaymentCommand::RefundReplaced { tickets, .. } => check_tickets(tickets),
+        PaymentCommand::RefundReplaced { tickets, .. } => check_tickets(tickets, most),
         PaymentCommand::RefundNext { limit, .. } => check_order_count("/limit", *limit as usize),
         PaymentCommand::RepeatRefunds { orders, .. } => check_order_count("/orders", orders.len()),
         PaymentCommand::Dispute { event, order, dispute, coming_dates, .. } => {
@@ -87,14 +91,14 @@ fn check_reports(reports: &[RefundReport]) -> Result<(), Rejection> {
     })
 }
 
-fn check_refund(order: OrderId, tickets: &[TicketId]) -> Result<(), Rejection> {
+fn check_refund(order: OrderId, tickets: &[TicketId], most: u32) -> Result<(), Rejection> {
     if tickets.is_empty() {
         return Ok(());
     }
     if let Some(place) = tickets.iter().position(|&ticket| order_of(ticket).0 != order) {
         return Err(malformed(format!("/tickets/{place}"), "the ticket belongs to another order"));
     }
-    check_tickets(tickets)
+    check_tickets(tickets, most)
 }
 
 pub(super) fn check_tender(tender: Tender) -> Result<(), Rejection> {

@@ -1,11 +1,12 @@
 //! Validation of commands about promo codes and allocations.
 
 use alloc::format;
+use alloc::vec::Vec;
 
-use super::{EventSale, check_areas, check_seats, malformed};
+use super::{EventSale, check_areas, check_seats, first_repeat, malformed};
 use crate::limits::{BLOCK_SEATS_MAX, PRICE_MAX};
 use crate::model::promos::{
-    ALLOCATION_CHARS_MAX, BPS_MAX, Discount, PromoAction, PromoTerms, is_normalized,
+    ALLOCATION_CHARS_MAX, BPS_MAX, DUPLICATES_MAX, Discount, PromoAction, PromoTerms, is_normalized,
 };
 use crate::outcome::Rejection;
 
@@ -21,6 +22,17 @@ pub(super) fn check(action: &PromoAction, sale: Option<&EventSale>) -> Result<()
         }
         PromoAction::Change { code, terms, .. } => {
             check_code("/code", code).and(terms.as_ref().map_or(Ok(()), check_terms))
+        }
+        PromoAction::Duplicate { code, codes } => {
+            check_code("/code", code)?;
+            if !(1..=DUPLICATES_MAX).contains(&codes.len()) {
+                return Err(malformed("/codes", format!("1 to {DUPLICATES_MAX} are allowed")));
+            }
+            codes.iter().try_for_each(|code| check_code("/codes", code))?;
+            match first_repeat(&Vec::from_iter(codes)) {
+                Some(at) => Err(malformed(format!("/codes/{at}"), "the code is listed twice")),
+                None => Ok(()),
+            }
         }
         PromoAction::Allocate { name, seats, areas, .. } => {
             check_name("/name", name)?;

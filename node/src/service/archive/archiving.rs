@@ -10,6 +10,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::limits::PLAN_CHUNK_BYTES;
 use boxoffice_ledger::command::{ArchiveCommand, ArchiveFile, Event, EventStatus, SeatCommand};
 use boxoffice_ledger::digest::Digest;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{ArchiveCodec, EventSale, SeatLedger, Stub};
@@ -24,7 +25,7 @@ use crate::process::blocking::{blocking, compute};
 use crate::queue::join_list::is_kept;
 use crate::service::Service;
 use crate::service::base::writes::refused;
-use crate::service::views::calendar::months_of;
+use crate::service::views::calendar::{month_of, months_of};
 use crate::service::views::records::unreadable;
 
 /// Pieces of a recall that are proposed at once. Bookings of other events get their turn between
@@ -146,16 +147,19 @@ impl Service {
         let files = self.past_events.files.clone();
         let at = at.max(self.clock());
         let view = self.view_of_sale(event)?;
+        let keeps_sums = self.feature_level_of(group) >= FeatureLevel::THIRD;
         let written = blocking(move || match sale.check_settled(at) {
             Ok(()) => {
-                write_file(&sale, &codec, &files).map(|file| Ok((file, months_of(&sale, &view))))
+                let sums = keeps_sums.then(|| sale.month_sums(|at| month_of(at, &view)));
+                let months = months_of(&sale, &view);
+                write_file(&sale, &codec, &files).map(|file| Ok((file, months, sums)))
             }
             Err(rejection) => Ok(Err(rejection)),
         });
         let written = written.await.map_err(|error| {
             Failure::NotReady(format!("{} cannot write the event's file: {error}.", self.node))
         })?;
-        let ((file, digest), months) =
+        let ((file, digest), months, sums) =
             written.or_else(|rejection| refused(rejection, revision, false))?;
         crash_point!("archive.after_file");
         let timeout = cx.deadline.saturating_duration_since(Instant::now());
@@ -175,6 +179,7 @@ impl Service {
             digest,
             fences,
             months: Some(months),
+            sums,
         });
         let applied = self.propose::<SeatLedger>(cx, group, &command).await?;
         if let SeatOutcome::Rejected(rejection) = applied.outcome {

@@ -43,6 +43,17 @@ impl Promotions for Service {
         Ok(applied.written(view))
     }
 
+    async fn copy_promo(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        code: String,
+        codes: Vec<String>,
+    ) -> BackendResult<Written<()>> {
+        let action = PromoAction::Duplicate { code, codes };
+        Ok(self.promo_write(write, event, action).await?.written(()))
+    }
+
     async fn promos(
         &self,
         cx: Context,
@@ -141,6 +152,7 @@ impl Service {
         let may_be_presale = match &action {
             PromoAction::Create { terms, .. } => terms.is_presale(),
             PromoAction::Change { terms, .. } => terms.as_ref().is_none_or(PromoTerms::is_presale),
+            PromoAction::Duplicate { .. } => true,
             PromoAction::Allocate { .. } => false,
         };
         if may_be_presale {
@@ -185,6 +197,7 @@ impl Service {
 fn presale_error(sale: &EventSale, action: &PromoAction, now: Timestamp) -> Option<Failure> {
     let terms = match action {
         PromoAction::Create { terms, .. } => terms,
+        PromoAction::Duplicate { code, .. } => &sale.promo(code)?.0.terms,
         PromoAction::Change { code, active, terms } => {
             let (old, _) = sale.promo(code)?;
             let new = terms.as_ref().unwrap_or(&old.terms);

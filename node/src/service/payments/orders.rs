@@ -7,7 +7,6 @@ use boxoffice_api::backend::{
 use boxoffice_api::wire::{CurrencyCode, Named, Text};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, OrderId};
-use boxoffice_ledger::model::orders::Takings;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_macros::async_trait;
 
@@ -31,16 +30,11 @@ impl Orders for Service {
         let (stage, _) = SaleStage::at(frozen.state(), frozen.terms().opens_at, end, self.clock());
         let waiting = frozen.waitlist_len();
         let currency = Text(CurrencyCode(frozen.terms().currency));
-        let count = move || {
-            let mut takings = Takings::default();
-            frozen.orders().for_each(|order| takings += order.takings());
-            (
-                (stage == SaleStage::Cancelled).then(|| frozen.refund_progress()),
-                frozen.incidents(),
-                takings.into(),
-            )
-        };
-        let (refunds, found, takings) = self.scan_sale(cx, count).await?;
+        let (found, takings) = (frozen.incidents(), frozen.takings().into());
+        let mut refunds = None;
+        if stage == SaleStage::Cancelled {
+            refunds = Some(self.scan_sale(cx, move || frozen.refund_progress()).await?);
+        }
         let refunds = refunds.map(|all| RefundCounts {
             orders: all.orders,
             done: all.done,

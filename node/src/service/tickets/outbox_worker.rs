@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_cluster_config::limits::COMMAND_BYTES_MAX;
+use boxoffice_cluster_config::limits::BATCH_BYTES_MAX;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{AccountCommand, Delivery, SeatCommand};
 use boxoffice_ledger::ids::Slot;
@@ -23,7 +23,7 @@ use crate::service::base::workers::{PAUSE, Worker, leads, wait_for_work, write};
 
 /// A command takes no more records from this size on, so that two commands fit into one entry. A
 /// ticket has about 150 bytes.
-const FULL_BYTES: usize = COMMAND_BYTES_MAX / 2;
+const FULL_BYTES: usize = BATCH_BYTES_MAX * 3 / 8;
 
 /// Commands per user group and round. With four user groups, that is 60,000 tickets per second.
 const COMMANDS_MAX: usize = 16;
@@ -357,7 +357,7 @@ mod tests {
             let mut seen = BTreeMap::new();
             for (number, load) in loads.into_iter().enumerate() {
                 assert!(
-                    load.bytes < COMMAND_BYTES_MAX - 1024
+                    load.bytes < BATCH_BYTES_MAX / 2
                         && load.cursors.iter().all(|(slot, _)| GroupId(slot % 4) == load.receiver)
                 );
                 let before: usize =

@@ -10,7 +10,7 @@ use boxoffice_api::bugs;
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::Event;
 use boxoffice_ledger::ids::{EventId, OrderId};
-use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::limits::ORDER_TICKETS_MAX;
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_tls::wallet::Signer;
@@ -27,7 +27,7 @@ use crate::tickets::pass::Pass;
 use crate::tickets::{Printed, Symbol, pdf, svg, wallet};
 
 /// Maximum number of codes in an e-mail: those of the largest order.
-pub const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
+pub const MAILED_TICKETS_MAX: usize = ORDER_TICKETS_MAX as usize;
 
 impl Service {
     /// Tickets with their events, and with their current states in the events' groups. Where no

@@ -45,6 +45,7 @@ pub fn change(ledger: &SeatLedger, mut command: SeatCommand) -> Option<SeatComma
                 digest: digest_of(ledger, event)?,
                 fences: stubs.fences(),
                 months: None,
+                sums: None,
             }));
         }
         SeatCommand::Audited(audited) if has("late-refund-not-found") => {

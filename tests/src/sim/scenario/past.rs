@@ -213,6 +213,7 @@ impl Past {
                     digest: file.digest,
                     fences: ledger.stubs().fences(),
                     months: ledger.stubs().archived(event)?.months.clone(),
+                    sums: ledger.stubs().archived(event)?.sums.clone(),
                 }),
                 SeatCommand::Archive(ArchiveCommand::Recall {
                     event,

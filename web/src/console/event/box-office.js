@@ -27,7 +27,7 @@ import { Collect, nameOf, Reservations, Reserve, useReservations } from "./reser
 /** @typedef {{order: Schema<"Order">, email?: string, isMove?: boolean}} Sold */
 
 /** The most tickets of one hold. */
-const TICKETS_MAX = 50;
+const TICKETS_MAX = 200;
 const QUIET = { isQuiet: true };
 
 /** The release of the hold that the seller last left behind. */

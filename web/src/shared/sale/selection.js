@@ -14,7 +14,7 @@ import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
 /** @import { Schema } from "../../types.js" */
 
 /** The most seats and places in one hold. */
-const HOLD_MAX = 50;
+export const HOLD_MAX = 50;
 
 export class Selection {
   /**

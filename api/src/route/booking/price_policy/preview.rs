@@ -12,7 +12,7 @@ use super::{level, level_terms, new_policy};
 use crate::backend::{Caller, Context};
 use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::{COORDINATOR, EVENTS, LIST_BYTES_MAX, Routes};
 use crate::http::check::{Check, Variant};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AmountBody, AreaRef, MoneyOut, PricePolicyOut, Rfc3339, Text, money};
@@ -27,6 +27,7 @@ const SALE_POINTS_MAX: usize = 1_000;
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/price/preview", COORDINATOR, EVENTS, preview)
+        .body_max(LIST_BYTES_MAX)
         .no_idempotency_key()
         .summary("previewPrices", "Simulate a price policy")
         .description(

@@ -5,7 +5,8 @@ use boxoffice_api::backend::{
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::seats::{EventSale, SeatLedger};
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::seats::{EventSale, MonthSum, SeatLedger};
 use boxoffice_ledger::time::Timestamp;
 use futures::future::try_join_all;
 
@@ -77,14 +78,20 @@ impl Service {
 
         let mut lines = Vec::new();
         for event in events {
-            let view = self.view_of_sale(event)?;
-            let sale =
-                self.frozen_sale(Context { freshness: Freshness::Local, ..cx }, event).await?;
-            let add_up = move || sale.value.takings_in(|at| month_of(at, &view) == month);
-            let sums = self.scan_sale(cx, add_up).await?;
-            lines.extend(sums.into_iter().map(|((tender, tax), sum)| (event, tender, tax, sum)));
+            let sums = match stubs.archived(event).and_then(|stub| stub.sums.clone()) {
+                Some(kept) => kept,
+                None => self.add_up_months(cx, event).await?,
+            };
+            let sums = sums.into_iter().filter(|sum| sum.month == month);
+            lines.extend(sums.map(|sum| (event, sum.tender, sum.tax, sum.takings)));
         }
         Ok(Read { value: GroupTakings { first_month, lines }, revision, age_ms })
+    }
+
+    async fn add_up_months(&self, cx: Context, event: EventId) -> BackendResult<Vec<MonthSum>> {
+        let view = self.view_of_sale(event)?;
+        let sale = self.frozen_sale(Context { freshness: Freshness::Local, ..cx }, event).await?;
+        self.scan_sale(cx, move || sale.value.month_sums(|at| month_of(at, &view))).await
     }
 }
 
