@@ -13,6 +13,7 @@
 //! - At the end, the seat map of every node is compared with the acknowledged sales.
 
 pub mod booking;
+mod breadth;
 mod bundle;
 mod demo;
 mod figures;
@@ -84,6 +85,10 @@ enum Benchmark {
     /// buyers.
     #[command(after_help = "Example:\n  boxoffice-bench renewals --subscribers 5000")]
     Renewals(renewals::RenewalsArgs),
+    /// Start a cluster twice, and time what staff, fans and workers do besides booking, the second
+    /// time with ten times the orders.
+    #[command(after_help = "Example:\n  boxoffice-bench breadth --orders 300")]
+    Breadth(breadth::BreadthArgs),
     /// Sell every seat of an event, one seat for each booking.
     #[command(after_help = "Example:\n  boxoffice-bench book --config node.toml --seats 50000 \
                             --clients 64,256")]
@@ -194,6 +199,7 @@ fn run(benchmark: &Benchmark) -> anyhow::Result<ExitCode> {
         Benchmark::Purchase(args) => purchase::run(args).map(exit_code),
         Benchmark::Bundle(args) => bundle::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Renewals(args) => renewals::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Breadth(args) => breadth::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Book(args) => book(args),
         Benchmark::Overload(args) => booking::overload::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Visit(args) => visit::run(args).map(|()| ExitCode::SUCCESS),

@@ -28,7 +28,7 @@ const EMAIL_TIMEOUT: Duration = Duration::from_secs(600);
 #[derive(Args, Debug)]
 pub(crate) struct RenewalsArgs {
     /// Subscribers, with two seats each.
-    #[arg(long, default_value_t = 5_000, value_parser = value_parser!(u32).range(1..=5_000))]
+    #[arg(long, default_value_t = 5_000, value_parser = value_parser!(u32).range(1..=30_000))]
     subscribers: u32,
     /// How long the mail server takes for each e-mail, in milliseconds.
     #[arg(long, default_value_t = 50, value_name = "MS")]

@@ -70,7 +70,7 @@ scenario("a party that is larger than its tier sees its total before it holds", 
   await page.locator(".bar").getByText("€50.00").waitFor();
   await assertAccessible(page);
 
-  const plan = { generate: { shape: "general", capacity: 100 } };
+  const plan = { standing: { capacity: 100 } };
   const club = await createEvent({ plan, prices: [2000], pricing });
   const phone = await device(PHONE);
   await phone.goto(`/e/${club.id}`);

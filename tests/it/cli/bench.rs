@@ -106,6 +106,15 @@ fn subscribers_get_their_links_while_others_buy() {
     assert!(run["subscribers"] == 5 && run["tickets_meanwhile_ms"]["p50"].is_u64(), "{run}");
 }
 
+#[test]
+#[ignore = "long campaign"]
+fn every_step_of_breadth_succeeds_at_both_sizes() {
+    // The command fails if a request is refused, or a worker does not finish.
+    let text = run_with_own_cluster(&["breadth", "--orders", "10", "--output", "json"]);
+    let steps: Vec<Value> = text.lines().flat_map(serde_json::from_str).collect();
+    assert!(steps.len() > 20 && steps.iter().all(|step| step["growth"].is_f64()), "{text}");
+}
+
 /// The lines of the report of `visit` or `read`.
 fn run_on_demo(args: &[&str]) -> Vec<Value> {
     let text = run_with_own_cluster(&[args, &["--clients", "2", "--output", "json"]].concat());
