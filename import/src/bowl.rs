@@ -228,7 +228,7 @@ mod tests {
     fn a_small_house_has_about_two_places_in_a_hundred_for_wheelchairs_and_companions() {
         let special =
             |plan: Plan| seats(&plan).filter(|one| one.kind != SeatKind::Standard).count();
-        assert_eq!([1_400, 18_000].map(|size| special(bowl("Bowl", size).unwrap())), [28, 360]);
+        assert_eq!([1_400, 9_000].map(|size| special(bowl("Bowl", size).unwrap())), [28, 180]);
         assert_eq!([50, 400].map(|size| special(crate::hall::hall("Hall", size).unwrap())), [2, 8]);
     }
 

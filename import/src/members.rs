@@ -79,15 +79,20 @@ impl MemberList {
     }
 
     /// The member of each row, in lower case; empty if it has none. Among e-mail addresses, a cell
-    /// such as "unknown" is nobody, unless the row has nothing else.
+    /// such as "unknown" is nobody, unless the row has nothing else. Where only a few cells have an
+    /// address, one with a digit is a member's number.
     pub fn members(&self, identity: Identity) -> Vec<String> {
         let rows = &self.sheet.rows;
         let is_addresses = matches!(identity, Identity::Column(at) if has_addresses(rows, at));
+        let has_address = |row: &Row, at| addresses(row.cell(at)).next().is_some();
+        let is_mixed =
+            matches!(identity, Identity::Column(at) if rows.iter().any(|row| has_address(row, at)));
+        let is_remark = |cell: &str| is_addresses || (is_mixed && !cell.contains(char::is_numeric));
         let member = |row: &Row| match identity {
             Identity::WholeRow => Vec::from_iter(row.cells()).join(" "),
             Identity::Column(at) => match addresses(row.cell(at)).next() {
-                Some(address) if is_addresses => address.to_owned(),
-                None if is_addresses && self.width > 1 => String::new(),
+                Some(address) => address.to_owned(),
+                None if is_remark(row.cell(at)) && self.width > 1 => String::new(),
                 _ if row.cell(at).contains(char::is_alphanumeric) => row.cell(at).to_owned(),
                 _ => String::new(),
             },

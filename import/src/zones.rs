@@ -12,7 +12,7 @@ pub fn find(name: &str) -> Option<TimeZone> {
 }
 
 /// The zone to propose for an abbreviation without summer time. People write `GMT` for London's
-/// time, which it is only in winter. [`find`] still knows these names, because venues may have them.
+/// time, which it is only in winter. [`find`] still knows these names: venues may have them.
 pub fn instead_of(name: &str) -> Option<&'static str> {
     match name.to_ascii_uppercase().trim_start_matches("ETC/") {
         "GMT" | "GMT0" | "GMT+0" | "GMT-0" | "GREENWICH" => Some("Europe/London"),

@@ -55,7 +55,7 @@ pub use event::{EventSale, OrderView};
 pub use payments::exchange::OpenExchange;
 pub use payments::refund_progress::{Incidents, RefundProgress};
 pub use payments::refund_quote::{RefundQuote, RefundRequest};
-pub use payments::report::{MonthSum, Report, Till};
+pub use payments::report::{Report, Till};
 pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};

@@ -254,6 +254,11 @@ impl Group {
         self.core.leadership().leader
     }
 
+    /// Whether enough voters have room on their disks to commit an entry.
+    pub fn has_room(&self) -> bool {
+        self.core.has_room()
+    }
+
     /// Completes when a call to this leader that begins now should be given up: another leader is
     /// known, and this one has had an election timeout to respond.
     pub async fn leader_replaced(&self, leader: NodeId) {

@@ -75,7 +75,7 @@ scenario("a party that is larger than its tier sees its total before it holds", 
   const phone = await device(PHONE);
   await phone.goto(`/e/${club.id}`);
   await phone.getByText("3 left at €20, then €30").waitFor();
-  for (let count = 0; count < 3; count++) await press(phone, "More");
+  for (let count = 0; count < 3; count++) await phone.locator(".stepper button").last().click();
   await phone.locator(".bar").getByText("€60.00").waitFor();
   await buy(await createPerson({ isGuest: true }), club, { areas: [{ area: 0, quantity: 2 }] });
   await phone.getByText("1 left at €20, then €30").waitFor();

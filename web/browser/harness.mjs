@@ -97,7 +97,8 @@ function reportRawValues(source) {
       if (type === "attributes") checkAttributes(target);
       else (type === "childList" ? addedNodes : [target]).forEach(visit);
     }
-    for (const input of document.querySelectorAll("input:not([readonly], [type=password])"))
+    const hidden = "[readonly], [type=password], [type=radio], [type=checkbox]";
+    for (const input of document.querySelectorAll(`input:not(${hidden})`))
       check(/** @type {HTMLInputElement} */ (input).value);
   }).observe(document, {
     subtree: true,

@@ -19,6 +19,7 @@ use std::sync::LazyLock;
 use axum::extract::{FromRequestParts, OptionalFromRequestParts};
 use axum::http::request::Parts;
 use axum::http::{Uri, header};
+use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::Request;
 use bytes::Bytes;
 use schemars::JsonSchema;
@@ -77,7 +78,8 @@ impl FromRequestParts<App> for Context {
     }
 }
 
-/// A context whose reads are linearizable, unless the client sent `?consistency=local`.
+/// A context whose reads are linearizable, unless the client sent `?consistency=local`. Staff also
+/// read locally while most disks are full: nothing changes then, and no leader can be elected.
 pub struct Linearizable(pub Context);
 
 impl Describe for Linearizable {}
@@ -85,9 +87,13 @@ impl Describe for Linearizable {}
 impl FromRequestParts<App> for Linearizable {
     type Rejection = HttpProblem;
 
-    async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
-        let mut cx = Checked::of(parts)?.context();
-        if !query::has_consistency(&parts.uri) {
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
+        let checked = Checked::of(parts)?;
+        let mut cx = checked.context();
+        let is_staff = checked.caller.is_some_and(|caller| caller.role > Role::Customer);
+        let is_local =
+            query::has_consistency(&parts.uri) || (is_staff && app.backend.is_out_of_room());
+        if !is_local {
             cx.freshness = cx.freshness.and_linearizable();
         }
         Ok(Self(cx))

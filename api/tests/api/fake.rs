@@ -93,6 +93,7 @@ pub struct Inner {
     pub standing: Option<TokenStatus>,
     /// Freshness of the last read.
     pub freshness: Option<Freshness>,
+    pub is_out_of_room: bool,
     /// Whether seats of a created event cannot be held yet.
     pub not_ready: bool,
     /// Whether the last hold proved that its buyer had entered from the queue.

@@ -60,7 +60,7 @@ async fn invalid_refunds_are_refused_with_a_pointer() {
     let path = format!("/order/{}/refund", order());
     let foreign = TicketId::of_order(OrderId::for_tickets(1, Slot::new(9), 2 << 20), 0).to_string();
     let own = TicketId::of_order(order(), 0).to_string();
-    let many = vec![own.clone(); 51];
+    let many = vec![own.clone(); 201];
     for (body, pointer, code) in [
         (json!({"tickets": [foreign]}), "/tickets/0", "wrong_order"),
         (json!({"tickets": [own, own]}), "/tickets/1", "duplicate"),

@@ -147,6 +147,7 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/event/{id}/queue/pass",
         "/event/{id}/queue/enter",
         "/event/{id}/wait/plain",
+        "/member-list",
         "/media",
         "/layout",
         "/cluster/group/{group}/leader",

@@ -482,6 +482,19 @@ async fn the_page_is_served_strictly() {
 }
 
 #[tokio::test]
+async fn staff_need_no_quorum_to_read_while_the_disks_are_full() {
+    let app = TestApp::new();
+    let seen = || app.fake.inner.lock().freshness;
+    app.fake.inner.lock().is_out_of_room = true;
+    app.staff("GET", "/user/ticket", "").await;
+    assert_eq!(seen(), Some(Freshness::Local));
+    app.staff("GET", "/user/ticket?consistency=linearizable", "").await;
+    assert_eq!(seen(), Some(Freshness::Linearizable));
+    app.user("GET", "/user/ticket", "").await;
+    assert_eq!(seen(), Some(Freshness::Linearizable));
+}
+
+#[tokio::test]
 async fn readers_choose_the_freshness() {
     let app = TestApp::new();
     let path = format!("/event/{}", event_id());

@@ -50,6 +50,8 @@ fn people_without_an_address_do_not_become_one_member() {
     let members = proposed(text).unwrap();
     assert_eq!(members, ["", "ann@example.org", "", "max@example.org"]);
     assert_eq!(count(&members), 2);
+    let few = list("Name;E-mail\nIvy;n/a\nAnn;ann@example.org\nJo;n/a\nMax;K17");
+    assert_eq!(few.members(Identity::Column(1)), ["", "ann@example.org", "", "k17"]);
 }
 
 #[test]

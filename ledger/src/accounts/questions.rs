@@ -7,10 +7,11 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::second_level::answered_tickets_max;
 use super::{ANSWERS, AccountLedger, REVIEWS_MAX, check};
 use crate::digest::{Accumulator, hash_record};
+use crate::feature_level::FeatureLevel;
 use crate::ids::{OrderId, Request, UserId};
-use crate::limits::ORDER_TICKETS_MAX;
 use crate::model::questions::{
     ANSWER_CHARS_MAX, ANSWERS_BYTES_MAX, Answer, AnswerSet, AnswersKey, QUESTIONS_MAX,
 };
@@ -43,7 +44,9 @@ impl AccountLedger {
         sent: &AnswerSet,
     ) -> Reply<AccountOutcome> {
         let write = request.changes(sent.key.user.slot());
-        self.run_once(write, check_size(&sent.answers), |ledger| ledger.merge_answers(sent))
+        self.run_once(write, check_size(&sent.answers, self.level), |ledger| {
+            ledger.merge_answers(sent)
+        })
     }
 
     fn merge_answers(&mut self, sent: &AnswerSet) -> Result<AccountOutcome, Rejection> {
@@ -59,7 +62,7 @@ impl AccountLedger {
         answers.dedup_by_key(|answer| answer.field);
         answers.retain(|answer| !answer.text.is_empty());
         answers.shrink_to_fit();
-        check_size(&answers)?;
+        check_size(&answers, self.level)?;
 
         self.remove_answers(sent.key);
         self.store_answers(AnswerSet { key: sent.key, order: sent.order, answers });
@@ -118,7 +121,7 @@ impl AccountLedger {
             if self.is_erased(set.key.user) {
                 return Err(format!("the erased account {} has answers", set.key.user));
             }
-            if check_size(&set.answers).is_err() {
+            if check_size(&set.answers, self.level).is_err() {
                 return Err(format!("answers of the account {} are too large", set.key.user));
             }
         }
@@ -126,10 +129,10 @@ impl AccountLedger {
     }
 }
 
-fn check_size(answers: &[Answer]) -> Result<(), Rejection> {
+fn check_size(answers: &[Answer], level: FeatureLevel) -> Result<(), Rejection> {
     let fits = |Answer { field, text }: &Answer| {
         usize::from(field.question.0) < QUESTIONS_MAX
-            && field.ticket.is_none_or(|ticket| u32::from(ticket) < ORDER_TICKETS_MAX)
+            && field.ticket.is_none_or(|ticket| u32::from(ticket) < answered_tickets_max(level))
             && text.chars().count() <= ANSWER_CHARS_MAX
     };
     let bytes: usize = answers.iter().map(|answer| answer.text.len()).sum();

@@ -2,8 +2,14 @@
 //! its old log, so they must never change.
 
 use crate::feature_level::FeatureLevel;
+use crate::limits::ORDER_TICKETS_MAX;
 
 /// Whether a mailed link only confirms an address, and does not prove it.
 pub(super) fn records_no_proof(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
+}
+
+/// The most tickets that one set of answers is about.
+pub(super) fn answered_tickets_max(feature_level: FeatureLevel) -> u32 {
+    if feature_level < FeatureLevel::THIRD { 50 } else { ORDER_TICKETS_MAX }
 }

@@ -7,7 +7,7 @@ use minicbor::{CborLen, Decode, Encode};
 
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId};
-use crate::seats::MonthSum;
+use crate::model::orders::MonthSum;
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen, strum::VariantNames)]
 #[cbor(flat)]

@@ -16,6 +16,7 @@ use crate::model::backup::BackupCommand;
 use crate::model::bundles::BundleTerms;
 use crate::model::members::MemberCommand;
 use crate::model::promos::PromoAction;
+use crate::model::questions::Question;
 use crate::model::queue::QueueAction;
 use crate::model::tickets::{TicketAction, TicketRecord};
 use crate::model::webhooks::WebhookCommand;
@@ -37,6 +38,10 @@ macro_rules! levels {
 /// Whether a bundle has more seats than level 2 allows.
 fn is_large(bundle: &BundleTerms) -> bool {
     bundle.places.seats.len() > BLOCK_SEATS_MAX
+}
+
+fn is_reworded(question: &Question) -> bool {
+    question.first_label.is_some()
 }
 
 levels!(SeatCommand {
@@ -83,7 +88,7 @@ levels!(CatalogCommand {
     2: PlanChunk PutVenue PutPerformer PutEvent DeleteEvent Provisioned Summaries Exported
        MarkNotified Views PaymentCursor RotateKey ChangeBrand ChangeGate;
 } else {
-    Self::PutEvent { event, .. } if event.questions().iter().any(|one| one.first_label.is_some()) => {
+    Self::PutEvent { event, .. } if event.questions().iter().any(is_reworded) => {
         FeatureLevel::THIRD
     }
     Self::PutEvent { event, .. } if event.bundle().is_some_and(is_large) => FeatureLevel::THIRD,

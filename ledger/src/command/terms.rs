@@ -13,7 +13,7 @@ use crate::model::invalid_field::InvalidField;
 use crate::model::orders::{ExchangeTerms, TaxRate};
 use crate::model::pricing::{Policy, SaleDates, SaleProgress, invalid_policies_field};
 use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice, invalid_types_field};
-use crate::model::tickets::EntryTerms;
+use crate::model::tickets::{EntryTerms, TicketRecord};
 use crate::money::Currency;
 use crate::outcome::Rejection;
 use crate::time::{Millis, Timestamp};
@@ -100,6 +100,16 @@ pub struct SaleTerms {
     /// Set if the event sells seats of other events.
     #[cbor(n(23), with = "crate::codec::shared", has_nil)]
     pub bundle: Option<Arc<BundleTerms>>,
+}
+
+impl TicketRecord {
+    /// The name of its type; `None` for the full price. `terms` are those of its event.
+    pub fn type_name<'a>(&'a self, terms: &'a SaleTerms) -> Option<&'a str> {
+        match self.ticket_type {
+            Some(number) => Some(&terms.ticket_type(number)?.name),
+            None => self.bundle.as_ref()?.type_name(self.id),
+        }
+    }
 }
 
 impl SaleTerms {

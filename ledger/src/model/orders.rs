@@ -35,7 +35,7 @@ pub use exchange::{
     EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, RefundFees, SEAT_CHANGES_MAX,
 };
 pub use funds::{INSUFFICIENT_FUNDS, REFUND_TRIES_MAX};
-pub use movements::{Movement, Takings};
+pub use movements::{MonthSum, Movement, Takings};
 pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
 pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};

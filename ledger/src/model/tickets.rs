@@ -10,7 +10,6 @@ use super::gates::SeriesGrant;
 use super::orders::Actor;
 use super::plan::{AreaIndex, LevelIndex, SeatIndex};
 use super::ticket_types::TypeNumber;
-use crate::command::SaleTerms;
 use crate::ids::{EventId, OrderId, TicketId, UserId};
 use crate::money::Currency;
 use crate::time::{Millis, Timestamp};
@@ -597,14 +596,6 @@ pub struct TicketRecord {
 }
 
 impl TicketRecord {
-    /// The name of its type; `None` for the full price. `terms` are those of its event.
-    pub fn type_name<'a>(&'a self, terms: &'a SaleTerms) -> Option<&'a str> {
-        match self.ticket_type {
-            Some(number) => Some(&terms.ticket_type(number)?.name),
-            None => self.bundle.as_ref()?.type_name(self.id),
-        }
-    }
-
     /// The state at `now`, as far as the record shows it. Only the event's group knows about scans.
     pub fn state(&self, now: Timestamp) -> TicketState {
         match () {

@@ -178,12 +178,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::Reservation { request, .. }
         | SeatCommand::Bundle { action: BundleAction::GiveBack { request, .. }, .. }
         | SeatCommand::Ticket { request, .. }
-        | SeatCommand::Promo {
-            request,
-            action:
-                PromoAction::Create { .. } | PromoAction::Duplicate { .. } | PromoAction::Change { .. },
-            ..
-        }
+        | SeatCommand::Promo { request, .. }
         | SeatCommand::SetCapacity { request, .. }
         | SeatCommand::SetTypes { request, .. }
         | SeatCommand::SetPolicy { request, .. } => Some(request.changes(slot)),

@@ -16,11 +16,11 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::SeatLedger;
 use super::booking::lifecycle::not_found;
 use super::event::EventSale;
 use super::payments::pay::wrong;
 use super::validate::event_of;
-use super::{MonthSum, SeatLedger};
 use crate::command::{
     ArchiveCommand, ArchiveFile, BundleAction, PaymentCommand, QueueCommand, SaleSummary,
     SeatCommand,
@@ -28,7 +28,7 @@ use crate::command::{
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId, OrderId};
 use crate::model::change::Change;
-use crate::model::orders::{Attempt, Order};
+use crate::model::orders::{Attempt, MonthSum, Order};
 use crate::model::promos::PromoAction;
 use crate::model::tickets::TicketAction;
 use crate::outcome::Rejection;

@@ -56,11 +56,6 @@ pub(super) fn drops_types_of_bundles(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
 }
 
-/// The most tickets of an order.
-pub(super) fn order_tickets_max(feature_level: FeatureLevel) -> u32 {
-    if feature_level < FeatureLevel::THIRD { 50 } else { ORDER_TICKETS_MAX }
-}
-
 /// The most numbered seats of a bundle.
 pub(super) fn bundle_seats_max(feature_level: FeatureLevel) -> usize {
     if feature_level < FeatureLevel::THIRD { 10_000 } else { BUNDLE_SEATS_MAX }
@@ -69,4 +64,9 @@ pub(super) fn bundle_seats_max(feature_level: FeatureLevel) -> usize {
 /// The most promo codes of an event.
 pub(super) fn codes_max(feature_level: FeatureLevel) -> usize {
     if feature_level < FeatureLevel::THIRD { 1_000 } else { CODES_MAX }
+}
+
+/// The most tickets of an order.
+pub(super) fn order_tickets_max(feature_level: FeatureLevel) -> u32 {
+    if feature_level < FeatureLevel::THIRD { 50 } else { ORDER_TICKETS_MAX }
 }

@@ -52,9 +52,6 @@ fn terms_of(number: usize) -> PromoTerms {
 fn action(kind: u8, number: usize, seats: &[u32], places: u32, flag: bool) -> PromoAction {
     let code = String::from(CODES[number]);
     match kind {
-        0 if seats.len() > 2 && flag => {
-            PromoAction::Duplicate { code, codes: vec![format!("COPY{places}")] }
-        }
         0 => PromoAction::Create { code, terms: terms_of(number), currency: None },
         1 if seats.len() > 1 => {
             let uses_max = Some(seats[1] / 2);

@@ -151,10 +151,11 @@ async fn the_public_does_not_see_a_tier_that_ends_at_the_opening() {
     let staff = coordinator();
     let opening = at("04-01T10:00");
     let tiers = json!([{"until": opening, "price": 8000}, {"price": 10_000}]);
-    let more = json!({"pricing": [{"type": "tiers", "tiers": tiers}]});
+    let pricing = json!([{"type": "tiers", "tiers": tiers}]);
+    let more = json!({"pricing": pricing, "on_sale_at": at("03-01T10:00")});
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4).priced(8000) }).await;
     let changed = shop::change(&staff, &event, &json!({"on_sale_at": opening})).await.expect(200);
-    assert_eq!(changed["warnings"], Value::Null);
+    assert_eq!(changed["warnings"], json!([]));
 
     shop::eventually("the price of the opening", TIMEOUT, async || {
         let page = buyer(1).get(&format!("/event/{event}")).await.expect(200);

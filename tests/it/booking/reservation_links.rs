@@ -174,7 +174,7 @@ async fn a_deadline_is_before_the_doors_close_and_staff_can_extend_it() {
     let (next_month, later) = (at_second(30 * 86_400), at_second(3_000));
     let held = hold_in_person(&staff, &event, &[0]).await;
     let refused = try_reserve(&staff, &event, &held, Some(&next_month)).await.expect(422);
-    assert_eq!(refused["errors"][0]["code"], "after_doors");
+    assert_eq!(refused["errors"][0]["code"], "after_event");
     let _ = try_reserve(&staff, &event, &held, Some(&at_second(1_800))).await.expect(204);
 
     let extend = format!("/event/{event}/reservation/{held}/extend");

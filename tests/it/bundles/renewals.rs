@@ -192,7 +192,7 @@ async fn a_link_outlasts_the_online_sale_and_its_subscriber_hears_of_a_cancellat
     let _ = staff.patch(&format!("/event/{}/price", new.bundle), &change).await.expect(200);
     let _ = new.renew(&old.bundle).await.expect(200);
     let message = email(&address, "#reservation=").await;
-    says(&message, &["70.00 until", "120.00 until"]);
+    says(&message, &["70.00 EUR until", "120.00 EUR until"]);
 
     eventually("the end of the online sale", TIMEOUT, async || {
         // On a slow machine, a near time may have passed when the request arrives.
@@ -222,7 +222,7 @@ async fn a_moved_subscriber_is_offered_her_present_seat_or_else_the_one_she_boug
     let staff = coordinator();
     let old = Season::on_sale(&staff).await;
     for (bought, present) in [(0, 4), (1, 7)] {
-        let fan = crate::shared::buyer(1);
+        let (fan, _) = people::confirmed(cluster(), &cluster().anonymous_client(2), "ada").await;
         shop::buy(&fan, &old.bundle, bought).await;
         for ticket in old.tickets(&fan).await {
             let path = format!("/order/{}/seats", text(&ticket["order"]));

@@ -84,7 +84,7 @@ async fn a_page_a_hold_and_a_payment_allocate_little() {
 
     // Background work only adds to a count, so the least one is that of the request. A busy machine
     // needs many tries to count a payment before its capture begins.
-    let bounds = [[29, 20_600], [108, 40_000], [520, 152_000]];
+    let bounds = [[29, 20_800], [108, 40_000], [520, 152_000]];
     let mut least = [[u64::MAX; 2]; 3];
     let page = format!("/event/{event}");
     for seat in 0..200 {

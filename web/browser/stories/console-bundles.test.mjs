@@ -334,9 +334,9 @@ scenario("staff block a lent seat at its date, and extend a reservation", async 
 
   await page.goto(`/console/e/${dates[0].id}/seats`);
   await see(page, "lent to a bundle");
-  await page.locator("canvas").first().focus();
-  await page.keyboard.press("ArrowRight");
-  await page.keyboard.press("Enter");
+  await page.getByText("Select by row and number").click();
+  await fill(page, { seats: "1" });
+  await press(page, "Select");
   await check(page);
   await press(page, "Block 1 seat");
   await fill(page, { reason: "Broken" });

@@ -33,14 +33,14 @@ scenario(
     await typeRows(page, [{ row: "1-7" }]);
     await fill(page, { "prices/0": "20" });
     const premiere = await asStaff("GET", `/event/${await startSelling(page)}`);
-    assert.equal((await asStaff("GET", `/venue/${premiere.venue.id}`)).layout, premiere.layout);
+    assert.equal((await asStaff("GET", `/venue/${premiere.venue}`)).layout, premiere.layout);
 
     await page.goto("/console");
     await press(page, "Import a list");
     const dates = [1, 2].map((day) => `Die Räuber;${day}.5.${YEAR};7:30;20 EUR`);
     await drop(page, ["Our season;;;", "", "Title;Date;Time;Price", ...dates].join("\r\n"));
     await see(page, "The file lacks these columns: Venue, City, Time zone.");
-    await page.selectOption("dialog [name=known_venue]", premiere.venue.id);
+    await page.selectOption("dialog [name=known_venue]", premiere.venue);
     await press(page, "Import again");
     await see(page, "“7:30” can be before or after noon");
     await page.selectOption("dialog [name=half_of_day]", "pm");
@@ -123,6 +123,8 @@ scenario("two numbered lists give each member a link of their own", async (devic
   await page.locator("option:checked", { hasText: "Choose" }).waitFor({ state: "attached" });
   await press(page, "Download links as CSV");
   await see(page, "Choose the column");
+  await page.fill("[name=members]", "Name;E-mail\nAnn;ann@example.org\nMax;max@example");
+  await see(page, "The first lines that get no link: 3.");
   await assertAccessible(page);
 });
 

@@ -203,7 +203,7 @@ async function leave(office, emmy, season) {
   await assertAccessible(emmy);
 }
 
-/** Two plays for €48 a seat, whose public sale has not opened. */
+/** Two plays for €48 a seat, before their public sale. Emmy kept Hamlet, so she is asked too. */
 async function offerRenewals(page, plays, season) {
   for (const [name, day] of Object.entries({ Lear: 200, Nathan: 220 })) {
     const copy = { copy_of: plays.hamlet, name, starts_local: evening(day), draft: false };
@@ -218,10 +218,9 @@ async function offerRenewals(page, plays, season) {
   await press(page, "Reserve last season’s seats");
   await fill(page, { from: season });
   await see(page.locator("dialog"), "€48.00");
-  await see(page.locator("dialog"), "Emmy Noether");
   await assertAccessible(page);
-  await press(page, "Reserve, and send 1 e-mail");
-  await see(page, "2 places reserved.");
+  await press(page, "Reserve, and send 2 e-mails");
+  await see(page, "4 places reserved.");
 }
 
 async function renew(page) {

@@ -39,4 +39,6 @@ pub trait Diagnostics: Send + Sync + 'static {
     /// Whether this node can serve reads from its own replicas, with or without a quorum. Otherwise
     /// returns the reason.
     fn ready_for_reads(&self) -> Result<(), String>;
+    /// Whether a group of this node takes no writes, because most of its disks are full.
+    fn is_out_of_room(&self) -> bool;
 }

@@ -176,7 +176,7 @@ pub struct TierOutlookOut {
     /// which a hold takes them.
     #[serde(skip_serializing_if = "Option::is_none")]
     remaining_tiers: Option<Vec<RemainingTierOut>>,
-    /// Set if the current tier ends before the sale opens: what the public will pay, in minor units.
+    /// Set if the current tier ends before the sale opens: what the public pays, in minor units.
     #[serde(skip_serializing_if = "Option::is_none")]
     opening_price: Option<u64>,
 }

@@ -30,6 +30,9 @@ const MEMBERS_MAX: usize = 50_000;
 /// Enough for any e-mail address.
 const MEMBER_CHARS_MAX: usize = 254;
 
+/// The most lines without a member that a preview names.
+const LINES_MAX: usize = 20;
+
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/event/{id}/promo/{promo}/links", COORDINATOR, EVENTS, create)
@@ -101,6 +104,10 @@ async fn preview(Query(query): Query<ListQuery>, body: ListFile) -> JsonResult<M
             MemberColumnOut {
                 heading: heading.to_owned(),
                 members: members::count(&members),
+                lines_without: (rows.iter().zip(&members).filter(|(_, one)| one.is_empty()))
+                    .map(|(row, _)| row.line)
+                    .take(LINES_MAX)
+                    .collect(),
                 example: members.into_iter().find(|one| !one.is_empty()).unwrap_or_default(),
             }
         };
@@ -257,4 +264,6 @@ struct MemberColumnOut {
     example: String,
     /// The number of different members.
     members: usize,
+    /// The first 20 lines that have no member, and so get no link.
+    lines_without: Vec<u64>,
 }

@@ -652,6 +652,10 @@ impl Diagnostics for Fake {
         }
     }
 
+    fn is_out_of_room(&self) -> bool {
+        self.inner.lock().is_out_of_room
+    }
+
     fn ready_for_reads(&self) -> Result<(), String> {
         Ok(())
     }

@@ -14,7 +14,7 @@ use core::ops::AddAssign;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use super::{Actor, DisputeState, Order};
+use super::{Actor, DisputeState, Order, TaxRate, Tender};
 use crate::ids::UserId;
 use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
@@ -59,6 +59,20 @@ pub struct Movement {
     /// The member of staff who took or handed back the money at the box office.
     #[n(2)]
     pub by: Option<UserId>,
+    #[n(3)]
+    pub takings: Takings,
+}
+
+/// The takings of an event in one month, with one means of payment and one tax rate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct MonthSum {
+    /// At the venue, such as 203105 for May 2031.
+    #[n(0)]
+    pub month: u32,
+    #[n(1)]
+    pub tender: Option<Tender>,
+    #[n(2)]
+    pub tax: TaxRate,
     #[n(3)]
     pub takings: Takings,
 }

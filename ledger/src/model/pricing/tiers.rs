@@ -153,11 +153,12 @@ pub(crate) fn carry_sold(old: &[Tier], sold: &[u32], new: &[Tier]) -> Vec<u32> {
             |one: &&mut Option<(&Tier, u32)>| one.is_some_and(|(old, _)| old.price == tier.price);
         carried.push(unmatched.iter_mut().find(same).and_then(Option::take));
     }
+    let moves_all = old.last().map(|tier| tier.price) != new.last().map(|tier| tier.price);
     for ((carried, tier), old) in carried.iter_mut().zip(new).zip(unmatched) {
-        // A sold-out tier that gets another price and another name is a new offer.
+        // Another price makes a sold-out tier a new offer, unless the whole list moves.
         let is_corrected = |&(old, sold): &(&Tier, u32)| {
             old.places == tier.places
-                && (old.places == 0 || sold < old.places || old.name == tier.name)
+                && (old.places == 0 || sold < old.places || (moves_all && old.name == tier.name))
         };
         *carried = carried.or(old.filter(is_corrected));
     }

@@ -12,7 +12,7 @@ use crate::codec::{CodecError, read_record};
 use crate::command::ArchiveFile;
 use crate::digest::{Accumulator, RecordHasher, hash_record};
 use crate::ids::{ArchiveId, EventId, OrderId, Slot};
-use crate::seats::MonthSum;
+use crate::model::orders::MonthSum;
 use crate::seats::records::Counts;
 use crate::snapshot::FrameWriter;
 use crate::states::SaleState;

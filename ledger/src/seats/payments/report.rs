@@ -3,10 +3,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use minicbor::{CborLen, Decode, Encode};
-
 use crate::ids::UserId;
-use crate::model::orders::{Movement, Takings, TaxRate, Tender};
+use crate::model::orders::{MonthSum, Movement, Takings, TaxRate, Tender};
 use crate::model::plan::LevelIndex;
 use crate::model::ticket_types::TypeNumber;
 use crate::seats::event::EventSale;
@@ -39,20 +37,6 @@ pub struct Till<Day> {
     pub day: Day,
     pub seller: UserId,
     pub tender: Tender,
-}
-
-/// The takings of an event in one month, with one means of payment and one tax rate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-pub struct MonthSum {
-    /// At the venue, such as 203105 for May 2031.
-    #[n(0)]
-    pub month: u32,
-    #[n(1)]
-    pub tender: Option<Tender>,
-    #[n(2)]
-    pub tax: TaxRate,
-    #[n(3)]
-    pub takings: Takings,
 }
 
 impl EventSale {

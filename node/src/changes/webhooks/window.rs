@@ -19,7 +19,8 @@ const CONCURRENCY_MAX: usize = 64;
 /// No further changes are read while so many messages are ready, or so many wait in all.
 const READY_MAX: usize = 4 * CONCURRENCY_MAX;
 const MESSAGES_MAX: usize = 20_000;
-/// After this many failures in a row, the receiver is down. It then gets one request at a time.
+/// The receiver is down if this many new messages fail in a row, and twice as many as it gets at a
+/// time. It then gets one request at a time. Retries do not count: their messages may be to blame.
 const OUTAGE_FAILURES: u32 = 16;
 const OUTAGE_PAUSE: Duration = Duration::from_secs(1);
 /// The pause after a message's first failure, and the longest one. Each failure doubles it.
@@ -153,8 +154,8 @@ impl<M> Window<M> {
         retry.max(self.paused_until).filter(|_| has_message && !self.is_full())
     }
 
-    /// Records the result of a try. Returns the number of the message's tries. `entropy` spreads the
-    /// retries over the second half of their pause.
+    /// Records the result of a try. Returns the number of the message's tries. `entropy` spreads
+    /// the retries over the second half of their pause.
     pub fn finish(&mut self, number: u64, sent: &Sent, now: Instant, entropy: u16) -> u32 {
         self.in_flight -= 1;
         let Some(waiting) = self.messages.get_mut(&number) else { return 0 };
@@ -170,11 +171,11 @@ impl<M> Window<M> {
         waiting.failures = tries;
         waiting.retry_at = Some(retry_at);
         self.retries.insert((retry_at, number));
-        self.failures_in_a_row = self.failures_in_a_row.saturating_add(1);
+        self.failures_in_a_row = self.failures_in_a_row.saturating_add((tries == 1).into());
         if sent.is_overload() {
             self.concurrency = self.concurrency.div_ceil(2);
         }
-        if self.failures_in_a_row >= OUTAGE_FAILURES {
+        if self.failures_in_a_row >= OUTAGE_FAILURES.max(2 * self.concurrency as u32) {
             self.concurrency = 1;
             self.paused_until = Some(now + OUTAGE_PAUSE);
         }

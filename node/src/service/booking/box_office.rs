@@ -247,7 +247,7 @@ impl BoxOffice for Service {
         // A bundle's group knows its end, and checks that itself.
         if known.bundle().is_none() && expires_at > Some(known.reservations_end()) {
             let refusal =
-                invalid("/expires_at", "after_doors", "must not be after the doors close");
+                invalid("/expires_at", "after_event", "must not be after the doors close");
             self.refuse_if_new(write.cx, self.event_group(event), write.request, refusal).await?;
         }
         self.staff_write(

@@ -189,7 +189,7 @@ impl Dispatcher {
                     self.read_at = Instant::now() + READ_PAUSE;
                 }
             }
-            // The webhook learns that some changes are lost, and continues with the oldest one left.
+            // The webhook learns that some changes are lost, and continues with the oldest left.
             Err(gone) => {
                 self.read = gone.oldest.unwrap_or_else(|| self.service.newest_change(self.group));
                 let name = format!("gap_{}_{}_{}", before.group, before.index, before.number);

@@ -78,6 +78,10 @@ impl Diagnostics for Service {
         self.ready()
     }
 
+    fn is_out_of_room(&self) -> bool {
+        self.groups.values().any(|group| !group.has_room())
+    }
+
     fn ready_for_reads(&self) -> Result<(), String> {
         self.ready_for_reads()
     }

@@ -43,8 +43,8 @@ const LAST_CHECK_MS: u64 = 10_000;
 /// Maximum number of open attempts and refunds, of each kind, that one pass reads.
 const OPEN_MAX: usize = 4096;
 
-/// Most passes read only this many of each kind of job that keeps no seats pinned, besides the running
-/// ones, because a sale may leave thousands of captures. Every 16th pass reads all of them.
+/// Most passes read only this many of each kind of job that keeps no seats pinned, besides the
+/// running ones, because a sale may leave thousands of captures. Every 16th pass reads them all.
 const OWED_PER_PASS: usize = 256;
 const WHOLE_EVERY: u64 = 16;
 

@@ -60,6 +60,19 @@ const NOT_FOR_STRANGERS: [&str; 4] = [
      incident-lost incident-won incident-exchange incident-refund-disputed only-lent-left",
 ];
 
+#[test]
+fn every_e_mail_with_a_link_has_a_button() {
+    let mut texts: Vec<String> = Vec::new();
+    for line in include_str!("../../../../web/src/texts/en/mail.ftl").lines() {
+        texts.extend(line.starts_with(char::is_alphabetic).then(String::new));
+        texts.last_mut().into_iter().for_each(|text| *text += line);
+    }
+    texts.retain(|text| text.contains(".subject =") && text.contains("$link"));
+    assert!(texts.len() > 10);
+    texts.retain(|text| !text.contains(".button ="));
+    assert_eq!(texts, [""; 0]);
+}
+
 /// So the author of a new e-mail has to decide whether a stranger can get it.
 #[test]
 fn every_kind_of_e_mail_is_listed() {

@@ -124,8 +124,10 @@ export function MemberLinks({ event, code }) {
       ]
     : [];
   const count = list && column ? list.rows - (list.columns[Number(column)]?.members ?? 0) : 0;
+  const lines = (column && list?.columns[Number(column)]?.lines_without.join(", ")) || "";
   const after = html`
     ${count > 0 && html`<p class="notice">${t("c-members-repeated", { count })}</p>`}
+    ${lines && html`<p class="notice">${t("c-members-missing", { lines })}</p>`}
     <${Problems} items=${(list?.warnings ?? []).map(itemOf)} />
     <${Problems} items=${messagesIn(error).map(itemOf)} isError />
   `;

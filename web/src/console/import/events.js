@@ -70,7 +70,7 @@ export function Import() {
     file && send(file, { ...values, publish: "true", allow_overlap: `${insists}` });
   return html`
     <p>${t("c-import-text")}</p>
-    <pre tabindex="0">${EXAMPLE}</pre>
+    <pre tabindex="0"><code>${EXAMPLE}</code></pre>
     <${Drop} label=${t("c-drop-csv")} accept=".csv,.tsv,.txt,.json" take=${take} isBusy=${isBusy} />
     <div class="stack" role="status">
       <${Failure} error=${problems.length === 0 && !(error instanceof Invalid) && error} />

@@ -31,8 +31,10 @@ const LABELS = {
 };
 
 /** @param {string} pointer such as `/venue/city` or `/performers/0/name` */
-const labelOf = (pointer) =>
-  t(LABELS[pointer.replace(/^\/venue(?=\/(?!name))|(?<=.)\/.*/g, "")] ?? "c-state");
+function labelOf(pointer) {
+  const [, field, part = "name"] = pointer.split("/");
+  return t(LABELS[`/${field === "venue" && part !== "name" ? part : field}`] ?? "c-state");
+}
 
 /**
  * @param {number | undefined} line

@@ -579,6 +579,7 @@ guest-claimed =
     Wenn du das nicht warst, wähle sofort „Passwort vergessen?“ und lege ein neues Passwort fest. Dann hast nur du Zugang:
     { $link }
     .subject = Für deine Tickets wurde ein Konto angelegt
+    .button = Anmelden
 factor-removed =
     Ein Admin hat den zweiten Faktor deines Kontos entfernt. Melde dich mit deinem Passwort an, und richte einen neuen ein.
 

@@ -565,6 +565,7 @@ guest-claimed =
     If it was not you, choose "Lost your password?" now and set a new password. Then only you have access:
     { $link }
     .subject = An account was created for your tickets
+    .button = Log in
 factor-removed =
     An admin removed the second factor of your account. Log in with your password, and set up a new one.
 

@@ -231,11 +231,9 @@ pub(super) fn change_prices(turn: &mut Turn<'_>) -> Option<()> {
             turn.request(format!("dates v={} start={start}s {end}", version + 1));
         }
         _ => {
-            let verb = turn.pick(["codeoff", "codeon", "codeset"]);
-            turn.request(format!(
-                "{verb} {} fixed=700 each=2",
-                turn.sale().promos().next()?.0.code
-            ));
+            let verb = turn.pick(["codeoff", "codeon", "codeset", "codecopy"]);
+            let rest = if verb == "codecopy" { "COPY" } else { "fixed=700 each=2" };
+            turn.request(format!("{verb} {} {rest}", turn.sale().promos().next()?.0.code));
         }
     }
     Some(())

@@ -6,7 +6,8 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::seats::{EventSale, MonthSum, SeatLedger};
+use boxoffice_ledger::model::orders::MonthSum;
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::time::Timestamp;
 use futures::future::try_join_all;
 
