@@ -171,7 +171,8 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     let loads = metric(&cluster, 1, "loads_total").await;
     let other = staff.get("/takings?month=2001-01").await.expect(200);
     assert!(other["lines"] == json!([]) && other["first_month"].is_string(), "{other}");
-    assert_eq!(metric(&cluster, 1, "loads_total").await, loads, "another month needs no file");
+    assert_eq!(Some(&staff.get("/takings").await.expect(200)), in_memory.last());
+    assert_eq!(metric(&cluster, 1, "loads_total").await, loads, "no month needs the file");
     for node in 1..=3 {
         let loads = metric(&cluster, node, "loads_total").await;
         assert_eq!(read_all(&cluster, node, &reads).await, in_memory, "node {node}");

@@ -1,12 +1,14 @@
 //! A bundle has its own terms. Staff are warned where it escapes those of a date.
 
+use boxoffice_ledger::command::Role;
+use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::dates::dated;
-use boxoffice_tests::http::{Client, Reply, new_key};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::queue::Queue;
 use boxoffice_tests::shop::{self, id};
 use serde_json::{Value, json};
 
-use super::{SEATS, date, each, text};
+use super::{SEATS, Season, date, each, text};
 use crate::shared::coordinator;
 use crate::tickets::scan::at_second;
 
@@ -94,4 +96,26 @@ async fn a_date_can_become_stricter_and_both_sides_show_it_until_the_bundle_foll
 
     let _ = shop::change(&staff, &bundle, &stricter).await.expect(200);
     assert_eq!(each(&differences(&staff, &bundle).await, "field"), json!(["queue"]));
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_stadium_lends_60_000_seats_and_sells_200_of_them_at_once() {
+    let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("it starts");
+    let staff = cluster.client(1, Role::Coordinator);
+    let venue = shop::build_venue(&staff, SEATS).await;
+    let mut stadium = Vec::new();
+    for start in [dated("YYYY-05-02T19:30:00Z"), dated("YYYY-05-03T19:30:00Z")] {
+        let more =
+            json!({"starts_at": start, "plan": {"bowl": {"capacity": 60_000}}, "prices": 900});
+        stadium.push(date(&staff, &venue, more).await);
+    }
+    let bundle = json!({"dates": stadium, "seats": Vec::from_iter(0..60_000)});
+    let season = Season::of(&staff, stadium, json!({"bundle": bundle, "prices": 9_000})).await;
+    season.sell_for_cash(json!({"seats": Vec::from_iter(0..200)}), json!({})).await;
+    let sale = format!("/event/{}/sale", season.dates[1]);
+    shop::eventually("the tickets of a date", TIMEOUT, async || {
+        (staff.get(&sale).await.expect(200)["sold"] == 200).then_some(())
+    })
+    .await;
 }

@@ -1,11 +1,16 @@
 //! "Admins or event coordinators can add events": `POST /event`. After the response 201, the event
 //! can be read and booked on every node.
 
+use boxoffice_ledger::limits::DESCRIPTION_CHARS_MAX;
+use boxoffice_ledger::model::questions::{
+    CHOICE_CHARS_MAX, CHOICES_MAX, QUESTION_CHARS_MAX, QUESTIONS_MAX,
+};
 use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::new_key;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
+use super::corrections::club;
 use crate::shared::{buyer, cluster, coordinator};
 
 #[tokio::test]
@@ -169,4 +174,20 @@ async fn money_can_be_sent_as_it_was_read() {
         let wrong = json!({"amount": 500, "currency": "EUR", field: 1});
         let _ = copy(&wrong).await.problem(422, "validation_failed");
     }
+}
+
+#[tokio::test]
+async fn an_event_may_have_its_longest_texts_in_chinese() {
+    let text = |letters: usize, number: usize| format!("{}{number:02}", "剧".repeat(letters - 2));
+    let choices = Vec::from_iter((0..CHOICES_MAX).map(|at| text(CHOICE_CHARS_MAX, at)));
+    let question = |at| {
+        let label = text(QUESTION_CHARS_MAX, at);
+        json!({"label": label, "kind": "choice", "per": "ticket", "choices": choices})
+    };
+    let body = club(json!({
+        "description": text(DESCRIPTION_CHARS_MAX, 0),
+        "questions": Vec::from_iter((0..QUESTIONS_MAX).map(question)),
+    }));
+    let event = shop::post_until_done(&coordinator(), "/event", &new_key(), &body).await;
+    assert_eq!(event.expect(201)["description"], body["description"]);
 }

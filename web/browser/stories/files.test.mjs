@@ -124,7 +124,7 @@ scenario("two numbered lists give each member a link of their own", async (devic
   await press(page, "Download links as CSV");
   await see(page, "Choose the column");
   await page.fill("[name=members]", "Name;E-mail\nAnn;ann@example.org\nMax;max@example");
-  await see(page, "The first lines that get no link: 3.");
+  await see(page, "No link for line 3.");
   await assertAccessible(page);
 });
 
