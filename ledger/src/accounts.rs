@@ -14,6 +14,7 @@ mod guests;
 mod holdings;
 mod joining;
 mod keys;
+mod moving_in;
 mod notice_queues;
 mod notices;
 mod order_search;
@@ -62,6 +63,7 @@ use holdings::Holdings;
 pub use joining::Joined;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
+pub use moving_in::IMPORT_BATCH_MAX;
 pub use notice_queues::{Mail, Notices, QueuedNotice};
 pub use notices::{AccessEnded, Notice, NoticeKind, TransferStep};
 pub use passwords::{RESET_TTL, RESETS_MAX};
@@ -344,6 +346,7 @@ impl AccountLedger {
             AccountCommand::Forget { due_at, unneeded, needed } => {
                 reply_of(self.forget_idle(*due_at, unneeded, needed))
             }
+            AccountCommand::Import(command) => self.import(command, changes),
             AccountCommand::SetAnswers { request, set } => self.set_answers(*request, set),
             AccountCommand::ReviewAnswers { ordered, unneeded } => {
                 reply_of(self.review_answers(ordered, unneeded))

@@ -153,6 +153,9 @@ pub enum AuditAction {
     /// Staff changed the names or other answers of an order. The entry leaves them out.
     #[n(71)]
     AnswersChanged,
+    /// Staff imported orders of another ticket system.
+    #[n(72)]
+    OrdersImported,
 }
 
 /// A group has several trails, so that what is easy to repeat displaces no decisions, and customers
@@ -177,6 +180,7 @@ impl AuditAction {
         if matches!(
             self,
             Self::SoldInPerson
+                | Self::OrdersImported
                 | Self::ReservationChanged
                 | Self::SeatsChanged
                 | Self::CodeReplaced

@@ -296,7 +296,11 @@ impl CatalogLedger {
                 })
             }
             CatalogCommand::Exported { request, event, .. } => {
-                self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
+                let slot = event.map_or(crate::ids::Slot::new(0), EventId::slot);
+                self.run_once(request.changes(slot), Ok(()), |ledger| {
+                    let Some(event) = event else {
+                        return Ok(CatalogOutcome::Stored { id: 0, version: 0 });
+                    };
                     let known = ledger.event(*event).ok_or_else(|| put::not_found("event"))?;
                     Ok(CatalogOutcome::Stored { id: event.0, version: known.version })
                 })

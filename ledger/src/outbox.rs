@@ -207,6 +207,7 @@ mod tests {
             state: OrderState::AwaitingPayment,
             bundle: None,
             new_refund: None,
+            is_quiet: None,
         })
     }
 

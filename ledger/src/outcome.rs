@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{EventId, HoldId, KeyId, OrderId, UserId};
 use crate::model::bundles::Places;
-use crate::model::orders::{Confirmation, Exchange, TaxRate};
+use crate::model::orders::{Confirmation, Exchange, ImportResult, TaxRate};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::PromoReason;
 use crate::model::queue::{QueueReason, QueueSession};
@@ -446,6 +446,9 @@ pub enum StateReason {
     /// A date of the bundle has blocked the seat.
     #[n(71)]
     BlockedAtDate,
+    /// Another ticket system has sold the order.
+    #[n(72)]
+    Imported,
 }
 
 impl StateReason {
@@ -538,6 +541,8 @@ pub enum SeatOutcome {
     /// What a date has lent to a bundle; `None` = the date is cancelled.
     #[n(12)]
     Lent(#[n(0)] Option<Places>),
+    #[n(13)]
+    Imported(#[n(0)] ImportResult),
     /// Refused: nothing changed.
     #[n(8)]
     Rejected(#[n(0)] Rejection),

@@ -12,8 +12,8 @@
 //!  per group   plans, remembered requests, outbox, audit trail, stubs     records
 //!              schedule: deadlines, ended holds, open attempts            derived
 //! ```
-//! The rules are in the folders of the areas: `booking`, `payments`, `tickets`, `queue` and
-//! `archive`. `transaction` changes seats, areas, holds, orders and users together with everything
+//! The rules are in the folders of the areas: `booking`, `payments`, `tickets`, `queue`,
+//! `moving_in` and `archive`. `transaction` changes seats, areas, holds, orders and users together with everything
 //! derived from them. The modules of the commands change the other records. `first_level` has the
 //! rules of 0.1.0 that have changed since.
 
@@ -29,6 +29,7 @@ mod event;
 mod first_level;
 mod hashes;
 mod invariants;
+mod moving_in;
 mod payments;
 mod queue;
 mod records;

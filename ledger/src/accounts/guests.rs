@@ -70,7 +70,7 @@ impl AccountLedger {
         }
     }
 
-    fn open_guest(
+    pub(super) fn open_guest(
         &mut self,
         user: UserId,
         email: &str,

@@ -200,6 +200,9 @@ pub enum NoticeKind {
     /// The user's renewal ends at this time, before the deadline that they were given.
     #[n(50)]
     RenewalChanged(#[n(0)] HoldId, #[n(1)] Timestamp),
+    /// Staff send the user the tickets of an imported order. From feature level 3 on.
+    #[n(51)]
+    Imported(#[n(0)] OrderId),
 }
 
 /// What happened to a ticket, as in the [`NoticeKind`] of the same name.
@@ -259,6 +262,7 @@ impl NoticeKind {
             | Self::Lost(_)
             | Self::Incident(_)
             | Self::Renewal(_)
+            | Self::Imported(_)
             | Self::RenewalChanged(..)
             | Self::WaitlistEnded => Mail::Bulk,
             Self::Offered(_)
@@ -313,7 +317,8 @@ impl AccountLedger {
         let reseated = records.iter().find_map(|record| {
             let Delivery::Ticket(new) = record else { return None };
             let old = known.ticket(new.id).filter(|old| old.epoch < new.epoch)?;
-            let is_kept = !(old.moved || new.moved || new.void);
+            let is_quiet = new.all_dates == Some(AllDates::Quiet);
+            let is_kept = !(old.moved || new.moved || new.void || is_quiet);
             (is_kept && (old.seat, old.area) != (new.seat, new.area)).then_some(new)
         });
         if let Some(&TicketRecord { user, event, order, .. }) = reseated {
@@ -600,6 +605,7 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> 
     let refund =
         NoticeKind::Refunded { order: new.id, amount: refunded, tax, position: new.new_refund };
     match new.state {
+        _ if new.is_quiet.is_some() => None,
         // The bundle's receipt covers all of its dates.
         _ if old.is_none() && new.bundle.is_some() => None,
         OrderState::CaptureFailed if before != OrderState::CaptureFailed => {

@@ -279,6 +279,7 @@ impl Packed {
                     state,
                     bundle: bundle.clone(),
                     new_refund: None,
+                    is_quiet: None,
                 }
             },
         );
@@ -373,6 +374,7 @@ mod tests {
             state,
             bundle: None,
             new_refund: None,
+            is_quiet: None,
         };
         Purchase { order: Some(order), tickets: (0..count).map(ticket).collect() }
     }

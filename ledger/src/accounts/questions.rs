@@ -64,8 +64,8 @@ impl AccountLedger {
         answers.shrink_to_fit();
         check_size(&answers, self.level)?;
 
-        self.remove_answers(sent.key);
-        self.store_answers(AnswerSet { key: sent.key, order: sent.order, answers });
+        let imported = self.remove_answers(sent.key).and_then(|old| old.imported.clone());
+        self.store_answers(AnswerSet { key: sent.key, order: sent.order, answers, imported });
         Ok(AccountOutcome::Done)
     }
 
@@ -97,7 +97,7 @@ impl AccountLedger {
         true
     }
 
-    fn remove_answers(&mut self, key: AnswersKey) -> Option<Arc<AnswerSet>> {
+    pub(super) fn remove_answers(&mut self, key: AnswersKey) -> Option<Arc<AnswerSet>> {
         let sets = self.answers.get_mut(&key.user)?;
         let at = sets.binary_search_by_key(&key, |set| set.key).ok()?;
         let old = Arc::make_mut(sets).remove(at);
@@ -129,7 +129,7 @@ impl AccountLedger {
     }
 }
 
-fn check_size(answers: &[Answer], level: FeatureLevel) -> Result<(), Rejection> {
+pub(super) fn check_size(answers: &[Answer], level: FeatureLevel) -> Result<(), Rejection> {
     let fits = |Answer { field, text }: &Answer| {
         usize::from(field.question.0) < QUESTIONS_MAX
             && field.ticket.is_none_or(|ticket| u32::from(ticket) < answered_tickets_max(level))

@@ -81,6 +81,7 @@ fn order(user: u64, id: u64, revision: u64) -> Delivery {
         state: OrderState::Confirmed,
         bundle: None,
         new_refund: None,
+        is_quiet: None,
     })
 }
 

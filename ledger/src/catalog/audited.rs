@@ -56,7 +56,8 @@ fn audit_details(
             return Some((AuditAction::EventChanged, text(*event), "deleted: draft".into()));
         }
         CatalogCommand::Exported { event, what, .. } => {
-            return Some((AuditAction::DataExported, text(*event), what.clone()));
+            let object = event.map_or_else(|| "house".into(), text);
+            return Some((AuditAction::DataExported, object, what.clone()));
         }
         CatalogCommand::ChangeGate { series, gate, change, .. } => {
             return Some((AuditAction::GateChanged, series.clone(), change.describe(gate)));

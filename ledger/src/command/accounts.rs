@@ -262,6 +262,9 @@ pub enum AccountCommand {
         #[n(1)]
         unneeded: Vec<AnswersKey>,
     },
+    /// A step of an import of orders or subscribers.
+    #[n(39)]
+    Import(#[n(0)] super::ImportCommand),
 }
 
 impl AccountCommand {
@@ -295,6 +298,7 @@ impl AccountCommand {
             | Self::WebhookDisabled { .. }
             | Self::Erasure { .. }
             | Self::ReviewAnswers { .. }
+            | Self::Import(_)
             | Self::Forget { .. } => None,
         }
     }

@@ -74,8 +74,9 @@ pub enum CatalogCommand {
     Exported {
         #[n(0)]
         request: Request,
+        /// `None` = data of the whole house, from feature level 3 on.
         #[n(1)]
-        event: EventId,
+        event: Option<EventId>,
         /// What was exported, such as "door list".
         #[n(2)]
         what: String,

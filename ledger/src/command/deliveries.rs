@@ -6,7 +6,7 @@ use alloc::sync::Arc;
 use crate::ids::{EventId, HoldId, OrderId, UserId};
 use crate::model::bundles::BundleOrigin;
 use crate::model::orders::{DisputeState, Order, Receipt, TaxRate};
-use crate::model::tickets::TicketRecord;
+use crate::model::tickets::{AllDates, TicketRecord};
 use crate::money::Currency;
 use crate::states::OrderState;
 use crate::time::Timestamp;
@@ -51,6 +51,10 @@ pub struct OrderRecord {
     /// or ends tickets or dates. Only deliveries have it, from feature level 3 on.
     #[n(14)]
     pub new_refund: Option<u32>,
+    /// Set if an import has caused this revision, which is then mailed to nobody. Only deliveries
+    /// have it, from feature level 3 on.
+    #[n(15)]
+    pub is_quiet: Option<bool>,
 }
 
 impl OrderRecord {
@@ -72,6 +76,7 @@ impl OrderRecord {
             state: order.state,
             bundle: order.bundle.clone(),
             new_refund: None,
+            is_quiet: None,
         }
     }
 }
@@ -214,6 +219,15 @@ impl Delivery {
             | Self::Renewal { event, .. }
             | Self::RenewalChanged { event, .. }
             | Self::Shortage { event, .. } => *event,
+        }
+    }
+
+    /// Makes the record of an order or a ticket cause no e-mail.
+    pub(crate) fn silence(&mut self) {
+        match self {
+            Self::Order(order) => order.is_quiet = Some(true),
+            Self::Ticket(ticket) => ticket.all_dates = Some(AllDates::Quiet),
+            _ => (),
         }
     }
 

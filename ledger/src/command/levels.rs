@@ -48,6 +48,7 @@ levels!(SeatCommand {
     1: Pulse Raise;
     2: PlanChunk CreateEvent SetTerms SetPolicy SetDates Reprice SetCapacity SetTypes Hold Extend
        Release PayBegin PayFail PayUnknown Confirm Captured Void OutboxAck ExpireReservations;
+    3: Import;
 } else {
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
     Self::SetTerms { terms, .. } if terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
@@ -69,6 +70,7 @@ levels!(AccountCommand {
     1: Pulse Raise WrongPassword Denied;
     2: Register SetRole EventChanged Mailed MailTickets WebhookDisabled Rename OrderLost Forget
        SetAnswers ReviewAnswers SetLanguage;
+    3: Import;
 } else {
     Self::Deliver { records, .. } => {
         records.iter().map(Delivery::feature_level).fold(FeatureLevel::SECOND, FeatureLevel::max)
@@ -93,6 +95,7 @@ levels!(CatalogCommand {
     }
     Self::PutEvent { event, .. } if event.bundle().is_some_and(is_large) => FeatureLevel::THIRD,
     Self::PutEvent { event, .. } if event.terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
+    Self::Exported { event: None, .. } => FeatureLevel::THIRD,
     Self::Webhook(command) => command.feature_level(),
     Self::Member(command) => command.feature_level(),
     Self::BackupStatus(command) => command.feature_level(),
@@ -128,6 +131,9 @@ levels!(BundleAction {
     3: DateBlocked BlocksReported;
 } else {
     Self::EndLoan { blocked: Some(_), .. } => FeatureLevel::THIRD,
+    Self::Renew { renewals, .. } if renewals.iter().any(|one| one.is_listed.is_some()) => {
+        FeatureLevel::THIRD
+    }
 });
 levels!(ArchiveCommand { 2: Archive Recall Fence; } else {
     Self::Archive { sums: Some(_), .. } => FeatureLevel::THIRD,
@@ -168,7 +174,7 @@ levels!(Delivery {
     {
         FeatureLevel::THIRD
     }
-    Self::Order(OrderRecord { new_refund: Some(_), .. }) => FeatureLevel::THIRD,
+    Self::Order(OrderRecord { new_refund: Some(_), .. } | OrderRecord { is_quiet: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Incident { incident, .. } => incident.kind.feature_level(),
 });
 levels!(IncidentKind { 2: RefundFailed Dispute ExchangeRefused; });

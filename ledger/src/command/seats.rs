@@ -2,7 +2,7 @@
 
 use super::{
     ArchiveCommand, Audited, BlobChunk, BlockAction, BundleAction, Choice, HoldBounds,
-    PaymentCommand, QueueCommand, SaleAction, SaleTerms,
+    ImportAction, PaymentCommand, QueueCommand, SaleAction, SaleTerms,
 };
 use crate::feature_level::FeatureLevel;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
@@ -377,6 +377,14 @@ pub enum SeatCommand {
         event: EventId,
         #[n(1)]
         action: BundleAction,
+    },
+    /// Take over the orders of another ticket system.
+    #[n(31)]
+    Import {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        action: ImportAction,
     },
     /// Move an event between memory and the archive.
     #[n(23)]

@@ -227,12 +227,43 @@ pub struct Renewal {
     /// lasts until the bundle stops.
     #[n(4)]
     pub has_address: bool,
+    /// Set if it comes from a list. It then has no receipt, and its ticket is
+    /// [`TicketId::of_listed`]. From feature level 3 on.
+    #[n(5)]
+    pub is_listed: Option<bool>,
+}
+
+const LISTED: u32 = 155;
+
+impl Renewal {
+    /// The reservation that gets its place.
+    pub fn reservation(&self, bundle: EventId) -> HoldId {
+        match self.is_listed {
+            Some(_) => HoldId::of_subscriber(self.buyer, bundle),
+            None => HoldId::of_renewal(self.ticket, bundle),
+        }
+    }
+}
+
+impl TicketId {
+    /// Stands for a row of a list of subscribers. A seat has one, whoever is listed for it. In an
+    /// area, `nth` counts the places of one buyer.
+    pub fn of_listed(place: TicketPlace, buyer: UserId, nth: u32) -> Self {
+        let hasher = RecordHasher::new(LISTED).record(&place);
+        Self(place.seat().map_or(hasher.u128(buyer.0).u32(nth), |_| hasher).finish())
+    }
 }
 
 impl HoldId {
     /// The id of the reservation with which a bundle renews the order of an earlier ticket.
     pub fn of_renewal(ticket: TicketId, bundle: EventId) -> Self {
         Self(OrderId::of_date(order_of(ticket).0, bundle).0)
+    }
+
+    /// The id of the reservation for all places that a list has for one buyer.
+    pub fn of_subscriber(buyer: UserId, bundle: EventId) -> Self {
+        let hash = RecordHasher::new(LISTED).u128(buyer.0).u128(bundle.0).finish();
+        Self::new(bundle.made_at_ms(), bundle.slot(), hash)
     }
 }
 

@@ -21,6 +21,7 @@
 mod dispute;
 mod exchange;
 mod funds;
+mod import;
 mod movements;
 mod receipt;
 mod refund;
@@ -35,6 +36,11 @@ pub use exchange::{
     EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, RefundFees, SEAT_CHANGES_MAX,
 };
 pub use funds::{INSUFFICIENT_FUNDS, REFUND_TRIES_MAX};
+pub(crate) use import::position_key;
+pub use import::{
+    CodeHash, IMPORT_TICKETS_MAX, Import, ImportObstacle, ImportResult, ImportedSums, ListedOrder,
+    ListedTicket, OLD_CODES_MAX, OLD_NUMBER_CHARS_MAX, OldTicket,
+};
 pub use movements::{MonthSum, Movement, Takings};
 pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
@@ -267,6 +273,9 @@ pub struct Order {
     /// How often the count of price tiers had restarted when its hold was made; `None` = never.
     #[n(23)]
     pub tier_restarts: Option<u32>,
+    /// Set if another system has sold it. It then counts as a sale at the box office.
+    #[cbor(n(24), with = "crate::codec::shared", has_nil)]
+    pub import: Option<Arc<Import>>,
 }
 
 /// A sale at the box office.
@@ -311,6 +320,9 @@ pub enum Tender {
     /// With the order of a bundle. The total of the date's own order is zero.
     #[n(4)]
     Bundle,
+    /// In another ticket system. From feature level 3 on.
+    #[n(5)]
+    Imported,
 }
 
 impl Tender {
@@ -325,7 +337,7 @@ impl Tender {
     const fn refund_period(self) -> Option<Millis> {
         match self {
             Self::Paypal => Some(Millis::from_mins(179 * 24 * 60)),
-            Self::Cash | Self::Terminal | Self::Free | Self::Bundle => None,
+            Self::Cash | Self::Terminal | Self::Free | Self::Bundle | Self::Imported => None,
         }
     }
 }
@@ -443,6 +455,7 @@ impl Order {
             seat_changes: None,
             tier_restarts: None,
             bundle: None,
+            import: None,
         }
     }
 

@@ -172,6 +172,10 @@ pub struct AnswerSet {
     /// An empty set is stored too, so that older answers do not take its place.
     #[n(2)]
     pub answers: Vec<Answer>,
+    /// The names that the last import brought. An answer that differs from them was changed here.
+    /// Only the ledger sets it, from feature level 3 on.
+    #[n(3)]
+    pub imported: Option<Vec<Answer>>,
 }
 
 impl AnswersKey {
@@ -218,7 +222,26 @@ impl AnswerSet {
         let per_ticket = questions.iter().filter(|asked| asked.per == Per::Ticket);
         let answers = Vec::from_iter(per_ticket.map(start));
         let key = AnswersKey { user, event, occasion: Occasion::Transfer(ticket) };
-        (!answers.is_empty()).then_some(Self { key, order: Some(order), answers })
+        (!answers.is_empty()).then_some(Self { key, order: Some(order), answers, imported: None })
+    }
+
+    /// The stored set after an import of these names. A name that was changed here stays.
+    pub fn imported_over(&self, stored: Option<&Self>) -> Self {
+        let mut answers = stored.map(|set| set.answers.clone()).unwrap_or_default();
+        let mut imported = stored.and_then(|set| set.imported.clone()).unwrap_or_default();
+        let put = |list: &mut Vec<Answer>, new: &Answer| match list
+            .binary_search_by_key(&new.field, |one| one.field)
+        {
+            Ok(at) => list[at] = new.clone(),
+            Err(at) => list.insert(at, new.clone()),
+        };
+        for new in &self.answers {
+            if new.field.text_in(&answers) == new.field.text_in(&imported) {
+                put(&mut answers, new);
+            }
+            put(&mut imported, new);
+        }
+        Self { key: self.key, order: self.order, answers, imported: Some(imported) }
     }
 }
 

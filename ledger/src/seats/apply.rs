@@ -196,6 +196,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::SetDates { .. }
         | SeatCommand::ExpireReservations { .. }
         | SeatCommand::Bundle { .. }
+        | SeatCommand::Import { .. }
         | SeatCommand::SetTerms { .. }
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
@@ -322,6 +323,7 @@ impl SeatLedger {
             | SeatCommand::SetDates { .. }
             | SeatCommand::ExpireReservations { .. }
             | SeatCommand::Bundle { .. }
+            | SeatCommand::Import { .. }
             | SeatCommand::SetPolicy { .. }
             | SeatCommand::SetTerms { .. }
             | SeatCommand::SetCapacity { .. }

@@ -44,7 +44,9 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
     use PromoAction::{Allocate, Change, Create, Duplicate};
     let recalls = match command {
         SeatCommand::Audited(audited) => return event_of(&audited.command),
-        SeatCommand::Confirm { .. } | SeatCommand::SetTerms { .. } => true,
+        SeatCommand::Confirm { .. } | SeatCommand::SetTerms { .. } | SeatCommand::Import { .. } => {
+            true
+        }
         SeatCommand::Payment(command) => match command {
             PaymentCommand::Refund { .. }
             | PaymentCommand::RefundNext { .. }

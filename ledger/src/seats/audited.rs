@@ -10,13 +10,13 @@ use super::SeatLedger;
 use super::validate::event_of;
 use crate::audit::{AuditAction, Trail, Trails};
 use crate::command::{
-    ArchiveCommand, Audited, BundleAction, PaymentCommand, QueueCommand, ReservationAction,
-    SeatCommand,
+    ArchiveCommand, Audited, BundleAction, ImportAction, PaymentCommand, QueueCommand,
+    ReservationAction, SeatCommand,
 };
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
 use crate::model::gates::GateChange;
-use crate::model::orders::{Tender, order_of};
+use crate::model::orders::{ImportResult, Tender, order_of};
 use crate::model::promos::PromoAction;
 use crate::model::queue::QueueAction;
 use crate::model::tickets::TicketAction;
@@ -117,6 +117,7 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
                 format!("level {}: {}{price}: {reason}", level.0, policy.into_str()),
             )
         }
+        SeatCommand::Import { event, action } => import_details(*event, action, outcome)?,
         SeatCommand::Payment(command) => payment_details(command, outcome)?,
         SeatCommand::Ticket { event, action, .. } => ticket_details(*event, action)?,
         SeatCommand::Queue(command) => {
@@ -182,6 +183,17 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
         | PaymentCommand::EndExchange { .. }
         | PaymentCommand::Dispute { .. } => return None,
     })
+}
+
+fn import_details(event: EventId, action: &ImportAction, outcome: &SeatOutcome) -> Option<Details> {
+    if let ImportAction::RecordPaid { orders, .. } = action {
+        let detail = format!("imported orders whose debts were paid: {}", orders.len());
+        return Some((AuditAction::OrderRefunded, text(event), detail));
+    }
+    let SeatOutcome::Imported(result) = outcome else { return None };
+    let ImportResult { added, changed, voided, .. } = result;
+    let detail = format!("tickets: {added} added, {changed} changed, {voided} voided");
+    result.has_effect().then(|| (AuditAction::OrdersImported, text(event), detail))
 }
 
 fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {

@@ -79,6 +79,7 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
             new(tx.set_types(*hold, *user, types, bounds))
         }
         SeatCommand::Bundle { action, .. } => new(tx.bundle_action(action)),
+        SeatCommand::Import { action, .. } => tx.import_action(action),
         SeatCommand::Queue(command) => tx.queue_command(command),
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }

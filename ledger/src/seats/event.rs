@@ -18,6 +18,7 @@ use super::booking::waitlist::Waitlist;
 use super::bundles::loans::Loans;
 use super::bundles::state::BundleBook;
 use super::hashes;
+use super::moving_in::index::ImportIndex;
 use super::payments::sums::Sums;
 use super::queue::Queue;
 use super::records::{AreaCell, Counts, Hold, UserCount};
@@ -83,6 +84,7 @@ pub struct EventSale {
     /// Those users, if the event has a queue.
     pub(crate) holding: CowSet<UserId>,
     pub(crate) sums: Sums,
+    pub(crate) imports: ImportIndex,
     /// The start of each day in UTC on which its orders have movements.
     pub(crate) movement_days: BTreeSet<Timestamp>,
 }
@@ -148,6 +150,7 @@ impl EventSale {
             users_holding: 0,
             holding: CowSet::new(),
             sums: Sums::default(),
+            imports: ImportIndex::default(),
             movement_days: BTreeSet::new(),
             head: Head {
                 terms_hash: hashes::terms(id, plan_hash, &terms),
@@ -251,7 +254,7 @@ impl EventSale {
 
     /// What buyers paid and did not get back, in minor units.
     pub fn revenue(&self) -> i64 {
-        self.sums.revenue
+        self.sums.takings.net()
     }
 
     /// The summary for the catalog.
@@ -270,7 +273,8 @@ impl EventSale {
             prices: self.public_prices(),
             has_dynamic_pricing: self.has_dynamic_pricing(),
             presale: self.presale(),
-            from_bundles: Some(self.bundle_tickets()).filter(|count| *count > 0),
+            from_bundles: Some(self.bundle_tickets() + self.imports.valid)
+                .filter(|count| *count > 0),
             lent: self.lent(),
         }
     }
@@ -357,10 +361,12 @@ impl EventSale {
     pub(crate) fn derive(&mut self) {
         self.dead = CowSet::new();
         self.sums = Sums::default();
+        self.imports = ImportIndex::default();
         self.loans.clear_counts();
         for (_, order) in self.orders.sorted() {
             self.loans.count_tickets(order, 1);
             self.sums.add(order);
+            self.imports.add(order);
             self.movement_days.extend(order.movement_days());
             order
                 .tickets()

@@ -263,7 +263,7 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
         claim_tickets(order, &mut cells, &mut areas)
             .map_err(|what| format!("order {id}: {what}"))?;
         let owned = order.tickets.iter().filter(|ticket| !ticket.void).count() as u32;
-        if owned > 0 && order.is_limited() {
+        if owned > 0 && order.is_sold_here() {
             users.entry(order.user).or_default().owned += owned;
         }
         for (card, count) in sale.card_use(order).into_iter().flatten() {
@@ -560,6 +560,10 @@ fn check_derived(sale: &EventSale) -> Check {
     must!(fresh.totals == sale.totals, "totals are {:?}, not {:?}", fresh.totals, sale.totals);
     must!(fresh.sections == sale.sections, "a section's counters are wrong");
     must!(fresh.sums == sale.sums, "the sums are {:?}, not {:?}", fresh.sums, sale.sums);
+    must!(
+        fresh.imports == sale.imports && sale.imports.is_unambiguous(sale.orders()),
+        "the index of imported tickets does not match the orders"
+    );
     must!(fresh.levels == sale.levels, "a level's counters are wrong");
     must!(fresh.loans == sale.loans, "the tickets of a loan do not match the orders");
     must!(fresh.board == sale.board, "the index of free seats does not match the seats");

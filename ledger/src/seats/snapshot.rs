@@ -400,7 +400,7 @@ fn read_order(sale: &mut EventSale, order: Order) -> Result<(), CodecError> {
             TicketPlace::Seat(seat) => take_seat(sale, seat, Cell::new(SeatState::Sold, id.0))?,
             TicketPlace::Area(area) => take_places(sale, area, SeatState::Sold, 1)?,
         }
-        if order.is_limited() {
+        if order.is_sold_here() {
             let count = sale.users.get_or_insert_with(order.user, Default::default);
             count.owned = count.owned.saturating_add(1);
         }

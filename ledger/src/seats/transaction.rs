@@ -279,6 +279,7 @@ impl Transaction<'_> {
         let paid = self.sale.card_use(&order);
         self.sale.recount_card(Default::default(), paid);
         self.sale.sums.add(&order);
+        self.sale.imports.add(&order);
         self.sale.movement_days.extend(order.movement_days());
         self.schedule.note_exchange(self.sale.id, &order);
         self.sale.prices.count_tickets(&order, 1);
@@ -297,6 +298,7 @@ impl Transaction<'_> {
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
         let before = (order.state, order.refunded);
         self.sale.sums.remove(order);
+        self.sale.imports.remove(order);
         self.digest.remove(hashes::order(event, order));
         self.sale.prices.count_tickets(order, -1);
         self.sale.loans.count_tickets(order, -1);
@@ -307,6 +309,7 @@ impl Transaction<'_> {
         order.record_movements(self.now.at);
         self.schedule.note_exchange(event, order);
         self.sale.sums.add(order);
+        self.sale.imports.add(order);
         self.sale.movement_days.extend(order.movement_days());
         self.digest.add(hashes::order(event, order));
         if before != (order.state, order.refunded) {

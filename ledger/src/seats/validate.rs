@@ -2,6 +2,7 @@
 //! refused here can never become valid, so the refusal is not remembered under the request's id.
 
 pub(crate) mod bundles;
+mod import;
 mod payments;
 mod promos;
 mod queue;
@@ -52,6 +53,7 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::SetTerms { event, .. }
         | SeatCommand::SetDates { event, .. }
         | SeatCommand::Bundle { event, .. }
+        | SeatCommand::Import { event, .. }
         | SeatCommand::SetCapacity { event, .. }
         | SeatCommand::SetTypes { event, .. }
         | SeatCommand::SetPolicy { event, .. } => Some(*event),
@@ -128,6 +130,7 @@ pub(crate) fn check(
         SeatCommand::Reservation { action, .. } => check_reservation(action, sale, most),
         SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action, sale, most),
         SeatCommand::Bundle { action, .. } => bundles::check(action, sale, feature_level),
+        SeatCommand::Import { event, action } => import::check(*event, action, sale),
         SeatCommand::Promo { action, .. } => promos::check(action, sale),
         SeatCommand::SetPolicy { policy, price, reason, .. } => {
             check_policy(policy, *price, reason)

@@ -126,5 +126,12 @@ fn order(number: u64, places: &[u64], void: u64) -> BundleOrder {
 fn renewal(old: &BundleOrder) -> Renewal {
     let BundleOrder { id, user: buyer, receipt, .. } = *old;
     let has_address = receipt.serial != 2;
-    Renewal { ticket: TicketId(id.0), buyer, receipt, place: old.tickets[0].place, has_address }
+    Renewal {
+        ticket: TicketId(id.0),
+        buyer,
+        receipt,
+        place: old.tickets[0].place,
+        has_address,
+        is_listed: None,
+    }
 }

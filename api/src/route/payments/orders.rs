@@ -274,6 +274,7 @@ impl OrderOut {
             tax: paid.tax,
             bundle: None,
             new_refund: None,
+            is_quiet: None,
         };
         Self {
             hold: Some(Text(paid.hold)),

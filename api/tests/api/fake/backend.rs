@@ -455,6 +455,7 @@ impl Tickets for Fake {
             state: OrderState::Confirmed,
             bundle: None,
             new_refund: None,
+            is_quiet: None,
         };
         self.read(cx, Page { items: vec![record], next: None })
     }

@@ -26,7 +26,12 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
             let id = RequestId(line.number("r", 1000 + step).into());
             AccountCommand::SetAnswers {
                 request: Request { id, fingerprint: 1 },
-                set: AnswerSet { key: key(), order: order(), answers: answers.collect() },
+                set: AnswerSet {
+                    key: key(),
+                    order: order(),
+                    answers: answers.collect(),
+                    imported: None,
+                },
             }
         }
         "keep-answers" => {

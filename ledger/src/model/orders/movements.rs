@@ -113,10 +113,10 @@ impl Order {
             .fold(sold, |net, movement| net.saturating_add(movement.takings.net()))
     }
 
-    /// The sum of its movements.
+    /// The sum of its [booked movements](Self::booked_movements).
     pub fn takings(&self) -> Takings {
         let mut sum = Takings::default();
-        self.movements().for_each(|movement| sum += movement.takings);
+        self.booked_movements().for_each(|movement| sum += movement.takings);
         sum
     }
 
@@ -127,12 +127,12 @@ impl Order {
             .chain(self.adjustments.iter().copied())
     }
 
-    /// The start of the day in UTC of each movement. Cheap, because it computes no amounts.
+    /// The start of the day in UTC of each movement of money. Cheap, because it computes no amounts.
     pub(crate) fn movement_days(&self) -> impl Iterator<Item = Timestamp> {
         const DAY_US: u64 = 86_400_000_000;
         let sold_at = self.receipt.issued().map(|_| self.confirmed_at);
         let times = sold_at.into_iter().chain(self.adjustments.iter().map(|movement| movement.at));
-        times.map(|at| Timestamp(at.0 - at.0 % DAY_US))
+        times.filter(|_| self.import.is_none()).map(|at| Timestamp(at.0 - at.0 % DAY_US))
     }
 
     /// Appends the movements that a change of the order has caused.

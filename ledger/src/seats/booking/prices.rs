@@ -97,8 +97,8 @@ pub(crate) struct Use {
     pub(crate) sold_free: u32,
     /// The part of `sold_free` that the counter or a code made free.
     pub(crate) complimentary: u32,
-    /// Sold places from bundles. They count for no price, and are not part of `sold_free`.
-    pub(crate) from_bundles: u32,
+    /// Places from bundles and imports. They count for no price, and are not part of `sold_free`.
+    pub(crate) sold_elsewhere: u32,
     /// The places that were taken after the level's restart, and cost something.
     pub(crate) since_restart: u32,
     /// Those that were sold after it and cost nothing, without the complimentary ones.
@@ -261,10 +261,10 @@ impl PriceBook {
         for ticket in order.tickets.iter().filter(|ticket| !ticket.void) {
             let is_recent = self.follows_restart(ticket.level, order.tier_restarts);
             let Some(uses) = self.uses.get_mut(usize::from(ticket.level.0)) else { continue };
-            if ticket.price > 0 {
+            if !order.is_sold_here() {
+                add(&mut uses.sold_elsewhere, true);
+            } else if ticket.price > 0 {
                 add(&mut uses.since_restart, is_recent);
-            } else if order.bundle.is_some() {
-                add(&mut uses.from_bundles, true);
             } else {
                 add(&mut uses.sold_free, true);
                 add(&mut uses.complimentary, is_gift);
@@ -411,7 +411,7 @@ impl EventSale {
     /// The counters of a level without the tickets from bundles.
     fn priced_counts(&self, level: LevelIndex) -> Counts {
         let counts = self.level_counts(level);
-        Counts { sold: counts.sold.saturating_sub(self.uses(level).from_bundles), ..counts }
+        Counts { sold: counts.sold.saturating_sub(self.uses(level).sold_elsewhere), ..counts }
     }
 
     fn uses(&self, level: LevelIndex) -> Use {

@@ -45,13 +45,14 @@ impl Order {
         Ok(())
     }
 
-    /// Whether its tickets count towards the buyer's limit. Those from a bundle have counted there.
-    pub(crate) fn is_limited(&self) -> bool {
-        self.bundle.is_none()
+    /// Whether its event has sold it, and neither a bundle nor another system. Only then does it
+    /// count for limits, prices and the takings of a month.
+    pub(crate) fn is_sold_here(&self) -> bool {
+        self.bundle.is_none() && self.import.is_none()
     }
 
     /// Records why these tickets are void, as a refund of nothing.
-    fn record_voids(&mut self, ordinals: &[u16], reason: &str, at: Timestamp) {
+    pub(crate) fn record_voids(&mut self, ordinals: &[u16], reason: &str, at: Timestamp) {
         if let Some(&first) = ordinals.first() {
             // A ticket becomes void only once, and none has an ordinal this high.
             let id = RefundId(self.id.0 | 0xfe00 | u128::from(first));

@@ -215,19 +215,19 @@ impl Transaction<'_> {
     }
 
     fn reserve_renewed(&mut self, renewal: &Renewal, expires_at: Timestamp) {
-        let &Renewal { ticket, buyer, receipt, place, has_address } = renewal;
+        let &Renewal { buyer, receipt, place, has_address, is_listed, .. } = renewal;
         match place {
             TicketPlace::Seat(seat) => self.set_seats(vec![seat], Cell::RESERVED),
             TicketPlace::Area(area) => self.take_places(area, SeatState::Blocked, 1, None),
         }
 
         let event = self.sale.id;
-        let id = HoldId::of_renewal(ticket, event);
+        let id = renewal.reservation(event);
         if !self.sale.reservations.contains(&id) {
             self.add_reservation(Reservation {
                 id,
                 name: String::new(),
-                note: receipt.to_string(),
+                note: if is_listed.is_some() { String::new() } else { receipt.to_string() },
                 places: Vec::new(),
                 hold: None,
                 buyer: Some(buyer),

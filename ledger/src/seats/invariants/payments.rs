@@ -137,9 +137,10 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
     );
     let takings = order.takings();
     must!(
-        takings.net().max(0) == order.refundable() as i64,
+        order.net().max(0) == order.refundable() as i64
+            && takings.net() == if order.import.is_some() { 0 } else { order.net() },
         "its movements add up to {}, not {}",
-        takings.net(),
+        order.net(),
         order.refundable()
     );
     must!(

@@ -65,6 +65,11 @@ pub(super) fn check_order_of(hold: &Hold, order: &Order) -> Check {
 /// limits on exchanges and changes of seats.
 pub(super) fn check_order(order: &Order) -> Check {
     must!(order.seat_changes <= Some(SEAT_CHANGES_MAX), "its seats were changed too often");
+    must!(
+        order.import.as_ref().map(|import| import.tickets.len())
+            == (order.tender() == Some(Tender::Imported)).then_some(order.tickets.len()),
+        "its old tickets do not match its tickets"
+    );
     let Some(old) = &order.replaces else { return Ok(()) };
     must!(order.total >= old.worth, "it costs less than the {} that it carries", old.worth);
     must!(old.earlier_exchanges < EXCHANGES_MAX, "its tickets were exchanged too often");

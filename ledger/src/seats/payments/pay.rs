@@ -450,6 +450,9 @@ impl Transaction<'_> {
         for (ordinal, ticket) in order.tickets.iter().enumerate() {
             records.push(Delivery::Ticket(self.sale.ticket_record(order, ordinal as u16, ticket)));
         }
+        if order.import.is_some() {
+            records.iter_mut().for_each(Delivery::silence);
+        }
         let buyer = order.user;
         let confirmation = order.confirmation(self.sale.terms.currency);
         self.emit_tickets(&records);

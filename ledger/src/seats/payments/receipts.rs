@@ -21,7 +21,7 @@ impl SeatLedger {
 }
 
 impl Transaction<'_> {
-    pub(super) fn next_receipt(&mut self) -> Receipt {
+    pub(crate) fn next_receipt(&mut self) -> Receipt {
         let age_ms = self
             .restored_at
             .map_or(0, |at| at.as_millis().saturating_sub(self.sale.id.made_at_ms()));

@@ -126,7 +126,30 @@ impl Transaction<'_> {
         block: bool,
         change: impl FnOnce(&mut Order),
     ) {
-        let Some(order) = self.sale.orders.get(&id) else { return };
+        let records = self.void_undelivered(id, ordinals, block, change);
+        self.deliver_each(records);
+    }
+
+    /// Like [`Self::void`], without an e-mail to anybody.
+    pub(crate) fn void_quietly(
+        &mut self,
+        id: OrderId,
+        ordinals: &[u16],
+        change: impl FnOnce(&mut Order),
+    ) {
+        let mut records = self.void_undelivered(id, ordinals, false, change);
+        records.iter_mut().for_each(Delivery::silence);
+        self.deliver_each(records);
+    }
+
+    fn void_undelivered(
+        &mut self,
+        id: OrderId,
+        ordinals: &[u16],
+        block: bool,
+        change: impl FnOnce(&mut Order),
+    ) -> Vec<Delivery> {
+        let Some(order) = self.sale.orders.get(&id) else { return Vec::new() };
         let user = order.user;
         let (position, refunded) = (order.refunds.len(), order.refunded);
         let event = self.sale.id;
@@ -137,7 +160,7 @@ impl Transaction<'_> {
             .collect();
         let allocation = order.promo.as_ref().and_then(|applied| applied.allocation);
         let is_lent = self.sale.loans.of_order(order).is_some();
-        let is_limited = order.is_limited();
+        let is_limited = order.is_sold_here();
         let mut seats = Vec::new();
         for place in places {
             match place {
@@ -173,7 +196,7 @@ impl Transaction<'_> {
             self.sale.dead.insert(TicketId::of_order(id, ordinal));
         }
         self.drop_offers(id, ordinals);
-        let Some(order) = self.sale.orders.get(&id) else { return };
+        let Some(order) = self.sale.orders.get(&id) else { return Vec::new() };
         self.schedule.note_refunds(event, order);
         self.schedule.note_backlog(self.sale, order);
 
@@ -191,7 +214,7 @@ impl Transaction<'_> {
             records.push(Delivery::Ticket(record));
         }
         self.emit_tickets(&records);
-        self.deliver_each(records);
+        records
     }
 
     /// Finds the orders to refund after the event or one of its dates was cancelled.

@@ -195,6 +195,12 @@ impl EventSale {
             self.check_unused(order, ticket, Some(order.user), now)?;
         }
 
+        if order.import.is_some() {
+            return Err(StateReason::Imported.refusal(
+                "the tickets were bought in an earlier ticket system: ask the box office to \
+                 refund them, and to sell new ones if you want others",
+            ));
+        }
         if order.in_person.is_some() {
             return Err(StateReason::InPerson.refusal(
                 "the tickets were bought at the box office, and only the box office can \

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::ids::UserId;
-use crate::model::orders::{MonthSum, Movement, Takings, TaxRate, Tender};
+use crate::model::orders::{ImportedSums, MonthSum, Movement, Takings, TaxRate, Tender};
 use crate::model::plan::LevelIndex;
 use crate::model::ticket_types::TypeNumber;
 use crate::seats::event::EventSale;
@@ -29,6 +29,8 @@ pub struct Report<Day> {
     pub by_seller: BTreeMap<Till<Day>, Takings>,
     /// What staff must still pay buyers, in minor units.
     pub owed: BTreeMap<Option<Tender>, u64>,
+    /// No other sum has their money, except `owed`.
+    pub imported: ImportedSums,
 }
 
 /// A seller's takings are counted apart for each day and means of payment.
@@ -45,11 +47,11 @@ impl EventSale {
         self.movement_days.iter().copied()
     }
 
-    /// The takings of all months, ascending. Tickets from bundles are left out, because the bundles
-    /// count them. Reads all orders.
+    /// The takings of all months, ascending. Tickets from bundles and imports are left out, because
+    /// they were sold elsewhere. Reads all orders.
     pub fn month_sums(&self, month_of: impl Fn(Timestamp) -> u32) -> Vec<MonthSum> {
         let mut sums = BTreeMap::<_, Takings>::new();
-        for order in self.orders().filter(|order| order.bundle.is_none()) {
+        for order in self.orders().filter(|order| order.is_sold_here()) {
             let tender = order.tender();
             for movement in order.movements() {
                 let key = (month_of(movement.at), tender, order.tax);
@@ -74,7 +76,8 @@ impl EventSale {
             let tender = order.tender();
             let owed = report.owed.entry(tender).or_default();
             *owed = owed.saturating_add(order.due());
-            for Movement { ordinal, at, by, takings } in order.movements() {
+            report.imported.add(order);
+            for Movement { ordinal, at, by, takings } in order.booked_movements() {
                 let Some(ticket) = order.tickets.get(ordinal) else { continue };
                 report.total += takings;
                 *report.by_day.entry(day_of(at)).or_default() += takings;

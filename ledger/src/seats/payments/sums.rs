@@ -10,8 +10,6 @@ use super::refund_progress::{RefundProgress, has_incident};
 /// The numbers wrap, so that a change can be taken back exactly.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Sums {
-    /// Of [`Order::net`].
-    pub(crate) revenue: i64,
     pub(crate) takings: Takings,
     /// As if every valid ticket had to be refunded.
     pub(crate) refunds: RefundProgress,
@@ -35,7 +33,6 @@ impl Sums {
     }
 
     fn count(&mut self, order: &Order, operation: fn(i64, i64) -> i64, sign: i64) {
-        self.revenue = operation(self.revenue, order.net());
         self.takings.combine(order.takings(), operation);
         self.refunds.count(order, order.has_valid_ticket(), sign);
     }
@@ -43,7 +40,7 @@ impl Sums {
 
 impl PartialEq for Sums {
     fn eq(&self, other: &Self) -> bool {
-        (self.revenue, self.takings, self.refunds) == (other.revenue, other.takings, other.refunds)
+        (self.takings, self.refunds) == (other.takings, other.refunds)
             && self.incidents.iter().eq(other.incidents.iter())
     }
 }

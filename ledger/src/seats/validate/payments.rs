@@ -68,7 +68,7 @@ pub(super) fn check(
     }
 }
 
-fn check_order_count(pointer: &str, count: usize) -> Result<(), Rejection> {
+pub(super) fn check_order_count(pointer: &str, count: usize) -> Result<(), Rejection> {
     match count {
         1..=REFUND_ORDERS_MAX => Ok(()),
         _ => Err(malformed(pointer, format!("{count}: 1 to {REFUND_ORDERS_MAX} are allowed"))),
@@ -102,8 +102,9 @@ fn check_refund(order: OrderId, tickets: &[TicketId], most: u32) -> Result<(), R
 }
 
 pub(super) fn check_tender(tender: Tender) -> Result<(), Rejection> {
-    if tender == Tender::Bundle {
-        return Err(malformed("/tender", "a hold cannot be paid with a bundle"));
+    match tender {
+        Tender::Bundle => Err(malformed("/tender", "a hold cannot be paid with a bundle")),
+        Tender::Imported => Err(malformed("/tender", "only an import makes imported orders")),
+        Tender::Cash | Tender::Terminal | Tender::Free | Tender::Paypal => Ok(()),
     }
-    Ok(())
 }

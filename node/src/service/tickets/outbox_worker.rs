@@ -306,6 +306,7 @@ mod tests {
             state: OrderState::Confirmed,
             bundle: None,
             new_refund: None,
+            is_quiet: None,
         })
     }
 

@@ -65,6 +65,7 @@ fn record() -> OrderRecord {
         state: OrderState::Confirmed,
         bundle: None,
         new_refund: None,
+        is_quiet: None,
     }
 }
 

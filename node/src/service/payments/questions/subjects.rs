@@ -52,7 +52,7 @@ impl Subject {
         let all = answers.iter().chain(self.inherited.iter().filter(is_new));
         let set = |key| {
             let own = all.clone().filter(|one| self.keys.get(&one.field.ticket) == Some(&key));
-            AnswerSet { key, order: self.order, answers: own.cloned().collect() }
+            AnswerSet { key, order: self.order, answers: own.cloned().collect(), imported: None }
         };
         let open = self.keys.iter().filter(|(position, _)| self.is_open(**position));
         BTreeSet::from_iter(open.map(|(_, key)| *key)).into_iter().map(set).collect()

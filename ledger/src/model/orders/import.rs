@@ -1,0 +1,250 @@
+//! Imported orders: sales of another ticket system. Their money never moved here, so reports keep
+//! it apart. The rules are in `seats/moving_in/`.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::fmt;
+
+use minicbor::{CborLen, Decode, Encode};
+use ring::digest::{SHA256, digest};
+
+use super::{Movement, Order, Takings, Ticket, TicketPlace, order_of};
+use crate::digest::RecordHasher;
+use crate::ids::{EventId, Hex, HoldId, OrderId, TicketId, UserId, hex_bytes};
+use crate::model::ticket_types::TypeNumber;
+
+/// The longest number of an order in another system, in characters.
+pub const OLD_NUMBER_CHARS_MAX: usize = 64;
+
+/// The most old codes of a ticket. It gains one with each move to another system.
+pub const OLD_CODES_MAX: usize = 4;
+
+/// The most tickets in one command.
+pub const IMPORT_TICKETS_MAX: usize = 3_000;
+
+const IMPORT: u32 = 154;
+
+/// The SHA-256 of a code that another system has issued. It has no salt, so that it can move on to
+/// a further system.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[cbor(transparent)]
+pub struct CodeHash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
+
+/// What an imported order keeps of the other system.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Import {
+    /// Its number there. Several orders share it if they have different buyers, or came in
+    /// different imports.
+    #[cbor(n(0), with = "crate::codec::shared")]
+    pub number: Arc<str>,
+    /// One for each ticket of the order.
+    #[n(1)]
+    pub tickets: Vec<OldTicket>,
+}
+
+/// A ticket as it was last imported.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct OldTicket {
+    /// In the old order.
+    #[n(0)]
+    pub position: u32,
+    #[n(1)]
+    pub place: TicketPlace,
+    /// Ascending.
+    #[n(2)]
+    pub codes: Vec<CodeHash>,
+    /// The epoch for which the codes stand. The ticket has a higher one once it is changed here.
+    #[n(3)]
+    pub epoch: u32,
+    /// Whether an import has voided it. Its row can then be imported again, as a new ticket.
+    #[n(4)]
+    pub is_dropped: bool,
+}
+
+/// The rows of a file that have one order number.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct ListedOrder {
+    #[n(0)]
+    pub number: String,
+    /// No position is listed twice.
+    #[n(1)]
+    pub paid: Vec<ListedTicket>,
+    /// The positions that are not paid, or no longer.
+    #[n(2)]
+    pub unpaid: Vec<u32>,
+    /// The places that wait for a payment, ascending.
+    #[n(3)]
+    pub pending: Vec<TicketPlace>,
+}
+
+/// The row of a paid ticket.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct ListedTicket {
+    #[n(0)]
+    pub position: u32,
+    #[n(1)]
+    pub buyer: UserId,
+    #[n(2)]
+    pub place: TicketPlace,
+    /// In minor units.
+    #[n(3)]
+    pub price: u64,
+    #[n(4)]
+    pub ticket_type: Option<TypeNumber>,
+    /// Ascending. If it is empty, a known ticket keeps its codes.
+    #[n(5)]
+    pub codes: Vec<CodeHash>,
+}
+
+/// Why an import leaves something as it is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(index_only)]
+pub enum ImportObstacle {
+    /// A new ticket's place is not free, so none of its order is added.
+    #[n(0)]
+    PlaceTaken,
+    /// Another ticket has a new ticket's code, so none of its order is added.
+    #[n(1)]
+    CodeTaken,
+    /// A known ticket keeps its place, because the new one is not free.
+    #[n(2)]
+    NewPlaceTaken,
+    /// A known ticket keeps its code, because another ticket has the new one.
+    #[n(3)]
+    NewCodeTaken,
+    /// A known ticket was used, transferred, moved, refunded or given a new code here.
+    #[n(4)]
+    ChangedHere,
+    /// A place of a pending order is not free. It has no position.
+    #[n(5)]
+    PendingTaken,
+}
+
+/// What one command has imported. All numbers but the first count tickets.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct ImportResult {
+    /// The listed orders that have new tickets.
+    #[n(0)]
+    pub orders: u32,
+    #[n(1)]
+    pub added: u32,
+    #[n(2)]
+    pub changed: u32,
+    #[n(3)]
+    pub voided: u32,
+    #[n(4)]
+    pub reserved: u32,
+    #[n(5)]
+    pub released: u32,
+    /// Each with the index of its order in the command, and the position.
+    #[n(6)]
+    pub obstacles: Vec<(u32, u32, ImportObstacle)>,
+}
+
+/// The imported orders of an event. Amounts are in minor units.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ImportedSums {
+    /// Those that are valid.
+    pub tickets: u64,
+    /// The prices of the tickets, without those that an import has voided.
+    pub paid: u64,
+    /// What staff have paid back in the other system.
+    pub refunded: u64,
+}
+
+impl CodeHash {
+    /// Spaces around a code do not count, because files and scanners add and drop them.
+    pub fn of(code: &str) -> Self {
+        let mut hash = [0; 32];
+        hash.copy_from_slice(digest(&SHA256, code.trim().as_bytes()).as_ref());
+        Self(hash)
+    }
+
+    /// Reads 64 hexadecimal digits.
+    pub fn parse(text: &str) -> Option<Self> {
+        hex_bytes(&text.to_ascii_lowercase()).ok().map(Self)
+    }
+
+    /// The first half, which is as unique as an id.
+    pub(crate) fn key(self) -> u128 {
+        self.0.first_chunk().map_or(0, |half| u128::from_be_bytes(*half))
+    }
+}
+
+impl fmt::Display for CodeHash {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Hex(&self.0).fmt(f)
+    }
+}
+
+/// Identifies a ticket of another system within an event.
+pub(crate) fn position_key(number: &str, position: u32) -> u128 {
+    RecordHasher::new(IMPORT).bytes(number.as_bytes()).u32(position).finish()
+}
+
+impl HoldId {
+    /// The id of the reservation for a pending order of another system.
+    pub fn of_pending(event: EventId, number: &str) -> Self {
+        let hash = RecordHasher::new(IMPORT).u128(event.0).bytes(number.as_bytes()).finish();
+        Self::new(event.made_at_ms(), event.slot(), hash)
+    }
+}
+
+impl ListedOrder {
+    /// The number of its rows.
+    pub fn size(&self) -> usize {
+        self.paid.len() + self.unpaid.len() + self.pending.len()
+    }
+}
+
+impl ImportResult {
+    pub fn has_effect(&self) -> bool {
+        [self.added, self.changed, self.voided, self.reserved, self.released] != [0; 5]
+    }
+}
+
+impl ImportedSums {
+    pub(crate) fn add(&mut self, order: &Order) {
+        let Some(import) = &order.import else { return };
+        for (ticket, old) in order.tickets.iter().zip(&import.tickets) {
+            self.tickets += u64::from(!ticket.void);
+            self.paid = self.paid.saturating_add(if old.is_dropped { 0 } else { ticket.price });
+        }
+        self.refunded = self.refunded.saturating_add(order.refunded + order.paid_elsewhere());
+    }
+}
+
+impl Order {
+    /// One of its tickets as it was last imported.
+    pub fn old_ticket(&self, ticket: TicketId) -> Option<&OldTicket> {
+        self.import.as_ref()?.tickets.get(usize::from(order_of(ticket).1))
+    }
+
+    /// Its tickets, each as it is and as it was last imported. None unless it is imported.
+    pub fn old_tickets(&self) -> impl Iterator<Item = (TicketId, &Ticket, &OldTicket)> {
+        let old = self.import.iter().flat_map(|import| &import.tickets);
+        self.tickets().zip(old).map(|((id, ticket), old)| (id, ticket, old))
+    }
+
+    /// The movements that reports add up. Those of an imported order have tickets, but no money.
+    pub fn booked_movements(&self) -> impl Iterator<Item = Movement> {
+        self.movements().map(|movement| {
+            let Takings { tickets, refunded_tickets, .. } = movement.takings;
+            let takings = Takings { tickets, refunded_tickets, ..Takings::default() };
+            if self.import.is_some() { Movement { takings, ..movement } } else { movement }
+        })
+    }
+}
+
+impl OrderId {
+    /// The id of an order that a command of an import adds. `seed` is that of the command, and
+    /// `nth` counts its orders, so that they sort as in the file.
+    pub(crate) fn of_import(seed: Self, nth: u32) -> Self {
+        Self::for_tickets(
+            seed.made_at_ms(),
+            seed.slot(),
+            seed.0.wrapping_add(u128::from(nth) << 16),
+        )
+    }
+}

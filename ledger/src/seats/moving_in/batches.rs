@@ -1,0 +1,111 @@
+//! Divides the orders of a file into commands, and tries those on a copy of the sale.
+
+use alloc::collections::BTreeSet;
+use alloc::vec;
+use alloc::vec::Vec;
+
+use crate::digest::Accumulator;
+use crate::feature_level::FeatureLevel;
+use crate::ids::{HoldId, OrderId, UserId};
+use crate::model::orders::{IMPORT_TICKETS_MAX, ImportResult, ListedOrder, TicketPlace};
+use crate::outbox::Outbox;
+use crate::outcome::Rejection;
+use crate::seats::event::EventSale;
+use crate::seats::schedule::Schedule;
+use crate::seats::transaction::Transaction;
+use crate::time::Now;
+
+/// The tickets in an ordinary command. The group's other events wait while it is applied.
+const BATCH_TICKETS: usize = 200;
+
+impl EventSale {
+    /// The orders of each command, without those that equal what was imported. Orders that free a
+    /// place and those that want it share the first command, as far as that has room.
+    pub fn import_batches(&self, mut orders: Vec<ListedOrder>) -> Vec<Vec<ListedOrder>> {
+        orders.retain(|order| self.differs(order));
+        let freed = BTreeSet::from_iter(orders.iter().flat_map(|order| self.freed_by(order)));
+        let wants_freed = |order: &ListedOrder| {
+            let places = order.paid.iter().map(|row| &row.place);
+            places.chain(&order.pending).any(|place| freed.contains(place))
+        };
+        let (mut contested, others): (Vec<_>, Vec<_>) =
+            orders.into_iter().partition(|order| !self.freed_by(order).is_empty());
+        let (takers, others): (Vec<_>, Vec<_>) = others.into_iter().partition(wants_freed);
+        contested.extend(takers);
+
+        let mut batches = chunks(contested, IMPORT_TICKETS_MAX);
+        batches.extend(chunks(others, BATCH_TICKETS));
+        batches
+    }
+
+    /// What these commands would do now.
+    ///
+    /// # Errors
+    /// Those of the commands.
+    pub fn try_import(
+        &self,
+        batches: &[Vec<ListedOrder>],
+        now: Now,
+    ) -> Result<Vec<ImportResult>, Rejection> {
+        let mut copy = self.clone();
+        let try_batch = |(nth, orders): (u64, &Vec<ListedOrder>)| {
+            let mut tx = Transaction {
+                now,
+                feature_level: FeatureLevel::newest(),
+                restored_at: None,
+                sale: &mut copy,
+                digest: &mut Accumulator::default(),
+                outbox: &mut Outbox::default(),
+                schedule: &mut Schedule::default(),
+                changes: &mut Vec::new(),
+            };
+            // No real order is this old.
+            tx.import_orders(UserId(0), OrderId::for_tickets(nth, self.id.slot(), 0), orders)
+        };
+        (0..).zip(batches).map(try_batch).collect()
+    }
+
+    fn differs(&self, order: &ListedOrder) -> bool {
+        let is_same = order.paid.iter().all(|row| {
+            let known = self.imported_ticket(&order.number, row.position);
+            known.and_then(|id| self.old_ticket(id)).is_some_and(|old| !old.differs_from(row))
+        });
+        !is_same || !self.to_drop(order).is_empty() || self.pending_of(order) != order.pending
+    }
+
+    /// The places that an order's rows give up.
+    fn freed_by(&self, order: &ListedOrder) -> Vec<TicketPlace> {
+        let dropped = self.to_drop(order).into_iter().filter_map(|id| self.issued(id));
+        let moved = order.paid.iter().filter_map(|row| {
+            let old = self.old_ticket(self.imported_ticket(&order.number, row.position)?)?;
+            (old.place != row.place).then_some(old.place)
+        });
+        let reserved = Some(self.pending_of(order)).filter(|places| *places != order.pending);
+        let reserved = reserved.unwrap_or_default().iter().copied();
+        dropped.map(|(_, ticket)| ticket.place).chain(moved).chain(reserved).collect()
+    }
+
+    /// The places that are reserved for an order.
+    pub(super) fn pending_of(&self, order: &ListedOrder) -> &[TicketPlace] {
+        let reservation = self.reservation(HoldId::of_pending(self.id, &order.number));
+        reservation.map_or(&[], |reservation| &reservation.places)
+    }
+}
+
+/// No order is divided.
+fn chunks(orders: Vec<ListedOrder>, most: usize) -> Vec<Vec<ListedOrder>> {
+    let mut chunks: Vec<Vec<ListedOrder>> = Vec::new();
+    let mut size = 0;
+    for order in orders {
+        let own = order.size().max(1);
+        size += own;
+        match chunks.last_mut().filter(|_| size <= most) {
+            Some(last) => last.push(order),
+            None => {
+                size = own;
+                chunks.push(vec![order]);
+            }
+        }
+    }
+    chunks
+}

@@ -1,0 +1,105 @@
+//! Finds the imported tickets of a sale. It is derived from the orders.
+
+use alloc::vec::Vec;
+
+use crate::cow::CowMap;
+use crate::ids::{HoldId, TicketId};
+use crate::model::orders::{CodeHash, ListedOrder, ListedTicket, OldTicket, Order, position_key};
+use crate::model::tickets::Claim;
+use crate::outcome::Rejection;
+use crate::seats::Reservation;
+use crate::seats::event::EventSale;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ImportIndex {
+    /// By [`position_key`], without the tickets that an import has voided.
+    positions: CowMap<u128, TicketId>,
+    /// By [`CodeHash::key`].
+    codes: CowMap<u128, TicketId>,
+    /// The number of valid tickets.
+    pub(crate) valid: u32,
+}
+
+impl ImportIndex {
+    pub(crate) fn add(&mut self, order: &Order) {
+        let Some(import) = &order.import else { return };
+        for (id, ticket, old) in order.old_tickets() {
+            self.valid += u32::from(!ticket.void);
+            if !old.is_dropped {
+                self.positions.insert(position_key(&import.number, old.position), id);
+            }
+            old.codes.iter().for_each(|code| _ = self.codes.insert(code.key(), id));
+        }
+    }
+
+    pub(crate) fn remove(&mut self, order: &Order) {
+        let Some(import) = &order.import else { return };
+        for (_, ticket, old) in order.old_tickets() {
+            self.valid -= u32::from(!ticket.void);
+            if !old.is_dropped {
+                self.positions.remove(&position_key(&import.number, old.position));
+            }
+            old.codes.iter().for_each(|code| _ = self.codes.remove(&code.key()));
+        }
+    }
+
+    /// Whether no two tickets of these orders have one position or one code.
+    pub(crate) fn is_unambiguous<'a>(&self, orders: impl Iterator<Item = &'a Order>) -> bool {
+        let count = |(positions, codes), (_, _, old): (_, _, &OldTicket)| {
+            (positions + usize::from(!old.is_dropped), codes + old.codes.len())
+        };
+        let counted = orders.flat_map(Order::old_tickets).fold((0, 0), count);
+        counted == (self.positions.len(), self.codes.len())
+    }
+}
+
+impl PartialEq for ImportIndex {
+    fn eq(&self, other: &Self) -> bool {
+        (self.valid, self.positions.sorted(), self.codes.sorted())
+            == (other.valid, other.positions.sorted(), other.codes.sorted())
+    }
+}
+
+impl EventSale {
+    /// # Errors
+    /// If the event is a bundle, or is cancelled.
+    pub fn check_takes_import(&self) -> Result<(), Rejection> {
+        self.check_not_bundle("a bundle takes no import: import its tickets into each date")?;
+        self.check_not_cancelled()
+    }
+
+    /// Whether any ticket has a code of another system.
+    pub fn has_old_codes(&self) -> bool {
+        !self.imports.codes.is_empty()
+    }
+
+    /// What a code of another system stands for. The scan decides whether it still admits.
+    pub fn claim_of(&self, code: CodeHash) -> Option<Claim> {
+        let ticket = *self.imports.codes.get(&code.key())?;
+        Some(Claim { event: self.id, ticket, epoch: self.old_ticket(ticket)?.epoch })
+    }
+
+    /// The ticket for a position of an old order, unless an import has voided it.
+    pub fn imported_ticket(&self, number: &str, position: u32) -> Option<TicketId> {
+        self.imports.positions.get(&position_key(number, position)).copied()
+    }
+
+    /// The reservations that imports have made for pending orders. Each has the old number as its
+    /// name.
+    pub fn pending_imports(&self) -> Vec<&Reservation> {
+        let is_pending = |one: &&Reservation| one.id == HoldId::of_pending(self.id, &one.name);
+        self.reservations().filter(is_pending).collect()
+    }
+
+    pub(super) fn old_ticket(&self, ticket: TicketId) -> Option<&OldTicket> {
+        self.issued(ticket)?.0.old_ticket(ticket)
+    }
+
+    /// The paid rows of an order that have no ticket yet.
+    pub fn new_tickets<'a>(
+        &self,
+        order: &'a ListedOrder,
+    ) -> impl Iterator<Item = &'a ListedTicket> {
+        order.paid.iter().filter(|row| self.imported_ticket(&order.number, row.position).is_none())
+    }
+}
