@@ -214,7 +214,8 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         "gate" => series_gates::command_of(line, request),
         "delete" => CatalogCommand::DeleteEvent { request, event: EventId(id) },
         "export" => {
-            CatalogCommand::Exported { request, event: EventId(id), what: "door list".into() }
+            let event = line.text("house").is_none().then_some(EventId(id));
+            CatalogCommand::Exported { request, event, what: "door list".into() }
         }
         "told" => {
             CatalogCommand::MarkNotified { event: EventId(id), news: line.number("news", 0) as u32 }

@@ -435,7 +435,8 @@ pub struct SaleSummary {
     pub has_dynamic_pricing: bool,
     #[n(12)]
     pub presale: Option<Presale>,
-    /// The part of `sold` that bundles have sold; `None` = nothing, or the event is archived.
+    /// The part of `sold` that was sold elsewhere: the tickets from bundles, and imported tickets.
+    /// `None` = nothing, or the event is archived.
     #[n(13)]
     pub from_bundles: Option<u32>,
     /// `None` = no free place is kept for a bundle.

@@ -7,7 +7,9 @@ use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::{Change, TicketChange};
 use boxoffice_ledger::model::gates::Gate;
-use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, Order, Refund, order_of};
+use boxoffice_ledger::model::orders::{
+    ImportResult, OpenAttempt, OpenRefund, Order, Refund, order_of,
+};
 use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, SeatIndex};
 use boxoffice_ledger::model::queue::QueueSession;
 use boxoffice_ledger::model::tickets::TicketOutcome;
@@ -173,9 +175,27 @@ pub fn reply(sale: &EventSale, reply: &Reply<SeatOutcome>) -> String {
             let all = [vec![seats(sale, &lent.seats)], areas(sale, &lent.areas)].concat();
             format!("lent [{}]", all.join(" ").trim())
         }
+        SeatOutcome::Imported(result) => imported(result),
         SeatOutcome::Rejected(why) => format!("refused {}", rejection(sale, why)),
     };
     if reply.replayed { format!("again: {text}") } else { text }
+}
+
+/// The numbers that are not zero, and each obstacle with the index of its order and the position.
+pub fn imported(result: &ImportResult) -> String {
+    let ImportResult { orders, added, changed, voided, reserved, released, obstacles } = result;
+    let counts = [
+        ("orders", orders),
+        ("added", added),
+        ("changed", changed),
+        ("voided", voided),
+        ("reserved", reserved),
+        ("released", released),
+    ];
+    let counts = counts.into_iter().filter(|(_, count)| **count > 0);
+    let mut parts = Vec::from_iter(counts.map(|(name, count)| format!("{name}={count}")));
+    parts.extend(obstacles.iter().map(|(order, at, why)| format!("{why:?}@{order}/{at}")));
+    if parts.is_empty() { "no change".into() } else { parts.join(" ") }
 }
 
 fn ticket(done: &TicketOutcome) -> String {

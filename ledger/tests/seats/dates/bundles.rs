@@ -147,7 +147,7 @@ impl Dates {
             let Subscription { ticket, buyer, receipt, .. } = *one;
             let place = self.sale(bundle).place_of(one).ok()?;
             let has_address = words.number("unmailed").map(user_id) != Some(buyer);
-            Some(Renewal { ticket, buyer, receipt, place, has_address })
+            Some(Renewal { ticket, buyer, receipt, place, has_address, is_listed: None })
         };
         let action = BundleAction::Renew {
             renewals: old.iter().filter_map(renewal).collect(),
