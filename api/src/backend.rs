@@ -28,6 +28,7 @@ pub use accounts::staff::*;
 pub use archive::*;
 pub use backup::*;
 pub use booking::hold::*;
+pub use booking::moving_in::*;
 pub use booking::prices::*;
 pub use booking::promos::*;
 pub use booking::sale::*;
@@ -71,6 +72,7 @@ pub trait Backend:
     + Catalog
     + Booking
     + BoxOffice
+    + MovingIn
     + Bundles
     + Orders
     + Questions

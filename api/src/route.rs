@@ -77,6 +77,11 @@ fn collect() -> Routes {
         ],
     );
     routes.tag(
+        "Moving in",
+        "Imports of the tickets and subscribers of another system.",
+        &[booking::order_import::routes, booking::subscriber_list::routes],
+    );
+    routes.tag(
         "Queues",
         "Waiting rooms of events with more interest than seats, the draw of the order, and waiting \
          lists of sold-out events.",

@@ -14,8 +14,9 @@ pub use accept::{PeerAcceptor, Security};
 pub use client::GrpcPeers;
 pub use server::serve;
 
-/// Maximum size of a message, in bytes. Entries and chunks of snapshots stay well below.
-const MESSAGE_BYTES_MAX: usize = 8 * 1024 * 1024;
+/// Maximum size of a message, in bytes. Only an upload that is forwarded to another shard comes
+/// near it.
+const MESSAGE_BYTES_MAX: usize = 50 * 1024 * 1024;
 /// HTTP/2 windows, in bytes: large enough that a stream never waits for a window on a local
 /// network.
 const WINDOW_BYTES: u32 = 8 * 1024 * 1024;

@@ -1,5 +1,8 @@
 //! A list that staff send as a file, and the messages about it.
 
+use std::collections::BTreeMap;
+use std::str::FromStr;
+
 use axum::extract::FromRequestParts;
 use axum::http::header;
 use axum::http::request::Parts;
@@ -11,12 +14,17 @@ use bytes::Bytes;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
+use strum::VariantNames;
 
 use super::Describe;
 use super::extract::RawBody;
+use crate::bugs;
 use crate::http::error::HttpProblem;
 use crate::http::json::Named;
 use crate::state::App;
+
+/// The most messages of one kind in a response.
+pub const LISTED_MAX: usize = 1_000;
 
 /// The body of a request, with what its `Content-Type` says about it.
 pub struct ListFile {
@@ -29,6 +37,15 @@ pub struct ListFile {
 impl ListFile {
     pub fn file(&self) -> File<'_> {
         File { bytes: &self.bytes, charset: self.charset }
+    }
+
+    /// Parses on another thread: a large file would block one that serves other requests.
+    pub async fn parse<T: Send + 'static>(
+        self,
+        read: impl FnOnce(File<'_>) -> Result<T, Message> + Send + 'static,
+    ) -> Result<T, HttpProblem> {
+        let parsed = bugs::joined(tokio::task::spawn_blocking(move || read(self.file()))).await?;
+        parsed.map_err(|error| refused(&error))
     }
 }
 
@@ -48,6 +65,22 @@ impl FromRequestParts<App> for ListFile {
         });
         Ok(Self { bytes, charset: charset.transpose()?, is_text: kind.starts_with("text/") })
     }
+}
+
+/// Reads the query parameter `columns`, such as `order:1,name:0`, into positions from 0.
+pub fn columns<Field: FromStr + VariantNames + Ord>(
+    text: Option<&str>,
+) -> Result<BTreeMap<Field, Option<usize>>, HttpProblem> {
+    let pair = |pair: &str| {
+        let (field, column) = pair.split_once(':')?;
+        Some((field.trim().parse().ok()?, column.trim().parse::<usize>().ok()?.checked_sub(1)))
+    };
+    let pairs = text.unwrap_or_default().split(',').filter(|pair| !pair.trim().is_empty());
+    pairs.map(pair).collect::<Option<_>>().ok_or_else(|| {
+        let fields = Field::VARIANTS.join(", ");
+        let detail = format!("must have pairs such as name:3, with the fields {fields}");
+        HttpProblem::field("?columns", "invalid", detail)
+    })
 }
 
 /// The problem for a file that cannot be read as a whole.

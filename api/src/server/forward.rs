@@ -22,7 +22,7 @@ use crate::backend::{Context, ForwardedRequest, ForwardedResponse, Headers, Owne
 use crate::endpoint::authenticate;
 use crate::endpoint::extract;
 use crate::endpoint::response::HttpResult;
-use crate::endpoint::{Access, Route, Verb};
+use crate::endpoint::{Access, BodyKind, Route, Verb};
 use crate::http::compression::Coding;
 use crate::http::headers;
 use crate::pages::page_cache::{Key, Lookup, REMOTE_LIFETIME};
@@ -31,6 +31,8 @@ use crate::state::{App, AppState, REQUEST_ID};
 /// How long after a request's deadline the replica may still respond: a payment records the
 /// provider's answer then.
 const GRACE: Duration = Duration::from_secs(3);
+/// The same for the import of a list, which takes as many entries as it needs.
+const LIST_TIME: Duration = Duration::from_secs(60);
 
 /// The owner of a request, if another shard has it. A path with an id that is not valid has none:
 /// every node can refuse it.
@@ -108,7 +110,8 @@ pub async fn respond(
             .filter(|parent| !parent.is_empty())
             .map(|parent| (HeaderName::from_static("traceparent"), parent)),
     );
-    let cx = Context { deadline: cx.deadline + GRACE, ..cx };
+    let grace = if route.body_kind == BodyKind::Csv { LIST_TIME } else { GRACE };
+    let cx = Context { deadline: cx.deadline + grace, ..cx };
     let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
     let send = async |headers: &HeaderMap| {
         let method = route.method.name().to_owned();

@@ -18,6 +18,7 @@ mod import;
 mod inspection;
 mod media;
 mod members;
+mod moving_in;
 mod personal_data;
 mod prices;
 mod promos;

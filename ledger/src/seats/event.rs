@@ -434,6 +434,12 @@ impl EventSale {
         }
     }
 
+    /// The label of a seat, or the name of an area.
+    pub fn label(&self, place: TicketPlace) -> String {
+        let seat = place.seat().and_then(|seat| self.plan.label(seat));
+        seat.unwrap_or_else(|| self.labels(place).0)
+    }
+
     /// The names of the section or area, the row and the seat.
     pub(crate) fn labels(&self, place: TicketPlace) -> (String, String, String) {
         match place {

@@ -91,6 +91,16 @@ impl Credentials {
         (blake3::hash(token.as_bytes()) == expected).then_some(id)
     }
 
+    /// The id of the guest for an imported buyer: an address, or what identifies somebody without
+    /// one. It is keyed, so that the id of an erased guest does not reveal who they were.
+    pub fn imported_guest(&self, buyer: &str, generation: u32) -> UserId {
+        let mut hasher = blake3::Hasher::new_keyed(&self.follow);
+        hasher.update(b"imported").update(&generation.to_le_bytes()).update(buyer.as_bytes());
+        let mut seed = [0; 16];
+        hasher.finalize_xof().fill(&mut seed);
+        UserId(new_id::in_slot(u128::from_le_bytes(seed), new_id::slot_of_email(buyer)))
+    }
+
     /// A new credential with a random secret.
     pub fn draw(&self, kind: Kind, named: Named) -> String {
         let mut secret = [0; 32];

@@ -145,7 +145,10 @@ pub fn render(
         NoticeKind::Received(ticket) => with_ticket("received", ticket),
         NoticeKind::NewCode(ticket) => with_ticket("new-code", ticket),
         NoticeKind::SeatsChanged(order) => {
-            seats_changed(texts, event, &ledger.tickets_in(notice.user, order))
+            with_places(texts, "seats-changed", event, &ledger.tickets_in(notice.user, order))
+        }
+        NoticeKind::Imported(order) => {
+            with_places(texts, "imported", event, &ledger.tickets_in(notice.user, order))
         }
         NoticeKind::Given(ticket) => with_ticket("given", ticket),
         NoticeKind::OfferDeclined(ticket) => with_ticket("offer-declined", ticket),
@@ -211,6 +214,7 @@ pub fn organiser_message(texts: &Texts, view: &EventView, news: &NoticeKind) -> 
         | NoticeKind::Ordered(_)
         | NoticeKind::Received(_)
         | NoticeKind::SeatsChanged(_)
+        | NoticeKind::Imported(_)
         | NoticeKind::NewCode(_) => &view.event.announcement,
         _ => "",
     };
@@ -290,10 +294,15 @@ pub fn is_cancelled(event: &EventView) -> bool {
 }
 
 /// Lists all that the holder still has of these tickets, also those that kept their seats.
-fn seats_changed(texts: &Texts, event: &EventView, tickets: &[TicketRecord]) -> Content {
+fn with_places(
+    texts: &Texts,
+    id: &'static str,
+    event: &EventView,
+    tickets: &[TicketRecord],
+) -> Content {
     let kept = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved);
     let places = Vec::from_iter(kept.map(|ticket| place(texts, event, ticket))).join("\n");
-    ("seats-changed", FluentArgs::new(), format!("{}\n\n{places}", facts(texts, event)))
+    (id, FluentArgs::new(), format!("{}\n\n{places}", facts(texts, event)))
 }
 
 /// A change of an event. `known_start` is the start that the recipient knew.
@@ -348,6 +357,7 @@ fn money_back(
     let money = |amount| texts.money(Money { amount, currency: order.currency });
     let (is_in_person, owed) =
         sold.map_or((false, 0), |sold| (sold.in_person.is_some(), sold.owed()));
+    let is_imported = sold.is_some_and(|sold| sold.import.is_some());
     // The refund of a cancelled event is not part of `amount` if the provider cannot pay it.
     let unpaid = sold.and_then(|sold| {
         sold.refunds.iter().rfind(|refund| refund.by == Actor::System && refund.amount > 0)
@@ -358,7 +368,8 @@ fn money_back(
         (0, _) if order.total == 0 => texts.get("back-free"),
         (0, Some(refund)) if has_failed(refund) && debt(texts, sold).is_none() => String::new(),
         (0, Some(refund)) if is_in_person => {
-            texts.format("back-collect", &args!(amount = money(refund.amount.max(owed))))
+            let id = if is_imported { "back-imported-owed" } else { "back-collect" };
+            texts.format(id, &args!(amount = money(refund.amount.max(owed))))
         }
         (0, Some(refund)) if &*refund.code == "charge_disputed" => texts.get("back-disputed"),
         (0, Some(refund)) if &*refund.code == "payment_too_old" => {
@@ -371,6 +382,7 @@ fn money_back(
         _ if is_in_person && owed > 0 => {
             texts.format("back-partly", &args!(amount = paid, owed = money(owed)))
         }
+        _ if is_imported => texts.format("back-imported", &args!(amount = paid)),
         _ => texts.format(
             if is_in_person { "back-in-person" } else { "back-online" },
             &args!(amount = paid),

@@ -29,6 +29,7 @@ impl Holdings {
             | Kind::Refunded { order: id, .. }
             | Kind::RefundFailed { order: id, .. }
             | Kind::ExchangeRefused(id)
+            | Kind::Imported(id)
             | Kind::SeatsChanged(id) => (ledger.order(user, id), ledger.tickets_in(user, id)),
             Kind::Received(id)
             | Kind::Given(id)
@@ -68,6 +69,7 @@ impl Holdings {
             }
             Kind::ExchangeRefused(_)
             | Kind::SeatsChanged(_)
+            | Kind::Imported(_)
             | Kind::Received(_)
             | Kind::NewCode(_)
             | Kind::Offered(_)

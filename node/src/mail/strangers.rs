@@ -67,6 +67,7 @@ pub fn is_uncharged(news: &NoticeKind, role: Role, sold: Option<&Order>) -> bool
         | NoticeKind::WaitlistEnded
         // These need staff.
         | NoticeKind::Changed { .. }
+        | NoticeKind::Imported(_)
         | NoticeKind::Renewal(_)
         | NoticeKind::RenewalChanged(..)
         | NoticeKind::Shortage(_)

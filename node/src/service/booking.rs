@@ -2,6 +2,7 @@
 
 mod box_office;
 pub mod hold;
+mod moving_in;
 mod prices;
 pub mod prices_worker;
 mod promos;

@@ -17,14 +17,49 @@ use crate::tickets::scan::at_second;
 const SEATS: u32 = 40;
 
 impl Script<'_, '_> {
-    async fn preview_members(&mut self, staff: &Client) {
-        let operation = self.checker.rules.operation("previewMemberList");
+    async fn send_list(
+        &mut self,
+        staff: &Client,
+        id: &str,
+        parameters: &[(&str, &str)],
+        file: &[u8],
+    ) -> Value {
+        let operation = self.checker.rules.operation(id);
         let mut ask = Ask::new(operation);
+        for (name, text) in parameters {
+            let known = operation.parameters.iter().find(|parameter| parameter["name"] == *name);
+            ask.put(known.expect("a parameter"), text);
+        }
         ask.headers.push(("Content-Type".into(), "text/csv".into()));
-        ask.body = Some(b"Name;E-mail\nJ\xF6rg;joerg@example.org".to_vec());
+        ask.body = Some(file.to_vec());
         let response =
             self.checker.send_checked(staff, operation, &ask).await.expect("well-formed HTTP");
-        assert_eq!(response.json()["column"], 2);
+        assert!(response.is_success(), "{id}: {}", response.json());
+        response.json()
+    }
+
+    /// Imports into a date, and a list of subscribers for its bundle.
+    async fn move_in(&mut self, Season { staff, dates, bundle }: &Season) {
+        let file = b"order,status,email,name,row,seat,price,code\n\
+            A1,paid,a@example.org,Ada,1,7,39,old-1\nA2,canceled,,,1,8,39,\n";
+        self.send_list(staff, "previewOrderList", &[], file).await;
+        let path = [("id", dates[0].as_str()), ("dry_run", "false")];
+        assert_eq!(self.send_list(staff, "importOrders", &path, file).await["added"], 1);
+        let later = b"order,row,seat,price\nA3,1,8,39\n";
+        let lacking = self.send_list(staff, "importOrders", &path[..1], later).await;
+        assert_eq!(lacking["missing_count"], 1);
+        for operation in [
+            "countImportedBuyers",
+            "mailImportedTickets",
+            "recordImportedDebtsPaid",
+            "getReport",
+            "listDoorTickets",
+        ] {
+            self.call(staff, operation, &path[..1], Value::Null).await;
+        }
+        let list = b"name,row,seat\nAda,1,2\nBob,1,8\n";
+        let renewals = self.send_list(staff, "renewListed", &[("id", bundle)], list).await;
+        assert_eq!([&renewals["reserved"], &renewals["skipped_count"]], [1, 1]);
     }
 
     /// A bundle with the loan of a date, a subscriber's tickets, and their renewal.
@@ -51,7 +86,9 @@ impl Script<'_, '_> {
         self.call(&ada, "withdrawOffer", &all_dates, Value::Null).await;
         self.call(staff, "refundOrder", &[("id", &order)], json!({"dates": [dates[1]]})).await;
 
-        let next = Season::on_sale(staff).await.bundle;
+        let next = Season::on_sale(staff).await;
+        self.move_in(&next).await;
+        let next = next.bundle;
         let path = [("id", next.as_str())];
         self.call(staff, "previewRenewals", &[path[0], ("from", bundle)], Value::Null).await;
         let renewals = json!({"from": bundle, "expires_at": at_second(1_800)});
@@ -82,7 +119,8 @@ impl Script<'_, '_> {
         self.call(&staff, "listPromos", &path, Value::Null).await;
         let personal = [path[0], ("promo", "CLUB")];
         self.call(&staff, "createMemberLinks", &personal, json!({"members": ["ada"]})).await;
-        self.preview_members(&staff).await;
+        let members = b"Name;E-mail\nJ\xF6rg;joerg@example.org";
+        assert_eq!(self.send_list(&staff, "previewMemberList", &[], members).await["column"], 2);
         self.call(&buyer, "getCode", &[path[0], ("code", "FANS")], Value::Null).await;
         let code = [path[0], ("promo", "TENTH")];
         self.call(&buyer, "createHold", &path, json!({"seats": [1], "promo": "TENTH"})).await;

@@ -290,6 +290,9 @@ impl<'r> Probes<'_, 'r> {
                 | "changeEvent"
                 | "importEvents"
                 | "previewMemberList"
+                | "previewOrderList"
+                | "importOrders"
+                | "renewListed"
                 | "uploadScans"
                 | "uploadMedia"
         ) {

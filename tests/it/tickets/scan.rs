@@ -51,7 +51,7 @@ async fn bought(buyer: &Client, event: &str, seat: u32) -> String {
     shop::buy(buyer, event, seat).await["tickets"][0].as_str().expect("a ticket").to_owned()
 }
 
-pub(super) async fn code(owner: &Client, ticket: &str) -> String {
+pub async fn code(owner: &Client, ticket: &str) -> String {
     let shown = owner.get(&format!("/user/ticket/{ticket}")).await.expect(200);
     shown["code"].as_str().unwrap_or_else(|| panic!("no code: {shown}")).to_owned()
 }
@@ -71,7 +71,7 @@ async fn register(staff: &Client, event: &str, name: &str, user: &str) {
 }
 
 #[track_caller]
-pub(super) fn refused(reply: Reply, reason: &str) -> Value {
+pub fn refused(reply: Reply, reason: &str) -> Value {
     let problem = reply.problem(409, "ticket_refused");
     assert_eq!(problem["reason"], reason, "{problem}");
     problem

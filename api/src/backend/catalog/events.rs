@@ -190,6 +190,9 @@ pub trait Events: Send + Sync + 'static {
         event: EventId,
         reason: String,
     ) -> BackendResult<Written<SaleState>>;
+    /// Gives a published event a question for the names on its tickets, unless it has one. Buyers
+    /// are not asked it.
+    async fn keep_names(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()>;
     /// Whom a new announcement would reach. Fails if any user group does not respond.
     async fn count_recipients(
         &self,

@@ -191,6 +191,7 @@ pub struct GateView {
     pub restored_at: Option<Timestamp>,
     pub gates: Vec<DateGate>,
     pub sections: Vec<GateSection>,
+    pub has_old_codes: bool,
 }
 
 /// Statistics of an event's gates.

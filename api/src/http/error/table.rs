@@ -233,8 +233,8 @@ static TABLE: &[Entry] = &[
         "current is the current version. Read the object again, and repeat your change with the \
          new ETag in If-Match."),
     entry(Code::PayloadTooLarge, "payload_too_large", 413, "Body too large", false,
-        "detail gives the limit. It is 64 KiB for most requests, and 16 MiB for \
-         seating plans."),
+        "detail gives the limit. It is 64 KiB for most requests, 16 MiB for seating plans, and \
+         48 MiB for sold tickets."),
     entry(Code::UriTooLong, "uri_too_long", 414, "URL too long", false,
         "Path and query can have at most 2,048 bytes together."),
     entry(Code::UnsupportedMediaType, "unsupported_media_type", 415,

@@ -93,10 +93,14 @@ pub struct OrderOut {
     /// The tax that the total includes.
     #[serde(skip_serializing_if = "Option::is_none")]
     tax: Option<MoneyOut>,
-    /// How it was paid, if it was sold at the box office. Staff hand back its refunds.
+    /// How it was paid, if it was sold at the box office, or `imported` if by another system. Staff
+    /// hand back its refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<Named<InPersonTenders>>")]
+    #[schemars(with = "Option<Named<StaffTenders>>")]
     in_person: Option<Named<Tender>>,
+    /// The number of an imported order in the other system.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    old_order: Option<String>,
     /// How it was paid, if through the provider.
     #[serde(skip_serializing_if = "Option::is_none")]
     payment_method: Option<Named<PaymentMethod>>,
@@ -158,6 +162,18 @@ impl VariantNames for InPersonTenders {
         &[Tender::Cash.into_str(), Tender::Terminal.into_str(), Tender::Free.into_str()];
 }
 
+/// Those whose refunds staff hand back.
+struct StaffTenders;
+
+impl VariantNames for StaffTenders {
+    const VARIANTS: &'static [&'static str] = &[
+        Tender::Cash.into_str(),
+        Tender::Terminal.into_str(),
+        Tender::Free.into_str(),
+        Tender::Imported.into_str(),
+    ];
+}
+
 impl OrderOut {
     /// What every response says about an order.
     pub fn new(order: &OrderRecord) -> Self {
@@ -179,6 +195,7 @@ impl OrderOut {
             tax_ppm: order.tax.ppm(),
             tax: order.tax.ppm().map(|_| money(order.tax.included_in(order.total))),
             in_person: None,
+            old_order: None,
             payment_method: None,
             replaces: None,
             bundle: order.bundle.as_deref().map(OrderBundleOut::new),
@@ -230,6 +247,7 @@ impl OrderOut {
             state: Named(order.state),
             confirmed_at: order.was_confirmed().then_some(Rfc3339(order.confirmed_at)),
             bundle: order.bundle.as_deref().map(OrderBundleOut::new),
+            old_order: order.import.as_ref().map(|import| import.number.to_string()),
             payment: Progress::of(order),
             refunded: money(order.refunded, currency),
             charged_back: unless_zero(order.disputed(DisputeState::Lost)),
@@ -279,7 +297,10 @@ impl OrderOut {
         Self {
             hold: Some(Text(paid.hold)),
             promo: paid.promo.as_ref().map(|applied| applied.code.to_string()),
-            in_person: paid.tender.filter(|tender| tender.is_in_person()).map(Named),
+            in_person: paid
+                .tender
+                .filter(|tender| tender.is_in_person() || *tender == Tender::Imported)
+                .map(Named),
             payment_method: match paid.tender {
                 Some(Tender::Paypal) => Some(Named(PaymentMethod::Paypal)),
                 None if paid.total > 0 && paid.tickets > 0 => Some(Named(PaymentMethod::Card)),

@@ -205,6 +205,13 @@ async fn show(
             payment: Named(tender),
             takings: takings.into(),
         });
+    let in_currency = |amount| money(amount, terms.currency);
+    let imported = report.owed.get(&Some(Tender::Imported)).map(|owed| ImportedOut {
+        tickets: report.imported.tickets,
+        paid: in_currency(report.imported.paid),
+        refunded: in_currency(report.imported.refunded),
+        owed: in_currency(*owed),
+    });
     let out = SalesReportOut {
         object: "report",
         event: Text(event),
@@ -224,6 +231,7 @@ async fn show(
         by_tax_rate: lines(&report.by_tax_rate, |rate| Some(rate.0.to_string())),
         by_seller: by_seller.collect(),
         owed: report.owed.iter().map(|(tender, sum)| (payment_name(*tender), *sum)).collect(),
+        imported,
     };
     Ok(JsonResponse::read(&read, out))
 }
@@ -273,16 +281,34 @@ struct SalesReportOut {
     by_level: Vec<ReportLine>,
     /// By the name of the type; null for the full price.
     by_ticket_type: Vec<ReportLine>,
-    /// By `online` (cards and free orders), `paypal`, `cash`, `terminal`, `free` or `bundle`. The
-    /// last has tickets but no money, which is in the report of the bundle.
+    /// By `online` (cards and free orders), `paypal`, `cash`, `terminal`, `free`, `bundle` or
+    /// `imported`. The last two have tickets but no money: that is in the report of the bundle, or
+    /// in `imported`.
     by_payment: Vec<ReportLine>,
     /// By the `tax_ppm` of the orders, such as `70000`; `0` without a tax.
     by_tax_rate: Vec<ReportLine>,
     /// What each member of staff took and handed back at the box office. The `net` of `cash` is
     /// what their till gained on that day.
     by_seller: Vec<SellerLine>,
-    /// What staff must still pay buyers, by the kind of payment. It is still part of `net`.
+    /// What staff must still pay buyers, by the kind of payment. Unless it is `imported`, it is
+    /// still part of `net`.
     owed: BTreeMap<&'static str, u64>,
+    /// Only if the event has imported orders.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    imported: Option<ImportedOut>,
+}
+
+/// What another system has sold. The other sums count these tickets, but not their money.
+#[derive(Serialize, JsonSchema)]
+struct ImportedOut {
+    /// Those that are valid.
+    tickets: u64,
+    /// The prices of all tickets, except those that an import has voided.
+    paid: MoneyOut,
+    /// What staff have paid back in the other system.
+    refunded: MoneyOut,
+    /// What they must still pay back there.
+    owed: MoneyOut,
 }
 
 #[derive(Serialize, JsonSchema)]

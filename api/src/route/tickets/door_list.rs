@@ -60,6 +60,9 @@ async fn list(
     let sale = &*read.value.sale;
     let StaffTickets { tickets, people } = StaffTickets::load(&app, cx, &read.value).await?;
     let data = tickets.iter().map(|StaffTicket { record, state, last_scan, name, lacks_name }| {
+        let order = sale.order_ref(record.order);
+        let old = order.and_then(|order| order.old_ticket(record.id));
+        let old = old.filter(|old| !old.codes.is_empty());
         DoorListEntryOut {
             id: Text(record.id),
             epoch: record.epoch,
@@ -69,9 +72,10 @@ async fn list(
                 .or(people.get(&record.user).map(|holder| &holder.name))
                 .map_or("", String::as_str),
             lacks_name: *lacks_name,
-            receipt: Text(
-                sale.order_ref(record.order).map(Order::buyers_receipt).unwrap_or_default(),
-            ),
+            receipt: Text(order.map(Order::buyers_receipt).unwrap_or_default()),
+            old_order: order.and_then(|order| Some(&*order.import.as_ref()?.number)),
+            old_codes: old.iter().flat_map(|old| &old.codes).map(ToString::to_string).collect(),
+            old_code_epoch: old.map(|old| old.epoch),
             bundle_order: record.bundle.as_ref().map(|origin| Text(origin.order)),
             section: &record.section,
             row: &record.row,
@@ -103,6 +107,16 @@ struct DoorListEntryOut<'a> {
     lacks_name: bool,
     /// The receipt number of its order, or of its bundle's order.
     receipt: Text<Receipt>,
+    /// The number of its order in the system from which it was imported.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    old_order: Option<&'a str>,
+    /// The SHA-256 of each code that another system has issued for it, in hexadecimal. A code is
+    /// hashed in UTF-8, without white space at its ends.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    old_codes: Vec<String>,
+    /// The epoch for which the old codes stand.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    old_code_epoch: Option<u32>,
     /// The order of the bundle for which it was issued.
     #[serde(skip_serializing_if = "Option::is_none")]
     bundle_order: Option<Text<OrderId>>,

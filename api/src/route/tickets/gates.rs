@@ -384,6 +384,9 @@ struct GateOut<'a> {
     gates: Vec<GateScopeOut<'a>>,
     /// All sections and areas of the event's plan.
     sections: &'a [GateSection],
+    /// Whether codes of another system admit. The door list has their hashes.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    has_old_codes: bool,
 }
 
 impl<'a> GateOut<'a> {
@@ -404,6 +407,7 @@ impl<'a> GateOut<'a> {
             keys: key_list(keys),
             gates: gates.collect(),
             sections: &gate.sections,
+            has_old_codes: gate.has_old_codes,
             restored_at: gate.restored_at.map(Rfc3339),
             scans_from: gate.event.terms.entry.scans_from.map(Rfc3339),
             revoked: gate

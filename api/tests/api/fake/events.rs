@@ -152,6 +152,10 @@ impl Events for Fake {
         self.move_sale(write, event, SaleAction::Cancel).await
     }
 
+    async fn keep_names(&self, _: Context, _: Caller, _: EventId) -> BackendResult<()> {
+        self.stub()
+    }
+
     async fn count_recipients(
         &self,
         _: Context,

@@ -98,14 +98,13 @@ impl EventSale {
     }
 
     fn subscription(&self, id: TicketId, order: &Order, ticket: &Ticket) -> Subscription {
-        let seat = ticket.place.seat().and_then(|seat| self.plan.label(seat));
         Subscription {
             ticket: id,
             buyer: order.user,
             receipt: order.buyers_receipt(),
-            is_area: seat.is_none(),
+            is_area: ticket.place.seat().is_none(),
             has_left: ticket.void,
-            label: seat.unwrap_or_else(|| self.labels(ticket.place).0),
+            label: self.label(ticket.place),
         }
     }
 
@@ -152,7 +151,9 @@ impl EventSale {
         Ok(())
     }
 
-    fn check_free(&self, place: TicketPlace) -> Result<(), RenewalObstacle> {
+    /// # Errors
+    /// Unless a renewal can reserve this place.
+    pub fn check_free(&self, place: TicketPlace) -> Result<(), RenewalObstacle> {
         use RenewalObstacle::{NotInBundle, NotInPlan, Taken};
         match place {
             TicketPlace::Seat(seat) => match self.seat_state(seat).ok_or(NotInPlan)? {

@@ -29,7 +29,8 @@ struct Difference<'a> {
 }
 
 impl OldTicket {
-    pub(super) fn differs_from(&self, row: &ListedTicket) -> bool {
+    /// Whether a row has another place or other codes.
+    pub fn differs_from(&self, row: &ListedTicket) -> bool {
         self.place != row.place || self.has_other_codes_than(row)
     }
 

@@ -89,7 +89,7 @@ fn of_catalog(command: &CatalogCommand) -> CommandView {
         }
         CatalogCommand::Provisioned { event, .. }
         | CatalogCommand::DeleteEvent { event, .. }
-        | CatalogCommand::Exported { event, .. } => {
+        | CatalogCommand::Exported { event: Some(event), .. } => {
             vec![("event", event.to_string())]
         }
         CatalogCommand::ChangeGate { series, gate, .. } => {
@@ -204,6 +204,9 @@ fn of_seats(command: &SeatCommand) -> CommandView {
             vec![("event", event.to_string()), ("capacity", capacity.to_string())]
         }
         SeatCommand::Bundle { event, action } => return named(action, of_bundle(*event, action)),
+        SeatCommand::Import { event, action } => {
+            return nested("import", action, vec![("event", event.to_string())]);
+        }
         SeatCommand::Archive(command) => return named(command, of_archive(command)),
         SeatCommand::OutboxAck { acks } => vec![("targets", acks.len().to_string())],
         SeatCommand::Raise(level) => vec![("level", level.0.to_string())],
@@ -388,6 +391,7 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
             command,
             vec![("ordered", ordered.len().to_string()), ("unneeded", unneeded.len().to_string())],
         ),
+        AccountCommand::Import(command) => nested("import", command, Vec::new()),
         AccountCommand::Cluster(command) => nested("cluster", command, Vec::new()),
         AccountCommand::Denied { actor, what, times, .. } => named(
             command,

@@ -6,7 +6,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
-use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, Request, SecretHash, SessionId, UserId};
 use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
@@ -196,13 +196,12 @@ impl Service {
         language: Option<Language>,
         session: Option<SessionCommand>,
     ) -> GuestCommand {
-        GuestCommand::Open {
-            email,
-            name,
-            link: self.credentials.hash(&self.guest_token(user, 0)),
-            session,
-            language,
-        }
+        GuestCommand::Open { email, name, link: self.first_guest_link(user), session, language }
+    }
+
+    /// What the ledger stores of a new guest's link.
+    pub fn first_guest_link(&self, user: UserId) -> SecretHash {
+        self.credentials.hash(&self.guest_token(user, 0))
     }
 
     pub(super) fn guest_token(&self, user: UserId, version: u32) -> String {

@@ -17,7 +17,9 @@ use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::Tree;
-use boxoffice_ledger::model::orders::{DateRefunds, Exchange, Order, Receipt, ShareTotals};
+use boxoffice_ledger::model::orders::{
+    CodeHash, DateRefunds, Exchange, Order, Receipt, ShareTotals,
+};
 use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -32,9 +34,9 @@ use super::ask::Ask;
 use super::replies::{
     AccountState, Activity, AddressChange, AddressOwner, ArchiveCounts, Contact, CurrentTerms,
     EndedHolds, Figures, FoundOrder, Grants, GroupMembers, GroupTakings, JournalRange, KeptList,
-    LoanCounts, MapState, OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome,
-    TicketEpoch, TokenState, TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders,
-    WirePlace, WireResponse,
+    LoanCounts, MapState, OldClaim, OrderBatch, PendingRefund, SaleFacts, SnapshotHead,
+    StepOutcome, TicketEpoch, TokenState, TypedTicket, WaitlistEntry, WireEntry, WireEntryId,
+    WireHeaders, WirePlace, WireResponse,
 };
 use super::wire;
 use super::wire::Streamed;
@@ -218,6 +220,9 @@ queries! {
     44 fn hold(event: EventId, hold: HoldId) -> Read<Option<HoldInfo>>;
     /// A ticket of an event in memory, with its type. A quorum confirms that there is none.
     45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<TypedTicket>>;
+    /// The tickets that have one of these old codes, at one event or at all in memory. At one that
+    /// has old codes, a quorum confirms that there is none. It needs feature level 3.
+    200 fn old_claims(codes: Vec<CodeHash>, event: Option<EventId>) -> Read<Vec<OldClaim>>;
     /// The gates of an event in memory. Fails if it is archived or unknown.
     46 fn gates(event: EventId) -> Read<Vec<Gate>>;
     /// The gates that tickets in these sections name.

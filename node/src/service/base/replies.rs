@@ -13,7 +13,7 @@ use boxoffice_ledger::model::pricing::TierOutlook;
 use boxoffice_ledger::model::questions::AnswersKey;
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::ticket_types::TicketType;
-use boxoffice_ledger::model::tickets::TicketRecord;
+use boxoffice_ledger::model::tickets::{Claim, TicketRecord};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::{Counts, Loan, WaitlistView};
 use boxoffice_ledger::states::SaleState;
@@ -418,4 +418,14 @@ pub enum StepOutcome {
     Waits,
     #[n(2)]
     NoResponse,
+}
+
+/// A ticket that has a code of another system.
+#[derive(Clone, Copy, Debug, Encode, Decode)]
+pub struct OldClaim {
+    #[n(0)]
+    pub claim: Claim,
+    /// Whether it has admitted.
+    #[n(1)]
+    pub is_used: bool,
 }

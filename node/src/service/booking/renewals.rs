@@ -12,6 +12,7 @@ use boxoffice_ledger::ids::{EventId, HoldId, TicketId};
 use boxoffice_ledger::limits::RENEWALS_MAX;
 use boxoffice_ledger::model::bundles::{Renewal, Subscription};
 use boxoffice_ledger::model::orders::{TicketPlace, order_of};
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::seats::{EventSale, RenewalObstacle, moved_subscriptions};
 use boxoffice_ledger::time::Timestamp;
@@ -84,20 +85,7 @@ impl Service {
     ) -> BackendResult<Written<Renewals>> {
         let RenewalPlan { old, new, open, result } =
             self.plan_renewals(write.cx, write.caller, event, from).await?.value;
-        let send = |renewals, extended| {
-            let action = BundleAction::Renew { renewals, expires_at, extended };
-            self.staff_write(write.renewed(), event, SeatCommand::Bundle { event, action })
-        };
-        let open = Vec::from_iter(open);
-        let mut extensions = open.chunks(RENEWALS_MAX);
-        // Even an empty command is sent, so that the caller learns of a wrong expiry.
-        let mut written = send(Vec::new(), extensions.next().unwrap_or_default().to_vec()).await?;
-        for extended in extensions {
-            written = send(Vec::new(), extended.to_vec()).await?;
-        }
-        for renewals in batches(&new) {
-            written = send(renewals, Vec::new()).await?;
-        }
+        let written = self.send_renewals(write, event, &new, open, expires_at).await?;
 
         // A place of the plan may have been taken meanwhile.
         let sale = self.frozen_sale(linearizable(write.renewed().cx), event).await?.value;
@@ -109,6 +97,65 @@ impl Service {
         let value = Renewals { recipients: result.recipients, prices: result.prices, ..after };
         Ok(Written { value, revision: written.revision, replayed: false })
     }
+
+    /// Extends the `open` reservations, and makes new ones. The renewals of one reservation must be
+    /// next to each other.
+    pub(super) async fn send_renewals(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        new: &[Renewal],
+        open: BTreeSet<HoldId>,
+        expires_at: Timestamp,
+    ) -> BackendResult<Written<()>> {
+        let send = |renewals, extended| {
+            let action = BundleAction::Renew { renewals, expires_at, extended };
+            self.staff_write(write.renewed(), event, SeatCommand::Bundle { event, action })
+        };
+        let open = Vec::from_iter(open);
+        let mut extensions = open.chunks(RENEWALS_MAX);
+        // Even an empty command is sent, so that the caller learns of a wrong expiry.
+        let mut written = send(Vec::new(), extensions.next().unwrap_or_default().to_vec()).await?;
+        for extended in extensions {
+            written = send(Vec::new(), extended.to_vec()).await?;
+        }
+        for renewals in batches(new, event) {
+            written = send(renewals, Vec::new()).await?;
+        }
+        Ok(written)
+    }
+}
+
+/// The free places of a bundle that a plan has not given away yet.
+pub(super) struct FreePlaces {
+    in_areas: Vec<u32>,
+    taken: BTreeSet<SeatIndex>,
+}
+
+impl FreePlaces {
+    pub fn of(sale: &EventSale) -> Self {
+        let in_areas = sale.area_counts().iter().map(|area| area.available).collect();
+        Self { in_areas, taken: BTreeSet::new() }
+    }
+
+    /// The place must be free in the sale.
+    pub fn take(&mut self, place: TicketPlace) -> Result<(), RenewalObstacle> {
+        let is_left = match place {
+            TicketPlace::Area(area) => {
+                let free = &mut self.in_areas[usize::from(area.0)];
+                free.checked_sub(1).map(|left| *free = left).is_some()
+            }
+            TicketPlace::Seat(seat) => self.taken.insert(seat),
+        };
+        is_left.then_some(()).ok_or(RenewalObstacle::Taken)
+    }
+}
+
+/// The lowest and the highest price of these places.
+pub(super) fn price_range(sale: &EventSale, new: &[Renewal]) -> Option<(Money, Money)> {
+    let money = |amount| Money { amount, currency: sale.terms().currency };
+    let prices = new.iter().map(|renewal| sale.price_of(renewal.place));
+    prices.clone().min().map(money).zip(prices.max().map(money))
 }
 
 /// Finds a place for each ticket that is not renewed yet. A subscriber whose present seat cannot be
@@ -118,21 +165,11 @@ fn assign_places(
     old: &Season,
     people: &People,
 ) -> (BTreeMap<TicketId, TicketPlace>, Vec<SkippedRenewal>) {
-    let mut free_places: Vec<u32> = sale.area_counts().iter().map(|area| area.available).collect();
-    let mut seats = BTreeSet::new();
+    let mut free = FreePlaces::of(sale);
     let mut take_place = |one: &Subscription| {
         people.get(&one.buyer).ok_or(RenewalObstacle::BuyerErased)?;
         let place = sale.place_of(one)?;
-        match place {
-            TicketPlace::Area(area) => {
-                let free = &mut free_places[usize::from(area.0)];
-                *free = free.checked_sub(1).ok_or(RenewalObstacle::Taken)?;
-            }
-            TicketPlace::Seat(seat) => {
-                seats.insert(seat).then_some(()).ok_or(RenewalObstacle::Taken)?
-            }
-        }
-        Ok(place)
+        free.take(place).map(|()| place)
     };
 
     let mut places = BTreeMap::new();
@@ -169,7 +206,7 @@ fn plan(sale: &EventSale, old: Season, people: People) -> RenewalPlan {
         open.extend(is_open.then_some(id));
         let mut is_waiting = is_open;
         if let Some(&place) = places.get(&ticket) {
-            new.push(Renewal { ticket, buyer, receipt, place, has_address });
+            new.push(Renewal { ticket, buyer, receipt, place, has_address, is_listed: None });
             mailed.extend((has_address && !is_open).then_some(id));
             is_waiting = true;
         }
@@ -177,13 +214,11 @@ fn plan(sale: &EventSale, old: Season, people: People) -> RenewalPlan {
     }
     without_address.dedup_by_key(|one| order_of(one.ticket).0);
 
-    let money = |amount| Money { amount, currency: sale.terms().currency };
-    let prices = new.iter().map(|renewal| sale.price_of(renewal.place));
     let still_reserved = open.iter().filter_map(|&id| Some(sale.reservation(id)?.places.len()));
     let result = Renewals {
         reserved: still_reserved.sum::<usize>() + new.len(),
         recipients: mailed.len(),
-        prices: prices.clone().min().map(money).zip(prices.max().map(money)),
+        prices: price_range(sale, &new),
         skipped,
         without_address,
         people,
@@ -191,12 +226,12 @@ fn plan(sale: &EventSale, old: Season, people: People) -> RenewalPlan {
     RenewalPlan { old, new, open, result }
 }
 
-/// Keeps the tickets of an order in one command, so that its e-mail lists them all.
-fn batches(renewals: &[Renewal]) -> Vec<Vec<Renewal>> {
+/// Keeps the places of a reservation in one command, so that its e-mail lists them all.
+fn batches(renewals: &[Renewal], bundle: EventId) -> Vec<Vec<Renewal>> {
     let mut batches: Vec<Vec<Renewal>> = Vec::new();
-    for order in
-        renewals.chunk_by(|left, right| order_of(left.ticket).0 == order_of(right.ticket).0)
-    {
+    let orders =
+        renewals.chunk_by(|left, right| left.reservation(bundle) == right.reservation(bundle));
+    for order in orders.flat_map(|order| order.chunks(RENEWALS_MAX)) {
         match batches.last_mut().filter(|last| last.len() + order.len() <= RENEWALS_MAX) {
             Some(last) => last.extend(order),
             None => batches.push(order.to_vec()),

@@ -27,6 +27,7 @@ use futures::future::try_join_all;
 
 use super::transitions::retry_if_changed;
 use crate::catalog::event_lists::Rank;
+use crate::new_id;
 use crate::service::Service;
 use crate::service::base::access::check_role;
 use crate::service::base::context::linearizable;
@@ -250,6 +251,12 @@ impl Events for Service {
         let store = |write| self.store_cancel_reason(write, id, &reason);
         retry_if_changed(part_of(write, "reason"), store).await?;
         self.move_sale(write, id, SaleAction::Cancel).await
+    }
+
+    async fn keep_names(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<()> {
+        let request = new_id::request(b"names", new_id::entropy(), &[]);
+        let add = |write| self.add_name_question(write, id);
+        retry_if_changed(WriteContext { cx, caller, request }, add).await
     }
 
     async fn count_recipients(

@@ -8,6 +8,7 @@ use boxoffice_api::zones;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::questions::{Per, QUESTIONS_MAX, Question, QuestionId, QuestionKind};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::time::Timestamp;
 
@@ -180,6 +181,35 @@ impl Service {
             self.put_event(write, Event { cancel_reason: reason.into(), ..event }, false).await?;
         }
         Ok(())
+    }
+
+    /// The question is switched off, so buyers are not asked.
+    pub(super) async fn add_name_question(
+        &self,
+        write: WriteContext,
+        id: EventId,
+    ) -> BackendResult<()> {
+        let mut event = self.event_to_manage(linearizable(write.cx), write.caller, id).await?;
+        let takes_import = event.status == EventStatus::Published && event.bundle().is_none();
+        if !takes_import || event.name_question().is_some() {
+            return Ok(());
+        }
+        let is_free = |id: &QuestionId| event.questions().iter().all(|asked| asked.id != *id);
+        let id = (0..QUESTIONS_MAX as u8).map(QuestionId).find(is_free).ok_or_else(|| {
+            let detail = "the event has no room for a question for names: add name:0";
+            invalid("?columns", "too_many", detail)
+        })?;
+        event.questions.get_or_insert_default().push(Question {
+            id,
+            label: "Name".into(),
+            kind: QuestionKind::Name,
+            per: Per::Ticket,
+            choices: Vec::new(),
+            is_required: false,
+            is_active: false,
+            first_label: None,
+        });
+        self.put_event(write, event, false).await.map(drop)
     }
 
     /// Tells the catalog that the sale is cancelled. Returns false if another request has done so.

@@ -278,7 +278,9 @@ impl Service {
                     email.text += &self.other_guest_links(cx, account, event.event.id).await?;
                 }
                 let tickets = match notice.news {
-                    NoticeKind::Ordered(order) | NoticeKind::SeatsChanged(order) => {
+                    NoticeKind::Ordered(order)
+                    | NoticeKind::SeatsChanged(order)
+                    | NoticeKind::Imported(order) => {
                         self.mailed_orders(cx, account, &[order]).await?
                     }
                     NoticeKind::Received(ticket) | NoticeKind::NewCode(ticket) => {

@@ -13,7 +13,7 @@ use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::gates::{DateGate, Gate};
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::model::orders::{
-    DateRefunds, Exchange, Order, Receipt, ShareTotals, order_of,
+    CodeHash, DateRefunds, Exchange, Order, Receipt, ShareTotals, order_of,
 };
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::queue::pack;
@@ -34,7 +34,7 @@ use crate::process::blocking::compute;
 use crate::service::base::reads::read_at;
 use crate::service::base::replies::{
     Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, GroupTakings, KeptList,
-    LoanCounts, MapState, OrderBatch, PendingRefund, SaleFacts, StepOutcome, TicketEpoch,
+    LoanCounts, MapState, OldClaim, OrderBatch, PendingRefund, SaleFacts, StepOutcome, TicketEpoch,
     TypedTicket, WaitlistEntry,
 };
 use crate::service::base::wire::Streamed;
@@ -195,6 +195,26 @@ impl Local<'_> {
             sale.order_ref(order)?.tickets().map(|(id, _)| sale.ticket(id)).collect()
         };
         self.seats(|ledger| ledger.event(event).and_then(of_sale).unwrap_or_default()).await
+    }
+
+    pub async fn old_claims(
+        self,
+        codes: Vec<CodeHash>,
+        event: Option<EventId>,
+    ) -> BackendResult<Read<Vec<OldClaim>>> {
+        let of_sale = |sale: &EventSale| {
+            let claim = codes.iter().find_map(|code| sale.claim_of(*code))?;
+            Some(OldClaim { claim, is_used: sale.entries(claim.ticket) > 0 })
+        };
+        let Some(event) = event else {
+            return self.seats(|ledger| ledger.events().filter_map(of_sale).collect()).await;
+        };
+        let select = |ledger: &SeatLedger| match ledger.event(event) {
+            Some(sale) if sale.has_old_codes() => of_sale(sale).map(|old| vec![old]),
+            _ => Some(Vec::new()),
+        };
+        let found = self.service.find(self.cx, self.service.seats(event)?, select).await?;
+        found.map_or_else(|| self.done(Vec::new()), Ok)
     }
 
     pub async fn gates(self, event: EventId) -> BackendResult<Read<Vec<Gate>>> {

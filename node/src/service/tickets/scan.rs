@@ -108,53 +108,15 @@ impl Gates for Service {
             Some(event) => Some(self.door_event(cx, caller, event, GateAccess::Scan).await?),
             None => None,
         };
-        let claim = self
-            .claim(&input.shown, input.event)
-            .ok_or(Failure::NotAdmitted(ScanReason::BadCode))?;
+        let Some(claim) = self.claim(&input.shown, input.event) else {
+            return Box::pin(self.scan_old_code(cx, caller, &input, named)).await;
+        };
         let door = match named {
             Some(door) if door.view.event.id == claim.event => door,
             Some(door) => return Err(self.wrong_event(&door, claim.event)),
             None => self.door_of_ticket(cx, caller, &input, claim.event).await?,
         };
-        let ScanInput { gate, nonce, direction, shown, .. } = input;
-        let made = GateScan {
-            door: &door,
-            gate: &gate,
-            nonce: &nonce,
-            direction,
-            shown: &shown,
-            claim: Some(claim),
-            offline_at: None,
-        };
-        let action = TicketAction::Scan(made.scan(self.clock()));
-        let applied = match self.ticket_write(cx, claim.event, made.request(), action).await {
-            Ok(applied) => applied,
-            Err(failure) => return Err(self.with_right_gates(cx, &door, claim, failure).await),
-        };
-        let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else {
-            return Err(applied.failure());
-        };
-
-        // The seat and the type of an issued ticket never change, so this replica is good enough
-        // even if it is slightly behind.
-        let TypedTicket { ticket, ticket_type } = self
-            .ask_event(cx, claim.event)
-            .ticket(claim.event, claim.ticket)
-            .await?
-            .value
-            .ok_or(Failure::Unknown)?;
-        let ticket_type = self.type_at_gate(&ticket).or(ticket_type);
-        let name = self.name_on_ticket(in_a_hurry(cx), &door.view.event, &ticket);
-        let (name, initials) = futures::future::join(name, self.initials(cx, user)).await;
-        Ok(applied.written(ScanView {
-            ticket,
-            ticket_type,
-            initials,
-            name,
-            direction,
-            entries,
-            at,
-        }))
+        self.scan_claim(cx, GateScan::online(&door, &input, claim), claim).await
     }
 
     /// Scans of the same ticket are written in order; others are written concurrently.
@@ -167,8 +129,11 @@ impl Gates for Service {
         scans: Vec<OfflineScan>,
     ) -> BackendResult<Written<Vec<Uploaded>>> {
         let door = self.door_event(cx, caller, event, GateAccess::Upload).await?;
-        let claims: Vec<Option<Claim>> =
-            scans.iter().map(|scan| self.claim(&scan.shown, Some(event))).collect();
+        let claims = scans.iter().map(async |scan| match self.claim(&scan.shown, Some(event)) {
+            None => self.old_claim_at(cx, &scan.shown, event).await,
+            ours => Ok(ours),
+        });
+        let claims = futures::future::try_join_all(claims).await?;
         let mut uploaded = Vec::with_capacity(scans.len());
         let mut last: Option<(Revision, bool)> = None;
         while uploaded.len() < scans.len() {
@@ -247,6 +212,7 @@ impl Gates for Service {
             dead: sale.dead_codes(),
             gates: DateGate::all(sale.gates(), &series_gates),
             sections: places_by_section(sale.plan_index()),
+            has_old_codes: sale.has_old_codes(),
         }))
     }
 
@@ -307,6 +273,45 @@ impl Gates for Service {
 }
 
 impl Service {
+    /// Writes an online scan.
+    pub(super) async fn scan_claim(
+        &self,
+        cx: Context,
+        made: GateScan<'_>,
+        claim: Claim,
+    ) -> BackendResult<Written<ScanView>> {
+        let GateScan { door, direction, .. } = made;
+        let action = TicketAction::Scan(made.scan(self.clock()));
+        let applied = match self.ticket_write(cx, claim.event, made.request(), action).await {
+            Ok(applied) => applied,
+            Err(failure) => return Err(self.with_right_gates(cx, door, claim, failure).await),
+        };
+        let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else {
+            return Err(applied.failure());
+        };
+
+        // The seat and the type of an issued ticket never change, so this replica is good enough
+        // even if it is slightly behind.
+        let TypedTicket { ticket, ticket_type } = self
+            .ask_event(cx, claim.event)
+            .ticket(claim.event, claim.ticket)
+            .await?
+            .value
+            .ok_or(Failure::Unknown)?;
+        let ticket_type = self.type_at_gate(&ticket).or(ticket_type);
+        let name = self.name_on_ticket(in_a_hurry(cx), &door.view.event, &ticket);
+        let (name, initials) = futures::future::join(name, self.initials(cx, user)).await;
+        Ok(applied.written(ScanView {
+            ticket,
+            ticket_type,
+            initials,
+            name,
+            direction,
+            entries,
+            at,
+        }))
+    }
+
     /// What a gate was shown; `None` for a code that is not valid. A ticket from the door list
     /// belongs to the gate's event.
     fn claim(&self, shown: &ScanMethod, event: Option<EventId>) -> Option<Claim> {
@@ -321,7 +326,7 @@ impl Service {
 
     /// A scan that names no event counts for the ticket's event, if the caller may scan there. The
     /// gate of a series admits only its current dates, but lets everybody leave.
-    async fn door_of_ticket(
+    pub(super) async fn door_of_ticket(
         &self,
         cx: Context,
         caller: Caller,
@@ -347,7 +352,7 @@ impl Service {
     }
 
     /// The refusal of a ticket for `event`. It has the date, if that is one of the gate's series.
-    fn wrong_event(&self, door: &DoorEvent, event: EventId) -> Failure {
+    pub(super) fn wrong_event(&self, door: &DoorEvent, event: EventId) -> Failure {
         let catalog = self.replicas.catalog.read();
         let series = door.view.event.series.as_deref();
         let dates = series.map(|key| catalog.series_dates(key)).unwrap_or_default();
@@ -418,7 +423,7 @@ impl Service {
 }
 
 /// A scan by a gate.
-struct GateScan<'a> {
+pub(super) struct GateScan<'a> {
     door: &'a DoorEvent,
     gate: &'a str,
     nonce: &'a str,
@@ -428,10 +433,23 @@ struct GateScan<'a> {
     offline_at: Option<Timestamp>,
 }
 
-impl GateScan<'_> {
+impl<'a> GateScan<'a> {
+    pub fn online(door: &'a DoorEvent, input: &'a ScanInput, claim: Claim) -> Self {
+        let ScanInput { gate, nonce, direction, shown, .. } = input;
+        Self {
+            door,
+            gate,
+            nonce,
+            direction: *direction,
+            shown,
+            claim: Some(claim),
+            offline_at: None,
+        }
+    }
+
     /// The same for every retry of this scan, on any node. Another code with the same nonce gives
     /// the same id with another fingerprint, which the ledger refuses.
-    fn request(&self) -> Request {
+    pub fn request(&self) -> Request {
         let kind: &[u8] = if self.offline_at.is_some() { b"offline" } else { b"online" };
         let id = self.hash(&[kind, self.gate.as_bytes(), self.nonce.as_bytes()]);
         let claim = self.claim.map_or((0, 0), |claim| (claim.ticket.0, claim.epoch));

@@ -55,7 +55,7 @@ const NOT_FOR_STRANGERS: [&str; 4] = [
      own-offer-expired seats-held seats-revoked waitlist-ended all-received all-given \
      all-own-offer-expired offer-made-by-link",
     "email-change-asked account-erased key-created factor-set factor-removed access-ended \
-     guest-claimed",
+     guest-claimed imported",
     "webhook-disabled incident incident-refund incident-inquiry incident-closed incident-disputed \
      incident-lost incident-won incident-exchange incident-refund-disputed only-lent-left",
 ];

@@ -13,7 +13,7 @@ use boxoffice_search::{NameQuery, letters};
 const FILLERS: [&str; 2] = ["row", "seat"];
 
 pub struct Matcher {
-    /// As it was typed, for the provider's ids.
+    /// As it was typed, for the provider's ids and the numbers of imported orders.
     text: String,
     users: HashSet<UserId>,
     receipt: Option<Receipt>,
@@ -98,6 +98,7 @@ impl Matcher {
             || self.order == Some(order.id)
             || order.bundle.as_ref().is_some_and(|origin| self.bundle_order == Some(origin.order))
             || self.receipt == Some(order.buyers_receipt())
+            || order.import.as_ref().is_some_and(|old| old.number.eq_ignore_ascii_case(&self.text))
             || order.attempts.iter().any(|attempt| *attempt.reference == *self.text)
     }
 }

@@ -1,0 +1,324 @@
+//! Imports the tickets that another system has sold, and what staff do with them afterwards.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::extract::State;
+use boxoffice_import::sold::{self, Choices, FILE_BYTES_MAX, Note, Orders, Product, Target};
+use boxoffice_ledger::ids::EventId;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::backend::{
+    Caller, Context, ImportCounts, ImportReport, ImportedBuyers, MissingTicket, OrderImport,
+    WriteContext,
+};
+use crate::endpoint::extract::{Linearizable, Number, Path, Query};
+use crate::endpoint::list_file::{self, FileMessageOut, LISTED_MAX, ListFile, SkippedEntryOut};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::step_up::StepUp;
+use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
+use crate::http::error::Code::WrongState;
+use crate::http::error::HttpProblem;
+use crate::http::json::{MoneyOut, money};
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/order-list", COORDINATOR, EVENTS, preview)
+        .no_idempotency_key()
+        .body_max(FILE_BYTES_MAX)
+        .body_kind(BodyKind::Csv)
+        .summary("previewOrderList", "Show how a file of sold tickets is read")
+        .description("For choosing the columns and the event of POST /event/{id}/order/import.")
+        .response(200, "The columns and events of the file. Nothing is stored.");
+    routes
+        .post("/event/{id}/order/import", COORDINATOR, EVENTS, import)
+        .step_up(StepUp::Always)
+        .no_idempotency_key()
+        .body_max(FILE_BYTES_MAX)
+        .body_kind(BodyKind::Csv)
+        .summary("importOrders", "Import the tickets that another system has sold")
+        .description(
+            "The body is a CSV file with one row for each ticket: pretix's order positions, or \
+             the `tickets.csv` of an export. It is a dry run unless you send `dry_run=false`. The \
+             event must be published, but its sale need not be open. No e-mail is sent.\n\n\
+             A ticket is identified by its old order number and position, so a repeat changes \
+             only what has changed in the file. A request that fails may have imported a part: \
+             send it again.",
+        )
+        .response(200, "What is imported, and what is not.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
+    routes
+        .get("/event/{id}/order/import/mail", COORDINATOR, EVENTS, count_buyers)
+        .summary("countImportedBuyers", "Ask how many buyers of imported tickets would be mailed")
+        .response(200, "The result of a POST at this moment.")
+        .read();
+    routes
+        .post("/event/{id}/order/import/mail", COORDINATOR, EVENTS, mail)
+        .summary("mailImportedTickets", "Mail the buyers of imported orders their tickets")
+        .description("Their old codes stay valid. Each request mails all of them.")
+        .response(200, "The e-mails are queued.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
+    routes
+        .post("/event/{id}/order/import/paid", COORDINATOR, EVENTS, record_paid)
+        .summary("recordImportedDebtsPaid", "Record that all imported debts are paid")
+        .description(
+            "Send it once you have refunded the buyers of a cancelled event in the other system. \
+             No money moves here. Each buyer is told by e-mail.",
+        )
+        .response(200, "The debts that this request has closed.")
+        .header("Boxoffice-Revision", true);
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct FileQuery {
+    /// Assigns fields to columns, from 1, as in `order:1,price:7,name:0`. 0 is no column. Other
+    /// fields keep the column of their heading. The fields are order, position, status, email,
+    /// buyer, holder, name, product, variation, ticket_type, price, currency, code, old_code_hash,
+    /// section, row, seat, add_on, blocked, language and quantity.
+    columns: Option<String>,
+    /// The column that tells events apart, from 1; 0 if all rows are of one event.
+    event_column: Option<Number<u32>>,
+    /// The text in that column of the rows to import. It is required if the file has several.
+    event_value: Option<String>,
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct ImportQuery {
+    /// A JSON object that gives products without seats their area, or null if they admit nobody,
+    /// as in `{"Early bird": "Floor", "Parking": null}`.
+    products: Option<String>,
+    /// Default: true.
+    dry_run: Option<bool>,
+    /// The `missing_count` of the dry run, to void those tickets and release those pending orders.
+    /// If more are missing by now, nothing is imported.
+    void_missing: Option<Number<u32>>,
+}
+
+impl FileQuery {
+    fn choices(self, products: Option<&str>) -> HttpResult<Choices> {
+        let products = products.map(serde_json::from_str).transpose().map_err(|_invalid| {
+            let detail = "must be a JSON object whose values are names of areas, or null";
+            HttpProblem::field("?products", "invalid", detail)
+        })?;
+        Ok(Choices {
+            columns: list_file::columns(self.columns.as_deref())?,
+            event_column: self.event_column.map(|column| (column.0 as usize).checked_sub(1)),
+            event_value: self.event_value,
+            products: products.unwrap_or_default(),
+        })
+    }
+}
+
+async fn preview(Query(query): Query<FileQuery>, body: ListFile) -> JsonResult<OrderListOut> {
+    let choices = query.choices(None)?;
+    let list = body.parse(move |file| Ok(sold::read(file, choices)?.preview())).await?;
+    let headings = list.headings.into_iter();
+    Ok(JsonResponse::new(OrderListOut {
+        object: "order_list",
+        rows: list.rows,
+        headings: headings.map(|(heading, example)| HeadingOut { heading, example }).collect(),
+        columns: list.columns.into_iter().map(|(field, at)| (field.into(), at + 1)).collect(),
+        event_column: list.event_column.map(|at| at + 1),
+        events: (list.events.into_iter().take(LISTED_MAX))
+            .map(|(value, rows)| ListedEventOut { value, rows })
+            .collect(),
+        warnings: list.warnings.iter().map(FileMessageOut::new).collect(),
+    }))
+}
+
+async fn import(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(id): Path<EventId>,
+    (Query(file), Query(query)): (Query<FileQuery>, Query<ImportQuery>),
+    body: ListFile,
+) -> JsonResult<OrderImportOut> {
+    let choices = file.choices(query.products.as_deref())?;
+    let is_dry_run = query.dry_run != Some(false);
+    let event = app.backend.event(cx, Some(caller), id).await?.value.event;
+    let layout = app.price_lists.layout(&*app.backend, cx, event.plan).await?;
+    let (currency, target) = (event.terms.currency, Arc::clone(&event));
+    let read = body.parse(move |file| {
+        let ticket_types = &target.terms.ticket_types;
+        sold::read(file, choices)?.orders(Target { plan: layout.plan(), ticket_types, currency })
+    });
+    let Orders { rows, orders, products, mut skipped, mut warnings } = read.await?;
+
+    let mut tickets = orders.iter().flat_map(|order| &order.paid);
+    if !is_dry_run && tickets.any(|ticket| !ticket.name.is_empty()) {
+        app.backend.keep_names(cx.renewed(), caller, id).await?;
+    }
+    let void_missing = query.void_missing.map(|most| most.0 as usize);
+    let import = OrderImport { orders, is_dry_run, void_missing };
+    let done = app.backend.import_orders(cx.renewed(), caller, id, import).await?;
+
+    let ImportReport { counts, paid, missing, .. } = &done.value;
+    skipped.extend_from_slice(&done.value.skipped);
+    warnings.extend_from_slice(&done.value.warnings);
+    let out = OrderImportOut {
+        object: "order_import",
+        dry_run: is_dry_run,
+        rows,
+        counts: *counts,
+        paid: money(*paid, currency),
+        products: products.into_iter().take(LISTED_MAX).map(ProductOut::new).collect(),
+        skipped_count: skipped.len(),
+        skipped: NoteOut::first_of(skipped),
+        warning_count: warnings.len(),
+        warnings: NoteOut::first_of(warnings),
+        missing_count: missing.len(),
+        missing: missing.iter().take(LISTED_MAX).cloned().collect(),
+    };
+    Ok(JsonResponse::read(&done, out))
+}
+
+async fn count_buyers(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(event): Path<EventId>,
+) -> JsonResult<ImportMailOut> {
+    let found = app.backend.imported_buyers(cx, caller, event).await?;
+    Ok(JsonResponse::read(&found, ImportMailOut { object: "import_mail", buyers: found.value }))
+}
+
+async fn mail(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+) -> JsonResult<ImportMailOut> {
+    let done = app.backend.mail_imported(write, event).await?;
+    Ok(JsonResponse::written(&done, ImportMailOut { object: "import_mail", buyers: done.value }))
+}
+
+async fn record_paid(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+) -> JsonResult<ImportPaidOut> {
+    let done = app.backend.record_imported_paid(write, event).await?;
+    let (orders, sum) = done.value;
+    let amount = money(sum.amount, sum.currency);
+    Ok(JsonResponse::written(&done, ImportPaidOut { object: "import_paid", orders, amount }))
+}
+
+/// How a file of sold tickets is read.
+#[derive(Serialize, JsonSchema)]
+struct OrderListOut {
+    #[schemars(extend("const" = "order_list"))]
+    object: &'static str,
+    /// The number of rows below the header.
+    rows: usize,
+    headings: Vec<HeadingOut>,
+    /// The column of each field that has one, from 1.
+    columns: BTreeMap<&'static str, usize>,
+    /// The column that tells events apart, from 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event_column: Option<usize>,
+    /// The first 1,000 texts in that column.
+    events: Vec<ListedEventOut>,
+    warnings: Vec<FileMessageOut>,
+}
+
+/// A column of a file.
+#[derive(Serialize, JsonSchema)]
+struct HeadingOut {
+    heading: String,
+    /// Its first text.
+    example: String,
+}
+
+/// One of the events in a file.
+#[derive(Serialize, JsonSchema)]
+struct ListedEventOut {
+    /// Send it as `event_value`.
+    value: String,
+    rows: usize,
+}
+
+/// What an import has done, or would do. Each list has at most 1,000 entries.
+#[derive(Serialize, JsonSchema)]
+struct OrderImportOut {
+    #[schemars(extend("const" = "order_import"))]
+    object: &'static str,
+    dry_run: bool,
+    /// The rows of this event.
+    rows: usize,
+    #[serde(flatten)]
+    counts: ImportCounts,
+    /// What the added tickets have cost.
+    paid: MoneyOut,
+    /// The products that have rows without a seat.
+    products: Vec<ProductOut>,
+    skipped_count: usize,
+    /// Rows that give no ticket, and changes that are not applied.
+    skipped: Vec<NoteOut>,
+    warning_count: usize,
+    warnings: Vec<NoteOut>,
+    missing_count: usize,
+    /// What earlier imports have brought, and the file lacks. It stays without `void_missing`.
+    missing: Vec<MissingTicket>,
+}
+
+/// A product of the other system. If it has no area but admits, choose one with `products`.
+#[derive(Serialize, JsonSchema)]
+struct ProductOut {
+    name: String,
+    rows: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    area: Option<String>,
+    admits_nobody: bool,
+}
+
+impl ProductOut {
+    fn new(Product { name, rows, area, admits_nobody }: Product) -> Self {
+        Self { name, rows, area, admits_nobody }
+    }
+}
+
+/// A message about an order of a file.
+#[derive(Serialize, JsonSchema)]
+struct NoteOut {
+    /// Its number in the other system; empty if the message is about the whole file.
+    order: String,
+    #[serde(flatten)]
+    entry: SkippedEntryOut,
+}
+
+impl NoteOut {
+    /// Faults come first, because an ordinary file may have thousands of cancelled rows.
+    fn first_of(mut notes: Vec<Note>) -> Vec<Self> {
+        let mut counts = BTreeMap::<&str, usize>::new();
+        notes.iter().for_each(|note| *counts.entry(note.message.reason.into()).or_default() += 1);
+        notes.sort_by_cached_key(|Note { message, .. }| {
+            let reason = <&str>::from(message.reason);
+            (counts[reason], reason, message.line)
+        });
+        let out =
+            |note: Note| Self { entry: SkippedEntryOut::new(&note.message), order: note.order };
+        notes.into_iter().take(LISTED_MAX).map(out).collect()
+    }
+}
+
+/// The buyers of an event's valid imported tickets.
+#[derive(Serialize, JsonSchema)]
+struct ImportMailOut {
+    #[schemars(extend("const" = "import_mail"))]
+    object: &'static str,
+    #[serde(flatten)]
+    buyers: ImportedBuyers,
+}
+
+/// The debts of imported orders that are recorded as paid.
+#[derive(Serialize, JsonSchema)]
+struct ImportPaidOut {
+    #[schemars(extend("const" = "import_paid"))]
+    object: &'static str,
+    orders: usize,
+    amount: MoneyOut,
+}

@@ -1,0 +1,209 @@
+//! Compares a file with the tickets of earlier imports, and words the result by the file's lines.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use boxoffice_api::backend::{ImportReport, MissingTicket, People};
+use boxoffice_import::message::{Message, Reason};
+use boxoffice_import::sold::{Note, SoldOrder, SoldTicket};
+use boxoffice_ledger::ids::{TicketId, UserId};
+use boxoffice_ledger::model::orders::{
+    ImportObstacle, ImportResult, ListedOrder, ListedTicket, Order, order_of,
+};
+use boxoffice_ledger::money::Money;
+use boxoffice_ledger::seats::EventSale;
+
+/// A file, and the sale as it was before its import.
+pub(super) struct Comparison {
+    pub sale: Arc<EventSale>,
+    pub file: Vec<SoldOrder>,
+}
+
+impl Comparison {
+    /// The paid rows that have a ticket.
+    pub fn known(&self) -> impl Iterator<Item = (&SoldOrder, &SoldTicket, &Order, TicketId)> {
+        self.file.iter().flat_map(|sold| {
+            sold.paid.iter().filter_map(move |row| {
+                let (order, ticket) = known_ticket(&self.sale, &sold.number, row.position)?;
+                Some((sold, row, order, ticket))
+            })
+        })
+    }
+
+    /// The valid imported tickets and the pending orders for which the file has no row.
+    pub fn missing(&self) -> Vec<MissingTicket> {
+        let file = self.by_number();
+        let mut missing = Vec::new();
+        for order in self.sale.orders() {
+            let Some(import) = &order.import else { continue };
+            let positions = file.get(&*import.number).map(|sold| {
+                let others = sold.unpaid.iter().chain(&sold.left_out).copied();
+                BTreeSet::from_iter(sold.paid.iter().map(|row| row.position).chain(others))
+            });
+            for (_, ticket, old) in order.old_tickets() {
+                if !ticket.void && positions.as_ref().is_none_or(|all| !all.contains(&old.position))
+                {
+                    missing.push(MissingTicket {
+                        order: import.number.to_string(),
+                        position: Some(old.position),
+                        place: self.sale.label(ticket.place),
+                    });
+                }
+            }
+        }
+        for pending in self.sale.pending_imports() {
+            let place = pending.places.first().map(|place| self.sale.label(*place));
+            if let Some(place) = place.filter(|_| !file.contains_key(pending.name.as_str())) {
+                missing.push(MissingTicket { order: pending.name.clone(), position: None, place });
+            }
+        }
+        missing
+    }
+
+    /// The orders for the ledger. `buyers` has one for each paid row, and `dropped` counts as
+    /// cancelled.
+    pub fn listed(&self, buyers: &[UserId], dropped: &[MissingTicket]) -> Vec<ListedOrder> {
+        let mut unlisted = BTreeMap::<&str, Vec<u32>>::new();
+        for one in dropped {
+            unlisted.entry(&one.order).or_default().extend(one.position);
+        }
+        let mut buyers = buyers.iter();
+        let mut orders = Vec::from_iter(self.file.iter().map(|sold| {
+            let paid = sold.paid.iter().zip(&mut buyers).map(|(row, &buyer)| ListedTicket {
+                position: row.position,
+                buyer,
+                place: row.place,
+                price: row.price,
+                ticket_type: row.ticket_type,
+                codes: row.codes.clone(),
+            });
+            let missing = unlisted.remove(sold.number.as_str()).unwrap_or_default();
+            ListedOrder {
+                number: sold.number.clone(),
+                paid: paid.collect(),
+                unpaid: [&sold.unpaid[..], &missing].concat(),
+                pending: sold.pending.clone(),
+            }
+        }));
+        orders.extend(unlisted.into_iter().map(|(number, unpaid)| ListedOrder {
+            number: number.into(),
+            unpaid,
+            ..ListedOrder::default()
+        }));
+        orders
+    }
+
+    /// The differences that no import applies. `people` has the buyers of [`Self::known`].
+    pub fn warnings(&self, people: &People) -> Vec<Note> {
+        let amount = |amount| Money { amount, currency: self.sale.terms().currency }.to_string();
+        let mut warnings = Vec::new();
+        for (sold, row, order, id) in self.known() {
+            let mut warn = |message: Message| warnings.push(note(sold, message.at(row.line)));
+            let ticket = &order.tickets[usize::from(order_of(id).1)];
+            if ticket.price != row.price && !ticket.void {
+                let differs = Message::new(Reason::PriceDiffers).value(&amount(row.price));
+                warn(differs.other(amount(ticket.price)));
+            }
+            let email = &row.buyer.email;
+            if !email.is_empty() && people.get(&order.user).is_some_and(|one| one.email != *email) {
+                warn(Message::new(Reason::BuyerDiffers).value(email));
+            }
+        }
+        warnings
+    }
+
+    /// Adds what the commands have done. `renamed` are the known tickets that get another name.
+    pub fn add_results(
+        &self,
+        report: &mut ImportReport,
+        batches: &[Vec<ListedOrder>],
+        results: &[ImportResult],
+        mut renamed: BTreeSet<TicketId>,
+    ) {
+        let file = self.by_number();
+        for (orders, result) in batches.iter().zip(results) {
+            let counts = &mut report.counts;
+            counts.orders += result.orders;
+            counts.added += result.added;
+            counts.changed += result.changed;
+            counts.voided += result.voided;
+            counts.reserved += result.reserved;
+            counts.released += result.released;
+
+            let mut refused = BTreeSet::new();
+            for &(index, position, obstacle) in &result.obstacles {
+                let sold = orders.get(index as usize).and_then(|one| file.get(&*one.number));
+                report.skipped.extend(sold.map(|sold| self.obstacle(sold, position, obstacle)));
+                if matches!(obstacle, ImportObstacle::PlaceTaken | ImportObstacle::CodeTaken) {
+                    refused.insert(index);
+                }
+            }
+            for (index, order) in (0..).zip(orders) {
+                if !refused.contains(&index) {
+                    report.paid += self.sale.new_tickets(order).map(|row| row.price).sum::<u64>();
+                }
+                report.warnings.extend(self.risky_voids(order));
+                for row in &order.paid {
+                    let known = known_ticket(&self.sale, &order.number, row.position);
+                    let differs = |(order, id): &(&Order, TicketId)| {
+                        order.old_ticket(*id).is_some_and(|old| old.differs_from(row))
+                    };
+                    known.filter(differs).map(|(_, id)| renamed.remove(&id));
+                }
+            }
+        }
+        report.counts.changed += renamed.len() as u32;
+        report.counts.unchanged =
+            (self.known().count() as u32).saturating_sub(report.counts.changed);
+    }
+
+    fn obstacle(&self, sold: &SoldOrder, position: u32, obstacle: ImportObstacle) -> Note {
+        let reason = match obstacle {
+            ImportObstacle::PlaceTaken => Reason::PlaceTaken,
+            ImportObstacle::CodeTaken => Reason::CodeTaken,
+            ImportObstacle::NewPlaceTaken => Reason::NewPlaceTaken,
+            ImportObstacle::NewCodeTaken => Reason::NewCodeTaken,
+            ImportObstacle::ChangedHere => Reason::ChangedHere,
+            ImportObstacle::PendingTaken => Reason::PendingTaken,
+        };
+        let mut rows = sold.paid.iter().filter(|_| reason != Reason::PendingTaken);
+        let (line, places) = match rows.find(|row| row.position == position) {
+            Some(row) => (row.line, vec![row.place]),
+            None => (sold.line, sold.pending.clone()),
+        };
+        let mut labels = Vec::from_iter(places.into_iter().map(|place| self.sale.label(place)));
+        labels.dedup();
+        note(sold, Message::new(reason).at(line).value(&labels.join(", ")))
+    }
+
+    /// Names the tickets that an order voids, although they were used or changed here.
+    fn risky_voids(&self, listed: &ListedOrder) -> impl Iterator<Item = Note> {
+        listed.unpaid.iter().filter_map(|&position| {
+            let (order, id) = known_ticket(&self.sale, &listed.number, position)?;
+            let ticket = &order.tickets[usize::from(order_of(id).1)];
+            (!ticket.void && self.sale.was_changed_here(id)).then(|| Note {
+                order: listed.number.clone(),
+                message: Message::new(Reason::VoidedThoughChanged)
+                    .value(&self.sale.label(ticket.place)),
+            })
+        })
+    }
+
+    fn by_number(&self) -> BTreeMap<&str, &SoldOrder> {
+        self.file.iter().map(|sold| (sold.number.as_str(), sold)).collect()
+    }
+}
+
+fn note(sold: &SoldOrder, message: Message) -> Note {
+    Note { order: sold.number.clone(), message }
+}
+
+/// The ticket that an earlier import has made of a row, with its order.
+pub(super) fn known_ticket<'a>(
+    sale: &'a EventSale,
+    number: &str,
+    position: u32,
+) -> Option<(&'a Order, TicketId)> {
+    let ticket = sale.imported_ticket(number, position)?;
+    Some((sale.order_ref(order_of(ticket).0)?, ticket))
+}

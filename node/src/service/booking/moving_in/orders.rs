@@ -1,0 +1,156 @@
+//! Imports the orders of a file: first their guests, then the orders, and then the names. A dry run
+//! applies the same commands to a copy of the sale.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use boxoffice_api::backend::{
+    BackendResult, Context, Failure, ImportReport, OrderImport, Read, Revision, WriteContext,
+};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::command::{EventStatus, ImportAction, SeatCommand};
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::model::orders::{ImportResult, ListedOrder};
+use boxoffice_ledger::model::questions::QuestionId;
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::seats::SeatLedger;
+
+use super::comparison::{Comparison, known_ticket};
+use super::names;
+use crate::new_id;
+use crate::service::Service;
+use crate::service::base::writes::{audited, refused};
+
+/// The commands after which an import waits for its deliveries, because those of other events
+/// stand in the same line.
+const BATCHES_AHEAD_MAX: usize = 10;
+
+impl Service {
+    pub(super) async fn import_sold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        OrderImport { orders: file, is_dry_run, void_missing }: OrderImport,
+    ) -> BackendResult<Read<ImportReport>> {
+        let cx = write.cx;
+        let known = self.event_to_manage(cx, write.caller, event).await?;
+        if known.status == EventStatus::Draft {
+            let detail = "a draft takes no import: publish it without opening its sale".into();
+            let revision = self.fresh(cx, CATALOG).await?.0;
+            return refused(Rejection::WrongState { detail }, revision, false);
+        }
+        let Read { value: sale, mut revision, age_ms } = self.frozen_sale(cx, event).await?;
+        sale.check_takes_import().map_err(|refusal| Failure::Rejected(refusal, revision))?;
+
+        let before = Arc::new(Comparison { sale, file });
+        let (mut report, renamed) =
+            self.report_on_known(cx, &before, known.name_question()).await?;
+        if void_missing.is_some_and(|most| report.missing.len() > most) {
+            let count = report.missing.len();
+            let detail = format!("the file lacks {count} tickets by now: repeat the dry run");
+            return refused(Rejection::WrongState { detail }, revision, false);
+        }
+        let dropped = void_missing.map(|_| report.missing.clone()).unwrap_or_default();
+        let buyers = self.buyers_of(cx, &before, is_dry_run).await?;
+        let plan = Arc::clone(&before);
+        let batches = move || plan.sale.import_batches(plan.listed(&buyers, &dropped));
+        let batches = Arc::new(self.scan_sale(cx.renewed(), batches).await?);
+
+        let results = if is_dry_run {
+            let (sale, batches) = (Arc::clone(&before.sale), Arc::clone(&batches));
+            let now = self.times(self.event_group(event));
+            let tried =
+                self.scan_sale(cx.renewed(), move || sale.try_import(&batches, now)).await?;
+            tried.map_err(|refusal| Failure::Rejected(refusal, revision))?
+        } else {
+            let results = self.write_batches(write, event, &batches, &mut revision).await?;
+            if let Some(question) = known.name_question() {
+                let sale = self.frozen_sale(cx.renewed(), event).await?.value;
+                let plan = Arc::clone(&before);
+                let sets = move || names::listed(&sale, question, &plan.file);
+                self.store_names(cx, self.scan_sale(cx.renewed(), sets).await?).await?;
+            }
+            results
+        };
+        let finish = move || {
+            before.add_results(&mut report, &batches, &results, renamed);
+            report
+        };
+        Ok(Read { value: self.scan_sale(cx.renewed(), finish).await?, revision, age_ms })
+    }
+
+    /// The missing tickets and the warnings, and the tickets that get another name.
+    async fn report_on_known(
+        &self,
+        cx: Context,
+        before: &Arc<Comparison>,
+        question: Option<QuestionId>,
+    ) -> BackendResult<(ImportReport, BTreeSet<TicketId>)> {
+        let plan = Arc::clone(before);
+        let compare = move || {
+            let sets = question.map(|question| names::listed(&plan.sale, question, &plan.file));
+            let buyers = BTreeSet::from_iter(plan.known().map(|(_, _, order, _)| order.user));
+            (plan.missing(), sets.unwrap_or_default(), buyers)
+        };
+        let (missing, sets, buyers) = self.scan_sale(cx, compare).await?;
+        let renamed = self.renamed_tickets(cx, sets).await?;
+        let people = self.current_people(cx.renewed(), buyers.into_iter().collect()).await?;
+        let plan = Arc::clone(before);
+        let warnings = self.scan_sale(cx.renewed(), move || plan.warnings(&people)).await?;
+        Ok((ImportReport { missing, warnings, ..ImportReport::default() }, renamed))
+    }
+
+    /// The buyer of each paid row, in the order of the file. A dry run creates none.
+    async fn buyers_of(
+        &self,
+        cx: Context,
+        Comparison { sale, file }: &Comparison,
+        is_dry_run: bool,
+    ) -> BackendResult<Vec<UserId>> {
+        let mut new = BTreeMap::new();
+        let mut buyers = Vec::new();
+        for order in file {
+            for row in &order.paid {
+                let known = known_ticket(sale, &order.number, row.position);
+                buyers.push(known.map(|(order, _)| order.user).ok_or_else(|| {
+                    let key = self.guest_key(sale.id(), &order.number, &row.buyer);
+                    new.entry(key).or_insert(&row.buyer);
+                    key
+                }));
+            }
+            tokio::task::consume_budget().await;
+        }
+        let guests = if is_dry_run { BTreeMap::new() } else { self.open_guests(cx, new).await? };
+        let guest = |key| guests.get(&key).copied().unwrap_or(key);
+        Ok(buyers.into_iter().map(|known| known.unwrap_or_else(guest)).collect())
+    }
+
+    async fn write_batches(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        batches: &[Vec<ListedOrder>],
+        revision: &mut Revision,
+    ) -> BackendResult<Vec<ImportResult>> {
+        let mut results = Vec::new();
+        for run in batches.chunks(BATCHES_AHEAD_MAX) {
+            for orders in run {
+                let WriteContext { cx, caller, .. } = write.renewed();
+                let seed = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
+                let action =
+                    ImportAction::Orders { staff: caller.user, seed, orders: orders.clone() };
+                let command = audited(cx, caller, SeatCommand::Import { event, action });
+                let group = self.event_group(event);
+                let applied =
+                    self.write::<SeatLedger>(cx, group, &SeatCommand::Audited(command)).await?;
+                let SeatOutcome::Imported(result) = &applied.outcome else {
+                    return Err(applied.failure());
+                };
+                results.push(result.clone());
+                *revision = applied.revision;
+            }
+            self.ask_event(write.renewed().cx, event).await_deliveries().await?;
+        }
+        Ok(results)
+    }
+}

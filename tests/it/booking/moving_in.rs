@@ -1,0 +1,249 @@
+//! A house imports what another system has sold. These tests cover the wiring between the file,
+//! the groups, the gate and the e-mails. The rules are in the ledger's tables.
+
+use std::fmt::Write;
+
+use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_ledger::command::Role;
+use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
+use boxoffice_tests::people::{self, new_email};
+use boxoffice_tests::shop::{self, Terms, eventually, id};
+use serde_json::{Value, json};
+
+use crate::bundles::Season;
+use crate::shared::{buyer, cluster, coordinator, own_cluster};
+use crate::tickets::scan::{SOON, at_second, refused, scan_body};
+
+const HEADER: &str = "order,position,status,email,name,row,seat,price,code\n";
+
+pub async fn send_list(staff: &Client, path: &str, file: &str) -> reqwest::Result<Reply> {
+    let request = staff.request("POST", path).header("content-type", "text/csv");
+    staff.send(request.body(file.to_owned())).await
+}
+
+async fn import(staff: &Client, event: &str, query: &str, rows: &str) -> Reply {
+    let path = format!("/event/{event}/order/import?{query}");
+    send_list(staff, &path, &format!("{HEADER}{rows}")).await.expect("a response")
+}
+
+/// An event for 44 euros whose doors are open.
+async fn tonight(staff: &Client, seats: u32, mut more: Value) -> String {
+    more["starts_at"] = more["starts_at"].as_str().map_or(at_second(SOON), String::from).into();
+    shop::put_on_sale(staff, &Terms { more, ..Terms::free(seats).priced(4_400) }).await
+}
+
+async fn scan(staff: &Client, event: Option<&str>, nonce: &str, code: &str) -> Reply {
+    let mut body = json!({"code": code, "gate": "North", "nonce": nonce});
+    event.into_iter().for_each(|event| body["event"] = event.into());
+    scan_body(staff, &body).await
+}
+
+fn counts(report: &Value) -> [u64; 5] {
+    ["added", "changed", "unchanged", "voided", "missing_count"]
+        .map(|name| report[name].as_u64().unwrap_or_else(|| panic!("{name} in {report}")))
+}
+
+async fn orders(staff: &Client, event: &str, text: &str) -> Vec<Value> {
+    let found = staff.get(&format!("/event/{event}/order?q={text}")).await.expect(200);
+    found["data"].as_array().expect("a list").clone()
+}
+
+#[tokio::test]
+async fn a_second_import_applies_the_changes_and_old_codes_admit_once() {
+    let staff = coordinator();
+    let event = tonight(&staff, 9, json!({"open_sale": false})).await;
+    let ada = new_email("ada");
+    let first = format!(
+        "A1,1,paid,{ada},Ada,1,1,39,aB-1?x\nA1,2,paid,{ada},Bob,1,2,39,aB-2\n\
+         A2,1,paid,{ada},Eve,1,3,39,aB-3\nA3,1,paid,,Joe,1,4,39,aB-4\nA4,1,pending,,,1,5,39,aB-5\n"
+    );
+    let tried = import(&staff, &event, "", &first).await.expect(200);
+    assert_eq!((counts(&tried), &tried["paid"]["amount"]), ([4, 0, 0, 0, 0], &json!(15_600)));
+    assert_eq!(orders(&staff, &event, "A1").await.len(), 0);
+    let done = import(&staff, &event, "dry_run=false", &first).await.expect(200);
+    assert_eq!((counts(&done), &done["reserved"]), (counts(&tried), &json!(1)));
+    let [one, two] = [orders(&staff, &event, "a1").await, orders(&staff, &event, "A2").await];
+    assert_eq!([&one[0]["in_person"], &one[0]["old_order"]], ["imported", "A1"]);
+    assert_eq!(one[0]["buyer"]["id"], two[0]["buyer"]["id"]);
+
+    // A name, a seat and a code change. One order is cancelled, one lacks, and one is new.
+    let second = format!(
+        "A1,1,paid,{ada},Ada L.,1,1,39,aB-1?x\nA1,2,paid,{ada},Bob,1,6,39,cD-2\n\
+         A2,1,canceled,{ada},Eve,1,3,39,aB-3\nA4,1,paid,,,1,5,39,aB-5\nA5,1,paid,,,1,3,30,aB-6\n"
+    );
+    let tried = import(&staff, &event, "", &second).await.expect(200);
+    assert_eq!((counts(&tried), &tried["missing"][0]["order"]), ([2, 2, 0, 1, 1], &json!("A3")));
+    import(&staff, &event, "dry_run=false&void_missing=0", &second).await.expect(409);
+    let done = import(&staff, &event, "dry_run=false&void_missing=1", &second).await.expect(200);
+    assert_eq!(counts(&done), [2, 2, 0, 2, 1]);
+    let again = import(&staff, &event, "dry_run=false", &second).await.expect(200);
+    assert_eq!(counts(&again), [0, 0, 4, 0, 0]);
+
+    let at = Some(event.as_str());
+    refused(scan(&staff, at, "1", "AB-1?X").await, "bad_code");
+    assert_eq!(scan(&staff, at, "2", "aB-1?x\r\n").await.expect(200)["name"], "Ada L.");
+    scan(&staff, at, "3", "aB-1?x").await.expect(409);
+    for (nonce, ended) in [("4", "aB-2"), ("5", "aB-3"), ("6", "aB-4")] {
+        scan(&staff, at, nonce, ended).await.problem(409, "ticket_refused");
+    }
+    let offline = json!({"code": "cD-2", "nonce": "7", "at": at_second(0)});
+    let upload = json!({"gate": "North", "scans": [offline]});
+    let uploaded = staff.post(&format!("/event/{event}/scan/offline"), &upload).await.expect(200);
+    assert_eq!(uploaded["data"][0]["ticket"], one[0]["tickets"][1], "{uploaded}");
+    scan(&staff, at, "8", "cD-2").await.expect(409);
+    assert_eq!(cluster().emails_to(&ada), [""; 0]);
+}
+
+#[tokio::test]
+async fn imported_money_stays_out_of_the_takings_and_is_owed_at_a_cancellation() {
+    let staff = coordinator();
+    let event = tonight(&staff, 2, json!({"tax_ppm": 70_000})).await;
+    let ada = new_email("ada");
+    let rows = format!("A1,1,paid,{ada},,1,1,39,x1\nA1,2,paid,{ada},,1,2,39,x2\n");
+    import(&staff, &event, "dry_run=false", &rows).await.expect(200);
+    let post = async |path: &str| staff.post(&format!("/event/{event}/{path}"), &json!({})).await;
+    assert_eq!(post("order/import/mail").await.expect(200)["recipients"], 1);
+    let message = cluster().email_with(&ada, "new ticket shop").await.expect("her tickets");
+    assert!(message.contains("application/pdf") && !message.contains("Total"), "{message}");
+
+    let report = async || staff.get(&format!("/event/{event}/report")).await.expect(200);
+    let sums = report().await;
+    assert_eq!(
+        [&sums["total"]["tickets"], &sums["total"]["gross"], &sums["total"]["tax"]],
+        [2, 0, 0]
+    );
+    assert_eq!(sums["imported"]["paid"]["amount"], 7_800);
+
+    post("cancel").await.expect(200);
+    cluster().email_with(&ada, "owes you").await.expect("the cancellation");
+    assert_eq!(report().await["imported"]["owed"]["amount"], 7_800);
+    let paid = post("order/import/paid").await.expect(200);
+    assert_eq!([&paid["orders"], &paid["amount"]["amount"]], [1, 7_800]);
+    assert_eq!(post("order/import/paid").await.expect(200)["orders"], 0);
+    let sums = report().await;
+    assert_eq!([&sums["imported"]["refunded"]["amount"], &sums["total"]["net"]], [7_800, 0]);
+    let month = staff.get("/takings").await.expect(200);
+    assert!(!month.to_string().contains(&event), "{month}");
+}
+
+#[tokio::test]
+async fn a_season_card_admits_once_at_each_open_date_and_a_retry_uses_no_other() {
+    let staff = coordinator();
+    let series = new_key();
+    let card = format!("card {series}");
+    let mut dates = Vec::new();
+    for start in [SOON + 600, SOON, 900_000] {
+        let date =
+            tonight(&staff, 1, json!({"series": series, "starts_at": at_second(start)})).await;
+        import(&staff, &date, "dry_run=false", &format!("S1,1,paid,,,1,1,20,{card}\n"))
+            .await
+            .expect(200);
+        dates.push(date);
+    }
+    for (nonce, date) in [("1", 1), ("1", 1), ("2", 0), ("2", 0), ("1", 1)] {
+        assert_eq!(scan(&staff, None, nonce, &card).await.expect(200)["event"], dates[date]);
+    }
+    scan(&staff, None, "3", &card).await.problem(409, "ticket_refused");
+    let other = tonight(&staff, 1, json!({})).await;
+    refused(scan(&staff, Some(&other), "4", &card).await, "wrong_event");
+}
+
+#[tokio::test]
+async fn listed_subscribers_get_one_link_and_a_repeated_list_is_matched_by_seat() {
+    let staff = coordinator();
+    let Season { bundle, .. } = Season::on_sale(&staff).await;
+    let ada = new_email("ada");
+    let renew = async |query: &str, rows: &str| {
+        let path =
+            format!("/event/{bundle}/renewals/import?expires_at={}{query}", at_second(1_800));
+        let list = format!("Name;E-Mail;Reihe;Platz\n{rows}");
+        let report = send_list(&staff, &path, &list).await.expect("a response").expect(200);
+        let skipped = report["skipped"].as_array().expect("a list").iter();
+        let reasons = Vec::from_iter(skipped.map(|one| &one["message"]["reason"]));
+        json!([report["reserved"], report["recipients"], reasons, report["without_address"]])
+    };
+    let rows = format!("Ada;{ada};1;1\nHopper;;1;3\nAda;{ada};1;2\nFar;;1;8\n");
+    let hopper = json!([{"line": 3, "name": "Hopper"}]);
+    for query in ["", "&dry_run=false"] {
+        assert_eq!(renew(query, &rows).await, json!([3, 1, ["not_in_bundle"], hopper]));
+    }
+    let rows = format!("Ada;{ada};1;1\nNoether;;1;3\n");
+    assert_eq!(renew("&dry_run=false", &rows).await, json!([3, 0, ["renewed_for_other"], []]));
+
+    let message = cluster().email_with(&ada, "We are keeping your places").await.expect("a link");
+    let (_, token) = message.split_once("#reservation=").expect("a link");
+    let hold = json!({"reservation_link": token.split_whitespace().next(), "seats": [0, 1]});
+    let guest = people::guest(&cluster().anonymous_client(1), &ada).await;
+    let hold = guest.post(&format!("/event/{bundle}/hold"), &hold).await.expect(201);
+    shop::pay(&guest, &bundle, &id(&hold)).await.expect(200);
+    import(&staff, &bundle, "", "A1,1,paid,,,1,4,39,x\n").await.expect(409);
+}
+
+/// One order for each seat of the first `count`, which must be in one section.
+fn many_rows(count: u32) -> String {
+    (0..count).fold(String::new(), |mut rows, seat| {
+        let (row, number) = (seat / 50 + 1, seat % 50 + 1);
+        let _ =
+            writeln!(rows, "N{seat},1,paid,fan{seat}@example.org,Fan,{row},{number},39,c{seat}");
+        rows
+    })
+}
+
+#[tokio::test]
+async fn a_race_with_buyers_sells_no_seat_twice() {
+    let staff = coordinator();
+    let event = tonight(&staff, 600, json!({"orphan_rule": false})).await;
+    let rows = many_rows(600);
+    let hold = async |seat| shop::hold(&buyer(2), &event, &[seat]).await.status == 201;
+    let holds = async {
+        let mut held = 0;
+        for seat in (0..600).rev().step_by(30) {
+            held += u64::from(hold(seat).await);
+        }
+        held
+    };
+    let (report, held) = tokio::join!(import(&staff, &event, "dry_run=false", &rows), holds);
+    let report = report.expect(200);
+    assert_eq!([&report["added"], &report["skipped_count"]], [600 - held, held]);
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_killed_leader_loses_and_doubles_nothing() {
+    const SEATS: u32 = 2_000;
+    let cluster = own_cluster();
+    let event = tonight(&cluster.client(1, Role::Coordinator), SEATS, json!({})).await;
+    let leader = cluster.leader(cluster.group_of_event(&event)).await.expect("a leader");
+    let staff = cluster.client(leader % 3 + 1, Role::Coordinator);
+    let path = format!("/event/{event}/order/import?dry_run=false");
+    let file = format!("{HEADER}{}", many_rows(SEATS));
+    let sold = async || staff.get(&format!("/event/{event}/report")).await.body["orders"].as_u64();
+    let kill = async {
+        while sold().await.is_none_or(|orders| orders == 0) {}
+        cluster.kill(leader);
+    };
+    let send = async || send_list(&staff, &path, &file).await.ok().filter(|one| one.status == 200);
+    tokio::join!(eventually("a whole import", 4 * TIMEOUT, send), kill);
+
+    let again = eventually("a repeat", TIMEOUT, send).await.body;
+    assert_eq!((counts(&again), sold().await), ([0, 0, SEATS.into(), 0, 0], Some(SEATS.into())));
+    assert_eq!(scan(&staff, Some(&event), "1", "c1999").await.expect(200)["name"], "Fan");
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_large_file_and_an_old_code_reach_the_shard_of_their_event() {
+    let groups = GroupCounts { events: 2, users: 1 };
+    let cluster = Cluster::start(Options { groups, shards: 3, ..Options::default() })
+        .expect("the cluster starts");
+    // Node 3 has only the accounts.
+    let staff = cluster.client(3, Role::Coordinator);
+    let event = tonight(&staff, 50, json!({})).await;
+    let note = format!(",{}\n", "x".repeat(200_000));
+    let file = HEADER.replace('\n', ",note\n") + &many_rows(50).replace('\n', &note);
+    let path = format!("/event/{event}/order/import?dry_run=false");
+    assert_eq!(send_list(&staff, &path, &file).await.expect("a response").expect(200)["added"], 50);
+    assert_eq!(scan(&staff, None, "1", "c7").await.expect(200)["name"], "Fan");
+    scan(&staff, Some(&event), "2", "c7").await.expect(409);
+}
