@@ -39,6 +39,8 @@ fn the_workloads_whose_instructions_are_counted_complete() {
         let text = simulate(&["--workload", workload, "--count", "2"]);
         assert!(text.starts_with("2 in ") && !text.starts_with("2 in 0 "), "{text}");
     }
+    let text = simulate(&["--workload", "booking", "--count", "2", "--bytes"]);
+    assert!(text.contains(" allocations of ") && !text.starts_with("0 "), "{text}");
 }
 
 #[test]

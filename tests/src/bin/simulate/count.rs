@@ -13,6 +13,7 @@ use std::cell::Cell;
 use std::future::pending;
 use std::path::{Path, PathBuf};
 use std::pin::{Pin, pin};
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
@@ -25,6 +26,7 @@ use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
+use super::allocator::ALLOCATOR;
 use super::child::STACK_BYTES;
 #[cfg(target_os = "linux")]
 use super::libc_overrides;
@@ -37,21 +39,27 @@ const TURNS_MAX: u32 = 200_000;
 const SETTLING: Duration = Duration::from_secs(3);
 
 /// Runs `count` bookings, purchases or idle seconds. Returns the simulated time that they took.
+/// With `counts_bytes`, the [`ALLOCATOR`] counts during the turns of the nodes.
 ///
 /// # Errors
 /// When the cluster does not start, or a sale, a payment or an e-mail is missing.
-pub fn run(workload: Workload, count: u32) -> anyhow::Result<Duration> {
+pub fn run(workload: Workload, count: u32, counts_bytes: bool) -> anyhow::Result<Duration> {
     telemetry::start(None);
     files::raise_limit();
     let dir = tempfile::tempdir()?;
     let path = dir.path().to_owned();
     let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
-    let ended = thread.spawn(move || take_turns(workload, count, &path))?.join();
+    let ended = thread.spawn(move || take_turns(workload, count, counts_bytes, &path))?.join();
     stderr::flush();
     ended.ok().context("the run panicked")?
 }
 
-fn take_turns(workload: Workload, count: u32, dir: &Path) -> anyhow::Result<Duration> {
+fn take_turns(
+    workload: Workload,
+    count: u32,
+    counts_bytes: bool,
+    dir: &Path,
+) -> anyhow::Result<Duration> {
     #[cfg(target_os = "linux")]
     libc_overrides::begin(1);
     // They are never dropped, because the nodes end with the process.
@@ -81,11 +89,13 @@ fn take_turns(workload: Workload, count: u32, dir: &Path) -> anyhow::Result<Dura
         if is_counting.get() {
             counted += TURN;
         }
+        ALLOCATOR.is_on.store(counts_bytes && is_counting.get(), Relaxed);
         nodes.block_on(async {
             // Lets the runtime read its sockets before its clock advances.
             yield_now().await;
             sleep_until(end).await;
         });
+        ALLOCATOR.is_on.store(false, Relaxed);
     }
     bail!("the run did not end in {:?} of simulated time", TURNS_MAX * TURN)
 }

@@ -1,6 +1,7 @@
 //! The simulator's command line: `simulate --seeds 1000`, `simulate --seed 7`,
 //! `simulate --planted`.
 
+mod allocator;
 mod batch;
 mod child;
 mod count;
@@ -18,11 +19,6 @@ use boxoffice_tests::hooks;
 use boxoffice_tests::sim::options::Options;
 use clap::Parser;
 use lasting::Lasting;
-
-/// The allocator of the server, so that its instructions are counted. Unoptimised, it is slow.
-#[cfg(not(debug_assertions))]
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Simulate whole clusters in one thread, with crashes, network faults, disk faults and wrong
 /// clocks, and check all invariants.
@@ -74,6 +70,9 @@ struct Cli {
     /// The number of bookings, purchases or seconds of --workload.
     #[arg(long, requires = "workload", value_parser = clap::value_parser!(u32).range(1..=90_000))]
     count: Option<u32>,
+    /// Count the memory that the nodes allocate during --workload.
+    #[arg(long, requires = "workload")]
+    bytes: bool,
     #[arg(long, hide = true)]
     child: bool,
 }
@@ -97,7 +96,12 @@ fn run(cli: &Cli) -> anyhow::Result<bool> {
         hooks::check_available("a planted bug")?;
     }
     if let Some((workload, count)) = cli.workload.zip(cli.count) {
-        println!("{count} in {} simulated ms", count::run(workload, count)?.as_millis());
+        let time = count::run(workload, count, cli.bytes)?;
+        if cli.bytes {
+            println!("{}", allocator::ALLOCATOR.report(count));
+        } else {
+            println!("{count} in {} simulated ms", time.as_millis());
+        }
         return Ok(true);
     }
     match (cli.child, cli.seed) {
