@@ -7,8 +7,9 @@
 //!                                     \--> every problem, and the fix for them
 //! ```
 //! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, and `demo` embeds real
-//! files. `sheet` reads every list, and `listings` and `members` know their columns. `zones`,
-//! `days` and `written` have the rules for local times and written dates, which other crates share.
+//! files. `sheet` reads every list, and `listings`, `members`, `sold` and `subscribers` know their
+//! columns. `zones`, `days` and `written` have the rules for local times and written dates, which
+//! other crates share.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -33,6 +34,8 @@ mod renumber;
 mod rings;
 mod seatsio;
 pub mod sheet;
+pub mod sold;
+pub mod subscribers;
 pub mod text;
 pub mod written;
 pub mod zones;

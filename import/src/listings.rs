@@ -3,8 +3,8 @@
 //! Each listing has a key that is the same in every edition of its source, so that an import can be
 //! repeated. No I/O and no clock.
 
-mod cells;
-mod columns;
+pub(crate) mod cells;
+pub(crate) mod columns;
 mod line;
 mod places;
 mod series;
@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 
 use crate::message::{Message, Reason};
 use crate::sheet::{self, File, Sheet};
+use crate::text::one_line;
 use crate::written::DateOrder;
 use columns::{Column, Header};
 use line::Line;
@@ -226,13 +227,6 @@ impl Listings {
         }
         self.listings.push(listing);
     }
-}
-
-/// Replaces each run of spaces, line breaks and control characters with one space.
-fn one_line(text: &str) -> String {
-    let clean: String =
-        text.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
-    clean.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// A text as part of a key: letters and digits in lower case, with single dashes between words.

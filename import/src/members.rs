@@ -151,7 +151,7 @@ fn has_addresses(rows: &[Row], column: usize) -> bool {
 }
 
 /// The e-mail addresses in a text such as `Ada <ada@example.org>`.
-fn addresses(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn addresses(text: &str) -> impl Iterator<Item = &str> {
     let parts = text.split(|letter: char| letter.is_whitespace() || "<>(),;:\"".contains(letter));
     parts.filter(|part| {
         part.split_once('@').is_some_and(|(name, host)| !name.is_empty() && host.contains('.'))

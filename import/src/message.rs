@@ -123,6 +123,122 @@ pub enum Reason {
     Overlap,
     #[strum(message = "{value} differs from its entry, and stays as it was edited")]
     Edited,
+
+    // A list of orders or subscribers is refused.
+    #[strum(message = "the file is empty")]
+    NoRows,
+    #[strum(message = "the file has no column {other}")]
+    NoSuchColumn,
+    #[strum(message = "the column {value} names several events, such as {other}: choose one, or \
+                       state that all rows are of this event")]
+    SeveralEvents,
+    #[strum(message = "{value} is not one of the file's events: choose one, such as {other}")]
+    NoSuchEvent,
+    #[strum(message = "no column names the event {value}: choose the column")]
+    NoEventColumn,
+    #[strum(message = "the seating plan has no area {value}")]
+    NoSuchArea,
+
+    // An order or a subscriber is left out.
+    #[strum(message = "{value} is not in the seating plan")]
+    NotInPlan,
+    #[strum(message = "{value} fits several seats: write its section as the seating plan does")]
+    AmbiguousSeat,
+    #[strum(message = "{value} is not a run of adjacent seats: list each seat, as in 5, 7, 9")]
+    AmbiguousSeats,
+    #[strum(message = "the line has no seat: add its row and number")]
+    NoSeat,
+    #[strum(message = "the product {value} has no seat: choose its area, or state that it admits \
+                       nobody")]
+    NoArea,
+    #[strum(message = "the seat {value} is also in line {other}")]
+    RepeatedSeat,
+    #[strum(message = "the position {value} of this order is also in line {other}")]
+    RepeatedPosition,
+    #[strum(message = "the ticket has the same code as that in line {other}")]
+    RepeatedCode,
+    #[strum(message = "{value} is not a position in an order, such as 1")]
+    NotPosition,
+    #[strum(message = "{value} is not a known status: write paid, pending or cancelled")]
+    NotStatus,
+    #[strum(message = "{value} is not in {other}, the currency of the event")]
+    NotEventCurrency,
+    #[strum(message = "the quantity is {value}: give each ticket its own line")]
+    NotOneTicket,
+    #[strum(message = "{value} is not a number of places from 1 to {other}")]
+    NotQuantity,
+    #[strum(message = "{value} is not a list of hashes with 64 hexadecimal digits each")]
+    NotCodeHash,
+    #[strum(message = "a spreadsheet has turned the text into {value}: export the file again, \
+                       and import it without saving it in a spreadsheet")]
+    Mangled,
+    #[strum(message = "the order number has more than {other} characters")]
+    LongOrderNumber,
+    #[strum(message = "the order has more than {other} tickets: divide it among several order \
+                       numbers")]
+    LargeOrder,
+    #[strum(message = "the list has more than {other} places: split it")]
+    TooManyPlaces,
+    #[strum(message = "the line has neither a name nor an e-mail address")]
+    NoSubscriber,
+
+    // A row of an order gives no ticket.
+    #[strum(message = "the ticket is cancelled or expired: it is not imported, and is voided if \
+                       it was imported before")]
+    Cancelled,
+    #[strum(message = "the ticket is unpaid or blocked: it admits nobody, and {value} is kept \
+                       off sale")]
+    Pending,
+    #[strum(message = "{value} admits nobody, so it is not imported")]
+    AdmitsNobody,
+
+    // The sale is in the way of a row.
+    #[strum(message = "{value} is not free, so the order is not imported")]
+    PlaceTaken,
+    #[strum(message = "another ticket has the code of the ticket for {value}, so the order is \
+                       not imported")]
+    CodeTaken,
+    #[strum(message = "{value} is not free, so the ticket keeps its place")]
+    NewPlaceTaken,
+    #[strum(message = "another ticket has the new code, so the ticket for {value} keeps its code")]
+    NewCodeTaken,
+    #[strum(message = "the ticket for {value} was used or changed here, so it stays as it is")]
+    ChangedHere,
+    #[strum(message = "{value} is not free, so it cannot be kept for this unpaid order")]
+    PendingTaken,
+    #[strum(message = "{value} is not sold in this bundle")]
+    NotInBundle,
+    #[strum(message = "{value} is not free: it is held, sold, reserved, blocked or set aside")]
+    RenewalTaken,
+    #[strum(message = "an earlier list has reserved {value} for somebody else")]
+    RenewedForOther,
+
+    // Warnings about orders and subscribers.
+    #[strum(message = "the headings are unknown, and this line was read as the header")]
+    HeaderAssumed,
+    #[strum(message = "several columns are named {value}, and the first is used")]
+    FirstColumnUsed,
+    #[strum(message = "the seating plan has no section {value}: its seats were found by row and \
+                       number, first in \"{other}\"")]
+    SectionAssumed,
+    #[strum(message = "{value} is not an e-mail address, so this person gets no e-mail")]
+    NotEmail,
+    #[strum(message = "the event has no ticket type {value}, so the ticket has none. It keeps \
+                       its price")]
+    UnknownTicketType,
+    #[strum(message = "tickets without a code: {other}. Their buyers need new tickets to get in")]
+    NoCodes,
+    #[strum(message = "only {other} of the ticket's old codes were kept")]
+    CodesCut,
+    #[strum(message = "the ticket was checked in before the move, and will admit again")]
+    CheckedIn,
+    #[strum(message = "the ticket for {value} is voided, although it was used or transferred here")]
+    VoidedThoughChanged,
+    #[strum(message = "the file has the price {value}, but the ticket keeps its imported price \
+                       of {other}")]
+    PriceDiffers,
+    #[strum(message = "the file has the address {value}, but the ticket stays with its buyer")]
+    BuyerDiffers,
 }
 
 /// A sentence about a file, with its place.

@@ -91,6 +91,18 @@ impl Row {
 /// # Errors
 /// If the file is no text, is too large, or has a quotation mark that is never closed.
 pub fn read(file: File<'_>, headings: impl Fn(&Row) -> usize) -> Result<Sheet, Message> {
+    read_up_to(file, UPLOAD_BYTES_MAX, headings)
+}
+
+/// Like [`read`], for a list that has its own limit of size.
+pub(crate) fn read_up_to(
+    file: File<'_>,
+    bytes_max: usize,
+    headings: impl Fn(&Row) -> usize,
+) -> Result<Sheet, Message> {
+    if file.bytes.len() > bytes_max {
+        return Err(Message::new(Reason::TooLarge));
+    }
     let mut warnings = Vec::new();
     let text = text_of(file, &mut warnings)?;
     // Excel's line "sep=;" names the separator. An empty line takes its place, so that the numbers
@@ -137,6 +149,12 @@ impl Sheet {
         self.rows.retain(|row| row.cells != header.cells);
         self.header = Some(header);
     }
+
+    /// The index of the fullest of the first rows. It is the likeliest header, if no heading is
+    /// known.
+    pub(crate) fn fullest_row(&self) -> Option<usize> {
+        header_in(&self.rows, &Row::filled)
+    }
 }
 
 /// The words of a heading, in lower case: "e", "mail" and "address" for "E-Mail address:".
@@ -147,9 +165,6 @@ pub fn words(heading: &str) -> impl Iterator<Item = String> {
 
 /// The text in one Unicode form, with `\n` for every line break.
 fn text_of(file: File<'_>, warnings: &mut Vec<Message>) -> Result<String, Message> {
-    if file.bytes.len() > UPLOAD_BYTES_MAX {
-        return Err(Message::new(Reason::TooLarge));
-    }
     if WORKBOOKS.iter().any(|start| file.bytes.starts_with(start)) {
         return Err(Message::new(Reason::Workbook));
     }

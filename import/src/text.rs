@@ -18,3 +18,10 @@ pub fn decode(bytes: &[u8], stated: Option<&'static Encoding>) -> (String, &'sta
     let (text, used, _) = encoding.decode(bytes);
     (text.into_owned(), used)
 }
+
+/// Replaces each run of spaces, line breaks and control characters with one space.
+pub(crate) fn one_line(text: &str) -> String {
+    let clean: String =
+        text.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
+    clean.split_whitespace().collect::<Vec<_>>().join(" ")
+}

@@ -39,6 +39,15 @@ pub fn moment(day: Date, (time, offset): Clock, zone: &TimeZone) -> Result<u64, 
     u64::try_from(at.as_microsecond()).map_err(|_out_of_range| Reason::TooEarly)
 }
 
+/// A price in minor units of `currency`. It may have that currency's sign, but no other.
+pub fn price(text: &str, currency: Currency) -> Result<u64, Reason> {
+    let (number, signed) = split_price(text)?;
+    if signed.is_some_and(|signed| signed != currency) || has_foreign_sign(text, currency) {
+        return Err(Reason::OtherCurrency);
+    }
+    amount(number, currency.decimals().unwrap_or(2))
+}
+
 /// Separates the number in a price from its currency. The currency is `None` if there is no sign,
 /// or one that several share.
 pub fn split_price(text: &str) -> Result<(&str, Option<Currency>), Reason> {

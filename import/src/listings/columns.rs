@@ -73,14 +73,19 @@ pub fn count(row: &Row) -> usize {
 
 /// The column with this name, and the position of the name in [`NAMES`].
 fn column(heading: &str) -> Option<(Column, usize)> {
-    let name: String = sheet::words(split_unit(heading).0).collect();
+    let name = name_of(heading);
     NAMES.iter().find_map(|(column, names)| {
         Some((*column, names.split(' ').position(|known| known == name)?))
     })
 }
 
+/// A heading in lower case, without its spaces, its punctuation and its currency.
+pub fn name_of(heading: &str) -> String {
+    sheet::words(split_unit(heading).0).collect()
+}
+
 /// Separates a name from the currency in "Price (EUR)", "Preis in €" and "Price £".
-fn split_unit(heading: &str) -> (&str, Option<Currency>) {
+pub fn split_unit(heading: &str) -> (&str, Option<Currency>) {
     let split = heading.trim_end_matches([')', ']']).rsplit_once([' ', '(', '[']);
     match split.and_then(|(name, unit)| Some((name.trim_end(), cells::currency(unit)?))) {
         Some((name, currency)) => (name.strip_suffix(" in").unwrap_or(name), Some(currency)),

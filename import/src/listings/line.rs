@@ -127,14 +127,9 @@ impl<'a> Line<'a> {
             return self.check(Column::Price, price.and_then(|price| Ok((price, currency?))));
         }
 
-        let price = cells::split_price(text).and_then(|(number, signed)| {
+        let price = cells::split_price(text).and_then(|(_, signed)| {
             let currency = stated.or(signed).or(default).ok_or(Reason::NoCurrency)?;
-            if signed.is_some_and(|signed| signed != currency)
-                || cells::has_foreign_sign(text, currency)
-            {
-                return Err(Reason::OtherCurrency);
-            }
-            Ok((cells::amount(number, currency.decimals().unwrap_or(2))?, currency))
+            Ok((cells::price(text, currency)?, currency))
         });
         self.check(Column::Price, price)
     }

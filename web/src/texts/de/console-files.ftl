@@ -67,6 +67,69 @@ c-file-performers_cut = Nur die ersten { $other } Mitwirkenden wurden übernomme
 c-file-overlap = „{ $value }“ bleibt ein Entwurf, weil es sich an der Spielstätte mit „{ $other }“ überschneiden kann. Prüfe beide.
 c-file-edited = „{ $value }“ weicht von der Datei ab, und bleibt so, wie es bearbeitet wurde.
 
+## A list of orders or subscribers is refused
+
+c-file-no_rows = Die Datei ist leer.
+c-file-no_such_column = Die Datei hat keine Spalte { $other }.
+c-file-several_events = Die Spalte „{ $value }“ nennt mehrere Veranstaltungen, etwa { $other }. Wähle eine, oder gib an, dass alle Zeilen zu dieser Veranstaltung gehören.
+c-file-no_such_event = „{ $value }“ ist keine Veranstaltung dieser Datei. Wähle eine, etwa { $other }.
+c-file-no_event_column = Keine Spalte nennt die Veranstaltung „{ $value }“. Wähle die Spalte.
+c-file-no_such_area = Der Saalplan hat keinen Bereich „{ $value }“.
+
+## An order or a subscriber is left out
+
+c-file-not_in_plan = „{ $value }“ gibt es im Saalplan nicht.
+c-file-ambiguous_seat = „{ $value }“ passt zu mehreren Plätzen. Schreibe den Block so wie im Saalplan.
+c-file-ambiguous_seats = „{ $value }“ ist keine Folge benachbarter Plätze. Nenne jeden Platz, wie in 5, 7, 9.
+c-file-no_seat = In der Zeile fehlt der Platz. Ergänze Reihe und Nummer.
+c-file-no_area = Das Produkt „{ $value }“ hat keinen Sitzplatz. Wähle seinen Bereich, oder gib an, dass es keinen Einlass gewährt.
+c-file-repeated_seat = Der Platz „{ $value }“ steht auch in Zeile { $other }.
+c-file-repeated_position = Die Position „{ $value }“ dieser Bestellung steht auch in Zeile { $other }.
+c-file-repeated_code = Das Ticket hat denselben Code wie das in Zeile { $other }.
+c-file-not_position = „{ $value }“ ist keine Position einer Bestellung wie 1.
+c-file-not_status = „{ $value }“ ist kein bekannter Status. Schreibe bezahlt, ausstehend oder storniert.
+c-file-not_event_currency = „{ $value }“ ist nicht in { $other }, der Währung der Veranstaltung.
+c-file-not_one_ticket = Die Anzahl ist „{ $value }“. Gib jedem Ticket eine eigene Zeile.
+c-file-not_quantity = „{ $value }“ ist keine Anzahl von Plätzen zwischen 1 und { $other }.
+c-file-not_code_hash = „{ $value }“ ist keine Liste von Hashes mit je 64 Hexadezimalziffern.
+c-file-mangled = Eine Tabellenkalkulation hat aus dem Text „{ $value }“ gemacht. Exportiere die Datei erneut, und importiere sie, ohne sie dort zu speichern.
+c-file-long_order_number = Die Bestellnummer hat mehr als { $other } Zeichen.
+c-file-large_order = Die Bestellung hat mehr als { $other } Tickets. Verteile sie auf mehrere Bestellnummern.
+c-file-too_many_places = Die Liste hat mehr als { $other } Plätze. Teile sie auf.
+c-file-no_subscriber = Die Zeile hat weder einen Namen noch eine E-Mail-Adresse.
+
+## A row of an order gives no ticket
+
+c-file-cancelled = Das Ticket ist storniert oder abgelaufen. Es wird nicht importiert. Wurde es früher importiert, wird es ungültig.
+c-file-pending = Das Ticket ist unbezahlt oder gesperrt. Es gewährt keinen Einlass, und „{ $value }“ wird nicht verkauft.
+c-file-admits_nobody = „{ $value }“ gewährt keinen Einlass, und wird deshalb nicht importiert.
+
+## The sale is in the way of a row
+
+c-file-place_taken = „{ $value }“ ist nicht frei. Die Bestellung wird deshalb nicht importiert.
+c-file-code_taken = Ein anderes Ticket hat den Code des Tickets für „{ $value }“. Die Bestellung wird deshalb nicht importiert.
+c-file-new_place_taken = „{ $value }“ ist nicht frei. Das Ticket behält deshalb seinen Platz.
+c-file-new_code_taken = Ein anderes Ticket hat den neuen Code. Das Ticket für „{ $value }“ behält deshalb seinen Code.
+c-file-changed_here = Das Ticket für „{ $value }“ wurde hier benutzt oder geändert, und bleibt deshalb, wie es ist.
+c-file-pending_taken = „{ $value }“ ist nicht frei, und lässt sich für diese unbezahlte Bestellung nicht zurückhalten.
+c-file-not_in_bundle = „{ $value }“ wird in diesem Paket nicht verkauft.
+c-file-renewal_taken = „{ $value }“ ist nicht frei, sondern im Warenkorb, verkauft, reserviert, gesperrt oder zurückgelegt.
+c-file-renewed_for_other = Eine frühere Liste hat „{ $value }“ für jemand anderen reserviert.
+
+## Warnings about orders and subscribers
+
+c-file-header_assumed = Die Spaltennamen sind unbekannt. Sie wurden aus dieser Zeile gelesen.
+c-file-first_column_used = Mehrere Spalten heißen „{ $value }“. Es gilt die erste.
+c-file-section_assumed = Der Saalplan hat keinen Block „{ $value }“. Die Plätze wurden über Reihe und Nummer gefunden, zuerst in „{ $other }“.
+c-file-not_email = „{ $value }“ ist keine E-Mail-Adresse. Diese Person bekommt deshalb keine E-Mails.
+c-file-unknown_ticket_type = Die Veranstaltung hat keine Ticketart „{ $value }“. Das Ticket bleibt ohne Ticketart, und behält seinen Preis.
+c-file-no_codes = Tickets ohne Code: { $other }. Für den Einlass werden dafür neue Tickets gebraucht.
+c-file-codes_cut = Nur { $other } der alten Codes des Tickets wurden übernommen.
+c-file-checked_in = Das Ticket wurde vor dem Umzug schon eingelöst, und gewährt erneut Einlass.
+c-file-voided_though_changed = Das Ticket für „{ $value }“ wird ungültig, obwohl es hier benutzt oder weitergegeben wurde.
+c-file-price_differs = Die Datei nennt den Preis „{ $value }“, aber das Ticket behält den importierten Preis von { $other }.
+c-file-buyer_differs = Die Datei nennt die Adresse „{ $value }“, aber das Ticket bleibt bei der bisherigen Person.
+
 ## An event that could be read is refused
 
 c-entry-invalid = { $field }: Dieser Wert ist nicht verwendbar.

@@ -67,6 +67,69 @@ c-file-performers_cut = Only the first { $other } performers were kept.
 c-file-overlap = “{ $value }” stays a draft, because it may overlap “{ $other }” at its venue. Check both.
 c-file-edited = “{ $value }” differs from the file, and stays as it was edited.
 
+## A list of orders or subscribers is refused
+
+c-file-no_rows = The file is empty.
+c-file-no_such_column = The file has no column { $other }.
+c-file-several_events = The column “{ $value }” names several events, such as { $other }. Choose one, or state that all rows are of this event.
+c-file-no_such_event = “{ $value }” is not one of the file’s events. Choose one, such as { $other }.
+c-file-no_event_column = No column names the event “{ $value }”. Choose the column.
+c-file-no_such_area = The seating plan has no area “{ $value }”.
+
+## An order or a subscriber is left out
+
+c-file-not_in_plan = “{ $value }” is not in the seating plan.
+c-file-ambiguous_seat = “{ $value }” fits several seats. Write its section as the seating plan does.
+c-file-ambiguous_seats = “{ $value }” is not a run of adjacent seats. List each seat, as in 5, 7, 9.
+c-file-no_seat = The line has no seat. Add its row and number.
+c-file-no_area = The product “{ $value }” has no seat. Choose its area, or state that it admits nobody.
+c-file-repeated_seat = The seat “{ $value }” is also in line { $other }.
+c-file-repeated_position = The position “{ $value }” of this order is also in line { $other }.
+c-file-repeated_code = The ticket has the same code as that in line { $other }.
+c-file-not_position = “{ $value }” is not a position in an order, such as 1.
+c-file-not_status = “{ $value }” is not a known status. Write paid, pending or cancelled.
+c-file-not_event_currency = “{ $value }” is not in { $other }, the currency of the event.
+c-file-not_one_ticket = The quantity is “{ $value }”. Give each ticket its own line.
+c-file-not_quantity = “{ $value }” is not a number of places from 1 to { $other }.
+c-file-not_code_hash = “{ $value }” is not a list of hashes with 64 hexadecimal digits each.
+c-file-mangled = A spreadsheet has turned the text into “{ $value }”. Export the file again, and import it without saving it in a spreadsheet.
+c-file-long_order_number = The order number has more than { $other } characters.
+c-file-large_order = The order has more than { $other } tickets. Divide it among several order numbers.
+c-file-too_many_places = The list has more than { $other } places. Split it.
+c-file-no_subscriber = The line has neither a name nor an e-mail address.
+
+## A row of an order gives no ticket
+
+c-file-cancelled = The ticket is cancelled or expired. It is not imported, and is voided if it was imported before.
+c-file-pending = The ticket is unpaid or blocked. It admits nobody, and “{ $value }” is kept off sale.
+c-file-admits_nobody = “{ $value }” admits nobody, so it is not imported.
+
+## The sale is in the way of a row
+
+c-file-place_taken = “{ $value }” is not free, so the order is not imported.
+c-file-code_taken = Another ticket has the code of the ticket for “{ $value }”, so the order is not imported.
+c-file-new_place_taken = “{ $value }” is not free, so the ticket keeps its place.
+c-file-new_code_taken = Another ticket has the new code, so the ticket for “{ $value }” keeps its code.
+c-file-changed_here = The ticket for “{ $value }” was used or changed here, so it stays as it is.
+c-file-pending_taken = “{ $value }” is not free, so it cannot be kept for this unpaid order.
+c-file-not_in_bundle = “{ $value }” is not sold in this bundle.
+c-file-renewal_taken = “{ $value }” is not free. It is held, sold, reserved, blocked or set aside.
+c-file-renewed_for_other = An earlier list has reserved “{ $value }” for somebody else.
+
+## Warnings about orders and subscribers
+
+c-file-header_assumed = The names of the columns are unknown. They were read from this line.
+c-file-first_column_used = Several columns are named “{ $value }”. The first is used.
+c-file-section_assumed = The seating plan has no section “{ $value }”. Its seats were found by row and number, first in “{ $other }”.
+c-file-not_email = “{ $value }” is not an e-mail address, so this person gets no e-mail.
+c-file-unknown_ticket_type = The event has no ticket type “{ $value }”, so the ticket has none. It keeps its price.
+c-file-no_codes = Tickets without a code: { $other }. Their buyers need new tickets to get in.
+c-file-codes_cut = Only { $other } of the ticket’s old codes were kept.
+c-file-checked_in = The ticket was checked in before the move, and will admit again.
+c-file-voided_though_changed = The ticket for “{ $value }” is voided, although it was used or transferred here.
+c-file-price_differs = The file has the price “{ $value }”, but the ticket keeps its imported price of { $other }.
+c-file-buyer_differs = The file has the address “{ $value }”, but the ticket stays with its buyer.
+
 ## An event that could be read is refused
 
 c-entry-invalid = { $field }: this value cannot be used.

@@ -1,0 +1,241 @@
+//! Joins rows into orders. A mistake in one row leaves out all paid rows of its order. Its
+//! cancelled and pending rows still count, so that a mistake neither keeps a cancelled ticket valid
+//! nor puts a reserved seat on sale.
+
+use std::collections::{BTreeMap, HashMap};
+
+use boxoffice_ledger::model::orders::{
+    CodeHash, IMPORT_TICKETS_MAX, OLD_NUMBER_CHARS_MAX, TicketPlace,
+};
+
+use super::rows::{self, Content, Reader};
+use super::table::Table;
+use super::{Field, Note, Orders, SoldOrder, SoldTicket};
+use crate::message::{Message, Reason};
+use crate::sheet::Row;
+use crate::text::one_line;
+
+/// A row of the event, with the mistake that it is known to have.
+type Chosen<'a> = (&'a Row, Option<Message>);
+
+/// What only one paid ticket can have.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Claim {
+    Seat(TicketPlace),
+    Code(CodeHash),
+}
+
+struct Joiner<'a> {
+    table: &'a Table<Field>,
+    reader: Reader<'a>,
+    /// The line of the ticket that has each.
+    claims: BTreeMap<Claim, u64>,
+    mistakes: Vec<Note>,
+    /// The rows that rightly give no ticket.
+    others: Vec<Note>,
+    warnings: Vec<Note>,
+}
+
+pub fn join<'a>(table: &'a Table<Field>, reader: Reader<'a>, rows: &[Chosen<'_>]) -> Orders {
+    let [mistakes, others, warnings] = Default::default();
+    let mut joiner = Joiner { table, reader, claims: BTreeMap::new(), mistakes, others, warnings };
+    let groups = joiner.group(rows);
+    let orders =
+        Vec::from_iter(groups.into_iter().map(|(number, rows)| joiner.order(number, &rows)));
+
+    let Joiner { reader, mut mistakes, mut others, mut warnings, .. } = joiner;
+    for notes in [&mut mistakes, &mut others, &mut warnings] {
+        notes.sort_by_key(|note| note.message.line);
+    }
+    let tickets = orders.iter().flat_map(|order| &order.paid);
+    let without_code = tickets.filter(|ticket| ticket.codes.is_empty()).count();
+    let no_codes = (without_code > 0).then(|| Message::new(Reason::NoCodes).other(without_code));
+    let general = table.warnings.iter().cloned().chain(reader.seats.warnings()).chain(no_codes);
+    let warnings = notes("", general).chain(warnings).collect();
+    Orders {
+        rows: rows.len(),
+        orders,
+        products: reader.products.found.into_values().collect(),
+        skipped: mistakes.into_iter().chain(others).collect(),
+        warnings,
+    }
+}
+
+impl Joiner<'_> {
+    /// The rows of each order number, in the order of the file. Rows without a usable number are
+    /// left out.
+    fn group<'r, 'c>(&mut self, rows: &'c [Chosen<'r>]) -> Vec<(String, Vec<&'c Chosen<'r>>)> {
+        let mut groups = Vec::<(String, Vec<_>)>::new();
+        let mut indexes = HashMap::new();
+        for chosen @ (row, _) in rows {
+            let number = one_line(self.table.cell(row, Field::Order));
+            let message = |reason| self.table.message(row, Field::Order, reason);
+            let mistake = match number.chars().count() {
+                0 => Some(message(Reason::Empty)),
+                count if count > OLD_NUMBER_CHARS_MAX => {
+                    Some(message(Reason::LongOrderNumber).other(OLD_NUMBER_CHARS_MAX))
+                }
+                _ => rows::is_mangled(&number).then(|| message(Reason::Mangled)),
+            };
+            if let Some(message) = mistake {
+                self.mistakes.push(Note { order: message.value.clone(), message });
+                continue;
+            }
+            let index = *indexes.entry(number).or_insert_with_key(|number| {
+                groups.push((number.clone(), Vec::new()));
+                groups.len() - 1
+            });
+            groups[index].1.push(chosen);
+        }
+        groups
+    }
+
+    fn order(&mut self, number: String, rows: &[&Chosen<'_>]) -> SoldOrder {
+        let mut order = SoldOrder { number, line: rows[0].0.line, ..SoldOrder::default() };
+        let [mut mistakes, mut others, mut warnings]: [Vec<Message>; 3] = Default::default();
+        let mut paid_rows = Vec::new();
+        for (position, row, content) in self.contents(rows, &mut mistakes) {
+            let note = |reason| Message::new(reason).at(row.line);
+            match content {
+                Some(Content::Paid(ticket, mut own)) => {
+                    order.paid.push(ticket);
+                    paid_rows.push(row);
+                    warnings.append(&mut own);
+                }
+                Some(Content::Pending(place)) => {
+                    order.unpaid.push(position);
+                    order.pending.push(place);
+                    others.push(note(Reason::Pending).value(&self.reader.seats.label(place)));
+                }
+                Some(Content::Cancelled) => {
+                    order.unpaid.push(position);
+                    others.push(note(Reason::Cancelled));
+                }
+                Some(Content::AdmitsNobody(product)) => {
+                    order.left_out.push(position);
+                    others.push(note(Reason::AdmitsNobody).value(&product));
+                }
+                None => order.left_out.push(position),
+            }
+        }
+        order.pending.sort_unstable();
+        order.pending.dedup_by(|left, right| left == right && matches!(left, TicketPlace::Seat(_)));
+
+        // A command counts a pending row twice: as a position and as a place.
+        if order.paid.len() + order.unpaid.len() + order.pending.len() > IMPORT_TICKETS_MAX {
+            let most = IMPORT_TICKETS_MAX / if order.pending.is_empty() { 1 } else { 2 };
+            mistakes.push(Message::new(Reason::LargeOrder).at(order.line).other(most));
+            others.retain(|message| message.reason != Reason::Pending);
+            order.pending.clear();
+            order.left_out.extend(order.unpaid.drain(order.unpaid.len().min(IMPORT_TICKETS_MAX)..));
+        }
+        if mistakes.is_empty() {
+            mistakes = self.claim(&order.paid);
+        }
+        if mistakes.is_empty() {
+            self.complete_buyers(&mut order.paid, &paid_rows);
+            // The rows of an order repeat its address.
+            warnings.dedup_by(|left, right| {
+                left.reason == Reason::NotEmail && left.value == right.value
+            });
+            self.warnings.extend(notes(&order.number, warnings));
+        } else {
+            order.left_out.extend(order.paid.drain(..).map(|ticket| ticket.position));
+        }
+
+        order.left_out.sort_unstable();
+        self.mistakes.extend(notes(&order.number, mistakes));
+        self.others.extend(notes(&order.number, others));
+        order
+    }
+
+    /// Each position of an order once, ascending, with its row. It has no content if the row has a
+    /// mistake, or if another row has the same position.
+    fn contents<'r>(
+        &mut self,
+        rows: &[&Chosen<'r>],
+        mistakes: &mut Vec<Message>,
+    ) -> Vec<(u32, &'r Row, Option<Content>)> {
+        let table = self.table;
+        let mut contents = BTreeMap::<u32, (&Row, Option<Content>)>::new();
+        for (nth, &&(row, ref mistake)) in (1..).zip(rows) {
+            let written = table.cell(row, Field::Position).parse().ok();
+            let Some(position) = (if table.has(Field::Position) { written } else { Some(nth) })
+            else {
+                mistakes.push(table.unreadable(row, Field::Position, Reason::NotPosition));
+                continue;
+            };
+            if let Some((first, content)) = contents.get_mut(&position) {
+                let repeated = table.message(row, Field::Position, Reason::RepeatedPosition);
+                mistakes.push(repeated.other(first.line));
+                *content = None;
+                continue;
+            }
+            let content = mistake.clone().map_or_else(|| self.reader.content(row, position), Err);
+            contents.insert(position, (row, content.map_err(|error| mistakes.push(error)).ok()));
+        }
+        contents.into_iter().map(|(position, (row, content))| (position, row, content)).collect()
+    }
+
+    /// Gives an order's tickets their seats and codes. If other tickets have any, they get none,
+    /// and the mistakes are returned.
+    fn claim(&mut self, tickets: &[SoldTicket]) -> Vec<Message> {
+        let mut own = BTreeMap::new();
+        let mut mistakes = Vec::new();
+        for ticket in tickets {
+            let seat = matches!(ticket.place, TicketPlace::Seat(_)).then_some(ticket.place);
+            let codes = ticket.codes.iter().copied().map(Claim::Code);
+            for claim in seat.map(Claim::Seat).into_iter().chain(codes) {
+                if let Some(line) = self.claims.get(&claim).or_else(|| own.get(&claim)) {
+                    let is_seat = matches!(claim, Claim::Seat(_));
+                    let reason = if is_seat { Reason::RepeatedSeat } else { Reason::RepeatedCode };
+                    let label = self.reader.seats.label(ticket.place);
+                    mistakes.push(Message::new(reason).at(ticket.line).value(&label).other(line));
+                    break;
+                }
+                own.insert(claim, ticket.line);
+            }
+        }
+        if mistakes.is_empty() {
+            self.claims.extend(own);
+        }
+        mistakes
+    }
+
+    /// Fills in what only some rows of an order say about a buyer. Holders do not inherit an
+    /// address: the order's other tickets may be somebody else's.
+    fn complete_buyers(&self, tickets: &mut [SoldTicket], rows: &[&Row]) {
+        let mut addresses = tickets.iter().map(|ticket| &ticket.buyer.email);
+        let inherited = addresses.find(|email| !email.is_empty()).cloned();
+        if let Some(email) = inherited.filter(|_| !self.table.has(Field::Holder)) {
+            for (ticket, row) in tickets.iter_mut().zip(rows) {
+                if self.table.cell(row, Field::Email).is_empty() {
+                    ticket.buyer.email.clone_from(&email);
+                }
+            }
+        }
+
+        let mut names = BTreeMap::new();
+        let mut languages = BTreeMap::new();
+        let of_buyers = tickets.iter().map(|ticket| (ticket, &ticket.buyer.name));
+        let on_tickets = tickets.iter().map(|ticket| (ticket, &ticket.name));
+        for (SoldTicket { buyer, .. }, name) in of_buyers.chain(on_tickets) {
+            if !name.is_empty() {
+                names.entry(buyer.email.clone()).or_insert_with(|| name.clone());
+            }
+            if let Some(language) = buyer.language {
+                languages.entry(buyer.email.clone()).or_insert(language);
+            }
+        }
+        for SoldTicket { buyer, .. } in tickets {
+            if buyer.name.is_empty() {
+                buyer.name = names.get(&buyer.email).cloned().unwrap_or_default();
+            }
+            buyer.language = buyer.language.or_else(|| languages.get(&buyer.email).copied());
+        }
+    }
+}
+
+fn notes(order: &str, messages: impl IntoIterator<Item = Message>) -> impl Iterator<Item = Note> {
+    messages.into_iter().map(move |message| Note { order: order.to_owned(), message })
+}

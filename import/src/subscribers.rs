@@ -1,0 +1,264 @@
+//! Reads a list of subscribers with their seats, from which a first season's renewals are made.
+//!
+//! It does not know the bundle: the caller checks that each place is free and for sale.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+
+use boxoffice_ledger::model::orders::TicketPlace;
+use boxoffice_ledger::model::plan::{AreaIndex, Plan, SEATS_MAX, SeatIndex};
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
+use crate::listings::cells;
+use crate::message::{Message, Reason};
+use crate::sheet::{self, File, Row};
+use crate::sold::seats::{self, SeatName, Seats};
+use crate::sold::table::{self, Table};
+use crate::sold::{Buyer, FILE_BYTES_MAX, buyers};
+
+/// The most places of one row.
+const ROW_PLACES_MAX: usize = 100;
+
+/// The headings of each field. See [`Table::find`].
+const NAMES: [(Field, &str); 7] = [
+    (
+        Field::Name,
+        "name fullname subscriber subscribername abonnent abonnentin customername customer kunde \
+         lastname surname familyname nachname familienname",
+    ),
+    (Field::Email, buyers::EMAIL_NAMES),
+    (Field::Section, seats::SECTION_NAMES),
+    (Field::Row, seats::ROW_NAMES),
+    (Field::Seat, seats::SEAT_NAMES),
+    (Field::Quantity, seats::QUANTITY_NAMES),
+    (Field::Language, buyers::LANGUAGE_NAMES),
+];
+const FIRST_NAME_NAMES: &str = "firstname givenname forename vorname";
+
+/// What a column can mean.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr, VariantNames,
+)]
+#[strum(serialize_all = "snake_case")]
+pub enum Field {
+    /// The whole name, or the last name if another column has the first.
+    Name,
+    Email,
+    /// Or the name of an area.
+    Section,
+    Row,
+    /// One or several: "5, 6", "5+6" or "5-8".
+    Seat,
+    /// The number of places in an area.
+    Quantity,
+    Language,
+}
+
+/// A file whose columns are assigned.
+#[derive(Debug)]
+pub struct SubscriberList {
+    table: Table<Field>,
+    first_name_column: Option<usize>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Subscribers {
+    pub rows: usize,
+    /// In the order of the file. No seat is listed twice.
+    pub places: Vec<ListedPlace>,
+    pub skipped: Vec<Message>,
+    pub warnings: Vec<Message>,
+}
+
+/// One seat of a subscriber, or one place in an area.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListedPlace {
+    pub line: u64,
+    /// It has a name or an address.
+    pub buyer: Buyer,
+    pub place: TicketPlace,
+    /// The label of the seat, or the name of the area.
+    pub label: String,
+}
+
+/// Reads a file. `columns` assigns columns by hand, from 0; `None` = no column.
+///
+/// # Errors
+/// If it is no list, or has no column for people or none for places.
+pub fn read(
+    file: File<'_>,
+    columns: BTreeMap<Field, Option<usize>>,
+) -> Result<SubscriberList, Message> {
+    let table = Table::read(file, FILE_BYTES_MAX, &NAMES, &columns)?;
+    let alternatives: [&[Field]; 2] =
+        [&[Field::Name, Field::Email], &[Field::Seat, Field::Section, Field::Quantity]];
+    let missing = alternatives.iter().filter(|any| !any.iter().any(|field| table.has(*field)));
+    let missing: Vec<&str> = missing.map(|any| any[0].into()).collect();
+    if !missing.is_empty() {
+        let error = Message::new(Reason::MissingColumns).at(table.header.line);
+        return Err(error.other(missing.join(", ")));
+    }
+
+    let ignores_names = columns.get(&Field::Name) == Some(&None);
+    let first_name_column = table.find(FIRST_NAME_NAMES).filter(|_| !ignores_names);
+    Ok(SubscriberList { table, first_name_column })
+}
+
+impl SubscriberList {
+    /// The places of all subscribers. A row with a mistake gives none. Of a seat that is listed
+    /// twice, the first row keeps it.
+    pub fn subscribers(&self, plan: &Plan) -> Subscribers {
+        let mut found = Subscribers { rows: self.table.rows.len(), ..Subscribers::default() };
+        let mut seats = Seats::new(plan);
+        let mut lines = BTreeMap::new();
+        for row in &self.table.rows {
+            if found.places.len() >= SEATS_MAX as usize {
+                found
+                    .skipped
+                    .push(Message::new(Reason::TooManyPlaces).at(row.line).other(SEATS_MAX));
+                break;
+            }
+            let (buyer, places) = match self.subscriber(row, &mut seats, &mut found.warnings) {
+                Ok(subscriber) => subscriber,
+                Err(mistake) => {
+                    found.skipped.push(mistake);
+                    continue;
+                }
+            };
+
+            for place in places {
+                let label = seats.label(place);
+                if let Some(line) = lines.get(&place) {
+                    let repeated = Message::new(Reason::RepeatedSeat).at(row.line);
+                    found.skipped.push(repeated.value(&label).other(line));
+                    continue;
+                }
+                if matches!(place, TicketPlace::Seat(_)) {
+                    lines.insert(place, row.line);
+                }
+                found.places.push(ListedPlace {
+                    line: row.line,
+                    buyer: buyer.clone(),
+                    place,
+                    label,
+                });
+            }
+        }
+        let general = self.table.warnings.iter().cloned().chain(seats.warnings());
+        Subscribers { warnings: general.chain(found.warnings).collect(), ..found }
+    }
+
+    fn subscriber(
+        &self,
+        row: &Row,
+        seats: &mut Seats<'_>,
+        warnings: &mut Vec<Message>,
+    ) -> Result<(Buyer, Vec<TicketPlace>), Message> {
+        self.table.check_width(row)?;
+        let fields = [Field::Email, Field::Language];
+        let buyer = buyers::read(&self.table, row, &self.full_name(row), fields, warnings);
+        if buyer.name.is_empty() && buyer.email.is_empty() {
+            return Err(Message::new(Reason::NoSubscriber).at(row.line));
+        }
+        Ok((buyer, self.places(row, seats)?))
+    }
+
+    /// Beside a first name, "Name" may be the last name or the whole one.
+    fn full_name(&self, row: &Row) -> String {
+        let first = table::text(row, self.first_name_column);
+        let name = self.table.cell(row, Field::Name);
+        let words = Vec::from_iter(sheet::words(name));
+        let is_whole = words.len() > 1 && sheet::words(first).all(|word| words.contains(&word));
+        if is_whole { name.to_owned() } else { format!("{first} {name}") }
+    }
+
+    fn places(&self, row: &Row, seats: &mut Seats<'_>) -> Result<Vec<TicketPlace>, Message> {
+        let name @ [section, row_name, numbers] = [Field::Section, Field::Row, Field::Seat]
+            .map(|field| seats::part(self.table.cell(row, field)));
+        let quantity = self.quantity(row)?;
+        let is_only_area = seats.plan.sections.is_empty() && seats.plan.areas.len() == 1;
+        if let Some(area) = seats.area(section).or(is_only_area.then_some(AreaIndex(0))) {
+            // In an area, "Seats: 2" may be a quantity or a place's number.
+            if quantity.is_none() && !matches!(numbers, "" | "1") {
+                return Err(self.table.message(row, Field::Seat, Reason::Contradiction));
+            }
+            return Ok(vec![TicketPlace::Area(area); quantity.unwrap_or(1)]);
+        }
+        if numbers.is_empty() {
+            let is_unknown =
+                row_name.is_empty() && !section.is_empty() && !seats.has_section(section);
+            let reason = if is_unknown { Reason::NotInPlan } else { Reason::NoSeat };
+            return Err(Message::new(reason).at(row.line).value(section));
+        }
+
+        let found = listed_seats(name, row.line, seats)?;
+        if quantity.is_some_and(|quantity| quantity != found.len()) {
+            return Err(self.table.message(row, Field::Quantity, Reason::Contradiction));
+        }
+        Ok(found.into_iter().map(TicketPlace::Seat).collect())
+    }
+
+    fn quantity(&self, row: &Row) -> Result<Option<usize>, Message> {
+        match self.table.cell(row, Field::Quantity) {
+            "" => Ok(None),
+            text => match cells::amount(text, 0).map(usize::try_from) {
+                Ok(Ok(quantity @ 1..=ROW_PLACES_MAX)) => Ok(Some(quantity)),
+                _ => {
+                    let error = self.table.message(row, Field::Quantity, Reason::NotQuantity);
+                    Err(error.other(ROW_PLACES_MAX))
+                }
+            },
+        }
+    }
+}
+
+/// The seats of a cell. A seat's own name outranks its reading as a list.
+fn listed_seats(
+    name: SeatName<'_>,
+    line: u64,
+    seats: &mut Seats<'_>,
+) -> Result<Vec<SeatIndex>, Message> {
+    let unknown = match seats.find(name, line) {
+        Ok(seat) => return Ok(vec![seat]),
+        Err(unknown) => unknown,
+    };
+    let [section, row, numbers] = name;
+    let list = numbers.replace(" and ", ",").replace(" und ", ",").replace(" bis ", "-");
+    let parts = list.split([',', ';', '+', '&', '/', '\n']).map(str::trim);
+    let mut found = Vec::new();
+    for part in parts.filter(|part| !part.is_empty()) {
+        found.extend(run_of_seats([section, row, part], line, seats)?);
+        if found.len() > ROW_PLACES_MAX {
+            let error = Message::new(Reason::NotQuantity).at(line).value(numbers);
+            return Err(error.other(ROW_PLACES_MAX));
+        }
+    }
+    if found.is_empty() { Err(unknown) } else { Ok(found) }
+}
+
+/// One seat, or a run such as "5-8". The seats with a run's numbers must be adjacent: where odd and
+/// even numbers are on opposite sides, "5-9" may be three seats or five.
+fn run_of_seats(
+    name: SeatName<'_>,
+    line: u64,
+    seats: &mut Seats<'_>,
+) -> Result<Vec<SeatIndex>, Message> {
+    let [section, row, numbers] = name;
+    let ends = numbers.split_once(['-', '\u{2013}']).and_then(|(first, last)| {
+        Some((first.trim().parse::<usize>().ok()?, last.trim().parse::<usize>().ok()?))
+    });
+    let Some((first, last)) = ends else { return Ok(vec![seats.find(name, line)?]) };
+
+    let mut find = |number: usize| seats.find([section, row, &number.to_string()], line);
+    let span = find(first)?.0.abs_diff(find(last)?.0) as usize;
+    let between = (first..=last).take(2 * ROW_PLACES_MAX);
+    let run = Vec::from_iter(between.filter_map(|number| find(number).ok()));
+    let is_adjacent = run.windows(2).all(|pair| pair[0].0.abs_diff(pair[1].0) == 1);
+    if is_adjacent && run.len() == span + 1 {
+        Ok(run)
+    } else {
+        Err(Message::new(Reason::AmbiguousSeats).at(line).value(numbers))
+    }
+}

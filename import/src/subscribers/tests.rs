@@ -1,0 +1,1 @@
+//! Lists of subscribers, as theatres keep them.
