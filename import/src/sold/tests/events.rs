@@ -1,0 +1,68 @@
+//! Files with several events.
+
+use super::*;
+
+const SEASON: &str = "Event slug,Order code,Start date,Price\n\
+    hamlet,A,2031-05-01 19:30,1\n\
+    hamlet,B,2031-05-02 19:30,1\n\
+    faust,C,2031-05-02 19:30,1\n\
+    hamlet,D,2031-05-01 19:30,1\n\
+    party,E,,1";
+
+fn numbers(
+    text: &str,
+    column: Option<Option<usize>>,
+    value: Option<&str>,
+) -> Result<String, Message> {
+    let event_value = value.map(str::to_owned);
+    let choices = Choices { event_column: column, event_value, ..Choices::default() };
+    let found = import(text.as_bytes(), &hall(&["Floor"]), choices)?.orders.into_iter();
+    Ok(found.filter(|order| !order.paid.is_empty()).map(|order| order.number).collect())
+}
+
+#[test]
+fn events_that_share_a_date_or_a_name_are_told_apart() {
+    let preview = read(SEASON.as_bytes().into(), Choices::default()).unwrap().preview();
+    assert_eq!(preview.event_column, Some(2));
+    let expected = [
+        ("2031-05-01 19:30", "AD"),
+        ("2031-05-02 19:30 / hamlet", "B"),
+        ("2031-05-02 19:30 / faust", "C"),
+        ("party", "E"),
+    ];
+    assert_eq!(preview.events, expected.map(|(name, orders)| (name.to_owned(), orders.len())));
+    for (name, orders) in expected {
+        assert_eq!(numbers(SEASON, Some(Some(2)), Some(name)).unwrap(), orders);
+        assert_eq!(numbers(SEASON, None, Some(name)).unwrap(), orders);
+    }
+    assert_eq!(numbers(SEASON, None, Some("faust")).unwrap(), "C");
+    assert_eq!(numbers(SEASON, Some(Some(0)), Some("hamlet / 2031-05-02 19:30")).unwrap(), "B");
+}
+
+#[test]
+fn the_event_is_never_guessed() {
+    let error = numbers(SEASON, None, None).unwrap_err();
+    assert_eq!(error.reason, Reason::SeveralEvents);
+    assert!(error.detail().contains("\"2031-05-01 19:30\""), "{error}");
+    for value in ["hamlet", "2031-05-02 19:30", "macbeth"] {
+        assert_eq!(numbers(SEASON, None, Some(value)).unwrap_err().reason, Reason::NoSuchEvent);
+    }
+    let one = "event,order,price\nGala,A,1";
+    assert_eq!(numbers(one, None, None).unwrap(), "A");
+    assert_eq!(numbers(one, None, Some("Ball")).unwrap_err().reason, Reason::NoSuchEvent);
+    let none = numbers("order,price\nA,1", None, Some("Ball"));
+    assert_eq!(none.unwrap_err().reason, Reason::NoEventColumn);
+}
+
+#[test]
+fn a_date_of_purchase_can_be_overruled() {
+    let text = "Date,Event,Order,Price\n1 May,Gala,A,1\n2 May,Gala,B,1\n2 May,Ball,C,1";
+    assert_eq!(numbers(text, Some(None), None).unwrap(), "ABC");
+    assert_eq!(numbers(text, Some(Some(1)), Some("Gala")).unwrap(), "AB");
+}
+
+#[test]
+fn a_row_without_an_event_skips_its_order() {
+    let text = "event,order,price\nGala,A,1\n,A,1\nGala,B,1\nBall,C,1";
+    assert_eq!(numbers(text, None, Some("Gala")).unwrap(), "B");
+}

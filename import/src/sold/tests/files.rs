@@ -1,0 +1,134 @@
+//! Headings, and the ways in which a file is saved.
+
+use super::*;
+
+const PRETIX: &str = "\
+Event slug,Order code,Position ID,Status,Email,Order date,Product,Product ID,Variation,Price,\
+Tax value,Attendee name,Attendee name: Given name,Attendee email,Company,Ticket secret,Seat ID,\
+Seat name,Seat zone,Seat row,Seat number,Blocked,Add-on to position ID,Company,\
+Invoice address name,Order locale,Check-in lists
+gala,K7X2M,1,paid,Zoe@Example.org,2031-01-02,Ticket,4,,39.50,2.58,Zoë Müller,Zoë,z@example.net,,\
+aB3x,s1,\"Stalls, Row A, Seat 1\",Stalls,A,1,,,,Jörg Müller,de-informal,
+gala,K7X2M,2,paid,Zoe@Example.org,2031-01-02,Programme,5,,4.00,0.26,,,,,c4,,,,,,,1,,Jörg Müller,de,
+gala,P9QRS,1,pending,max@example.org,2031-01-03,Ticket,4,Reduced,20.00,1.31,,,,,d5,s2,,Stalls,A,2
+";
+
+const PRETIX_GERMAN: &str = "\
+Kurzname der Veranstaltung;Bestellnummer;Position;Status;E-Mail;Bestelldatum;Produkt;Variante;\
+Preis;Name Teilnehmer*in;Name Teilnehmer*in: Vorname;Ticket-Code;Sitzplatz-ID;Sitzbereich;\
+Sitzreihe;Sitzplatz-Nummer;Gesperrt;Zusatzprodukt zu Position;Rechnungsadresse: Name;Bestellsprache
+gala;K7X2M;1;bezahlt;zoe@example.org;02.01.2031;Ticket;;39,50;Zoë Müller;Zoë;aB3x;s1;Stalls;A;1;;;\
+Jörg Müller;de
+gala;K7X2M;2;bezahlt;zoe@example.org;02.01.2031;Programme;;4;;;c4;;;;;;1;Jörg Müller;de
+gala;P9QRS;1;ausstehend (bestätigt);max@example.org;03.01.2031;Ticket;Reduced;20;;;d5;s2;Stalls;A;2
+";
+
+#[test]
+fn an_export_of_pretix_is_read_in_both_languages() {
+    let found = orders(PRETIX);
+    let buyer = Buyer {
+        email: "zoe@example.org".into(),
+        name: "Jörg Müller".into(),
+        language: Language::parse("de"),
+    };
+    let ticket = found.tickets()[0];
+    assert_eq!((&ticket.buyer, ticket.name.as_str(), ticket.price), (&buyer, "Zoë Müller", 3_950));
+    assert_eq!(ticket.codes, [CodeHash::of("aB3x")]);
+    assert_eq!(found.labels(&hall(&[])), ["Stalls-A-1"]);
+    assert_eq!(found.skips(), [(3, Reason::AdmitsNobody), (4, Reason::Pending)]);
+    assert_eq!(found.warns(), []);
+    assert_eq!(orders(PRETIX_GERMAN), found);
+}
+
+#[test]
+fn a_file_gives_the_same_orders_however_it_is_saved() {
+    let without_lines = |bytes: &[u8]| {
+        let mut orders = import(bytes, &hall(&["Floor"]), Choices::default()).unwrap().orders;
+        for order in &mut orders {
+            order.line = 0;
+            order.paid.iter_mut().for_each(|ticket| ticket.line = 0);
+        }
+        orders
+    };
+    let (header, rows) = PRETIX_GERMAN.split_once('\n').unwrap();
+    let utf16 = format!("\u{feff}{}", PRETIX_GERMAN.replace(';', "\t"));
+    for bytes in [
+        PRETIX_GERMAN.replace(';', " | ").into_bytes(),
+        PRETIX_GERMAN.replace('\n', "\r\n;;;\r\n").into_bytes(),
+        PRETIX_GERMAN.replace("39,50", "39,5 €").replace("bezahlt", "Bezahlt").into_bytes(),
+        format!("{}\n{rows}", header.to_uppercase()).into_bytes(),
+        format!("Bestellungen, Stand Januar\n\n{PRETIX_GERMAN}").into_bytes(),
+        format!("\u{feff}sep=;\n{PRETIX_GERMAN}").into_bytes(),
+        encoding_rs::WINDOWS_1252.encode(PRETIX_GERMAN).0.into_owned(),
+        utf16.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+    ] {
+        let text = String::from_utf8_lossy(&bytes);
+        assert_eq!(without_lines(&bytes), without_lines(PRETIX.as_bytes()), "{text}");
+    }
+}
+
+#[test]
+fn a_file_that_cannot_be_used_is_refused_with_the_cause() {
+    for (text, reason) in [
+        ("", Reason::NoRows),
+        ("PK\x03\x04", Reason::Workbook),
+        ("order,email\nA,ann@example.org", Reason::MissingColumns),
+        ("order,price,name\nA,1,\"Ann\nB,1,Max\n", Reason::OpenQuote),
+    ] {
+        let error = import(text.as_bytes(), &hall(&[]), Choices::default()).unwrap_err();
+        assert_eq!(error.reason, reason, "{text}");
+    }
+    assert_eq!(orders("order,price\nA,39,50").skips(), [(2, Reason::ExtraCells)]);
+    assert_eq!(orders("order,price,code,price\nA,1,x,2").warns(), [(1, Reason::FirstColumnUsed)]);
+}
+
+#[test]
+fn staff_assign_the_columns_that_have_unknown_headings() {
+    let text = "Ventes 2031\n\nCommande;Nom;Tarif\n17;;12\n18;Léa;14".as_bytes();
+    let preview = read(text.into(), Choices::default()).unwrap().preview();
+    assert_eq!((preview.rows, preview.columns.len()), (2, 0));
+    assert_eq!(preview.headings[1], ("Nom".into(), "Léa".into()));
+    assert_eq!(reasons(&preview.warnings), [(3, Reason::HeaderAssumed)]);
+
+    let with = |price| {
+        let columns = [(Field::Order, Some(0)), (Field::Price, price)].into();
+        import(text, &hall(&["Floor"]), Choices { columns, ..Choices::default() })
+    };
+    assert_eq!(with(Some(2)).unwrap().tickets()[1].price, 1_400);
+    assert_eq!(with(Some(3)).unwrap_err().detail(), "the file has no column 4");
+    assert_eq!(with(None).unwrap_err().detail(), "these columns are missing: price");
+}
+
+#[test]
+fn our_own_export_is_read_again() {
+    let old = CodeHash::of("old");
+    let found = orders(&format!(
+        "event,order,position,ticket,status,holder,email,language,name,section,row,seat,\
+         ticket_type,price,price_less_refunds,currency,code,old_code_hash,old_order\n\
+         Gala,R-1,1,tkt_1,issued,Ann,ann@example.org,en,Ivy,Floor,,,Reduced,20,15,EUR,X1,{old},Z\n\
+         Gala,R-1,2,tkt_2,checked_out,,,,Max,Circle,7,4,Child,20,20,EUR,X2,,Z\n\
+         Gala,R-1,3,tkt_3,void,Ann,ann@example.org,en,,Floor,,,,20,0,EUR,,,Z"
+    ));
+    let [first, second] = found.tickets()[..] else { panic!("{found:?}") };
+    assert_eq!((first.price, first.ticket_type), (1_500, TypeNumber::at(0)));
+    assert!(first.codes.contains(&old) && first.codes.contains(&CodeHash::of("X1")));
+    assert_eq!(first.buyer.name, "Ann");
+    assert_eq!(second.buyer, Buyer { name: "Max".into(), ..Buyer::default() });
+    assert_eq!(found.orders[0].unpaid, [3]);
+    assert_eq!(found.warns(), [(3, Reason::CheckedIn), (3, Reason::UnknownTicketType)]);
+}
+
+#[test]
+fn a_stadium_is_read_at_once() {
+    let rows = Vec::from_iter((1..=30).map(|row| row.to_string()));
+    let rows = Vec::from_iter(rows.iter().map(String::as_str));
+    let sections = (0..100).map(|block| section(&format!("Block {block}"), &rows, 1..=20));
+    let plan = Plan { sections: sections.collect(), ..Plan::default() };
+    let mut text = String::from("order,price,code,section,row,seat\n");
+    for nth in 0..60_000 {
+        let [order, block, row, seat] = [nth % 20_000, nth / 600, nth / 20 % 30 + 1, nth % 20 + 1];
+        text += &format!("{order},25,c{nth},block {block},{row},{seat}\n");
+    }
+    let found = import(text.as_bytes(), &plan, Choices::default()).unwrap();
+    assert_eq!((found.orders.len(), found.tickets().len()), (20_000, 60_000));
+}

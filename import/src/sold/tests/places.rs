@@ -1,0 +1,100 @@
+//! Seats, areas, and products that admit nobody.
+
+use super::*;
+
+/// The label of a row's place, or the reason why it has none.
+fn place(plan: &Plan, header: &str, row: &str) -> Result<String, Reason> {
+    let text = format!("order;price;{header}\nA;1;{row}");
+    let found = import(text.as_bytes(), plan, Choices::default()).unwrap();
+    found.labels(plan).pop().ok_or_else(|| found.skips()[0].1)
+}
+
+#[test]
+fn a_seat_is_found_in_any_spelling_but_never_guessed() {
+    let mut plan = hall(&[]);
+    plan.sections.extend([
+        section("Terrace 1", &["1", "2"], 1..=2),
+        section("Terrace 2", &["1", "7"], 1..=2),
+        section("Box", &["1"], 1..=2),
+        section("Gallery", &["x", "X"], 1..=2),
+    ]);
+    for (row, expected) in [
+        ("STALLS;Row a;Seat 01", Ok("Stalls-A-1")),
+        ("circle;7. Reihe;Platz Nr. 4", Ok("Circle-7-4")),
+        (";B;3", Ok("Stalls-B-3")),
+        ("Ground floor;B;3", Ok("Stalls-B-3")),
+        ("Terrace;7;1", Ok("Terrace 2-7-1")),
+        ("Box;;2", Ok("Box-1-2")),
+        ("Gallery;X;1", Ok("Gallery-X-1")),
+        (";;Circle-A-2", Ok("Circle-A-2")),
+        (";;\"Circle, Row A, Seat 2\"", Ok("Circle-A-2")),
+        (";A;1", Err(Reason::AmbiguousSeat)),
+        ("Terrace;1;1", Err(Reason::AmbiguousSeat)),
+        ("gallery;X;1", Err(Reason::AmbiguousSeat)),
+        ("Circle;B;3", Err(Reason::NotInPlan)),
+        ("Stalls;A;1, 2", Err(Reason::NotInPlan)),
+        (";;7, 1", Err(Reason::NotInPlan)),
+        ("Stalls;A;", Err(Reason::NoSeat)),
+    ] {
+        let found = place(&plan, "section;row;seat", row);
+        assert_eq!(found, expected.map(str::to_owned), "{row}");
+    }
+}
+
+#[test]
+fn an_unknown_section_gets_one_warning() {
+    let found = orders("order,price,code,section,row,seat\nA,1,x,Zone,B,1\nB,1,y,Zone,B,2");
+    assert_eq!(found.warns(), [(2, Reason::SectionAssumed)]);
+}
+
+#[test]
+fn a_row_without_a_seat_goes_to_the_area_that_it_names() {
+    let [none, one, two] = [hall(&[]), hall(&["Floor"]), hall(&["Floor", "Deck"])];
+    for (plan, row, expected) in [
+        (&two, "Ticket;;deck", Ok("Deck")),
+        (&two, "Deck", Ok("Deck")),
+        (&two, "Ticket;Floor", Ok("Floor")),
+        (&two, "Ticket", Err(Reason::NoArea)),
+        (&one, "Ticket", Ok("Floor")),
+        (&one, "Ticket;;Stalls", Err(Reason::NoSeat)),
+        (&one, "Floor;;;1", Err(Reason::AdmitsNobody)),
+        (&one, "Ticket;;;;5f3a", Err(Reason::NotInPlan)),
+        (&none, "Programme", Err(Reason::AdmitsNobody)),
+        (&none, "", Err(Reason::NoSeat)),
+    ] {
+        let found = place(plan, "product;variation;section;add_on;Seat ID", row);
+        assert_eq!(found, expected.map(str::to_owned), "{row}");
+    }
+    let text = "order,price,product,row,seat\nA,1,Ticket,B,1\nB,1,Ticket";
+    let found = import(text.as_bytes(), &none, Choices::default()).unwrap();
+    assert_eq!(found.skips(), [(3, Reason::NoSeat)]);
+}
+
+#[test]
+fn staff_choose_the_area_of_a_product() {
+    let plan = hall(&["Floor", "Deck"]);
+    let text = "order,price,product,variation\n\
+        A,1,Early bird,\nA,1,Early bird,Reduced\nA,1,Shirt,M\nB,1,Pass,Upstairs";
+    let with = |products: &[(&str, Option<&str>)]| {
+        let products = products.iter().map(|&(name, area)| (name.into(), area.map(Into::into)));
+        import(
+            text.as_bytes(),
+            &plan,
+            Choices { products: products.collect(), ..Choices::default() },
+        )
+    };
+    let open = with(&[]).unwrap().products;
+    let names = Vec::from_iter(open.iter().map(|product| (product.name.as_str(), product.rows)));
+    assert_eq!(names, [("Early bird", 2), ("Pass / Upstairs", 1), ("Shirt / M", 1)]);
+    assert!(open.iter().all(|product| product.area.is_none() && !product.admits_nobody));
+
+    let chosen =
+        [("Early bird", Some("Floor")), ("Shirt", None), ("Pass / Upstairs", Some("Deck"))];
+    let found = with(&chosen).unwrap();
+    assert_eq!(found.labels(&plan), ["Floor", "Floor", "Deck"]);
+    assert_eq!(found.tickets()[1].ticket_type, TypeNumber::at(0));
+    assert_eq!(found.orders[0].left_out, [3]);
+    assert_eq!(found.products[1].area.as_deref(), Some("Deck"));
+    assert!(found.products[2].admits_nobody);
+    assert_eq!(with(&[("Pass", Some("Roof"))]).unwrap_err().reason, Reason::NoSuchArea);
+}
