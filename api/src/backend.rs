@@ -48,6 +48,7 @@ pub use cluster::members::*;
 pub use cluster::metrics::*;
 pub use cluster::status::*;
 pub use media::*;
+pub use payments::house_export::*;
 pub use payments::orders::*;
 pub use payments::pay::*;
 pub use payments::printed_number::*;
@@ -76,6 +77,7 @@ pub trait Backend:
     + Questions
     + Refunds
     + Records
+    + HouseExport
     + Tickets
     + SeatChanges
     + Transfers

@@ -5,6 +5,7 @@
 //! a try is unknown. Each try goes to the next endpoint.
 
 mod booking;
+mod files;
 mod import;
 mod inspection;
 mod nodes;
@@ -19,6 +20,7 @@ use bytes::Bytes;
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 
+pub use files::Download;
 pub use import::{IMPORT_BATCH, ImportTerms};
 pub use prices::{LevelPrice, Prices};
 pub use queue::{
@@ -47,6 +49,8 @@ pub struct Client {
     /// How long a call is retried, even after [`TRIES`] tries.
     retry_for: Duration,
     pause: Duration,
+    /// Longest wait for the response to one try.
+    response_max: Duration,
 }
 
 /// An error of a call.
@@ -113,7 +117,15 @@ impl Client {
         let http = http.build().map_err(|error| ClientError::Unavailable(error.to_string()))?;
         let endpoints =
             endpoints.into_iter().map(|url| url.trim_end_matches('/').to_owned()).collect();
-        Ok(Self { http, endpoints, token, pass: None, retry_for: Duration::ZERO, pause: PAUSE })
+        Ok(Self {
+            http,
+            endpoints,
+            token,
+            pass: None,
+            retry_for: Duration::ZERO,
+            pause: PAUSE,
+            response_max: RESPONSE_MAX,
+        })
     }
 
     /// The same client with this access token.
@@ -307,7 +319,8 @@ impl Client {
                 tokio::time::sleep(self.pause).await;
             }
             let endpoint = &self.endpoints[number % self.endpoints.len()];
-            let mut request = self.http.request(method.clone(), format!("{endpoint}{path}"));
+            let request = self.http.request(method.clone(), format!("{endpoint}{path}"));
+            let mut request = request.timeout(self.response_max);
             if let Some(token) = &self.token {
                 request = request.bearer_auth(token);
             }

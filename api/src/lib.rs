@@ -30,6 +30,7 @@ pub mod state;
 pub mod wire;
 
 pub use boxoffice_import::{days, zones};
+pub use endpoint::export::csv_file;
 
 // For `tests/api`, which checks every route.
 pub use endpoint::step_up::StepUp;

@@ -14,7 +14,9 @@ mod context;
 mod convert;
 mod dev;
 mod doctor;
+mod export;
 pub mod launcher;
+mod orders;
 mod queue;
 mod serve;
 mod terminal;
@@ -118,6 +120,9 @@ enum Command {
     /// Hold seats and pay for them.
     #[command(subcommand)]
     Hold(booking::hold::HoldCommand),
+    /// Import the orders of another ticket system.
+    #[command(subcommand)]
+    Order(orders::OrderCommand),
     /// Manage tickets.
     #[command(subcommand)]
     Ticket(tickets::TicketCommand),
@@ -127,9 +132,11 @@ enum Command {
     /// Create, control and verify queues for large on-sales.
     #[command(subcommand)]
     Queue(queue::QueueCommand),
-    /// Import seating plans.
+    /// Import a seating plan, or the export of a house.
     #[command(subcommand)]
     Import(catalog::import::ImportCommand),
+    /// Write the whole house to a folder: events, orders, tickets and customers.
+    Export(export::ExportArgs),
     /// Manage named connections to clusters.
     #[command(subcommand)]
     Context(context::ContextCommand),
@@ -179,10 +186,12 @@ pub fn main() -> ExitCode {
         Command::Venue(command) => catalog::venue::run(command),
         Command::User(command) => accounts::user::run(command),
         Command::Hold(command) => booking::hold::run(command),
+        Command::Order(command) => orders::run(command),
         Command::Ticket(command) => tickets::run(command),
         Command::Price(command) => booking::price::run(command),
         Command::Queue(command) => queue::run(command),
         Command::Import(command) => catalog::import::run(command),
+        Command::Export(args) => export::run(&args),
         Command::Context(command) => context::run(command),
         Command::Completions(args) => completions::completions(&args),
         Command::Man(args) => completions::man(&args),

@@ -8,6 +8,7 @@ pub mod dev;
 mod files;
 mod help;
 mod live;
+mod moving;
 mod operators;
 mod queues;
 pub mod run;

@@ -1,5 +1,6 @@
 //! Payments, orders, refunds and takings.
 
+pub mod house_export;
 pub mod orders;
 pub mod pay;
 pub mod printed_number;

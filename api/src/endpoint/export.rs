@@ -18,6 +18,7 @@ use boxoffice_ledger::model::questions::{Per, Question};
 use boxoffice_ledger::money::{Decimal, Money};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
+use futures::stream::BoxStream;
 use futures::{Stream, StreamExt, stream};
 use jiff::civil::DateTime;
 use schemars::JsonSchema;
@@ -29,7 +30,9 @@ use super::extract::Query;
 use super::response::with_media_type;
 use super::schemas::Schemas;
 use super::{Describe, Route};
-use crate::backend::{Context, EventView, Failure, Found, Freshness, People, SaleAnswers};
+use crate::backend::{
+    BackendResult, Context, EventView, Failure, Found, Freshness, People, SaleAnswers,
+};
 use crate::http::check::Variant;
 use crate::http::error::HttpProblem;
 use crate::http::headers::preferred_type;
@@ -39,7 +42,7 @@ pub use xlsx::MEDIA_TYPE as XLSX;
 
 /// Rows per piece of the response. Writing them occupies a thread that serves requests, for about a
 /// millisecond.
-const ROWS: usize = 200;
+pub const ROWS: usize = 200;
 
 /// After each piece, an export rests this many times as long as it took, so that it leaves the
 /// processor to the sale.
@@ -47,7 +50,7 @@ const PAUSE_FACTOR: u32 = 15;
 const PAUSE_MAX: Duration = Duration::from_millis(50);
 
 /// How long the names of one piece may take to load.
-const PIECE_TIME: Duration = Duration::from_secs(10);
+pub const PIECE_TIME: Duration = Duration::from_secs(10);
 
 /// The first characters of a formula. Source: OWASP, "CSV Injection".
 const FORMULA: [char; 10] =
@@ -59,6 +62,9 @@ const EVENT_TITLES: [&str; 2] = ["event", "start"];
 
 /// The file that a request asks for; `None` if it asks for JSON.
 pub struct Export(pub Option<Format>);
+
+/// The file of a route that has no JSON: CSV, unless the request asks for a workbook.
+pub struct FileFormat(pub Format);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Format {
@@ -97,14 +103,33 @@ impl FromRequestParts<App> for Export {
     type Rejection = HttpProblem;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
-        let Query(query) = Query::<ExportQuery>::from_request_parts(parts, app).await?;
-        let dialect =
-            query.separator.map_or(Ok(Dialect::Comma), |name| name.checked("?separator"))?;
+        let dialect = dialect_of(parts, app).await?;
         let wanted = preferred_type(&parts.headers).unwrap_or_default();
         let formats = [("text/csv", Format::Csv(dialect)), (XLSX, Format::Xlsx)];
         let found = formats.into_iter().find(|(kind, _)| kind.eq_ignore_ascii_case(wanted));
         Ok(Self(found.map(|(_, format)| format)))
     }
+}
+
+impl Describe for FileFormat {
+    fn describe(route: &mut Route) {
+        Export::describe(route);
+    }
+}
+
+impl FromRequestParts<App> for FileFormat {
+    type Rejection = HttpProblem;
+
+    async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
+        let Export(format) = Export::from_request_parts(parts, app).await?;
+        let dialect = dialect_of(parts, app).await?;
+        Ok(Self(format.unwrap_or(Format::Csv(dialect))))
+    }
+}
+
+async fn dialect_of(parts: &mut Parts, app: &App) -> Result<Dialect, HttpProblem> {
+    let Query(query) = Query::<ExportQuery>::from_request_parts(parts, app).await?;
+    query.separator.map_or(Ok(Dialect::Comma), |name| name.checked("?separator"))
 }
 
 /// The columns of an export of records with the id `I`.
@@ -128,9 +153,15 @@ type AnswerOf<I> = for<'a> fn(&'a SaleAnswers, I, &Question) -> Option<&'a str>;
 /// One cell for each column.
 pub type Row = Vec<Cell>;
 
+/// The rows of a file, some at a time.
+pub type Pieces = BoxStream<'static, BackendResult<Vec<Row>>>;
+
 #[derive(Clone)]
 pub enum Cell {
     Text(String),
+    /// A code or a hash, which must keep every character. It is not escaped, so it must never be
+    /// text that a user has chosen.
+    Verbatim(String),
     /// With a decimal point, such as `3`, `-25.00` or `8.875%`.
     Number(String),
     /// A time at the venue.
@@ -157,13 +188,16 @@ impl Cell {
         Self::Number(number.to_string())
     }
 
-    fn into_csv(self, dialect: Dialect) -> String {
-        match self {
+    /// `other` is the separator that the file does not use.
+    fn into_csv(self, dialect: Dialect, other: &str) -> String {
+        let text = match self {
+            Self::Verbatim(text) => return text,
             Self::Number(digits) if dialect == Dialect::Semicolon => digits.replace('.', ","),
             Self::Text(text) | Self::Number(text) => text,
             Self::Time(at) => at.strftime("%Y-%m-%d %H:%M:%S").to_string(),
             Self::Start(at) => at.strftime("%Y-%m-%d %H:%M").to_string(),
-        }
+        };
+        escape_formula(&text, other).into_owned()
     }
 }
 
@@ -215,8 +249,7 @@ pub fn response<I: Copy + Send + Sync + 'static>(
     found: Found<I>,
     table: &'static Table<I>,
 ) -> Response {
-    let start = start_of(&found.event).map(|at| at.strftime("%Y-%m-%d-%H%M-").to_string());
-    let name = format!("{}-{}{}", table.name, start.unwrap_or_default(), found.event.event.id);
+    let name = file_name(table.name, &found.event);
     let named = if format == Format::Xlsx { EVENT_TITLES.len() } else { 0 };
     let fixed = [&EVENT_TITLES[..named], table.header].concat();
     let titles = titles_of(&fixed, &found.questions(table.per));
@@ -256,6 +289,39 @@ pub fn response<I: Copy + Send + Sync + 'static>(
         Ok::<_, io::Error>(Some((bytes, (app, found, Some(writer), from + ROWS))))
     });
     file(&name, format, stream::iter([first]).chain(rows))
+}
+
+/// Streams rows that are no [`Table`] of one sale, or need more than names. A failure aborts the
+/// response.
+pub fn streamed(name: &str, format: Format, titles: &[&str], pieces: Pieces) -> Response {
+    let (writer, first) = match Writer::start(format, &titles_of(titles, &[])) {
+        Ok((writer, first)) => (Some(writer), Ok(first)),
+        Err(error) => (None, Err(error)),
+    };
+    let rows = stream::try_unfold((writer, pieces), |(writer, mut pieces)| async move {
+        let Some(mut writer) = writer else { return Ok(None) };
+        let begun = Instant::now();
+        let Some(rows) = pieces.next().await.transpose().map_err(not_loaded)? else {
+            return Ok(Some((writer.finish()?, (None, pieces))));
+        };
+        let bytes = writer.write(rows.into_iter())?;
+        tokio::time::sleep(begun.elapsed().saturating_mul(PAUSE_FACTOR).min(PAUSE_MAX)).await;
+        Ok::<_, io::Error>(Some((bytes, (Some(writer), pieces))))
+    });
+    file(name, format, stream::iter([first]).chain(rows))
+}
+
+/// The name of an event's file, without its extension.
+pub fn file_name(subject: &str, view: &EventView) -> String {
+    let start = start_of(view).map(|at| at.strftime("%Y-%m-%d-%H%M-").to_string());
+    format!("{subject}-{}{}", start.unwrap_or_default(), view.event.id)
+}
+
+/// A CSV file of texts in the form of all exports, for clients that add a file to them.
+pub fn csv_file(titles: &[&str], rows: Vec<Vec<String>>) -> io::Result<Vec<u8>> {
+    let (mut writer, first) = Writer::start(Format::Csv(Dialect::Comma), &titles_of(titles, &[]))?;
+    let rows = rows.into_iter().map(|row| Row::from_iter(row.into_iter().map(Cell::Text)));
+    Ok([first, writer.write(rows)?].concat())
 }
 
 /// The fixed titles, and one for each question. Programs find a column by its title, so all differ.
@@ -343,8 +409,7 @@ fn write_csv(dialect: Dialect, rows: impl IntoIterator<Item = Row>) -> io::Resul
         .terminator(csv::Terminator::CRLF)
         .from_writer(Vec::new());
     for row in rows {
-        let cells = row.into_iter().map(|cell| cell.into_csv(dialect));
-        writer.write_record(cells.map(|cell| escape_formula(&cell, other).into_owned()))?;
+        writer.write_record(row.into_iter().map(|cell| cell.into_csv(dialect, other)))?;
     }
     writer.into_inner().map(Bytes::from).map_err(|error| error.into_error())
 }
@@ -390,5 +455,11 @@ mod tests {
         }
         let row = ["-25,00", "Ada,=1", "a;b"].map(Cell::from).to_vec();
         assert_eq!(write_csv(Dialect::Semicolon, [row]).unwrap(), "-25,00;Ada,'=1;\"a;b\"\r\n");
+    }
+
+    #[test]
+    fn a_code_keeps_every_character() {
+        let row = vec![Cell::Verbatim("+A B ".into()), Cell::from("+A B ")];
+        assert_eq!(write_csv(Dialect::Comma, [row]).unwrap(), "+A B ,'+A B \r\n");
     }
 }

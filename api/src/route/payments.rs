@@ -1,6 +1,7 @@
 //! Routes of payments, orders, refunds and takings.
 
 mod charges;
+pub mod house_export;
 pub mod order_search;
 pub mod orders;
 pub mod pay;

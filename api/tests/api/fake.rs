@@ -13,6 +13,7 @@ mod bundles;
 pub mod changes;
 mod events;
 mod guests;
+mod house_export;
 pub mod identity;
 mod import;
 mod inspection;

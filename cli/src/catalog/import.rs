@@ -1,4 +1,6 @@
-//! `boxoffice import`: imports seating plans from files into a running cluster.
+//! `boxoffice import`: imports a seating plan, or the export of a house, into a running cluster.
+
+mod house;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -16,6 +18,10 @@ pub enum ImportCommand {
         after_help = "Example:\n  boxoffice import plan --venue ven_... --fix renumber stadium.json"
     )]
     Plan(PlanArgs),
+    /// Import the venues, coming events and tickets that `boxoffice export` has written.
+    #[command(after_help = "Examples:\n  boxoffice import house --dry-run house\n  \
+                            boxoffice import house --yes house")]
+    House(house::HouseArgs),
 }
 
 /// Arguments of `import plan`.
@@ -41,6 +47,7 @@ pub fn run(command: ImportCommand) -> anyhow::Result<ExitCode> {
     let runtime = crate::runtime(1)?;
     match command {
         ImportCommand::Plan(args) => runtime.block_on(plan(args)),
+        ImportCommand::House(args) => runtime.block_on(house::import(&args)),
     }
 }
 

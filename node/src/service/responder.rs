@@ -4,6 +4,7 @@
 mod events;
 mod forwarding;
 mod groups;
+mod house_export;
 mod questions;
 mod queues;
 mod users;

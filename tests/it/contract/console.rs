@@ -1,6 +1,7 @@
 //! The scripted calls of an organiser's evening: drafts, the box office, sales records and
 //! stewards.
 
+use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::people::new_email;
 use boxoffice_tests::shop::{self, id};
@@ -97,6 +98,11 @@ impl Script<'_, '_> {
         ] {
             self.call(&staff, read, &path, Value::Null).await;
         }
+        let admin = self.cluster.client(1, Role::Admin);
+        for export in ["exportTickets", "exportMovements", "exportCapacities"] {
+            self.call(&admin, export, &path, Value::Null).await;
+        }
+        self.call(&admin, "exportCustomers", &[], Value::Null).await;
         self.call(&steward, "undoScan", &path, json!({"ticket": ticket, "gate": "North"})).await;
 
         let gate = [("key", "club"), ("name", "South")];

@@ -66,7 +66,7 @@ impl Writer {
         for row in rows {
             for (column, cell) in (0..).zip(row) {
                 let (number, pattern) = match cell {
-                    Cell::Text(text) => {
+                    Cell::Text(text) | Cell::Verbatim(text) => {
                         sheet.write_string(self.rows, column, text)?;
                         continue;
                     }

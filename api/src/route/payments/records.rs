@@ -164,7 +164,8 @@ pub fn payment_name(tender: Option<Tender>) -> &'static str {
     tender.map_or("online", |tender| tender.into_str())
 }
 
-/// The columns from `gross` to `tax` add up to the totals of the report.
+/// The columns from `gross` to `tax` add up to the totals of the report. What was paid in another
+/// ticket system is only in `imported`.
 static ORDERS: Table<OrderId> = Table {
     name: "orders",
     header: &[
@@ -189,6 +190,8 @@ static ORDERS: Table<OrderId> = Table {
         "owed",
         "written_off",
         "refunded_tickets",
+        "old_order",
+        "imported",
     ],
     user: |found, id| found.sale.order_ref(id).map(|order| order.user),
     row,
@@ -202,6 +205,8 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
     let order = found.sale.order_ref(id)?;
     let buyer = people.get(&order.user).cloned().unwrap_or_default();
     let takings = order.takings();
+    let kept = order.old_tickets().filter(|(_, _, old)| !old.is_dropped);
+    let imported = kept.fold(0_u64, |sum, (_, ticket, _)| sum.saturating_add(ticket.price));
     let (receipt, time) = if order.was_confirmed() {
         (order.buyers_receipt().to_string(), cells.time(order.confirmed_at))
     } else {
@@ -229,9 +234,21 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
             .last()
             .map(|attempt| attempt.reference.to_string().into())
             .unwrap_or_default(),
-        Cell::number(order.tax),
+        tax_rate(order),
         cells.amount(order.due()),
         cells.amount(order.written_off()),
         Cell::number(takings.refunded_tickets),
+        old_number(order),
+        cells.amount(imported),
     ])
+}
+
+/// Empty for an imported order, which states no tax.
+pub fn tax_rate(order: &Order) -> Cell {
+    if order.import.is_some() { Cell::default() } else { Cell::number(order.tax) }
+}
+
+/// The number of an imported order in the other ticket system.
+pub fn old_number(order: &Order) -> Cell {
+    order.import.as_ref().map(|import| Cell::from(&*import.number)).unwrap_or_default()
 }

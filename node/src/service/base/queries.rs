@@ -31,10 +31,10 @@ use minicbor::bytes::ByteVec;
 use super::ask::Ask;
 use super::replies::{
     AccountState, Activity, AddressChange, AddressOwner, ArchiveCounts, Contact, CurrentTerms,
-    EndedHolds, Figures, FoundOrder, Grants, GroupMembers, GroupTakings, JournalRange, KeptList,
-    LoanCounts, MapState, OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome,
-    TicketEpoch, TokenState, TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders,
-    WirePlace, WireResponse,
+    CustomerEntry, EndedHolds, Figures, FoundOrder, Grants, GroupMembers, GroupTakings,
+    JournalRange, KeptList, LoanCounts, MapState, OrderBatch, PendingRefund, SaleFacts,
+    SnapshotHead, StepOutcome, TicketEpoch, TokenState, TypedTicket, WaitlistEntry, WireEntry,
+    WireEntryId, WireHeaders, WirePlace, WireResponse,
 };
 use super::wire;
 use super::wire::Streamed;
@@ -167,6 +167,8 @@ queries! {
     /// The names and addresses of those of these accounts that exist.
     25 fn people(users: Vec<UserId>) -> Read<Vec<Contact>>;
     26 fn staff() -> Read<Vec<Account>>;
+    /// The next customers and guests of the group, by id.
+    220 fn customer_entries(after: Option<UserId>, limit: usize) -> Read<Vec<CustomerEntry>>;
     /// The newest guests who have bought with an address.
     27 fn guests_at(email: String, limit: usize) -> Read<Vec<Account>>;
     /// All guests with an address, also those who bought nothing.
@@ -306,6 +308,9 @@ queries! {
     118 fn subscriptions(event: EventId, from: Option<EventId>) -> Read<Vec<Subscription>>;
     /// What a bundle would refund if this date were cancelled.
     120 fn quote_shares(bundle: EventId, date: EventId) -> Read<ShareTotals>;
+    /// Each ticket of a bundle, in memory or archived, with this date's part of its price, and what
+    /// refunds have left of that part, in minor units.
+    221 fn parts_of_date(bundle: EventId, date: EventId) -> Read<Vec<(TicketId, u64, u64)>>;
     /// How far a bundle has refunded a cancelled date.
     196 fn date_refunds(bundle: EventId, date: EventId) -> Read<DateRefunds>;
     /// What a seat of each level costs without an early discount or a surcharge, in minor units.

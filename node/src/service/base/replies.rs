@@ -7,6 +7,7 @@ use boxoffice_ledger::command::{SaleSummary, SaleTerms};
 use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::orders::{Order, Takings, TaxRate, Tender};
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::TierOutlook;
@@ -198,6 +199,24 @@ pub struct Contact {
     pub name: String,
     #[n(2)]
     pub email: String,
+    #[n(3)]
+    pub language: Option<Language>,
+}
+
+/// What an export has of an account.
+#[derive(Encode, Decode)]
+pub struct CustomerEntry {
+    #[n(0)]
+    pub contact: Contact,
+    #[n(1)]
+    pub is_guest: bool,
+    #[n(2)]
+    pub is_confirmed: bool,
+    #[n(3)]
+    pub opened_at: Timestamp,
+    /// The account that a guest has joined.
+    #[n(4)]
+    pub joined: Option<UserId>,
 }
 
 /// What the catalog's side needs to know of a sale.

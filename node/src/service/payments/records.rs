@@ -2,6 +2,7 @@
 //! have no names: each request scans a frozen copy of the sale on a blocking thread, and gets names
 //! from the user groups.
 
+mod house_export;
 mod matcher;
 mod order_search;
 pub mod report;
@@ -171,7 +172,7 @@ impl Records for Service {
     ) -> BackendResult<()> {
         check_role(caller, Role::Coordinator)?;
         let request = new_id::request(b"export", new_id::entropy(), &[]);
-        self.audit_export(WriteContext { cx, caller, request }, event, what).await.map(drop)
+        self.audit_export(WriteContext { cx, caller, request }, Some(event), what).await.map(drop)
     }
 
     async fn print_order(
@@ -217,7 +218,7 @@ impl Records for Service {
             self.write_account(cx, user, &AccountCommand::MailTickets { user, order: Some(order) })
                 .await?;
         }
-        self.audit_export(write, found.event, &format!("mailed {order} again"))
+        self.audit_export(write, Some(found.event), &format!("mailed {order} again"))
             .await
             .map_err(unconfirmed)
     }
@@ -354,7 +355,7 @@ impl Service {
         event: EventId,
         what: &str,
     ) -> BackendResult<()> {
-        match self.audit_export(write, event, what).await {
+        match self.audit_export(write, Some(event), what).await {
             Err(Failure::NoQuorum(_)) if self.is_catalog_stale() => {
                 tracing::warn!(
                     user = %write.caller.user,
@@ -368,10 +369,11 @@ impl Service {
         }
     }
 
+    /// Without an event, the export is of the whole house.
     async fn audit_export(
         &self,
         write: WriteContext,
-        event: EventId,
+        event: Option<EventId>,
         what: &str,
     ) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;

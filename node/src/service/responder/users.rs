@@ -107,6 +107,7 @@ impl Local<'_> {
                     user: known.id,
                     name: known.name.clone(),
                     email: known.email.to_string(),
+                    language: known.language,
                 }));
             }
             tokio::task::yield_now().await;

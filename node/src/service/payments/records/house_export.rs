@@ -1,0 +1,107 @@
+//! What the export of the whole house reads from other groups: holders, customers, and the prices
+//! that subscribers have paid.
+
+use std::collections::{BTreeMap, HashMap};
+
+use boxoffice_api::backend::{
+    BackendResult, Caller, ContactDetails, Context, ExportedCustomer, HouseExport, PaidPrice, Read,
+    WriteContext,
+};
+use boxoffice_ledger::command::{Event, Role};
+use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::model::tickets::TicketRecord;
+use boxoffice_macros::async_trait;
+
+use crate::new_id;
+use crate::service::Service;
+use crate::service::base::access::check_role;
+use crate::service::base::groups::by_group;
+use crate::service::base::replies::{Contact, CustomerEntry};
+use crate::tickets::pass::Pass;
+
+/// Customers per query. Each query reads all accounts of its group.
+const CUSTOMERS_BATCH: usize = 4_000;
+
+#[async_trait]
+impl HouseExport for Service {
+    async fn contact_details(
+        &self,
+        cx: Context,
+        users: Vec<UserId>,
+    ) -> BackendResult<HashMap<UserId, ContactDetails>> {
+        let mut found = HashMap::with_capacity(users.len());
+        let groups = by_group(users, |user| self.user_group(*user));
+        for (group, users) in groups {
+            let known = self.ask(cx, group).people(users).await?.value;
+            found.extend(known.into_iter().map(|contact| (contact.user, details_of(contact))));
+        }
+        Ok(found)
+    }
+
+    fn exported_code(&self, event: &Event, ticket: &TicketRecord) -> String {
+        self.keyring.sign(&Pass::of(ticket, event.doors()))
+    }
+
+    async fn date_prices(
+        &self,
+        cx: Context,
+        bundle: EventId,
+        date: EventId,
+    ) -> BackendResult<BTreeMap<TicketId, PaidPrice>> {
+        let parts = self.ask_event(cx, bundle).parts_of_date(bundle, date).await?.value;
+        Ok(parts
+            .into_iter()
+            .map(|(ticket, price, less_refunds)| (ticket, PaidPrice { price, less_refunds }))
+            .collect())
+    }
+
+    async fn present_capacities(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<Vec<u32>>> {
+        self.event_of_records(cx, caller, event).await?;
+        let terms = self.ask_event(cx, event).current_terms(event).await?;
+        Ok(terms.map(|terms| terms.area_capacities))
+    }
+
+    async fn next_customers(
+        &self,
+        cx: Context,
+        after: Option<UserId>,
+    ) -> BackendResult<Vec<ExportedCustomer>> {
+        let begun = after.map(|user| self.user_group(user));
+        let groups: Vec<_> =
+            self.counts.user_groups().filter(|group| Some(*group) >= begun).collect();
+        for group in groups {
+            let from = if Some(group) == begun { after } else { None };
+            let page = self.ask(cx, group).customer_entries(from, CUSTOMERS_BATCH).await?.value;
+            if !page.is_empty() {
+                return Ok(page.into_iter().map(customer_of).collect());
+            }
+        }
+        Ok(Vec::new())
+    }
+
+    async fn record_house_export(
+        &self,
+        cx: Context,
+        caller: Caller,
+        what: &str,
+    ) -> BackendResult<()> {
+        check_role(caller, Role::Admin)?;
+        let request = new_id::request(b"export", new_id::entropy(), &[]);
+        self.audit_export(WriteContext { cx, caller, request }, None, what).await.map(drop)
+    }
+}
+
+fn details_of(Contact { name, email, language, .. }: Contact) -> ContactDetails {
+    ContactDetails { name, email, language }
+}
+
+fn customer_of(entry: CustomerEntry) -> ExportedCustomer {
+    let CustomerEntry { contact, is_guest, is_confirmed, opened_at, joined } = entry;
+    let id = contact.user;
+    ExportedCustomer { id, contact: details_of(contact), is_guest, is_confirmed, opened_at, joined }
+}
