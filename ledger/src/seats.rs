@@ -13,9 +13,9 @@
 //!              schedule: deadlines, ended holds, open attempts            derived
 //! ```
 //! The rules are in the folders of the areas: `booking`, `payments`, `tickets`, `queue`,
-//! `moving_in` and `archive`. `transaction` changes seats, areas, holds, orders and users together with everything
-//! derived from them. The modules of the commands change the other records. `first_level` has the
-//! rules of 0.1.0 that have changed since.
+//! `moving_in` and `archive`. `transaction` changes seats, areas, holds, orders and users together
+//! with everything derived from them. The modules of the commands change the other records.
+//! `first_level` has the rules of 0.1.0 that have changed since.
 
 mod apply;
 mod archive;

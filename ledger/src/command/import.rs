@@ -19,7 +19,7 @@ pub enum ImportAction {
     Orders {
         #[n(0)]
         staff: UserId,
-        /// A new id, from which those of new orders are derived.
+        /// The ids of new orders count up from it, and skip those that are taken.
         #[n(1)]
         seed: OrderId,
         /// With at most [`IMPORT_TICKETS_MAX`](crate::model::orders::IMPORT_TICKETS_MAX) rows.
@@ -48,7 +48,8 @@ pub enum ImportCommand {
     /// Store the names that a file has for tickets. See [`AnswerSet::imported_over`].
     #[n(1)]
     Names(#[n(0)] Vec<AnswerSet>),
-    /// Mail these buyers the tickets of their orders.
+    /// Mail these buyers the tickets of their orders. An order that has not arrived in the group,
+    /// or has no valid ticket left, is skipped.
     #[n(2)]
     Mail {
         #[n(0)]

@@ -15,6 +15,7 @@ use crate::limits::BLOCK_SEATS_MAX;
 use crate::model::backup::BackupCommand;
 use crate::model::bundles::BundleTerms;
 use crate::model::members::MemberCommand;
+use crate::model::orders::Tender;
 use crate::model::promos::PromoAction;
 use crate::model::questions::Question;
 use crate::model::queue::QueueAction;
@@ -51,6 +52,7 @@ levels!(SeatCommand {
     3: Import;
 } else {
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
+    Self::Confirm { tender: Some(Tender::Imported), .. } => FeatureLevel::THIRD,
     Self::SetTerms { terms, .. } if terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
     Self::CreateEvent { terms, .. } if terms.bundle.as_deref().is_some_and(is_large) => {
         FeatureLevel::THIRD
@@ -112,6 +114,7 @@ levels!(PaymentCommand {
         FeatureLevel::THIRD
     }
     Self::SellInPerson { expect_total: Some(_), .. } => FeatureLevel::THIRD,
+    Self::SellInPerson { sale, .. } if sale.tender == Tender::Imported => FeatureLevel::THIRD,
 });
 levels!(BlockAction { 2: Block Unblock Kill; });
 levels!(ReservationAction { 2: Create Release; 3: Extend; });
@@ -174,7 +177,8 @@ levels!(Delivery {
     {
         FeatureLevel::THIRD
     }
-    Self::Order(OrderRecord { new_refund: Some(_), .. } | OrderRecord { is_quiet: Some(_), .. }) => FeatureLevel::THIRD,
+    Self::Order(OrderRecord { new_refund: Some(_), .. }) => FeatureLevel::THIRD,
+    Self::Order(OrderRecord { is_quiet: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Incident { incident, .. } => incident.kind.feature_level(),
 });
 levels!(IncidentKind { 2: RefundFailed Dispute ExchangeRefused; });

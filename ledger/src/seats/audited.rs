@@ -187,12 +187,15 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
 
 fn import_details(event: EventId, action: &ImportAction, outcome: &SeatOutcome) -> Option<Details> {
     if let ImportAction::RecordPaid { orders, .. } = action {
-        let detail = format!("imported orders whose debts were paid: {}", orders.len());
+        let detail = format!("debts of imported orders paid: {} listed", orders.len());
         return Some((AuditAction::OrderRefunded, text(event), detail));
     }
     let SeatOutcome::Imported(result) = outcome else { return None };
-    let ImportResult { added, changed, voided, .. } = result;
-    let detail = format!("tickets: {added} added, {changed} changed, {voided} voided");
+    let ImportResult { added, changed, voided, reserved, released, .. } = result;
+    let mut detail = format!("tickets: {added} added, {changed} changed, {voided} voided");
+    if reserved + released > 0 {
+        detail += &format!("; pending places: {reserved} reserved, {released} released");
+    }
     result.has_effect().then(|| (AuditAction::OrdersImported, text(event), detail))
 }
 

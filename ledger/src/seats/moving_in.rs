@@ -8,17 +8,20 @@
 //!  index      finds a ticket by its old number and position, or by an old code
 //!  batches    divides a file into commands, and tries them on a copy of the sale
 //!  known      voids and changes the tickets of earlier imports
-//!  new        adds orders, and reserves the places of pending ones
+//!  new        adds orders
+//!  pending    reserves the places of orders that are not paid yet
 //! ```
 
 mod batches;
 pub(super) mod index;
 mod known;
 mod new;
+mod pending;
 
 use alloc::vec::Vec;
 
-use super::payments::pay::{Decision, wrong};
+use self::pending::without;
+use super::payments::pay::Decision;
 use super::payments::refund_quote::RefundRequest;
 use super::transaction::Transaction;
 use crate::command::ImportAction;
@@ -46,35 +49,29 @@ impl Transaction<'_> {
         orders: &[ListedOrder],
     ) -> Result<ImportResult, Rejection> {
         self.sale.check_takes_import()?;
-        let mut ids = (0..).map(|nth| OrderId::of_import(seed, nth));
-        let most = orders.iter().map(|order| order.paid.len()).sum();
-        let is_used = ids.clone().take(most).any(|id| self.sale.orders.contains(&id));
-        let has_new = |order: &ListedOrder| self.sale.new_tickets(order).next().is_some();
-        if is_used && orders.iter().any(has_new) {
-            return Err(wrong("an order with this id exists"));
-        }
 
         let mut result = ImportResult::default();
+        let mut released = Vec::with_capacity(orders.len());
         for order in orders {
             result.voided += self.drop_tickets(order);
-            result.released += self.release_pending(order);
+            released.push(self.release_pending(order));
         }
         self.change_tickets(orders, &mut result)?;
-        let mut obstacles = Vec::new();
-        for (index, order) in (0..).zip(orders) {
+
+        let mut ids = (0..).map(|nth| OrderId::of_import(seed, nth));
+        for ((index, order), released) in (0..).zip(orders).zip(&mut released) {
             match self.add_tickets(order, staff, &mut ids)? {
-                Ok(0) => (),
-                Ok(count) => {
-                    result.orders += 1;
-                    result.added += count;
+                Ok(places) => {
+                    result.orders += u32::from(!places.is_empty());
+                    result.added += places.len() as u32;
+                    *released = without(released, &places);
                 }
-                Err((position, obstacle)) => obstacles.push((index, position, obstacle)),
+                Err((position, obstacle)) => result.obstacles.push((index, position, obstacle)),
             }
         }
-        result.obstacles.append(&mut obstacles);
-        (0..)
-            .zip(orders)
-            .for_each(|(index, order)| self.reserve_pending(index, order, &mut result));
+        for ((index, order), released) in (0..).zip(orders).zip(&released) {
+            self.reserve_pending(index, order, released, &mut result);
+        }
         Ok(result)
     }
 

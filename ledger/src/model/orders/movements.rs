@@ -127,7 +127,7 @@ impl Order {
             .chain(self.adjustments.iter().copied())
     }
 
-    /// The start of the day in UTC of each movement of money. Cheap, because it computes no amounts.
+    /// The start of the day in UTC of each movement of money. It computes no amounts.
     pub(crate) fn movement_days(&self) -> impl Iterator<Item = Timestamp> {
         const DAY_US: u64 = 86_400_000_000;
         let sold_at = self.receipt.issued().map(|_| self.confirmed_at);

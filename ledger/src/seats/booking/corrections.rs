@@ -26,9 +26,10 @@ impl EventSale {
             && self.terms.opens_at.is_none_or(|opens_at| opens_at <= clock)
     }
 
-    /// Whether someone relies on the terms, because seats are held or sold.
+    /// Whether someone relies on the terms, because seats are held or sold. Imported tickets were
+    /// bought under other terms.
     pub fn has_buyers(&self) -> bool {
-        self.totals.held > 0 || self.sold_directly() > 0
+        self.totals.held > 0 || self.sold_directly() > self.imports.valid
     }
 }
 

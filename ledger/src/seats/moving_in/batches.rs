@@ -6,8 +6,10 @@ use alloc::vec::Vec;
 
 use crate::digest::Accumulator;
 use crate::feature_level::FeatureLevel;
-use crate::ids::{HoldId, OrderId, UserId};
-use crate::model::orders::{IMPORT_TICKETS_MAX, ImportResult, ListedOrder, TicketPlace};
+use crate::ids::{HoldId, OrderId, TicketId, UserId};
+use crate::model::orders::{
+    IMPORT_TICKETS_MAX, ImportResult, ListedOrder, ListedTicket, TicketPlace,
+};
 use crate::outbox::Outbox;
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
@@ -20,7 +22,8 @@ const BATCH_TICKETS: usize = 200;
 
 impl EventSale {
     /// The orders of each command, without those that equal what was imported. Orders that free a
-    /// place and those that want it share the first command, as far as that has room.
+    /// place and those that want it share the first command, as far as that has room. Orders that
+    /// give a code to another are in it too.
     pub fn import_batches(&self, mut orders: Vec<ListedOrder>) -> Vec<Vec<ListedOrder>> {
         orders.retain(|order| self.differs(order));
         let freed = BTreeSet::from_iter(orders.iter().flat_map(|order| self.freed_by(order)));
@@ -28,8 +31,13 @@ impl EventSale {
             let places = order.paid.iter().map(|row| &row.place);
             places.chain(&order.pending).any(|place| freed.contains(place))
         };
-        let (mut contested, others): (Vec<_>, Vec<_>) =
-            orders.into_iter().partition(|order| !self.freed_by(order).is_empty());
+        let givers = BTreeSet::from_iter(orders.iter().flat_map(|order| self.code_givers(order)));
+        let gives = |order: &ListedOrder| {
+            let known = |row: &ListedTicket| self.imported_ticket(&order.number, row.position);
+            !self.freed_by(order).is_empty()
+                || order.paid.iter().filter_map(known).any(|ticket| givers.contains(&ticket))
+        };
+        let (mut contested, others): (Vec<_>, Vec<_>) = orders.into_iter().partition(gives);
         let (takers, others): (Vec<_>, Vec<_>) = others.into_iter().partition(wants_freed);
         contested.extend(takers);
 
@@ -73,6 +81,16 @@ impl EventSale {
         !is_same || !self.to_drop(order).is_empty() || self.pending_of(order) != order.pending
     }
 
+    /// The other tickets that have the codes of an order's rows.
+    fn code_givers(&self, order: &ListedOrder) -> Vec<TicketId> {
+        let of_rows = order.paid.iter().flat_map(|row| {
+            let own = self.imported_ticket(&order.number, row.position);
+            let owners = row.codes.iter().filter_map(|code| self.owner_of_code(*code));
+            owners.filter(move |owner| Some(*owner) != own)
+        });
+        of_rows.collect()
+    }
+
     /// The places that an order's rows give up.
     fn freed_by(&self, order: &ListedOrder) -> Vec<TicketPlace> {
         let dropped = self.to_drop(order).into_iter().filter_map(|id| self.issued(id));
@@ -86,7 +104,7 @@ impl EventSale {
     }
 
     /// The places that are reserved for an order.
-    pub(super) fn pending_of(&self, order: &ListedOrder) -> &[TicketPlace] {
+    fn pending_of(&self, order: &ListedOrder) -> &[TicketPlace] {
         let reservation = self.reservation(HoldId::of_pending(self.id, &order.number));
         reservation.map_or(&[], |reservation| &reservation.places)
     }

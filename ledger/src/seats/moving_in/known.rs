@@ -1,6 +1,6 @@
 //! Voids and changes the tickets of earlier imports.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -26,6 +26,10 @@ struct Difference<'a> {
     from: TicketPlace,
     /// Whether the ticket gets the row's place.
     moves: bool,
+    /// Whether the row has other codes than the ticket.
+    has_new_codes: bool,
+    /// Whether the ticket gets them.
+    recodes: bool,
 }
 
 impl OldTicket {
@@ -60,10 +64,10 @@ impl EventSale {
             || epochs.is_none_or(|((_, ticket), old)| ticket.epoch != old.epoch)
     }
 
-    /// Whether a ticket other than `own` has this code, and no import has voided it.
-    pub(super) fn is_code_taken(&self, code: CodeHash, own: Option<TicketId>) -> bool {
-        let other = self.claim_of(code).map(|claim| claim.ticket).filter(|id| Some(*id) != own);
-        other.and_then(|id| self.old_ticket(id)).is_some_and(|old| !old.is_dropped)
+    /// The ticket that has this code, unless an import has voided it.
+    pub(super) fn owner_of_code(&self, code: CodeHash) -> Option<TicketId> {
+        let ticket = self.claim_of(code)?.ticket;
+        (!self.old_ticket(ticket)?.is_dropped).then_some(ticket)
     }
 }
 
@@ -83,17 +87,19 @@ impl Transaction<'_> {
         tickets.len() as u32
     }
 
-    /// Takes codes from the void tickets that have them.
-    pub(super) fn free_codes(&mut self, codes: &[CodeHash]) {
+    /// Takes codes from the tickets that give them up. `heir` gets the entry of one that was used,
+    /// so that its code does not admit again.
+    pub(super) fn take_codes(&mut self, codes: &[CodeHash], heir: TicketId) {
         for code in codes {
             let Some(id) = self.sale.claim_of(*code).map(|claim| claim.ticket) else { continue };
             self.change_order(order_of(id).0, |order| {
                 order.change_old_ticket(id, |old| old.codes.retain(|own| own != code));
             });
+            self.move_entry(id, heir);
         }
     }
 
-    /// Gives known tickets the places and codes of their rows. All move at once, so they can swap.
+    /// Gives known tickets the places and codes of their rows. They can swap both.
     pub(super) fn change_tickets(
         &mut self,
         orders: &[ListedOrder],
@@ -101,6 +107,7 @@ impl Transaction<'_> {
     ) -> Result<(), Rejection> {
         let mut differences = self.differences(orders, result);
         self.cancel_impossible_moves(&mut differences);
+        self.cancel_impossible_codes(&mut differences);
         for one in differences.iter().filter(|one| one.moves) {
             match one.from {
                 TicketPlace::Seat(seat) => self.free_seats(alloc::vec![seat]),
@@ -108,14 +115,10 @@ impl Transaction<'_> {
             }
         }
 
-        for Difference { index, row, ticket, from, moves } in differences {
+        for Difference { index, row, ticket, from, moves, has_new_codes, recodes } in differences {
             let mut note = |obstacle| result.obstacles.push((index, row.position, obstacle));
-            let old = self.sale.old_ticket(ticket);
-            let mut recodes = old.is_some_and(|old| old.has_other_codes_than(row));
-            if recodes && row.codes.iter().any(|code| self.sale.is_code_taken(*code, Some(ticket)))
-            {
+            if has_new_codes && !recodes {
                 note(ImportObstacle::NewCodeTaken);
-                recodes = false;
             }
             if from != row.place && !moves {
                 note(ImportObstacle::NewPlaceTaken);
@@ -145,8 +148,16 @@ impl Transaction<'_> {
                 if self.sale.was_changed_here(ticket) {
                     result.obstacles.push((index, row.position, ImportObstacle::ChangedHere));
                 } else {
-                    let from = old.place;
-                    found.push(Difference { index, row, ticket, from, moves: from != row.place });
+                    let has_new_codes = old.has_other_codes_than(row);
+                    found.push(Difference {
+                        index,
+                        row,
+                        ticket,
+                        from: old.place,
+                        moves: old.place != row.place,
+                        has_new_codes,
+                        recodes: has_new_codes,
+                    });
                 }
             }
         }
@@ -180,6 +191,34 @@ impl Transaction<'_> {
         }
     }
 
+    /// A ticket that cannot get its new codes keeps its old ones, which another row may have
+    /// counted on.
+    fn cancel_impossible_codes(&self, differences: &mut [Difference<'_>]) {
+        let recoded = differences.iter().enumerate().filter(|(_, one)| one.recodes);
+        let rows = BTreeMap::from_iter(recoded.clone().map(|(_, one)| (one.ticket, one.row)));
+        let mut wanted = BTreeSet::new();
+        let mut heirs = BTreeMap::<TicketId, Vec<usize>>::new();
+        let mut impossible = Vec::new();
+        for (at, one) in recoded {
+            for code in &one.row.codes {
+                let gives_up =
+                    |owner| rows.get(&owner).is_some_and(|row| !row.codes.contains(code));
+                match self.sale.owner_of_code(*code) {
+                    Some(owner) if owner == one.ticket => (),
+                    _ if !wanted.insert(code) => impossible.push(at),
+                    Some(owner) if gives_up(owner) => heirs.entry(owner).or_default().push(at),
+                    Some(_) => impossible.push(at),
+                    None => (),
+                }
+            }
+        }
+
+        while let Some(at) = impossible.pop() {
+            differences[at].recodes = false;
+            impossible.extend(heirs.remove(&differences[at].ticket).unwrap_or_default());
+        }
+    }
+
     /// The ticket's own code ends, and the codes of its row stand for the new epoch.
     fn change_ticket(
         &mut self,
@@ -192,7 +231,7 @@ impl Transaction<'_> {
             self.occupy_imported(row.place, id);
         }
         if recodes {
-            self.free_codes(&row.codes);
+            self.take_codes(&row.codes, id);
         }
         let level = self.sale.level_of(row.place);
         let (order, ordinal) = order_of(id);

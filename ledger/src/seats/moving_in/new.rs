@@ -1,7 +1,6 @@
-//! Adds imported orders, and reserves the places of orders that are not paid yet.
+//! Adds imported orders.
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
@@ -9,19 +8,18 @@ use alloc::vec::Vec;
 use crate::ids::{HoldId, OrderId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::model::orders::{
-    Import, ImportObstacle, ImportResult, InPerson, ListedOrder, ListedTicket, OldTicket, Order,
-    Tender, Ticket, TicketPlace,
+    Import, ImportObstacle, InPerson, ListedOrder, ListedTicket, OldTicket, Order, Tender, Ticket,
+    TicketPlace,
 };
 use crate::model::plan::SeatIndex;
 use crate::outcome::Rejection;
-use crate::seats::Reservation;
 use crate::seats::event::EventSale;
 use crate::seats::records::Cell;
 use crate::seats::transaction::Transaction;
 use crate::states::{OrderState, SeatState};
 
-/// The number of tickets that were added, or the position that has stopped its order.
-type Added = Result<u32, (u32, ImportObstacle)>;
+/// The places of the tickets that were added, or the position that has stopped its order.
+type Added = Result<Vec<TicketPlace>, (u32, ImportObstacle)>;
 
 /// The counter can sell a blocked seat, and so can an import.
 fn is_importable(cell: Cell) -> bool {
@@ -55,11 +53,12 @@ impl EventSale {
             if *count > self.room_for_import(row.place) {
                 return Err((row.position, ImportObstacle::PlaceTaken));
             }
-            if row.codes.iter().any(|code| !codes.insert(code) || self.is_code_taken(*code, None)) {
+            let is_taken = |code| !codes.insert(code) || self.owner_of_code(code).is_some();
+            if row.codes.iter().copied().any(is_taken) {
                 return Err((row.position, ImportObstacle::CodeTaken));
             }
         }
-        Ok(rows.len() as u32)
+        Ok(rows.iter().map(|row| row.place).collect())
     }
 }
 
@@ -77,7 +76,8 @@ impl Transaction<'_> {
             rows.sort_by_key(|row| (row.buyer, row.position));
             let of_buyers = rows.chunk_by(|left, right| left.buyer == right.buyer);
             let orders = of_buyers.flat_map(|rows| rows.chunks(ORDER_TICKETS_MAX as usize));
-            for (rows, id) in orders.zip(ids) {
+            for rows in orders {
+                let id = ids.find(|id| !self.sale.orders.contains(id)).expect("ids never end");
                 self.add_imported(id, &listed.number, rows, staff)?;
             }
         }
@@ -92,8 +92,9 @@ impl Transaction<'_> {
         staff: UserId,
     ) -> Result<(), Rejection> {
         for (ordinal, row) in (0..).zip(rows) {
-            self.occupy_imported(row.place, TicketId::of_order(id, ordinal));
-            self.free_codes(&row.codes);
+            let ticket = TicketId::of_order(id, ordinal);
+            self.occupy_imported(row.place, ticket);
+            self.take_codes(&row.codes, ticket);
         }
         let receipt = self.next_receipt();
         let ticket = |row: &&ListedTicket| Ticket {
@@ -132,56 +133,6 @@ impl Transaction<'_> {
                 self.set_seats(vec![seat], Cell::new(SeatState::Sold, ticket.0));
             }
             TicketPlace::Area(area) => self.take_places(area, SeatState::Sold, 1, None),
-        }
-    }
-
-    /// Frees what is reserved for an order if its pending places are others now, unless somebody is
-    /// buying it here. Returns the number of places that the order no longer has.
-    pub(super) fn release_pending(&mut self, order: &ListedOrder) -> u32 {
-        let id = HoldId::of_pending(self.sale.id, &order.number);
-        let reservation = self.sale.reservation(id).filter(|one| one.hold.is_none());
-        let Some(old) = reservation.filter(|one| one.places != order.pending) else { return 0 };
-        let kept = order.pending.len() + self.sale.new_tickets(order).count();
-        let released = old.places.len().saturating_sub(kept);
-        self.release_reservation(id);
-        released as u32
-    }
-
-    /// Reserves those places of a pending order that are free, under its number.
-    pub(super) fn reserve_pending(
-        &mut self,
-        index: u32,
-        order: &ListedOrder,
-        result: &mut ImportResult,
-    ) {
-        let id = HoldId::of_pending(self.sale.id, &order.number);
-        if order.pending.is_empty() || self.sale.reservations.contains(&id) {
-            return;
-        }
-        let mut places = Vec::new();
-        for &place in &order.pending {
-            match place {
-                _ if self.sale.room_for_import(place) == 0 => continue,
-                TicketPlace::Seat(seat) => self.set_seats(vec![seat], Cell::RESERVED),
-                TicketPlace::Area(area) => self.take_places(area, SeatState::Blocked, 1, None),
-            }
-            places.push(place);
-        }
-
-        result.reserved += places.len() as u32;
-        if places.len() < order.pending.len() {
-            result.obstacles.push((index, 0, ImportObstacle::PendingTaken));
-        }
-        if !places.is_empty() {
-            self.add_reservation(Reservation {
-                id,
-                name: order.number.clone(),
-                note: String::new(),
-                places,
-                hold: None,
-                buyer: None,
-                expires_at: None,
-            });
         }
     }
 }

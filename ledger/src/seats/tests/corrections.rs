@@ -166,7 +166,7 @@ fn corrections_survive_encoding() {
 #[test]
 fn damage_to_corrections_in_memory_is_noticed() {
     let wound = |hurt: fn(&mut EventSale)| damage(corrected(), hurt);
-    wound(|sale| sale.sums.revenue += 1);
+    wound(|sale| sale.sums.takings.gross += 1);
     wound(|sale| sale.sums.takings.tax += 1);
     wound(|sale| sale.sums.refunds.done += 1);
     wound(|sale| sale.areas[0].capacity += 1);

@@ -290,6 +290,16 @@ impl Transaction<'_> {
         self.digest.add(hash_gate(event, number, gate));
     }
 
+    /// Gives the entries of a ticket to another, unless that has its own.
+    pub(crate) fn move_entry(&mut self, from: TicketId, to: TicketId) {
+        if !self.sale.book.entries.contains(&to)
+            && let Some(entry) = self.sale.book.entries.remove(&from)
+        {
+            self.digest.remove(hash_entry(from, &entry));
+            self.set_entry(to, entry);
+        }
+    }
+
     fn set_entry(&mut self, ticket: TicketId, entry: Entry) {
         if let Some(old) = self.sale.book.entries.insert(ticket, entry) {
             self.digest.remove(hash_entry(ticket, &old));
