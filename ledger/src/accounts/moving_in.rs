@@ -3,6 +3,7 @@
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::iter::once;
 
 use super::questions::check_size;
 use super::{Account, AccountLedger, Notice, NoticeKind, check, reply_of};
@@ -63,6 +64,7 @@ impl AccountLedger {
         Ok(AccountOutcome::Done)
     }
 
+    /// Skips the sets that are too large, and those of accounts that are missing or being erased.
     fn import_names(&mut self, sets: &[AnswerSet]) -> Result<AccountOutcome, Rejection> {
         check_count(sets)?;
         for listed in sets {
@@ -70,7 +72,8 @@ impl AccountLedger {
                 continue;
             }
             let merged = listed.imported_over(self.answer_set(listed.key));
-            if check_size(&merged.answers, self.level).is_ok() {
+            let mut lists = once(&merged.answers).chain(&merged.imported);
+            if lists.all(|answers| check_size(answers, self.level).is_ok()) {
                 self.remove_answers(listed.key);
                 self.store_answers(merged);
             }
@@ -78,8 +81,11 @@ impl AccountLedger {
         Ok(AccountOutcome::Done)
     }
 
+    /// A buyer who has no valid ticket of the order left gets no e-mail.
     fn queue_imported(&mut self, user: UserId, order: OrderId) {
-        if let Some(known) = self.order(user, order) {
+        let purchase = self.purchase(user, order);
+        let has_ticket = purchase.tickets.iter().any(|ticket| !ticket.void && !ticket.moved);
+        if let Some(known) = purchase.order.filter(|_| has_ticket) {
             let news = NoticeKind::Imported(order);
             self.queue(Notice { user, event: Some(known.event), news, to: None });
         }
@@ -88,7 +94,7 @@ impl AccountLedger {
 
 fn check_count<T>(items: &[T]) -> Result<(), Rejection> {
     if items.len() > IMPORT_BATCH_MAX {
-        return Err(check::malformed("", "too many items"));
+        return Err(check::malformed("/items", "too many items"));
     }
     Ok(())
 }

@@ -317,7 +317,8 @@ impl AccountLedger {
         let reseated = records.iter().find_map(|record| {
             let Delivery::Ticket(new) = record else { return None };
             let old = known.ticket(new.id).filter(|old| old.epoch < new.epoch)?;
-            let is_quiet = new.all_dates == Some(AllDates::Quiet);
+            let is_quiet = new.all_dates == Some(AllDates::Quiet)
+                && !super::second_level::mails_quiet_seat_changes(self.level);
             let is_kept = !(old.moved || new.moved || new.void || is_quiet);
             (is_kept && (old.seat, old.area) != (new.seat, new.area)).then_some(new)
         });

@@ -8,6 +8,7 @@ mod forgetting;
 mod guests;
 mod identity;
 mod joining;
+mod moving_in;
 mod notices;
 mod questions;
 mod rare;

@@ -225,7 +225,8 @@ impl AnswerSet {
         (!answers.is_empty()).then_some(Self { key, order: Some(order), answers, imported: None })
     }
 
-    /// The stored set after an import of these names. A name that was changed here stays.
+    /// The stored set after an import of these names. A name that was changed here stays. An
+    /// empty text deletes a name.
     pub fn imported_over(&self, stored: Option<&Self>) -> Self {
         let mut answers = stored.map(|set| set.answers.clone()).unwrap_or_default();
         let mut imported = stored.and_then(|set| set.imported.clone()).unwrap_or_default();
@@ -241,6 +242,8 @@ impl AnswerSet {
             }
             put(&mut imported, new);
         }
+        answers.retain(|answer| !answer.text.is_empty());
+        imported.retain(|answer| !answer.text.is_empty());
         Self { key: self.key, order: self.order, answers, imported: Some(imported) }
     }
 }

@@ -137,6 +137,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
             .or_else(|| super::joining::parse(line))
             .or_else(|| super::forgetting::parse(line))
             .or_else(|| super::questions::parse(line, step))
+            .or_else(|| super::moving_in::parse(line, step))
             .or_else(|| super::erasure::parse(line, step))
             .unwrap_or_else(|| command(line, step)),
     }
