@@ -8,6 +8,7 @@ mod bundles_random;
 mod dates;
 mod hostile;
 mod house;
+mod imports;
 mod money;
 mod oracle;
 mod price;

@@ -118,6 +118,9 @@ pub fn number(name: &str) -> u128 {
 pub fn hold_id(name: &str) -> HoldId {
     if let Some((order, bundle)) = name.split_once('@') {
         let bundle = crate::dates::event_of(bundle.parse().unwrap());
+        if order.starts_with('u') {
+            return HoldId::of_subscriber(user_id(number(order) as u64), bundle);
+        }
         return HoldId::of_renewal(TicketId::of_order(order_id(order), 0), bundle);
     }
     HoldId::new(1, if name.starts_with('x') { Slot::new(8) } else { SLOT }, number(name))
@@ -147,7 +150,7 @@ pub fn ticket_id(name: &str) -> TicketId {
     TicketId::of_order(order_id(order), ordinal.parse().unwrap())
 }
 
-fn seat(sale: &EventSale, name: &str) -> SeatIndex {
+pub fn seat(sale: &EventSale, name: &str) -> SeatIndex {
     if let Some(number) = name.strip_prefix('#') {
         return SeatIndex(number.parse().unwrap());
     }
@@ -652,7 +655,7 @@ pub fn moment(text: &str) -> Timestamp {
     START.plus(Millis((count.parse::<f64>().unwrap() * unit_ms) as u64))
 }
 
-fn scan(words: &Words<'_>, next_key: u128) -> Scan {
+pub fn scan(words: &Words<'_>, next_key: u128) -> Scan {
     let (open, close) = words.get("doors").unwrap_or("0s-100000s").split_once('-').unwrap();
     Scan {
         gate: words.get("gate").map_or_else(|| "North".into(), repeated),

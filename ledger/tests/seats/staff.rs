@@ -10,6 +10,8 @@
 //! event's file), `copied` (the blocked seats of a copy), `lent` (a date's free places that are
 //! kept for bundles), `shares 2` (what a bundle would return if that date were cancelled),
 //! `typenames o1` (the types that its tickets show).
+//!
+//! The lines about imports are in `imports.rs`.
 
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
@@ -23,9 +25,9 @@ use crate::dates::{event_of, number_of};
 use crate::script::{
     Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id,
 };
-use crate::{money, render, terms};
+use crate::{imports, money, render, terms};
 
-/// One of the commands above, or else one about money.
+/// One of the commands above, or else one about imports or money.
 pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
     let names = &words.plain[1..];
     let event = words.event();
@@ -95,6 +97,7 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
                 action: TicketAction::UndoScan { ticket, gate, by },
             }
         }
+        "import" | "importpaid" | "scanold" => imports::command(sale, words, request),
         other => SeatCommand::Payment(money::command(sale, other, names, words, request)),
     }
 }
@@ -191,7 +194,7 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             let terms = sale.queue().unwrap().terms();
             vec![format!("active={} rate={}", terms.active_max, terms.rate_max)]
         }
-        _ => return None,
+        _ => return imports::ask(ledger, words),
     };
     Some(if parts.is_empty() { "nothing".into() } else { parts.join("; ") })
 }
@@ -202,7 +205,7 @@ fn movement(movement: Movement) -> String {
 }
 
 /// The sums that are not zero.
-fn takings(sums: Takings) -> String {
+pub fn takings(sums: Takings) -> String {
     let Takings {
         tickets,
         refunded_tickets,

@@ -9,10 +9,11 @@
 //! - `work [down=2+3]` takes steps until none is left, except for those dates.
 //! - `renew from=4 [expires=9s] [unmailed=2]` reserves the seats of that bundle's buyers, and lists
 //!   those that it cannot. The user in `unmailed` has no address.
+//! - `renewlist A1:u1 Floor:u2 [expires=9s]` reserves the places of a list of subscribers.
 //! - `subscribers` lists the places that a later bundle would renew.
 //!
 //! `o1@2` is the order that date 2 issues for the bundle's order `o1`. `o1@5` is the reservation
-//! with which bundle 5 renews it.
+//! with which bundle 5 renews it, and `u1@5` the one for what its list has for user 1.
 
 use std::collections::BTreeMap;
 
@@ -25,8 +26,8 @@ use boxoffice_ledger::seats::{BundleStep, moved_subscriptions};
 use boxoffice_ledger::states::SaleState;
 
 use super::{Date, Dates, event_of, missing, number_of, numbers};
-use crate::render;
 use crate::script::{Words, moment, user_id};
+use crate::{imports, render};
 
 /// The steps that the worker has read, and their follow-ups, by id.
 #[derive(Default)]
@@ -105,7 +106,7 @@ impl Dates {
     /// The reply to a line about steps; `None` for any other line.
     pub(super) fn run_steps(&mut self, bundle: Date, words: &Words<'_>) -> Option<String> {
         let verb = words.plain[0];
-        if !["steps", "plan", "send", "record", "step", "work", "renew", "subscribers"]
+        if !["steps", "plan", "send", "record", "step", "work", "renew", "renewlist", "subscribers"]
             .contains(&verb)
         {
             return None;
@@ -120,6 +121,7 @@ impl Dates {
             "steps" => return Some(list(&self.step_names(bundle))),
             "work" => return Some(list(&self.work(bundle, words))),
             "renew" => return Some(self.renew(bundle, words)),
+            "renewlist" => return Some(self.renew_list(bundle, words)),
             "subscribers" => {
                 let labels = self.subscriptions(bundle).into_iter().map(|one| one.label);
                 return Some(list(&Vec::from_iter(labels)));
@@ -162,6 +164,18 @@ impl Dates {
             text.extend(sale.place_of(one).err().map(|why| format!("; {} {why:?}", one.label)));
         }
         text
+    }
+
+    fn renew_list(&mut self, bundle: Date, words: &Words<'_>) -> String {
+        let event = event_of(bundle);
+        let renewals = imports::subscribers(self.sale(bundle), &words.plain[1..]);
+        let action = BundleAction::Renew {
+            extended: renewals.iter().map(|one| one.reservation(event)).collect(),
+            expires_at: moment(words.get("expires").unwrap_or("1000s")),
+            renewals,
+        };
+        self.apply(bundle, "renewlist", SeatCommand::Bundle { event, action });
+        render::reply(self.sale(bundle), &self.entries.last().unwrap().reply)
     }
 
     fn steps(&self, bundle: Date) -> impl Iterator<Item = BundleStep> {

@@ -1,0 +1,281 @@
+//! Imports, as text.
+//!
+//! `import N1/1:A1:3900:c1 N1/2:- N2/1:?A3 [id=o5]` has a row for each old number and position. A
+//! paid row has a seat or an area. Its price (default: 3900), its codes (`c1+c2`), its buyer
+//! (default: `u1`) and its type follow in any order. `-` is a cancelled row, and `?A3` a pending
+//! one. New orders get the first free names from `id` on (default: `o1`).
+//!
+//! `importpaid o1 o2` records that their debts are paid. `scanold c1` scans an old code at the
+//! entrance, with the words of `scan`.
+//!
+//! Queries: `tryimport ...` (the orders and the result of each command of a dry run), `imported`,
+//! `report`, `pending`, `oldcodes` (each as the ticket for which it stands), `mails` (what user
+//! groups would queue for the outbox), `needed user=1` (whether an idle guest is kept).
+
+use boxoffice_ledger::accounts::{AccountLedger, Mail};
+use boxoffice_ledger::command::{AccountCommand, BundleAction, ImportAction, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
+use boxoffice_ledger::ids::{Request, TicketId};
+use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::bundles::Renewal;
+use boxoffice_ledger::model::orders::{
+    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, Receipt, TicketPlace,
+};
+use boxoffice_ledger::model::tickets::{Scan, TicketAction};
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
+
+use crate::house::{self, START};
+use crate::script::{self, Script, Words, number, order_id, raw_order, repeated, user_id};
+use crate::{render, staff};
+
+pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
+    let names = &words.plain[1..];
+    let event = words.event();
+    let staff = user_id(9);
+    let action = match words.plain[0] {
+        "import" => {
+            let seed = raw_order(words.get("id").unwrap_or("o1"));
+            ImportAction::Orders { staff, seed, orders: listed(sale, names) }
+        }
+        "importpaid" => ImportAction::RecordPaid {
+            staff,
+            orders: names.iter().copied().map(order_id).collect(),
+        },
+        _ => {
+            let unread = Words { plain: vec!["scan", "in", "bad"], named: words.named.clone() };
+            let claim = sale.claim_of(CodeHash::of(names[0]));
+            let scan = Scan { claim, ..script::scan(&unread, request.id.0) };
+            return SeatCommand::Ticket { request, event, action: TicketAction::Scan(scan) };
+        }
+    };
+    SeatCommand::Import { event, action }
+}
+
+pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
+    let sale = ledger.event(words.event()).unwrap();
+    let parts = match words.plain[0] {
+        "tryimport" => dry_run(ledger, sale, &words.plain[1..]),
+        "imported" => {
+            let ImportedSums { tickets, paid, refunded } = sale.report(|_| 0).imported;
+            vec![format!("tickets={tickets} paid={paid} refunded={refunded}")]
+        }
+        "report" => vec![report(sale)],
+        "pending" => {
+            let all = sale.pending_imports().into_iter();
+            let mut all =
+                Vec::from_iter(all.map(|one| format!("{}*{}", one.name, one.places.len())));
+            all.sort();
+            all
+        }
+        "oldcodes" => {
+            let owner = |code: String| {
+                let claim = sale.claim_of(CodeHash::of(&code))?;
+                Some(format!("{code}={}", render::ticket_name(claim.ticket)))
+            };
+            (1..10).filter_map(|number| owner(format!("c{number}"))).collect()
+        }
+        "mails" => mails(ledger),
+        "needed" => {
+            let guest = (user_id(words.number("user").unwrap()), String::new());
+            vec![(!ledger.needed_among(&[guest], ledger.at()).is_empty()).to_string()]
+        }
+        _ => return None,
+    };
+    Some(if parts.is_empty() { "nothing".into() } else { parts.join("; ") })
+}
+
+/// The rows of a list of subscribers, such as `A1:u1 Floor:u2`.
+pub fn subscribers(sale: &EventSale, rows: &[&str]) -> Vec<Renewal> {
+    let mut renewals = Vec::<Renewal>::new();
+    for row in rows {
+        let (place, buyer) = row.split_once(':').unwrap();
+        let (place, buyer) = (place_named(sale, place), user_id(number(buyer) as u64));
+        let nth = renewals.iter().filter(|one| (one.place, one.buyer) == (place, buyer)).count();
+        renewals.push(Renewal {
+            ticket: TicketId::of_listed(place, buyer, nth as u32),
+            buyer,
+            receipt: Receipt::default(),
+            place,
+            has_address: true,
+            is_listed: Some(true),
+        });
+    }
+    renewals
+}
+
+fn listed(sale: &EventSale, rows: &[&str]) -> Vec<ListedOrder> {
+    let mut orders = Vec::<ListedOrder>::new();
+    for row in rows {
+        let parts = Vec::from_iter(row.split(':'));
+        let (number, position) = parts[0].split_once('/').unwrap();
+        let (number, position) = (repeated(number), position.parse().unwrap());
+        if orders.last().is_none_or(|last| last.number != number) {
+            orders.push(ListedOrder { number, ..ListedOrder::default() });
+        }
+
+        let order = orders.last_mut().unwrap();
+        let pending = parts[1].strip_prefix('?');
+        if parts[1] == "-" || pending.is_some() {
+            order.unpaid.push(position);
+            order.pending.extend(pending.map(|name| place_named(sale, name)));
+            order.pending.sort();
+        } else {
+            order.paid.push(paid_row(sale, position, &parts[1..]));
+        }
+    }
+    orders
+}
+
+fn paid_row(sale: &EventSale, position: u32, parts: &[&str]) -> ListedTicket {
+    let place = place_named(sale, parts[0]);
+    let buyer = user_id(1);
+    let mut row =
+        ListedTicket { position, buyer, place, price: 3900, ticket_type: None, codes: Vec::new() };
+    for part in &parts[1..] {
+        match part.as_bytes()[0] {
+            b'0'..=b'9' => row.price = part.parse().unwrap(),
+            b'c' => row.codes = part.split('+').map(CodeHash::of).collect(),
+            b'u' => row.buyer = user_id(number(part) as u64),
+            _ => row.ticket_type = Some(sale.terms().type_named(part).unwrap()),
+        }
+    }
+    row.codes.sort();
+    row
+}
+
+fn place_named(sale: &EventSale, name: &str) -> TicketPlace {
+    if name.starts_with("Floor") || name.starts_with("area#") {
+        return TicketPlace::Area(script::area(sale, name));
+    }
+    TicketPlace::Seat(script::seat(sale, name))
+}
+
+fn dry_run(ledger: &SeatLedger, sale: &EventSale, rows: &[&str]) -> Vec<String> {
+    let batches = sale.import_batches(listed(sale, rows));
+    let results = sale.try_import(&batches, ledger.now()).unwrap();
+    let texts = batches.iter().zip(&results).map(|(orders, result)| {
+        let numbers = Vec::from_iter(orders.iter().map(|order| order.number.as_str()));
+        format!("[{}] {}", numbers.join(" "), render::imported(result))
+    });
+    texts.collect()
+}
+
+/// The event's total, what the months and the tills have, and what staff must pay.
+fn report(sale: &EventSale) -> String {
+    let report = sale.report(|_| 0);
+    let months = Vec::from_iter(sale.month_sums(|_| 1).iter().map(|sum| sum.takings.net()));
+    let tills = Vec::from_iter(report.by_seller.values().map(|takings| takings.net()));
+    let owed: u64 = report.owed.values().sum();
+    format!("{} months={months:?} tills={tills:?} owed={owed}", staff::takings(report.total))
+}
+
+fn mails(ledger: &SeatLedger) -> Vec<String> {
+    let mut accounts = AccountLedger::default();
+    accounts.apply(START, &AccountCommand::Raise(ledger.feature_level()), &mut Vec::new());
+    for target in ledger.outbox_targets() {
+        for (_, record) in ledger.outbox_records(target, usize::MAX) {
+            let records = vec![record.clone()];
+            accounts.apply(START, &AccountCommand::Deliver { records }, &mut Vec::new());
+        }
+    }
+    let kinds = [Mail::Urgent, Mail::Transactional, Mail::Bulk].into_iter();
+    let texts = kinds.flat_map(|mail| accounts.notices().waiting(mail)).map(|queued| {
+        let news = format!("{:?}", queued.notice.news);
+        let kind = news.split([' ', '(']).next().unwrap();
+        format!("{kind} to {}", render::user_name(queued.notice.user))
+    });
+    texts.collect()
+}
+
+fn script_on(plan: &str) -> Script {
+    Script::new(house::on_sale(&house::plan(plan), &house::terms()))
+}
+
+/// One order for each number, with a place in the area and a code.
+fn standing(numbers: std::ops::Range<usize>) -> String {
+    Vec::from_iter(numbers.map(|number| format!("N{number}/1:Floor:c{number}"))).join(" ")
+}
+
+#[test]
+fn everything_about_imports_needs_the_third_level() {
+    let mut script = script_on("S A=2");
+    for line in [
+        "import N1/1:A1",
+        "audited import N1/1:A1",
+        "importpaid o1",
+        "sell h1 imported user=9 to=1",
+        "confirm o1 p1 100 by=imported",
+    ] {
+        let command = script.parse(line, &Words::of(line.trim_start_matches("audited ")));
+        assert_eq!(SeatLedger::needed_level(&command), FeatureLevel::THIRD, "{line}");
+    }
+
+    let renewals = subscribers(script.sale(), &["A1:u1"]);
+    let action = BundleAction::Renew { renewals, expires_at: START, extended: Vec::new() };
+    let renew = SeatCommand::Bundle { event: house::event(), action };
+    assert_eq!(SeatLedger::needed_level(&renew), FeatureLevel::THIRD);
+}
+
+#[test]
+fn an_import_recalls_an_archived_event() {
+    let mut script = script_on("S A=2");
+    let archived = SeatOutcome::Rejected(Rejection::Archived);
+    for line in ["import N1/1:A1", "importpaid o1"] {
+        let command = script.parse(line, &Words::of(line));
+        assert_eq!(SeatLedger::event_to_recall(&command, &archived), Some(house::event()));
+    }
+}
+
+#[test]
+fn a_large_file_is_divided_and_a_large_command_is_refused() {
+    let mut script = script_on("Floor*4000");
+    let rows = standing(0..450);
+    let batches =
+        script.sale().import_batches(listed(script.sale(), &Vec::from_iter(rows.split(' '))));
+    assert_eq!(Vec::from_iter(batches.iter().map(Vec::len)), [200, 200, 50]);
+
+    let reply = script.run(&format!("import {}", standing(0..IMPORT_TICKETS_MAX + 1)));
+    assert_eq!(reply, "refused malformed /orders: at most 3000 tickets");
+}
+
+#[test]
+fn a_large_old_order_becomes_several_orders() {
+    let mut script = script_on("Floor*500");
+    let rows = Vec::from_iter((0..450).map(|position| format!("N1/{position}:Floor")));
+    assert_eq!(script.run(&format!("import {}", rows.join(" "))), "orders=1 added=450");
+    let sizes = Vec::from_iter(script.sale().orders().map(|order| order.tickets.len()));
+    assert_eq!(sizes, [200, 200, 50]);
+
+    let rows = Vec::from_iter((0..450).map(|position| format!("N1/{position}:-")));
+    assert_eq!(script.run(&format!("import {}", rows.join(" "))), "voided=450");
+}
+
+#[test]
+fn the_order_that_gives_up_a_code_comes_before_the_one_that_takes_it() {
+    let mut script = script_on("Floor*500");
+    script.run("import X/1:Floor:c0");
+    let rows = format!("{} X/1:Floor:cx", standing(0..300));
+    let sale = script.sale();
+    let batches = sale.import_batches(listed(sale, &Vec::from_iter(rows.split(' '))));
+    let results = sale.try_import(&batches, script.ledger.now()).unwrap();
+    assert_eq!(results.iter().map(|result| result.added).sum::<u32>(), 300);
+}
+
+#[test]
+fn imported_tickets_are_sold_elsewhere_in_the_summary() {
+    let mut script = script_on("S A=4");
+    script.run("import N1/1:A1 N1/2:A2");
+    script.run("buy A3 id=h9");
+    let summary = script.sale().summary();
+    assert_eq!((summary.sold, summary.from_bundles), (3, Some(2)));
+}
+
+#[test]
+fn a_code_counts_as_it_is_written() {
+    let hash = CodeHash::of("aB 3");
+    assert_eq!(CodeHash::of(" aB 3\n"), hash);
+    assert!(["ab 3", "aB3", "aB 03"].iter().all(|other| CodeHash::of(other) != hash));
+    assert_eq!(CodeHash::parse(&hash.to_string().to_uppercase()), Some(hash));
+    assert_eq!(CodeHash::parse("abc"), None);
+}
