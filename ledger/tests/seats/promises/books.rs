@@ -63,6 +63,11 @@ pub struct Account {
     pub has_old_goodwill: bool,
 }
 
+/// Whether the event has sold it, and neither a bundle nor another system.
+pub fn is_sold_here(order: &Order) -> bool {
+    order.bundle.is_none() && order.import.is_none()
+}
+
 pub fn day_of(at: Timestamp) -> u64 {
     at.since(START).0 / 86_400_000
 }
@@ -167,7 +172,7 @@ impl Books {
             }
             _ => (),
         }
-        for (order, refund) in step.new_refunds().filter(|(order, _)| order.bundle.is_none()) {
+        for (order, refund) in step.new_refunds().filter(|(order, _)| is_sold_here(order)) {
             self.record_refund(step, order, refund, dates.ledger(step.date).feature_level());
         }
     }

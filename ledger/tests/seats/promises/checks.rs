@@ -4,6 +4,7 @@ pub mod bundles;
 mod codes;
 mod debts;
 mod fees;
+mod imports;
 mod limits;
 mod prices;
 mod quotes;
@@ -14,13 +15,14 @@ mod seat_changes;
 mod shares;
 mod tickets;
 
-use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
+use boxoffice_ledger::command::{ImportAction, PaymentCommand, SeatCommand};
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::orders::{Actor, Order, Refund};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::time::Now;
 
+use super::books::is_sold_here;
 use super::provider::Payment;
 use super::theatre::Theatre;
 use crate::dates::Date;
@@ -76,6 +78,7 @@ pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     bundles::check_step(step)?;
     returns::check_step(theatre, step)?;
     reservations::check_step(step)?;
+    imports::check_step(theatre, step)?;
     reports::check_step(step)
 }
 
@@ -91,6 +94,7 @@ pub fn when_settled(theatre: &Theatre) -> Checked {
         bundles::check_settled(theatre, date)?;
         returns::check_settled(theatre, date)?;
         reservations::check_settled(theatre, date)?;
+        imports::check_settled(theatre, date)?;
         reports::check_settled(theatre, date)?;
     }
     Ok(())
@@ -114,6 +118,7 @@ impl Step<'_> {
     pub fn without_debt(&self, order: &Order, refund: &Refund) -> u64 {
         let pays_debt = match self.command {
             _ if refund.returned.is_some() => false,
+            SeatCommand::Import { action: ImportAction::RecordPaid { .. }, .. } => true,
             SeatCommand::Payment(PaymentCommand::Refund {
                 tickets,
                 actor: Actor::Staff(_),
@@ -145,7 +150,7 @@ impl Step<'_> {
 
 impl Balance {
     fn of(theatre: &Theatre, order: &Order) -> Self {
-        if order.bundle.is_some() {
+        if !is_sold_here(order) {
             return Self::default();
         }
         let account = &theatre.books.accounts[&order.id];

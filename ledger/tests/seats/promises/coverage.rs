@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use boxoffice_ledger::command::{
-    ArchiveCommand, BundleAction, PaymentCommand, QueueCommand, ReservationAction, SeatCommand,
+    ArchiveCommand, BundleAction, ImportAction, PaymentCommand, QueueCommand, ReservationAction,
+    SeatCommand,
 };
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::PriceCause;
@@ -31,8 +32,9 @@ const LEFT_OUT: [(&str, &str, &str); 3] = [
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 
-/// Where bundles, reservations, debts and upgrades must meet other features. See [`situations_of`].
-const SITUATIONS: [&str; 36] = [
+/// Where bundles, reservations, debts, upgrades and imports must meet other features. See
+/// [`situations_of`].
+const SITUATIONS: [&str; 42] = [
     "SeatCommand::Confirm at a bundle",
     "SeatCommand::SetTypes at a bundle",
     "PaymentCommand::SellInPerson at a bundle",
@@ -69,6 +71,12 @@ const SITUATIONS: [&str; 36] = [
     "PaymentCommand::RefundRefused ends a try",
     "PaymentCommand::RefundsReported ends a try",
     "PaymentCommand::Dispute withholds a debt",
+    "ImportAction::Orders beside a bundle",
+    "ImportAction::Orders releases a reservation",
+    "ImportAction::Orders voids an imported ticket",
+    "ImportAction::Orders changes an imported ticket",
+    "TicketAction::ChangeSeats changes an imported ticket",
+    "PaymentCommand::Refund voids an imported ticket",
 ];
 
 pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
@@ -81,6 +89,7 @@ pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
         SeatCommand::Promo { action, .. } => vec![kind(action)],
         SeatCommand::Reservation { action, .. } => vec![kind(action)],
         SeatCommand::Bundle { action, .. } => vec![kind(action)],
+        SeatCommand::Import { action, .. } => vec![kind(action)],
         _ => Vec::new(),
     };
     kinds.push(kind(command));
@@ -115,6 +124,12 @@ pub fn situations_of(step: &Step<'_>) -> Vec<String> {
             refunds.any(|(was, is)| was.try_number < is.try_number).then_some("ends a try"),
         );
         effects.extend((old.withheld() < new.withheld()).then_some("withholds a debt"));
+    }
+    for (old, new) in step.changed_orders().filter(|(old, _)| old.import.is_some()) {
+        let changed = old.tickets.iter().zip(new.tickets.iter()).filter(|(was, is)| was != is);
+        effects.extend(changed.map(|(_, is)| {
+            if is.void { "voids an imported ticket" } else { "changes an imported ticket" }
+        }));
     }
     effects.extend(effects_on_parts(step));
     effects.extend(effects_on_places(step));
@@ -200,6 +215,7 @@ pub fn missing(mut covered: Coverage) -> Vec<String> {
         all::<PromoAction>(),
         all::<ReservationAction>(),
         all::<BundleAction>(),
+        all::<ImportAction>(),
         SITUATIONS.map(String::from).to_vec(),
         ["Scarcity", "TierExhausted", "TierEnded", "Rescheduled"]
             .map(qualified::<PriceCause>)

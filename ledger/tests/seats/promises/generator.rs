@@ -3,6 +3,7 @@
 
 mod bundles;
 mod buyers;
+mod imports;
 mod payments;
 mod reservations;
 mod staff;
@@ -22,11 +23,14 @@ use crate::render::{seat_name, ticket_name};
 
 pub const BUYERS: [u64; 3] = [1, 2, 3];
 
+/// The old codes are `c1` up to this number. They are few, so that rows compete for them.
+pub const OLD_CODES: u8 = 6;
+
 /// Adds actions to a turn. `None` = it found nothing to act on.
 type Move = fn(&mut Turn<'_>) -> Option<()>;
 
 /// Each with its usual weight.
-const MOVES: [(usize, Move); 22] = [
+const MOVES: [(usize, Move); 24] = [
     (6, buyers::buy),
     (8, buyers::exchange),
     (4, buyers::change_seats),
@@ -44,6 +48,8 @@ const MOVES: [(usize, Move); 22] = [
     (2, staff::change_prices),
     (2, staff::change_seating),
     (1, staff::interrupt),
+    (4, imports::import),
+    (2, imports::use_imported),
     (8, payments::work),
     (4, payments::repeat),
     (8, payments::incident),

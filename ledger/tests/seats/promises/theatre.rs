@@ -234,6 +234,7 @@ fn needs_raise(line: &str) -> bool {
         "bundle",
         "expire",
         "repeat",
+        "import",
     ];
     words.iter().any(|word| line.contains(word))
         || (line.contains("reservation=") && !line.contains("office="))

@@ -168,9 +168,9 @@ fn check_terms(step: &Step<'_>) -> Checked {
                 && now.deadline(start) >= then.deadline(start)
         }
     };
-    let has_buyers = [step.before, step.after]
-        .iter()
-        .all(|sale| sale.totals().held + sale.totals().sold > sale.bundle_tickets());
+    let has_buyers = [step.before, step.after].iter().all(|sale| {
+        sale.totals().held + sale.totals().sold > sale.summary().from_bundles.unwrap_or(0)
+    });
     require!(
         is_no_worse || !has_buyers,
         "a buyer's terms of refund never get worse",

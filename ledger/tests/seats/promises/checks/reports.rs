@@ -45,7 +45,9 @@ pub fn check_settled(theatre: &Theatre, date: Date) -> Checked {
         );
         exported += row;
         *by_tender.entry(order.tender()).or_default() += row;
-        order.movements().for_each(|one| *by_day.entry(day_of(one.at)).or_default() += one.takings);
+        for one in order.booked_movements() {
+            *by_day.entry(day_of(one.at)).or_default() += one.takings;
+        }
     }
 
     let report = sale.report(day_of);

@@ -1,7 +1,8 @@
 //! Promise 11: a reservation keeps its seats until they are sold or released, or its time is over.
 
-use boxoffice_ledger::command::{ReservationAction, SeatCommand};
+use boxoffice_ledger::command::{ImportAction, ReservationAction, SeatCommand};
 use boxoffice_ledger::feature_level::FeatureLevel;
+use boxoffice_ledger::ids::HoldId;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::states::SaleState;
 
@@ -19,6 +20,10 @@ pub fn check_step(step: &Step<'_>) -> Checked {
                 if *id == old.id =>
             {
                 old.places.len()
+            }
+            (SeatCommand::Import { event, action: ImportAction::Orders { orders, .. } }, _) => {
+                let mut ids = orders.iter().map(|order| HoldId::of_pending(*event, &order.number));
+                if ids.any(|id| id == old.id) { old.places.len() } else { 0 }
             }
             (SeatCommand::ExpireReservations { .. }, _) if is_over => old.places.len(),
             (_, Some(SeatOutcome::Confirmed(sold))) if Some(sold.hold) == old.hold => {

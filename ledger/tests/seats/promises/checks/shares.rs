@@ -14,7 +14,7 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
             worth(order, &named.collect::<Vec<_>>())
         } else if order.bundle.is_some() {
             0
-        } else if theatre.books.accounts[&order.id].has_old_goodwill {
+        } else if order.import.is_none() && theatre.books.accounts[&order.id].has_old_goodwill {
             price(order, &refund.tickets)
         } else {
             worth(order, &refund.tickets)

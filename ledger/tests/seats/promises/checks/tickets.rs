@@ -1,7 +1,7 @@
 //! Promise 1: a ticket becomes void only by an action that names it, its whole order or its event.
 //! And no seat has two valid tickets.
 
-use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
+use boxoffice_ledger::command::{ImportAction, PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::TicketId;
 use boxoffice_ledger::model::orders::{DisputeState, Order, TicketPlace, order_of};
 use boxoffice_ledger::states::{RefundState, SaleState};
@@ -67,6 +67,10 @@ fn is_named(theatre: &Theatre, step: &Step<'_>, ticket: TicketId) -> bool {
         SeatCommand::Bundle { .. } => {
             let origin = theatre.order(own).bundle.as_ref();
             origin.is_some_and(|of| !is_open(theatre, of, usize::from(ordinal), step.date))
+        }
+        SeatCommand::Import { action: ImportAction::Orders { orders, .. }, .. } => {
+            let is_own = |number, at| step.before.imported_ticket(number, at) == Some(ticket);
+            orders.iter().any(|order| order.unpaid.iter().any(|at| is_own(&order.number, *at)))
         }
         SeatCommand::Void { tickets, .. } => tickets.contains(&ticket),
         SeatCommand::Payment(command) => match command {

@@ -4,7 +4,7 @@ use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::states::SeatState;
 
-use super::{ACTIONS_PER_SEED, Action, BUYERS, DATES, Turn, buyers, payments};
+use super::{ACTIONS_PER_SEED, Action, BUYERS, DATES, Turn, buyers, imports, payments};
 use crate::price;
 use crate::render::order_name;
 use crate::script::ticket_id;
@@ -107,6 +107,7 @@ fn presell_with_queue(turn: &mut Turn<'_>) {
 
 pub(super) fn end_season(turn: &mut Turn<'_>) -> Option<()> {
     turn.actions.extend(DATES.map(Action::Cancel));
+    imports::pay_debts(turn);
     turn.actions.push(Action::Restart);
     Some(())
 }
