@@ -1,9 +1,10 @@
 //! `boxoffice-bench breadth`: times what staff, fans and workers do besides booking, in a house of
 //! one size and in one of ten times that size, and prints how much each time grows.
 //!
-//! A new feature adds its steps to `staff.rs`, `fans.rs` or `workers.rs`.
+//! A new feature adds its steps to one of the modules below.
 
 mod fans;
+mod moving;
 mod staff;
 mod workers;
 
@@ -89,6 +90,7 @@ fn measure(orders: u32) -> anyhow::Result<Vec<(String, f64)>> {
             let house = House::open(cluster, &mail, orders).await?;
             staff::time(&house).await?;
             fans::time(&house).await?;
+            moving::time(&house).await?;
             workers::time(&house).await?;
             Ok(house.times.take())
         })

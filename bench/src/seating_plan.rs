@@ -54,6 +54,13 @@ fn zone(section: u32, seats: u32) -> Value {
     })
 }
 
+/// The names of a seat's section, its row, and itself.
+pub(crate) fn seat_names(seat: u32) -> [String; 3] {
+    let row = seat / ROW_SEATS;
+    let [row_name, name] = [row % SECTION_ROWS, seat % ROW_SEATS].map(|at| (at + 1).to_string());
+    [section_name(row / SECTION_ROWS), row_name, name]
+}
+
 fn section_name(section: u32) -> String {
     format!("S{}", section + 1)
 }
