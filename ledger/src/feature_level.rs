@@ -19,6 +19,8 @@
 //! A tier sells its number of places: see `seats/booking/tier_counts.rs`.
 //! A postponement can keep the entries of its event.
 //! Refunds wait for the house's balance, and no debt is closed during a dispute.
+//! Prices can include a booking fee, movements of money record their causes, and API keys can have
+//! the scope `read`.
 //! It also lets guests join the account that has proved their address: see `accounts/proofs.rs`.
 
 use alloc::format;

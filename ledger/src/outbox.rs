@@ -208,6 +208,7 @@ mod tests {
             bundle: None,
             new_refund: None,
             is_quiet: None,
+            fee: None,
         })
     }
 

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{EventId, HoldId, KeyId, OrderId, UserId};
 use crate::model::bundles::Places;
-use crate::model::orders::{Confirmation, Exchange, ImportResult, TaxRate};
+use crate::model::orders::{Confirmation, Exchange, ImportResult, IncludedFee, TaxRate};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::promos::PromoReason;
 use crate::model::queue::{QueueReason, QueueSession};
@@ -63,6 +63,9 @@ pub struct HoldInfo {
     /// Set if it ended without a sale, from feature level 3 on.
     #[n(15)]
     pub end: Option<HoldEnd>,
+    /// The booking fee that the total includes, by the event's present terms.
+    #[n(16)]
+    pub fee: Option<IncludedFee>,
 }
 
 /// Why a command was refused, in order of precedence: the first reason that applies is reported.

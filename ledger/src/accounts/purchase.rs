@@ -12,7 +12,7 @@ use crate::codec::{self, CodecError};
 use crate::command::OrderRecord;
 use crate::ids::{EventId, OrderId, TicketId, UserId};
 use crate::model::bundles::BundleOrigin;
-use crate::model::orders::{Receipt, TaxRate, order_of};
+use crate::model::orders::{IncludedFee, Receipt, TaxRate, order_of};
 use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::model::ticket_types::TypeNumber;
 use crate::model::tickets::{TicketOffer, TicketRecord};
@@ -82,6 +82,8 @@ struct OrderFields {
     state: OrderState,
     #[n(7)]
     tax: TaxRate,
+    #[n(8)]
+    fee: Option<IncludedFee>,
 }
 
 #[derive(Encode, Decode, CborLen)]
@@ -156,6 +158,7 @@ impl Purchase {
                  tax,
                  tickets,
                  state,
+                 fee,
                  ..
              }| OrderFields {
                 revision,
@@ -166,6 +169,7 @@ impl Purchase {
                 tax,
                 tickets,
                 state,
+                fee,
             },
         );
         let mut previous = "";
@@ -262,7 +266,17 @@ impl Packed {
             minicbor::decode(&self.0).expect("packed or checked here");
         let bundle = bundle.map(Arc::new);
         let order = order.map(
-            |OrderFields { revision, total, discount, refunded, receipt, tax, tickets, state }| {
+            |OrderFields {
+                 revision,
+                 total,
+                 discount,
+                 refunded,
+                 receipt,
+                 tax,
+                 tickets,
+                 state,
+                 fee,
+             }| {
                 OrderRecord {
                     id,
                     revision,
@@ -280,6 +294,7 @@ impl Packed {
                     bundle: bundle.clone(),
                     new_refund: None,
                     is_quiet: None,
+                    fee,
                 }
             },
         );
@@ -375,6 +390,7 @@ mod tests {
             bundle: None,
             new_refund: None,
             is_quiet: None,
+            fee: None,
         };
         Purchase { order: Some(order), tickets: (0..count).map(ticket).collect() }
     }
@@ -410,6 +426,7 @@ mod tests {
             purchase.order = purchase.order.zip(amounts).map(
                 |(order, (revision, [total, discount, refunded, serial]))| {
                     let receipt = Receipt { serial, ..order.receipt };
+                    let tax = TaxRate(revision);
                     OrderRecord {
                         revision,
                         total,
@@ -417,6 +434,7 @@ mod tests {
                         refunded,
                         receipt,
                         state: OrderState::PartiallyRefunded,
+                        fee: (total % 2 == 1).then_some(IncludedFee { amount: total, tax }),
                         ..order
                     }
                 },

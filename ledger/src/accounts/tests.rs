@@ -83,6 +83,7 @@ fn order(user: u64, id: u64, revision: u64) -> Delivery {
         bundle: None,
         new_refund: None,
         is_quiet: None,
+        fee: None,
     })
 }
 

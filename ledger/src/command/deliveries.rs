@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 
 use crate::ids::{EventId, HoldId, OrderId, UserId};
 use crate::model::bundles::BundleOrigin;
-use crate::model::orders::{DisputeState, Order, Receipt, TaxRate};
+use crate::model::orders::{DisputeState, IncludedFee, Order, Receipt, TaxRate};
 use crate::model::tickets::{AllDates, TicketRecord};
 use crate::money::Currency;
 use crate::states::OrderState;
@@ -55,6 +55,9 @@ pub struct OrderRecord {
     /// have it, from feature level 3 on.
     #[n(15)]
     pub is_quiet: Option<bool>,
+    /// The booking fee that the total includes.
+    #[n(16)]
+    pub fee: Option<IncludedFee>,
 }
 
 impl OrderRecord {
@@ -77,6 +80,7 @@ impl OrderRecord {
             bundle: order.bundle.clone(),
             new_refund: None,
             is_quiet: None,
+            fee: order.included_fee(),
         }
     }
 }

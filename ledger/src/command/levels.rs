@@ -8,7 +8,7 @@ use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
     ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, IncidentKind, KeyCommand,
     OrderRecord, PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction,
-    SeatCommand, SessionCommand,
+    Scope, SeatCommand, SessionCommand,
 };
 use crate::feature_level::FeatureLevel;
 use crate::limits::BLOCK_SEATS_MAX;
@@ -57,6 +57,11 @@ levels!(SeatCommand {
     Self::CreateEvent { terms, .. } if terms.bundle.as_deref().is_some_and(is_large) => {
         FeatureLevel::THIRD
     }
+    Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. }
+        if terms.booking_fee.is_some() =>
+    {
+        FeatureLevel::THIRD
+    }
     Self::SetSale { action, .. } => action.feature_level(),
     Self::Payment(command) => command.feature_level(),
     Self::Block { action, .. } => action.feature_level(),
@@ -97,6 +102,7 @@ levels!(CatalogCommand {
     }
     Self::PutEvent { event, .. } if event.bundle().is_some_and(is_large) => FeatureLevel::THIRD,
     Self::PutEvent { event, .. } if event.terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
+    Self::PutEvent { event, .. } if event.terms.booking_fee.is_some() => FeatureLevel::THIRD,
     Self::Exported { event: None, .. } => FeatureLevel::THIRD,
     Self::Webhook(command) => command.feature_level(),
     Self::Member(command) => command.feature_level(),
@@ -156,7 +162,9 @@ levels!(GuestCommand {
         session.iter().map(SessionCommand::feature_level).fold(FeatureLevel::SECOND, Ord::max)
     }
 });
-levels!(KeyCommand { 1: Revoke; 2: Create; });
+levels!(KeyCommand { 1: Revoke; 2: Create; } else {
+    Self::Create { scopes, .. } if scopes.contains(Scope::Read) => FeatureLevel::THIRD,
+});
 levels!(ClusterCommand { 2: Claim EndClaim; });
 levels!(ErasureCommand { 2: Close ForgetAddress Reopen Decide Finish; });
 levels!(AccessCommand { 1: EnrolTotp UseTotp RemoveTotp Suspend; });
@@ -179,6 +187,7 @@ levels!(Delivery {
     }
     Self::Order(OrderRecord { new_refund: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Order(OrderRecord { is_quiet: Some(_), .. }) => FeatureLevel::THIRD,
+    Self::Order(OrderRecord { fee: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Incident { incident, .. } => incident.kind.feature_level(),
 });
 levels!(IncidentKind { 2: RefundFailed Dispute ExchangeRefused; });

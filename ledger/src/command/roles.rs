@@ -76,6 +76,9 @@ pub enum Scope {
     Scan = 3,
     /// Run the cluster.
     Operate = 4,
+    /// Read events, reports, the journal, orders and changes, without any code or link. From
+    /// feature level 3 on.
+    Read = 5,
 }
 
 /// A set of scopes.
@@ -84,7 +87,8 @@ pub struct Scopes(u32);
 
 impl Scope {
     /// All scopes in order.
-    pub const ALL: [Self; 5] = [Self::Book, Self::Tickets, Self::Events, Self::Scan, Self::Operate];
+    pub const ALL: [Self; 6] =
+        [Self::Book, Self::Tickets, Self::Events, Self::Scan, Self::Operate, Self::Read];
 
     const fn bit(self) -> u32 {
         1 << self as u32

@@ -10,7 +10,7 @@ use super::{BlockAction, Due, RefundPolicy};
 use crate::limits::{BLOCKED_RANGES_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
 use crate::model::bundles::BundleTerms;
 use crate::model::invalid_field::InvalidField;
-use crate::model::orders::{ExchangeTerms, TaxRate};
+use crate::model::orders::{BookingFee, ExchangeTerms, TaxRate};
 use crate::model::pricing::{Policy, SaleDates, SaleProgress, invalid_policies_field};
 use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice, invalid_types_field};
 use crate::model::tickets::{EntryTerms, TicketRecord};
@@ -100,6 +100,9 @@ pub struct SaleTerms {
     /// Set if the event sells seats of other events.
     #[cbor(n(23), with = "crate::codec::shared", has_nil)]
     pub bundle: Option<Arc<BundleTerms>>,
+    /// The fee that the prices of new orders include. From feature level 3 on.
+    #[n(24)]
+    pub booking_fee: Option<BookingFee>,
 }
 
 impl TicketRecord {
@@ -139,6 +142,7 @@ impl SaleTerms {
             progress: None,
             dates: None,
             bundle: None,
+            booking_fee: None,
             blocked: Vec::new(),
         }
     }
@@ -198,6 +202,11 @@ impl SaleTerms {
         }
         if self.tax.0 > TaxRate::PPM_MAX {
             return malformed("/terms/tax", "at most 1,000,000 parts per million");
+        }
+        if let Some(InvalidField { pointer, detail }) =
+            self.booking_fee.as_ref().and_then(BookingFee::invalid_field)
+        {
+            return malformed(&format!("/terms/booking_fee{pointer}"), &detail);
         }
         if let Some(InvalidField { pointer, detail }) = self.refunds.invalid_field() {
             return malformed(&format!("/terms/refunds{pointer}"), &detail);

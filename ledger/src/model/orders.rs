@@ -18,10 +18,14 @@
 //! change nothing: `Failed` cannot overwrite an authorization, and an authorization cannot revive a
 //! failed attempt.
 
+mod causes;
 mod dispute;
+mod earned;
 mod exchange;
+mod fee;
 mod funds;
 mod import;
+mod journal;
 mod movements;
 mod receipt;
 mod refund;
@@ -31,16 +35,21 @@ mod worth;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+pub use causes::Cause;
+pub(crate) use causes::Earlier;
 pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
+pub use earned::EarnedShare;
 pub use exchange::{
     EXCHANGES_MAX, Exchange, ExchangeState, ExchangeTerms, RefundFees, SEAT_CHANGES_MAX,
 };
+pub use fee::{BookingFee, EarnedFee, IncludedFee, OrderFee, TaxPart, tax_parts};
 pub use funds::{INSUFFICIENT_FUNDS, REFUND_TRIES_MAX};
 pub(crate) use import::position_key;
 pub use import::{
     CodeHash, IMPORT_TICKETS_MAX, Import, ImportObstacle, ImportResult, ImportedSums, ListedOrder,
     ListedTicket, OLD_CODES_MAX, OLD_NUMBER_CHARS_MAX, OldTicket,
 };
+pub use journal::{JournalKind, JournalLine};
 pub use movements::{MonthSum, Movement, Takings};
 pub(crate) use movements::{divide, signed};
 pub use receipt::{Receipt, TaxRate};
@@ -204,6 +213,8 @@ pub struct Confirmation {
     pub tender: Option<Tender>,
     #[cbor(n(11), with = "crate::codec::shared", has_nil)]
     pub replaces: Option<Arc<Exchange>>,
+    #[n(12)]
+    pub fee: Option<IncludedFee>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -276,6 +287,9 @@ pub struct Order {
     /// Set if another system has sold it. It then counts as a sale at the box office.
     #[cbor(n(24), with = "crate::codec::shared", has_nil)]
     pub import: Option<Arc<Import>>,
+    /// The event's booking fee when the order was confirmed.
+    #[cbor(n(25), with = "crate::codec::shared", has_nil)]
+    pub fee: Option<Arc<OrderFee>>,
 }
 
 /// A sale at the box office.
@@ -456,6 +470,7 @@ impl Order {
             tier_restarts: None,
             bundle: None,
             import: None,
+            fee: None,
         }
     }
 
@@ -549,6 +564,7 @@ impl Order {
             promo: self.promo.clone(),
             tender: self.tender(),
             replaces: self.replaces.clone(),
+            fee: self.included_fee(),
         }
     }
 }

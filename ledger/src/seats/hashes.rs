@@ -164,6 +164,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
         bundle,
         tier_restarts,
         import,
+        fee,
     } = order;
     let hasher = RecordHasher::new(ORDER)
         .u64(event.0 as u64)
@@ -187,6 +188,7 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
     let hasher = seat_changes.map_or(hasher, |count| hasher.u32(count.into()));
     let hasher = records(records(hasher, bundle.as_deref()), import.as_deref());
     let hasher = tier_restarts.map_or(hasher, |count| hasher.u64(count.into()));
+    let hasher = records(hasher, fee.as_deref());
     records(records(hasher, promo.as_deref()), in_person.as_deref()).finish()
 }
 
@@ -258,13 +260,14 @@ fn order_record(order: &OrderRecord) -> u128 {
         bundle,
         new_refund,
         is_quiet,
+        fee,
     } = order;
     let hasher =
         RecordHasher::new(ORDER_RECORD).u128(id.0).u128(user.0).u128(event.0).u64(*state as u64);
     let hasher =
         hasher.u64(u64::from(*revision) << 32 | u64::from(*tickets)).bytes(&currency.letters());
     let hasher = new_refund.map_or(hasher, |position| hasher.u32(position));
-    records(records(hasher, is_quiet), bundle.as_deref())
+    records(records(records(hasher, is_quiet), bundle.as_deref()), fee)
         .u64(*total)
         .u64(*discount)
         .u64(*refunded)

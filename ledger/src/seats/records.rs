@@ -12,7 +12,7 @@ use crate::limits::ORDER_TICKETS_MAX;
 use crate::model::orders::{Exchange, TicketPlace, divide, signed};
 use crate::model::origin::Origin;
 use crate::model::plan::{AreaIndex, SeatIndex};
-use crate::model::promos::{AllocationIndex, Applied};
+use crate::model::promos::{AllocationIndex, Applied, Shares};
 use crate::model::ticket_types::TicketQuote;
 use crate::outcome::HoldInfo;
 use crate::states::{HoldEnd, HoldState, SeatState};
@@ -209,7 +209,7 @@ impl Hold {
 
     /// Each ticket's share of the carried worth beyond their prices, in minor units; empty if there
     /// is none.
-    pub(crate) fn surpluses(&self) -> Vec<u64> {
+    fn surpluses(&self) -> Vec<u64> {
         let surplus = self.carried_worth().saturating_sub(self.subtotal());
         if surplus == 0 {
             return Vec::new();
@@ -239,6 +239,17 @@ impl Hold {
         };
         let untyped = if typed.is_empty() { self.items.as_slice() } else { &[] };
         typed.iter().copied().chain(untyped.iter().flat_map(full))
+    }
+
+    /// Its tickets with the prices that are paid for them, if they cost `total` together.
+    pub(crate) fn paid_quotes(&self, total: u64) -> impl Iterator<Item = TicketQuote> + '_ {
+        let subtotal = self.subtotal();
+        let mut surpluses = self.surpluses().into_iter();
+        let mut shares = Shares::new(subtotal.saturating_sub(total), subtotal);
+        self.quotes().map(move |quote| {
+            let surplus = surpluses.next().unwrap_or(0);
+            TicketQuote { price: shares.next_amount(quote.price).saturating_add(surplus), ..quote }
+        })
     }
 
     pub(crate) fn is_in_person(&self) -> bool {
@@ -283,6 +294,9 @@ impl Hold {
             expires_at: now.moment(self.expires_at),
             order: self.order,
             end: self.end,
+            fee: terms.booking_fee.and_then(|fee| {
+                fee.included_in(self.paid_quotes(self.total()).map(|paid| paid.price), terms.tax)
+            }),
             replaces: self.replaces(),
             tickets: (!terms.ticket_types.is_empty() || self.replaces().is_some())
                 .then(|| self.quotes().collect()),

@@ -30,6 +30,11 @@ pub(super) fn omits_new_refunds(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD
 }
 
+/// Whether a movement of money does not record its cause.
+pub(super) fn omits_causes(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::THIRD
+}
+
 /// Whether staff can close a debt that the buyer may still get from their bank.
 pub(super) fn closes_disputed_debts(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::THIRD

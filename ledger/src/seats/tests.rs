@@ -386,6 +386,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         type_prices: None,
         replaces: None,
         end: None,
+        fee: None,
     };
     let first = HoldInfo { state: HoldState::Active, areas: vec![], order: None, ..info.clone() };
     let confirmation = Confirmation {
@@ -401,6 +402,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         promo: None,
         tender: None,
         replaces: None,
+        fee: None,
     };
     vec![
         SeatOutcome::Done,

@@ -13,7 +13,7 @@ use crate::digest::Accumulator;
 use crate::feature_level::FeatureLevel;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::model::change::Change;
-use crate::model::orders::{Attempt, Order, TicketPlace};
+use crate::model::orders::{Attempt, Earlier, Order, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::outbox::{Outbox, target_of};
 use crate::states::{HoldEnd, HoldState, OrderState, SaleState, SeatState};
@@ -297,6 +297,8 @@ impl Transaction<'_> {
         let tickets = self.sale.tickets_for_dates(id);
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
         let before = (order.state, order.refunded);
+        let has_causes = !second_level::omits_causes(self.feature_level);
+        let earlier = has_causes.then(|| Earlier::of(order));
         self.sale.sums.remove(order);
         self.sale.imports.remove(order);
         self.digest.remove(hashes::order(event, order));
@@ -306,7 +308,7 @@ impl Transaction<'_> {
         self.sale.prices.count_tickets(order, 1);
         self.sale.loans.count_tickets(order, 1);
         order.cancel_unpaid_exchange();
-        order.record_movements(self.now.at);
+        order.record_movements(self.now.at, earlier);
         self.schedule.note_exchange(event, order);
         self.sale.sums.add(order);
         self.sale.imports.add(order);

@@ -229,11 +229,16 @@ impl Order {
 
     /// The movements that reports add up. Those of an imported order have tickets, but no money.
     pub fn booked_movements(&self) -> impl Iterator<Item = Movement> {
-        self.movements().map(|movement| {
-            let Takings { tickets, refunded_tickets, .. } = movement.takings;
-            let takings = Takings { tickets, refunded_tickets, ..Takings::default() };
-            if self.import.is_some() { Movement { takings, ..movement } } else { movement }
-        })
+        self.movements().map(|one| Movement { takings: self.booked(one.takings), ..one })
+    }
+
+    /// What reports count of these takings of the order.
+    pub(super) fn booked(&self, takings: Takings) -> Takings {
+        if self.import.is_none() {
+            return takings;
+        }
+        let Takings { tickets, refunded_tickets, .. } = takings;
+        Takings { tickets, refunded_tickets, ..Takings::default() }
     }
 }
 

@@ -6,7 +6,7 @@
 //! fails next week is reversed next week, whichever rule made it fail.
 //!
 //! Every amount is divided among the tickets in whole minor units, and tax is rounded once per
-//! order. So all sums agree with each other, and with the orders, to the minor unit.
+//! order and rate. So all sums agree with each other, and with the orders, to the minor unit.
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -14,7 +14,7 @@ use core::ops::AddAssign;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use super::{Actor, DisputeState, Order, TaxRate, Tender};
+use super::{Actor, Cause, DisputeState, Earlier, EarnedFee, Order, TaxRate, Tender};
 use crate::ids::UserId;
 use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
@@ -46,10 +46,13 @@ pub struct Takings {
     /// The tax that the net amount includes.
     #[n(7)]
     pub tax: i64,
+    /// The booking fee that the net amount includes; `None` = its amount and its tax are 0.
+    #[n(8)]
+    pub booking_fee: Option<EarnedFee>,
 }
 
 /// A sale, refund or dispute, or its reversal, as far as it concerns one ticket.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Movement {
     /// The ticket's index in its order.
     #[n(0)]
@@ -61,6 +64,9 @@ pub struct Movement {
     pub by: Option<UserId>,
     #[n(3)]
     pub takings: Takings,
+    /// Set from feature level 3 on, if a refund, a dispute or a failed capture has moved money.
+    #[n(4)]
+    pub cause: Option<Cause>,
 }
 
 /// The takings of an event in one month, with one means of payment and one tax rate.
@@ -83,6 +89,21 @@ impl Takings {
         self.gross.saturating_sub(self.refunded).saturating_sub(self.charged_back)
     }
 
+    /// The booking fee that is earned. It is a part of [`Self::net`].
+    pub fn fee(&self) -> i64 {
+        self.booking_fee.map_or(0, |fee| fee.amount)
+    }
+
+    /// The part of `tax` that is on the booking fee.
+    pub fn fee_tax(&self) -> i64 {
+        self.booking_fee.map_or(0, |fee| fee.tax)
+    }
+
+    fn set_fee(&mut self, amount: i64, tax: i64) {
+        self.booking_fee = (amount != 0 || tax != 0).then_some(EarnedFee { amount, tax });
+    }
+
+    #[inline]
     pub(crate) fn combine(&mut self, other: Self, operation: fn(i64, i64) -> i64) {
         *self = Self {
             tickets: operation(self.tickets, other.tickets),
@@ -93,7 +114,11 @@ impl Takings {
             charged_back: operation(self.charged_back, other.charged_back),
             disputed: operation(self.disputed, other.disputed),
             tax: operation(self.tax, other.tax),
+            booking_fee: self.booking_fee,
         };
+        if let Some(fee) = other.booking_fee {
+            self.set_fee(operation(self.fee(), fee.amount), operation(self.fee_tax(), fee.tax));
+        }
     }
 }
 
@@ -115,16 +140,28 @@ impl Order {
 
     /// The sum of its [booked movements](Self::booked_movements).
     pub fn takings(&self) -> Takings {
-        let mut sum = Takings::default();
-        self.booked_movements().for_each(|movement| sum += movement.takings);
-        sum
+        let mut sum = self.sum_of_sale();
+        self.adjustments.iter().for_each(|movement| sum += movement.takings);
+        self.booked(sum)
     }
 
     /// Oldest first. There are none before it is confirmed.
     pub fn movements(&self) -> impl Iterator<Item = Movement> {
         let seller = self.in_person.as_ref().map(|sale| sale.seller);
-        self.with_tax(self.sale(), 0, self.confirmed_at, seller)
-            .chain(self.adjustments.iter().copied())
+        let mut sale = self.sale();
+        self.add_tax(&mut sale, 0, 0);
+        movements_of(sale, self.confirmed_at, seller, None).chain(self.adjustments.iter().cloned())
+    }
+
+    /// The sum of each ticket's booked movements, by its ordinal.
+    pub(crate) fn takings_by_ticket(&self) -> Vec<Takings> {
+        let mut sums = vec![Takings::default(); self.tickets.len()];
+        for movement in self.booked_movements() {
+            if let Some(sum) = sums.get_mut(movement.ordinal) {
+                *sum += movement.takings;
+            }
+        }
+        sums
     }
 
     /// The start of the day in UTC of each movement of money. It computes no amounts.
@@ -135,8 +172,9 @@ impl Order {
         times.filter(|_| self.import.is_none()).map(|at| Timestamp(at.0 - at.0 % DAY_US))
     }
 
-    /// Appends the movements that a change of the order has caused.
-    pub(crate) fn record_movements(&mut self, at: Timestamp) {
+    /// Appends the movements that a change of the order has caused. They get their causes only if
+    /// its `earlier` refunds and disputes are given.
+    pub(crate) fn record_movements(&mut self, at: Timestamp, earlier: Option<Earlier>) {
         if self.refunds.is_empty()
             && self.disputes.is_empty()
             && self.state != OrderState::CaptureFailed
@@ -144,20 +182,58 @@ impl Order {
             return;
         }
 
-        let mut changes = self.balances();
-        for Movement { ordinal, takings, .. } in self.movements() {
-            if let Some(change) = changes.get_mut(ordinal) {
-                change.combine(Takings { tax: 0, ..takings }, i64::saturating_sub);
-            }
-        }
-
         // At the box office, only a new refund moves money.
         let by = match self.refunds.last().map(|refund| refund.by) {
             Some(Actor::Staff(user)) if self.in_person.is_some() => Some(user),
             _ => None,
         };
-        self.adjustments.extend(self.with_tax(changes, self.net(), at, by));
+        let mut causes = earlier.as_ref().map_or_else(Vec::new, |it| self.causes_since(it));
+        let last = causes.pop();
+
+        // The last cause gets the rest, so no ticket's tax depends on the number of causes.
+        let mut rest = self.changes_to(self.balances());
+        if let Some(earlier) = earlier.filter(|_| !causes.is_empty()) {
+            let mut between = earlier.restore(self);
+            for cause in causes {
+                between.catch_up(self, &cause);
+                let mut changes = self.changes_to(between.balances());
+                for (rest, change) in rest.iter_mut().zip(&mut changes) {
+                    change.refunded_tickets = 0;
+                    rest.combine(*change, i64::saturating_sub);
+                }
+                self.adjustments.extend(movements_of(changes, at, by, Some(cause)));
+            }
+        }
+        self.adjustments.extend(movements_of(rest, at, by, last));
         self.adjustments.shrink_to_fit();
+    }
+
+    /// What each ticket's movements lack of these balances, with the change of the tax.
+    fn changes_to(&self, mut balances: Vec<Takings>) -> Vec<Takings> {
+        for Movement { ordinal, takings, .. } in self.movements() {
+            if let Some(change) = balances.get_mut(ordinal) {
+                change.combine(takings, i64::saturating_sub);
+            }
+        }
+        self.add_tax(&mut balances, self.net(), self.takings().fee());
+        balances
+    }
+
+    /// The sum of the sale's movements. Every change of an order needs it, so it is not added up
+    /// from them.
+    pub(super) fn sum_of_sale(&self) -> Takings {
+        if self.tickets.is_empty() {
+            return Takings::default();
+        }
+        let prices = self.tickets.iter().map(|ticket| signed(ticket.price));
+        let gross = prices.fold(0, i64::saturating_add);
+        let fee = self.included_fee().map_or(0, |fee| signed(fee.amount));
+        let (tax, fee_tax) = self.taxes_in(gross, fee);
+        let tickets = self.tickets.len() as i64;
+        let discounts = signed(self.discount());
+        let mut sum = Takings { tickets, gross, discounts, tax, ..Takings::default() };
+        sum.set_fee(fee, fee_tax);
+        sum
     }
 
     /// What each ticket was sold for, without the tax.
@@ -166,7 +242,17 @@ impl Order {
         let discounts = divide(signed(self.discount()), &prices);
         let sold =
             |(gross, discounts)| Takings { tickets: 1, gross, discounts, ..Takings::default() };
-        prices.into_iter().zip(discounts).map(sold).collect()
+        let mut sale: Vec<Takings> = prices.into_iter().zip(discounts).map(sold).collect();
+        self.set_fees(&mut sale);
+        sale
+    }
+
+    /// Gives each ticket's balance the booking fee that its net amount earns.
+    fn set_fees(&self, balances: &mut [Takings]) {
+        let Some(fee) = &self.fee else { return };
+        for (balance, ticket) in balances.iter_mut().zip(self.tickets.iter()) {
+            balance.set_fee(fee.earned(ticket.price, balance.net()), 0);
+        }
     }
 
     pub(super) fn prices(&self) -> Vec<i64> {
@@ -216,32 +302,37 @@ impl Order {
                 };
             }
         }
+        self.set_fees(&mut balances);
         balances
     }
 
-    /// The movements for a change of each ticket, with the change that they make to the order's
-    /// tax. `net` is the amount before them.
-    fn with_tax(
-        &self,
-        changes: Vec<Takings>,
-        mut net: i64,
-        at: Timestamp,
-        by: Option<UserId>,
-    ) -> impl Iterator<Item = Movement> + use<> {
-        let rate = self.tax;
-        let tax_in = move |net: i64| signed(rate.included_in(net.max(0) as u64));
-        changes.into_iter().enumerate().filter(|(_, change)| *change != Takings::default()).map(
-            move |(ordinal, change)| {
-                let before = tax_in(net);
-                net = net.saturating_add(change.net());
-                Movement {
-                    ordinal,
-                    at,
-                    by,
-                    takings: Takings { tax: tax_in(net) - before, ..change },
-                }
-            },
-        )
+    /// Gives the change of each ticket the change that it makes to the order's tax. `net` and `fee`
+    /// are the order's amounts before them.
+    fn add_tax(&self, changes: &mut [Takings], mut net: i64, mut fee: i64) {
+        let mut before = self.taxes_in(net, fee);
+        for change in changes {
+            net = net.saturating_add(change.net());
+            fee = fee.saturating_add(change.fee());
+            let after = self.taxes_in(net, fee);
+            change.tax = after.0 - before.0;
+            change.set_fee(change.fee(), after.1 - before.1);
+            before = after;
+        }
+    }
+
+    /// The whole tax in a net amount that includes this fee, and the tax in the fee.
+    fn taxes_in(&self, net: i64, fee: i64) -> (i64, i64) {
+        let tax_in = |rate: TaxRate, amount: i64| signed(rate.included_in(amount.max(0) as u64));
+        if fee == 0 {
+            return (tax_in(self.tax, net), 0);
+        }
+        let fee_rate = self.fee_rate();
+        let fee_tax = tax_in(fee_rate, fee);
+        if fee_rate == self.tax {
+            (tax_in(self.tax, net), fee_tax)
+        } else {
+            (tax_in(self.tax, net.saturating_sub(fee)) + fee_tax, fee_tax)
+        }
     }
 
     /// Each ticket's part of an amount that goes back. The parts grow up to the first list of
@@ -259,6 +350,23 @@ impl Order {
         }
         parts.into_iter().zip(divide(rest, &prices)).map(|(part, more)| part + more).collect()
     }
+}
+
+/// A movement for each ticket that has a change.
+fn movements_of(
+    changes: Vec<Takings>,
+    at: Timestamp,
+    by: Option<UserId>,
+    cause: Option<Cause>,
+) -> impl Iterator<Item = Movement> {
+    let changes = changes.into_iter().enumerate().filter(|(_, it)| *it != Takings::default());
+    changes.map(move |(ordinal, takings)| Movement {
+        ordinal,
+        at,
+        by,
+        takings,
+        cause: cause.clone(),
+    })
 }
 
 /// Divides an amount in proportion to weights, none of which is negative; equally if all are zero.

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use super::{Order, Receipt, round_to_step};
+use super::{EarnedShare, Order, Receipt, round_to_step};
 use crate::ids::OrderId;
 use crate::model::bundles::{BundleTerms, DateSet};
 use crate::states::RefundState;
@@ -47,6 +47,9 @@ pub struct ShareTotals {
     /// Of online payments that are too old for a refund, or disputed. Staff would owe it.
     #[n(2)]
     pub by_hand: u64,
+    /// What the date has earned of these orders so far; `None` if the event is no bundle.
+    #[n(3)]
+    pub earned: Option<EarnedShare>,
 }
 
 /// The orders of a bundle that have not got back their share of a cancelled date.

@@ -171,7 +171,7 @@ impl EventSale {
         let void: Vec<u16> = void.map(|(ordinal, _)| ordinal).collect();
         let reason = if is_cancelled { "the event is cancelled" } else { VOID_AT_BUNDLE };
         order.record_voids(&void, reason, at);
-        order.record_movements(at);
+        order.record_movements(at, None);
         order
     }
 

@@ -8,7 +8,9 @@ use alloc::boxed::Box;
 
 use crate::ids::{EventId, OrderId};
 use crate::model::bundles::{BundleTerms, DateSet};
-use crate::model::orders::{Actor, DateRefunds, Debt, Order, Refund, ShareTotals, push_exact};
+use crate::model::orders::{
+    Actor, DateRefunds, Debt, EarnedShare, Order, Refund, ShareTotals, push_exact,
+};
 use crate::money::{Currency, Money};
 use crate::outcome::{Rejection, StateReason};
 use crate::seats::booking::lifecycle::not_found;
@@ -60,12 +62,14 @@ impl RefundRequest<'_> {
 }
 
 impl EventSale {
-    /// What this bundle would return if the date were cancelled at `clock`. `step` is that of the
-    /// provider. Reads all orders.
+    /// What this bundle would return if the date were cancelled at `clock`, and what the date has
+    /// earned. `step` is that of the provider. Reads all orders.
     pub fn quote_shares(&self, date: EventId, step: u64, clock: Timestamp) -> ShareTotals {
         let mut totals = ShareTotals::default();
         let Some(terms) = self.bundle() else { return totals };
+        let position = terms.dates.iter().position(|known| *known == date);
         let date = terms.date_set(&[date]);
+        let mut earned = EarnedShare::default();
         for order in self.orders() {
             let sum = match order.in_person {
                 Some(_) => &mut totals.in_person,
@@ -74,8 +78,11 @@ impl EventSale {
             };
             let returned = order.return_open_parts(terms, step, |_| date);
             *sum = sum.saturating_add(order.amount_of(&returned));
+            if let Some(position) = position {
+                earned += order.earned_shares(terms)[position];
+            }
         }
-        totals
+        ShareTotals { earned: Some(earned), ..totals }
     }
 
     /// How far this bundle has refunded a cancelled date. Reads all orders.

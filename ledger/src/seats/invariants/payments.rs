@@ -4,7 +4,9 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 
 use super::Check;
-use crate::model::orders::{ATTEMPTS_MAX, Attempt, DISPUTES_MAX, Order, Refund};
+use crate::model::orders::{
+    ATTEMPTS_MAX, Attempt, DISPUTES_MAX, IncludedFee, Order, Refund, tax_parts,
+};
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 use crate::states::{AttemptState, OrderState, RefundState};
@@ -143,10 +145,7 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
         order.net(),
         order.refundable()
     );
-    must!(
-        takings.tax == order.tax.included_in(order.refundable()) as i64,
-        "the tax of its movements does not add up"
-    );
+    check_fee_and_tax(order)?;
     must!(
         (order.receipt.serial > 0) == order.bundle.is_none() && !order.tickets.is_empty(),
         "confirmed without receipt or tickets"
@@ -205,6 +204,26 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
     must!(
         last(order) != Some(AttemptState::Voided) || (order.is_fully_refunded() && !open),
         "voided, but not fully refunded"
+    );
+    Ok(())
+}
+
+/// Each ticket has earned the fee that its net amount allows, and tax is rounded once for each rate.
+fn check_fee_and_tax(order: &Order) -> Check {
+    must!(order.fee.is_none() || order.is_sold_here(), "it has a fee, but was sold elsewhere");
+    for (ticket, takings) in order.tickets.iter().zip(order.takings_by_ticket()) {
+        let due = order.fee.as_ref().map_or(0, |fee| fee.earned(ticket.price, takings.net()));
+        must!(takings.fee() == due, "a ticket has earned a fee of {}, not {due}", takings.fee());
+    }
+
+    let takings = order.takings();
+    let fee = IncludedFee { amount: takings.fee().unsigned_abs(), tax: order.fee_rate() };
+    must!(fee.amount <= order.refundable(), "its fee is more than its net amount");
+    let parts = tax_parts(order.refundable(), order.tax, Some(fee));
+    must!(
+        takings.tax == parts.iter().map(|part| part.tax as i64).sum::<i64>()
+            && takings.fee_tax() == fee.tax.included_in(fee.amount) as i64,
+        "the tax of its movements does not add up"
     );
     Ok(())
 }

@@ -16,10 +16,9 @@ use crate::command::Delivery;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::model::orders::Actor;
 use crate::model::orders::{
-    Attempt, BANK_TIME_MIN, InPerson, Move, Order, QUEUE_TIME, RESPONSE_TIME, Tender, Ticket,
-    TicketPlace, failure, push_exact,
+    Attempt, BANK_TIME_MIN, InPerson, Move, Order, OrderFee, QUEUE_TIME, RESPONSE_TIME, Tender,
+    Ticket, TicketPlace, failure, push_exact,
 };
-use crate::model::promos::Shares;
 use crate::model::ticket_types::TicketQuote;
 use crate::outcome::{Rejection, Reply, SeatOutcome, StateReason};
 use crate::seats::booking::lifecycle::not_found;
@@ -377,10 +376,12 @@ impl Transaction<'_> {
         });
         let receipt = self.next_receipt();
         let tax = self.sale.terms.tax;
+        let fee = OrderFee::of_sale(&self.sale.terms, total);
         let confirm = |order: &mut Order| {
             order.state = OrderState::Confirmed;
             order.receipt = receipt;
             order.tax = tax;
+            order.fee = fee;
             order.revision = 1;
             order.confirmed_at = at;
             order.tickets = tickets.into();
@@ -467,10 +468,7 @@ impl Transaction<'_> {
             if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
         let mut tickets = Vec::with_capacity(hold.items.count() as usize);
         let mut sold = Vec::with_capacity(hold.items.as_slice().len());
-        let subtotal = hold.subtotal();
-        let mut quotes = hold.quotes();
-        let mut surpluses = hold.surpluses().into_iter();
-        let mut shares = Shares::new(subtotal.saturating_sub(total), subtotal);
+        let mut quotes = hold.paid_quotes(total);
         for item in hold.items.as_slice() {
             let level = match item.place {
                 TicketPlace::Seat(seat) => {
@@ -492,7 +490,7 @@ impl Transaction<'_> {
                 tickets.push(Ticket {
                     place: item.place,
                     level,
-                    price: shares.next_amount(price).saturating_add(surpluses.next().unwrap_or(0)),
+                    price,
                     epoch: 1,
                     void: false,
                     ticket_type,

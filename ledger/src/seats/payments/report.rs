@@ -4,7 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::ids::UserId;
-use crate::model::orders::{ImportedSums, MonthSum, Movement, Takings, TaxRate, Tender};
+use crate::model::orders::{
+    ImportedSums, JournalLine, MonthSum, Movement, Takings, TaxRate, Tender,
+};
 use crate::model::plan::LevelIndex;
 use crate::model::ticket_types::TypeNumber;
 use crate::seats::event::EventSale;
@@ -24,6 +26,7 @@ pub struct Report<Day> {
     pub by_type: BTreeMap<Option<TypeNumber>, Takings>,
     /// `None` = online, by card or free.
     pub by_tender: BTreeMap<Option<Tender>, Takings>,
+    /// A booking fee counts at its own rate.
     pub by_tax_rate: BTreeMap<TaxRate, Takings>,
     /// What each member of staff sold and refunded at the box office.
     pub by_seller: BTreeMap<Till<Day>, Takings>,
@@ -54,13 +57,26 @@ impl EventSale {
         for order in self.orders().filter(|order| order.is_sold_here()) {
             let tender = order.tender();
             for movement in order.movements() {
-                let key = (month_of(movement.at), tender, order.tax);
-                *sums.entry(key).or_default() += movement.takings;
+                let month = month_of(movement.at);
+                for (rate, part) in order.by_rate(movement.takings) {
+                    *sums.entry((month, tender, rate)).or_default() += part;
+                }
             }
         }
         sums.retain(|_, sum| *sum != Takings::default());
         let sum = |((month, tender, tax), takings)| MonthSum { month, tender, tax, takings };
         sums.into_iter().map(sum).collect()
+    }
+
+    /// Each change of money at a wanted time, oldest first. It has the same orders as
+    /// [`Self::month_sums`]. Reads all orders.
+    pub fn journal(&self, is_wanted: impl Fn(Timestamp) -> bool) -> Vec<JournalLine> {
+        let mut lines = Vec::new();
+        for order in self.orders().filter(|order| order.is_sold_here()) {
+            order.write_journal(&is_wanted, &mut lines);
+        }
+        lines.sort_by_key(|line| (line.at, line.receipt.serial));
+        lines
     }
 
     /// Reads all orders. The ledger knows no time zones, so the caller says to which day a moment
@@ -77,14 +93,16 @@ impl EventSale {
             let owed = report.owed.entry(tender).or_default();
             *owed = owed.saturating_add(order.due());
             report.imported.add(order);
-            for Movement { ordinal, at, by, takings } in order.booked_movements() {
+            for Movement { ordinal, at, by, takings, .. } in order.booked_movements() {
                 let Some(ticket) = order.tickets.get(ordinal) else { continue };
                 report.total += takings;
                 *report.by_day.entry(day_of(at)).or_default() += takings;
                 *report.by_level.entry(ticket.level).or_default() += takings;
                 *report.by_type.entry(ticket.ticket_type).or_default() += takings;
                 *report.by_tender.entry(tender).or_default() += takings;
-                *report.by_tax_rate.entry(order.tax).or_default() += takings;
+                for (rate, part) in order.by_rate(takings) {
+                    *report.by_tax_rate.entry(rate).or_default() += part;
+                }
                 if let Some((seller, tender)) =
                     by.zip(tender.filter(|tender| tender.is_in_person()))
                 {
