@@ -6,6 +6,7 @@ mod archive;
 mod blocks_random;
 mod bundles_random;
 mod dates;
+mod fees;
 mod hostile;
 mod house;
 mod imports;

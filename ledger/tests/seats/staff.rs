@@ -11,12 +11,12 @@
 //! kept for bundles), `shares 2` (what a bundle would return if that date were cancelled),
 //! `typenames o1` (the types that its tickets show).
 //!
-//! The lines about imports are in `imports.rs`.
+//! The lines about imports are in `imports.rs`, and those about the booking fee in `fees.rs`.
 
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::model::gates::{GateAccess, SeriesGrant};
-use boxoffice_ledger::model::orders::{InPerson, Movement, Takings};
+use boxoffice_ledger::model::orders::{InPerson, Movement, ShareTotals, Takings};
 use boxoffice_ledger::model::ticket_types::{TYPES_MAX, TypeNumber};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
@@ -25,7 +25,7 @@ use crate::dates::{event_of, number_of};
 use crate::script::{
     Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id,
 };
-use crate::{imports, money, render, terms};
+use crate::{fees, imports, money, render, terms};
 
 /// One of the commands above, or else one about imports or money.
 pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
@@ -160,7 +160,9 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
         ),
         "shares" => {
             let date = event_of(name.parse().unwrap());
-            vec![format!("{:?}", sale.quote_shares(date, 0, ledger.now().clock))]
+            let ShareTotals { online, in_person, by_hand, .. } =
+                sale.quote_shares(date, 0, ledger.now().clock);
+            vec![format!("online={online} in_person={in_person} by_hand={by_hand}")]
         }
         "revenue" => vec![sale.revenue().to_string()],
         "quotes" => {
@@ -176,7 +178,7 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             records.map(|one| one.type_name(sale.terms()).unwrap_or("full").into()).collect()
         }
         "takings" => vec![takings(order().takings())],
-        "movements" => order().movements().map(movement).collect(),
+        "movements" => order().movements().map(|one| movement(&one)).collect(),
         "days" => sale
             .report(|at| at.since(moment("0s")).0 / 1_000_000)
             .by_day
@@ -194,12 +196,12 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             let terms = sale.queue().unwrap().terms();
             vec![format!("active={} rate={}", terms.active_max, terms.rate_max)]
         }
-        _ => return imports::ask(ledger, words),
+        _ => return fees::ask(ledger, words).or_else(|| imports::ask(ledger, words)),
     };
     Some(if parts.is_empty() { "nothing".into() } else { parts.join("; ") })
 }
 
-fn movement(movement: Movement) -> String {
+fn movement(movement: &Movement) -> String {
     let by = movement.by.map_or_else(String::new, |by| format!(" by {}", render::user_name(by)));
     format!("#{}{by} net={} tax={}", movement.ordinal, movement.takings.net(), movement.takings.tax)
 }
@@ -215,6 +217,7 @@ pub fn takings(sums: Takings) -> String {
         charged_back,
         disputed,
         tax,
+        ..
     } = sums;
     let all = [
         ("tickets", tickets),

@@ -5,13 +5,16 @@
 //! `until=10s`, `before=10s`, `keep=1000+50`. Entry: `times=2`, `out-then-in`, `daily`, `stay`,
 //! `stay-from=10s`. `exchange=200|off` is the fee. `ends=9s` is when a bundle stops selling.
 //!
+//! `fee=400+250@190000` is a booking fee of 4.00 and 2.5 %, with a tax of 19 %. The share and the
+//! rate can be left out. `fee=off` removes it.
+//!
 //! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`,
 //! `:accompanied` and `:off`.
 
 use std::sync::Arc;
 
 use boxoffice_ledger::command::{RefundWho, SaleTerms};
-use boxoffice_ledger::model::orders::ExchangeTerms;
+use boxoffice_ledger::model::orders::{BookingFee, ExchangeTerms, TaxRate};
 use boxoffice_ledger::model::ticket_types::{TicketType, TypePrice};
 use boxoffice_ledger::model::tickets::Reentry;
 use boxoffice_ledger::time::Millis;
@@ -63,6 +66,7 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
         }
         ("ends", value) => Arc::make_mut(terms.bundle.as_mut().unwrap()).until = moment(value),
         ("tax", value) => terms.tax.0 = value.parse().unwrap(),
+        ("fee", value) => terms.booking_fee = (value != "off").then(|| booking_fee(value)),
         ("orphan", _) => terms.orphan_rule = true,
         ("times", value) => terms.entry.reentry = Reentry::Times(value.parse().unwrap()),
         ("out-then-in", _) => terms.entry.reentry = Reentry::OutThenIn,
@@ -80,6 +84,16 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
             }
         }
         other => panic!("no such term: {other:?}"),
+    }
+}
+
+fn booking_fee(text: &str) -> BookingFee {
+    let (amount, tax) = text.split_once('@').map_or((text, None), |(own, tax)| (own, Some(tax)));
+    let (fixed, share) = amount.split_once('+').unwrap_or((amount, "0"));
+    BookingFee {
+        fixed: fixed.parse().unwrap(),
+        share_bps: share.parse().unwrap(),
+        tax: tax.map(|ppm| TaxRate(ppm.parse().unwrap())),
     }
 }
 
