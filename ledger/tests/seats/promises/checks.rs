@@ -1,10 +1,12 @@
 //! One module for each promise. `docs/guarantees.md` must list every exception that they make.
 
+mod booking_fees;
 pub mod bundles;
 mod codes;
 mod debts;
 mod fees;
 mod imports;
+mod journal;
 mod limits;
 mod prices;
 mod quotes;
@@ -79,6 +81,8 @@ pub fn after_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
     returns::check_step(theatre, step)?;
     reservations::check_step(step)?;
     imports::check_step(theatre, step)?;
+    booking_fees::check_step(step)?;
+    journal::check_step(step)?;
     reports::check_step(step)
 }
 
@@ -96,6 +100,8 @@ pub fn when_settled(theatre: &Theatre) -> Checked {
         reservations::check_settled(theatre, date)?;
         imports::check_settled(theatre, date)?;
         reports::check_settled(theatre, date)?;
+        booking_fees::check_settled(theatre, date)?;
+        journal::check_settled(theatre, date)?;
     }
     Ok(())
 }

@@ -32,9 +32,9 @@ const LEFT_OUT: [(&str, &str, &str); 3] = [
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 
-/// Where bundles, reservations, debts, upgrades and imports must meet other features. See
-/// [`situations_of`].
-const SITUATIONS: [&str; 42] = [
+/// Where bundles, reservations, debts, upgrades, imports and fees must meet other features.
+/// See [`situations_of`].
+const SITUATIONS: [&str; 49] = [
     "SeatCommand::Confirm at a bundle",
     "SeatCommand::SetTypes at a bundle",
     "PaymentCommand::SellInPerson at a bundle",
@@ -77,6 +77,13 @@ const SITUATIONS: [&str; 42] = [
     "ImportAction::Orders changes an imported ticket",
     "TicketAction::ChangeSeats changes an imported ticket",
     "PaymentCommand::Refund voids an imported ticket",
+    "PaymentCommand::Refund gives back a fee",
+    "PaymentCommand::RefundNext gives back a fee",
+    "PaymentCommand::Dispute gives back a fee",
+    "PaymentCommand::Dispute earns a fee again",
+    "PaymentCommand::RefundsReported earns a fee again",
+    "PaymentCommand::Dispute has several causes",
+    "PaymentCommand::RefundsReported has several causes",
 ];
 
 pub fn kinds_of(command: &SeatCommand) -> Vec<String> {
@@ -131,9 +138,23 @@ pub fn situations_of(step: &Step<'_>) -> Vec<String> {
             if is.void { "voids an imported ticket" } else { "changes an imported ticket" }
         }));
     }
+    effects.extend(effects_on_books(step));
     effects.extend(effects_on_parts(step));
     effects.extend(effects_on_places(step));
     effects.iter().map(|effect| format!("{} {effect}", kinds_of(step.command)[0])).collect()
+}
+
+fn effects_on_books(step: &Step<'_>) -> Vec<&'static str> {
+    let mut all = Vec::new();
+    for (old, new) in step.changed_orders() {
+        let added = &new.adjustments[old.adjustments.len()..];
+        all.extend([
+            (new.takings().fee() < old.takings().fee(), "gives back a fee"),
+            (new.takings().fee() > old.takings().fee(), "earns a fee again"),
+            (added.iter().any(|one| one.cause != added[0].cause), "has several causes"),
+        ]);
+    }
+    all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, effect)| effect).collect()
 }
 
 fn effects_on_parts(step: &Step<'_>) -> Vec<&'static str> {

@@ -235,6 +235,7 @@ fn needs_raise(line: &str) -> bool {
         "expire",
         "repeat",
         "import",
+        "fee=",
     ];
     words.iter().any(|word| line.contains(word))
         || (line.contains("reservation=") && !line.contains("office="))

@@ -27,6 +27,10 @@ const POLICIES: [&str; 5] = [
     "tiers:Early/600s=4000,Regular/2=5000,Door=5500",
 ];
 
+/// Booking fees: at the event's rate, at their own, at none, and above some prices.
+const FEES: [&str; 5] =
+    ["fee=400@190000", "fee=99+333@190000", "fee=150+1000", "fee=0+750@0", "fee=3500@70000"];
+
 /// Without bundles, one season in three begins at feature level 1. Most of those are
 /// upgraded later.
 pub(super) fn open_season(turn: &mut Turn<'_>) -> Option<()> {
@@ -54,6 +58,7 @@ pub(super) fn open_sale(turn: &mut Turn<'_>, create: &str, is_raised: bool) -> O
     let has_presale = is_raised && turn.one_in(4);
     let policy = if is_raised { turn.pick(POLICIES) } else { "demand" };
     let moving = format!("prices=4000,3000 pricing={policy}|fixed");
+    let fee = turn.pick(FEES);
     let terms = [
         turn.pick([
             "prices=10000,3000",
@@ -69,6 +74,7 @@ pub(super) fn open_sale(turn: &mut Turn<'_>, create: &str, is_raised: bool) -> O
         turn.pick(["", "keep=0+500", "keep=333+20", "refunds=staff"]),
         turn.pick(["", "tax=88750", "orphan", "out-then-in"]),
         if is_raised { turn.pick(["exchange=200", "exchange=200", "exchange=0"]) } else { "" },
+        if is_raised { turn.pick(["", fee, fee]) } else { "" },
         if has_presale { "opens=80s" } else { "" },
     ];
     // No date has this type.
@@ -187,7 +193,11 @@ pub(super) fn change_terms(turn: &mut Turn<'_>) -> Option<()> {
         turn.request(format!("queue ends end={start}s"));
         return postpone_tiers(turn, start);
     }
+    let fee = turn.pick(FEES);
     let change = turn.pick([
+        fee,
+        fee,
+        "fee=off",
         "limit=1",
         "limit=6 ttl=2m daily",
         "v=1 limit=50",
