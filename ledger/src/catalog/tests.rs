@@ -4,6 +4,7 @@ use super::*;
 use crate::codec::VERSION;
 use crate::command::{BlobChunk, EventStatus, EventViews, RefundWho, SaleTerms};
 use crate::ids::{MediaHash, RequestId, UserId};
+use crate::model::orders::BookingFee;
 use crate::model::plan::encode_plan;
 use crate::model::plan::tests::small;
 use crate::model::ticket_types::{TicketType, TypePrice};
@@ -69,6 +70,9 @@ fn terms(line: &Line<'_>) -> SaleTerms {
             .text("types")
             .map_or_else(Vec::new, |names| names.split(',').map(free_type).collect()),
         version: line.number("terms", 0) as u32,
+        booking_fee: line
+            .text("fee")
+            .map(|_| BookingFee { fixed: line.number("fee", 0), ..BookingFee::default() }),
         ..SaleTerms::new(
             Currency::parse(line.text("currency").unwrap_or("EUR")).unwrap(),
             numbers(line, "prices", "100,200"),

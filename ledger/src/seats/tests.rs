@@ -5,6 +5,7 @@ mod bundles;
 mod clocks;
 mod corrections;
 mod counters;
+mod fees;
 mod price;
 mod promo;
 mod queue;

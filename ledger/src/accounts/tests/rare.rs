@@ -3,9 +3,12 @@
 use alloc::sync::Arc;
 
 use super::*;
-use crate::command::{ClusterCommand, GuestCommand};
+use crate::command::{ClusterCommand, GuestCommand, KeyCommand, Scope};
+use crate::feature_level::FeatureLevel;
+use crate::ids::{KeyId, SecretHash};
 use crate::model::backup::LostOrder;
 use crate::model::bundles::BundleOrigin;
+use crate::model::orders::{IncludedFee, TaxRate};
 use crate::model::ticket_types::TypeNumber;
 
 const ADA: UserId = UserId(1);
@@ -44,6 +47,39 @@ fn records_of_a_bundle_keep_their_origin() {
         vec![Delivery::Order(OrderRecord { bundle, ..order }), Delivery::Ticket(ticket.clone())];
     let ledger = after(&[AccountCommand::Deliver { records }]);
     assert_eq!(ledger.ticket(ADA, ticket.id), Some(ticket));
+}
+
+#[test]
+fn an_order_keeps_its_fee_from_the_third_level_on() {
+    let Delivery::Order(plain) = order(1, 5, 1) else { panic!("an order") };
+    let fee = Some(IncludedFee { amount: 800, tax: TaxRate(190_000) });
+    let record = OrderRecord { fee, ..plain };
+    let deliver = AccountCommand::Deliver { records: vec![Delivery::Order(record.clone())] };
+    assert_eq!(AccountLedger::needed_level(&deliver), FeatureLevel::THIRD);
+    assert_eq!(after(&[deliver]).order(ADA, record.id), Some(record));
+}
+
+#[test]
+fn a_key_that_reads_needs_the_third_level() {
+    let secret = SecretHash([7; 32]);
+    for (scope, level) in
+        [(Scope::Events, FeatureLevel::SECOND), (Scope::Read, FeatureLevel::THIRD)]
+    {
+        let command = KeyCommand::Create {
+            request: request(9),
+            key: KeyId(5),
+            name: "Accountant".into(),
+            secret,
+            scopes: [scope].into_iter().collect(),
+            expires_at: None,
+        };
+        let create = AccountCommand::Key { user: ADA, command };
+        assert_eq!(AccountLedger::needed_level(&create), level);
+
+        let ledger = after(&[create]);
+        let key = ledger.account(ADA).unwrap().key(secret, Timestamp(9)).unwrap();
+        assert!(key.scopes.iter().eq([scope]));
+    }
 }
 
 #[test]

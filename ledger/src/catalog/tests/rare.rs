@@ -4,7 +4,8 @@ use alloc::boxed::Box;
 
 use super::*;
 use crate::command::{Organiser, Palette};
-use crate::model::orders::ExchangeTerms;
+use crate::feature_level::FeatureLevel;
+use crate::model::orders::{BookingFee, ExchangeTerms, TaxRate};
 use crate::model::promos::Presale;
 use crate::model::questions::{Per, Question, QuestionId, QuestionKind};
 use crate::testing::checks::restore;
@@ -52,6 +53,16 @@ fn an_event_keeps_its_optional_fields() {
         (organiser, palette, planned_local, questions, sales_end, event.terms.exchange)
     };
     assert_eq!(optional(after(&put).event(event.id).unwrap()), optional(&event));
+}
+
+#[test]
+fn an_event_keeps_its_fee_from_the_third_level_on() {
+    let mut event = full().event(EventId(1)).cloned().unwrap();
+    let fee = Some(BookingFee { fixed: 400, share_bps: 250, tax: Some(TaxRate(190_000)) });
+    event.terms.booking_fee = fee;
+    let put = CatalogCommand::PutEvent { request: request(1), event, allow_overlap: true };
+    assert_eq!(CatalogLedger::needed_level(&put), FeatureLevel::THIRD);
+    assert_eq!(after(&put).event(EventId(1)).unwrap().terms.booking_fee, fee);
 }
 
 #[test]
