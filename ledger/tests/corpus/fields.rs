@@ -21,7 +21,8 @@ const SOURCES: [&str; 4] = ["src", "../node/src/backup", "../raft/generated", ".
 
 /// Types that got another name, or were replaced by one with the same encoding, as (old text, new
 /// text).
-const SAME_ENCODING: &[(&str, &str)] = &[];
+const SAME_ENCODING: &[(&str, &str)] =
+    &[("CatalogCommand.15.1 = EventId", "CatalogCommand.15.1 = Option<EventId>")];
 
 const ADVICE: &str = "Stored data would be misread. Give each number its old type again, and use a \
                       new number for the new type. If the encoding is the same, as after a \

@@ -72,12 +72,26 @@ fn histories() -> Vec<(String, String)> {
             RENAMED.iter().fold(String::from_utf8(output.stdout).unwrap(), |text, (old, new)| {
                 text.replace(old, new)
             });
-        found.extend(text.split("\n\n").map(|history| {
+        found.extend(with_optional_exports(&text).split("\n\n").map(|history| {
             (folder.file_name().unwrap().display().to_string(), history.to_owned())
         }));
     }
     assert!(!found.is_empty(), "there is no corpus: run scripts/freeze-corpus");
     found
+}
+
+/// Older corpora show the event of `Exported` without `Some`. Its encoding is the same.
+fn with_optional_exports(text: &str) -> String {
+    const AFTER: &str = ",what: \"door list\"";
+    let parts = text.split_inclusive(AFTER).map(|part| {
+        match part.strip_suffix(AFTER).and_then(|part| part.rsplit_once("event: ")) {
+            Some((before, id)) if id.starts_with("evt_") && !id.contains(',') => {
+                format!("{before}event: Some({id},){AFTER}")
+            }
+            _ => part.into(),
+        }
+    });
+    parts.collect()
 }
 
 fn bytes(hex: &str) -> Vec<u8> {
