@@ -142,17 +142,19 @@ fn old_codes() -> impl Iterator<Item = CodeHash> {
     (1..=OLD_CODES).map(|number| CodeHash::of(&format!("c{number}")))
 }
 
-/// The gate counts entries by ticket, so a used code must stay with a used ticket.
+/// The gate counts entries by ticket, so a used code must stay with a used ticket. If a file
+/// divides the codes of one ticket among several, one of those is used.
 fn check_used_codes(step: &Step<'_>) -> Checked {
-    for code in old_codes() {
-        let Some((old, new)) = step.before.claim_of(code).zip(step.after.claim_of(code)) else {
-            continue;
-        };
+    let ticket_of = |sale: &EventSale, code| sale.claim_of(code).map(|claim| claim.ticket);
+    let tickets = old_codes().filter_map(|code| ticket_of(step.before, code));
+    for used in tickets.filter(|ticket| step.before.entries(*ticket) > 0) {
+        let codes = old_codes().filter(|code| ticket_of(step.before, *code) == Some(used));
+        let mut heirs = codes.filter_map(|code| ticket_of(step.after, code));
         require!(
-            step.before.entries(old.ticket) == 0 || step.after.entries(new.ticket) > 0,
+            heirs.any(|heir| step.after.entries(heir) > 0),
             "an old code admits once",
             "that of {} admits again",
-            ticket_name(old.ticket)
+            ticket_name(used)
         );
     }
     Ok(())
