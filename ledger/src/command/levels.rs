@@ -77,6 +77,7 @@ levels!(AccountCommand {
     Self::Deliver { records, .. } => {
         records.iter().map(Delivery::feature_level).fold(FeatureLevel::SECOND, FeatureLevel::max)
     }
+    Self::SetAnswers { set, .. } if set.imported.is_some() => FeatureLevel::THIRD,
     Self::Session { command, .. } => command.feature_level(),
     Self::Password { command, .. } => command.feature_level(),
     Self::Email { command, .. } => command.feature_level(),

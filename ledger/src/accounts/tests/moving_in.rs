@@ -19,7 +19,7 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
                 email: line.repeated("email", &format!("g{}@b", user.0)),
                 name: line.repeated("name", "Gus"),
                 link: hash("first"),
-                language: None,
+                language: line.text("language").and_then(Language::parse),
             };
             ImportCommand::Guests(users.map(guest).collect())
         }
@@ -44,7 +44,8 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
     }))
 }
 
-/// `texts=Ada,Max` names the first two tickets.
+/// `texts=Ada,Max` names the first two tickets. With `as-imported`, the command also claims that
+/// the last import brought them.
 fn names(line: &Line<'_>, user: UserId) -> AnswerSet {
     let texts = line.repeated("texts", "");
     let answers = (0..).zip(texts.split(',')).map(|(ticket, text)| Answer {
@@ -54,8 +55,8 @@ fn names(line: &Line<'_>, user: UserId) -> AnswerSet {
     AnswerSet {
         key: AnswersKey { user, event: EventId(900), occasion: Occasion::Checkout(HoldId(1)) },
         order: Some(order_id(5)),
+        imported: line.text("as-imported").map(|_| answers.clone().collect()),
         answers: answers.collect(),
-        imported: None,
     }
 }
 
