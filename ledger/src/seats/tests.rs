@@ -5,6 +5,7 @@ mod bundles;
 mod clocks;
 mod corrections;
 mod counters;
+mod fees;
 mod price;
 mod promo;
 mod queue;
@@ -386,6 +387,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         type_prices: None,
         replaces: None,
         end: None,
+        fee: None,
     };
     let first = HoldInfo { state: HoldState::Active, areas: vec![], order: None, ..info.clone() };
     let confirmation = Confirmation {
@@ -401,6 +403,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         promo: None,
         tender: None,
         replaces: None,
+        fee: None,
     };
     vec![
         SeatOutcome::Done,
