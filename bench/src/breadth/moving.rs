@@ -42,12 +42,14 @@ pub(super) async fn time(house: &House<'_>) -> anyhow::Result<()> {
         Ok(String::from_utf8(file)?)
     };
     let exported = house.once("the export of those tickets with their codes", export).await?;
-    let ours = exported.lines().filter_map(|line| line.split(',').find(|one| one.starts_with("BX")));
+    let ours =
+        exported.lines().filter_map(|line| line.split(',').find(|one| one.starts_with("BX")));
     let ours = Vec::from_iter(ours.rev().map(String::from));
     let old = Vec::from_iter((0..3 * orders).map(secret));
     for (step, codes) in [("a scan of one of our codes", ours), ("a scan of an old code", old)] {
         let scan = async |at: usize| {
-            let body = json!({"event": id, "gate": "A", "nonce": setup::new_key(), "code": codes[at]});
+            let body =
+                json!({"event": id, "gate": "A", "nonce": setup::new_key(), "code": codes[at]});
             post(admin, "/scan", body).await
         };
         house.sample(step, scan).await?;

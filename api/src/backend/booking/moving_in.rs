@@ -23,7 +23,7 @@ pub struct OrderImport {
 
 /// What an import does.
 #[derive(Debug, Default)]
-pub struct ImportReport {
+pub struct OrderImportReport {
     pub counts: ImportCounts,
     /// The prices of the added tickets, in minor units.
     pub paid: u64,
@@ -92,7 +92,7 @@ pub trait MovingIn: Send + Sync + 'static {
         caller: Caller,
         event: EventId,
         import: OrderImport,
-    ) -> BackendResult<Read<ImportReport>>;
+    ) -> BackendResult<Read<OrderImportReport>>;
 
     async fn imported_buyers(
         &self,

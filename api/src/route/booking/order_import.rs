@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::backend::{
-    Caller, Context, ImportCounts, ImportReport, ImportedBuyers, MissingTicket, OrderImport,
+    Caller, ImportCounts, ImportedBuyers, MissingTicket, OrderImport, OrderImportReport,
     WriteContext,
 };
 use crate::endpoint::extract::{Linearizable, Number, Path, Query};
@@ -157,7 +157,7 @@ async fn import(
     let import = OrderImport { orders, is_dry_run, void_missing };
     let done = app.backend.import_orders(cx.renewed(), caller, id, import).await?;
 
-    let ImportReport { counts, paid, missing, .. } = &done.value;
+    let OrderImportReport { counts, paid, missing, .. } = &done.value;
     skipped.extend_from_slice(&done.value.skipped);
     warnings.extend_from_slice(&done.value.warnings);
     let out = OrderImportOut {

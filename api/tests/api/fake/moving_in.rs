@@ -17,7 +17,7 @@ impl MovingIn for Fake {
         _: Caller,
         _: EventId,
         _: OrderImport,
-    ) -> BackendResult<Read<ImportReport>> {
+    ) -> BackendResult<Read<OrderImportReport>> {
         self.stub()
     }
 

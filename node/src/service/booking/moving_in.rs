@@ -15,8 +15,8 @@ mod orders;
 mod subscribers;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, ImportReport, ImportedBuyers, ListedRenewals,
-    MovingIn, OrderImport, Read, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, ImportedBuyers, ListedRenewals, MovingIn, OrderImport,
+    OrderImportReport, Read, WriteContext, Written,
 };
 use boxoffice_import::subscribers::ListedPlace;
 use boxoffice_ledger::accounts::{AccountLedger, IMPORT_BATCH_MAX};
@@ -42,7 +42,7 @@ impl MovingIn for Service {
         caller: Caller,
         event: EventId,
         import: OrderImport,
-    ) -> BackendResult<Read<ImportReport>> {
+    ) -> BackendResult<Read<OrderImportReport>> {
         self.import_sold(without_key(cx, caller), event, import).await
     }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use boxoffice_api::backend::{ImportReport, MissingTicket, People};
+use boxoffice_api::backend::{MissingTicket, OrderImportReport, People};
 use boxoffice_import::message::{Message, Reason};
 use boxoffice_import::sold::{Note, SoldOrder, SoldTicket};
 use boxoffice_ledger::ids::{TicketId, UserId};
@@ -115,7 +115,7 @@ impl Comparison {
     /// Adds what the commands have done. `renamed` are the known tickets that get another name.
     pub fn add_results(
         &self,
-        report: &mut ImportReport,
+        report: &mut OrderImportReport,
         batches: &[Vec<ListedOrder>],
         results: &[ImportResult],
         mut renamed: BTreeSet<TicketId>,

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Context, Failure, ImportReport, OrderImport, Read, Revision, WriteContext,
+    BackendResult, Context, Failure, OrderImport, OrderImportReport, Read, Revision, WriteContext,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{EventStatus, ImportAction, SeatCommand};
@@ -31,7 +31,7 @@ impl Service {
         write: WriteContext,
         event: EventId,
         OrderImport { orders: file, is_dry_run, void_missing }: OrderImport,
-    ) -> BackendResult<Read<ImportReport>> {
+    ) -> BackendResult<Read<OrderImportReport>> {
         let cx = write.cx;
         let known = self.event_to_manage(cx, write.caller, event).await?;
         if known.status == EventStatus::Draft {
@@ -85,7 +85,7 @@ impl Service {
         cx: Context,
         before: &Arc<Comparison>,
         question: Option<QuestionId>,
-    ) -> BackendResult<(ImportReport, BTreeSet<TicketId>)> {
+    ) -> BackendResult<(OrderImportReport, BTreeSet<TicketId>)> {
         let plan = Arc::clone(before);
         let compare = move || {
             let sets = question.map(|question| names::listed(&plan.sale, question, &plan.file));
@@ -97,7 +97,7 @@ impl Service {
         let people = self.current_people(cx.renewed(), buyers.into_iter().collect()).await?;
         let plan = Arc::clone(before);
         let warnings = self.scan_sale(cx.renewed(), move || plan.warnings(&people)).await?;
-        Ok((ImportReport { missing, warnings, ..ImportReport::default() }, renamed))
+        Ok((OrderImportReport { missing, warnings, ..OrderImportReport::default() }, renamed))
     }
 
     /// The buyer of each paid row, in the order of the file. A dry run creates none.
