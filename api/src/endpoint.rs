@@ -17,7 +17,7 @@ use std::sync::LazyLock;
 use axum::extract::Request;
 use axum::handler::Handler;
 use axum::response::Response;
-use boxoffice_ledger::command::{Role, Scope};
+use boxoffice_ledger::command::{Role, Scope, Scopes};
 use futures::future::BoxFuture;
 
 pub use crate::limits::allowances::Charge;
@@ -69,6 +69,8 @@ pub struct Route {
     /// The scope with which an API key acts for its owner here. Without it, a key counts as a
     /// visitor where no account is required, and is refused on all other routes.
     pub scope: Option<Scope>,
+    /// Whether a key with the scope `read` may call it too.
+    pub is_for_read_keys: bool,
     pub step_up: StepUp,
     pub key: Key,
     pub class: Class,
@@ -272,6 +274,7 @@ impl Routes {
             path,
             access,
             scope,
+            is_for_read_keys: false,
             step_up: StepUp::Never,
             key,
             class,
@@ -319,6 +322,20 @@ impl Route {
     pub fn step_up(&mut self, when: StepUp) -> &mut Self {
         self.step_up = when;
         self
+    }
+
+    /// For a GET whose response has no code or link: see [`extract::OnlyReads`].
+    pub fn also_for_read_keys(&mut self) -> &mut Self {
+        self.is_for_read_keys = true;
+        self
+    }
+
+    /// The scope by which a key may call it.
+    pub fn scope_among(&self, scopes: Scopes) -> Option<Scope> {
+        // Without `events`, the scope `tickets` would show less than `read`: only the own orders.
+        let read = self.is_for_read_keys && scopes.contains(Scope::Read);
+        let own = self.scope.filter(|scope| scopes.contains(*scope));
+        own.filter(|_| !read || scopes.contains(Scope::Events)).or(read.then_some(Scope::Read))
     }
 
     /// Serves the route during an overload too, and on the port for probes.

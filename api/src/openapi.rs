@@ -174,6 +174,7 @@ fn security(route: &Route) -> Value {
             ways.push(json!({"bearer": [role]}));
             ways.push(json!({"session": [role]}));
             ways.extend(route.scope.map(|scope| json!({"key": [role, scope.into_str()]})));
+            ways.extend(route.is_for_read_keys.then(|| json!({"key": [role, "read"]})));
         }
     }
     ways.into()

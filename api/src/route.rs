@@ -74,6 +74,7 @@ fn collect() -> Routes {
             payments::records::routes,
             tickets::records::routes,
             payments::report::routes,
+            payments::journal::routes,
             payments::house_export::routes,
         ],
     );

@@ -1,6 +1,7 @@
 //! E-mails: how they are composed and sent. They go to the configured mail server, or into files if
 //! there is none.
 
+mod amounts;
 pub mod bundles;
 pub mod exchanges;
 mod files;

@@ -47,6 +47,11 @@ impl Who {
         }
     }
 
+    /// Whether it is a key that may call this route only by its scope `read`.
+    pub fn only_reads(&self, route: &Route) -> bool {
+        matches!(self, Self::Program(_, scopes) if route.scope_among(*scopes) == Some(Scope::Read))
+    }
+
     /// The grant of the access token, if there is one.
     pub fn grant(&self) -> Option<Grant> {
         match self {
@@ -74,9 +79,7 @@ pub async fn identify(
     // Where no account is required, a key without the route's scope counts as no key: the program
     // does not act for the key's owner.
     let Who::Program(caller, scopes) = who else { return Ok(who) };
-    let Some(scope) = route.scope.filter(|scope| scopes.contains(*scope)) else {
-        return Ok(Who::Visitor);
-    };
+    let Some(scope) = route.scope_among(scopes) else { return Ok(Who::Visitor) };
     Ok(Who::Program(
         Caller { role: caller.role.min(highest_role(scope, scopes)), ..caller },
         scopes,
@@ -88,7 +91,9 @@ pub async fn identify(
 fn highest_role(scope: Scope, all: Scopes) -> Role {
     match scope {
         Scope::Book | Scope::Tickets if !all.contains(Scope::Events) => Role::Customer,
-        Scope::Book | Scope::Tickets | Scope::Events | Scope::Scan => Role::Coordinator,
+        Scope::Book | Scope::Tickets | Scope::Events | Scope::Scan | Scope::Read => {
+            Role::Coordinator
+        }
         Scope::Operate => Role::Operator,
     }
 }
@@ -272,7 +277,7 @@ fn allow(route: &Route, who: &Who) -> Result<(), HttpProblem> {
 
     let Who::Program(_, scopes) = who else { return Ok(()) };
     match route.scope {
-        Some(scope) if scopes.contains(scope) => Ok(()),
+        Some(_) if route.scope_among(*scopes).is_some() => Ok(()),
         Some(scope) => Err(HttpProblem::new(
             Code::Forbidden,
             format!("This requires an API key with the scope {}.", scope.into_str()),

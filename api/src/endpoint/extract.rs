@@ -45,6 +45,7 @@ pub struct Checked {
     pub freshness: Option<Freshness>,
     /// `None` for visitors.
     pub caller: Option<Caller>,
+    pub only_reads: bool,
     pub payer: Payer,
     /// Id and fingerprint of the write, on routes that take an Idempotency-Key.
     pub request: Option<Request>,
@@ -127,6 +128,20 @@ impl OptionalFromRequestParts<App> for Caller {
 
     async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Option<Self>, HttpProblem> {
         Ok(Checked::of(parts)?.caller)
+    }
+}
+
+/// Whether the caller is a key that only reads. It must get no code and no link.
+#[derive(Clone, Copy)]
+pub struct OnlyReads(pub bool);
+
+impl Describe for OnlyReads {}
+
+impl FromRequestParts<App> for OnlyReads {
+    type Rejection = HttpProblem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, HttpProblem> {
+        Ok(Self(Checked::of(parts)?.only_reads))
     }
 }
 

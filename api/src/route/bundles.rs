@@ -27,6 +27,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/bundle", COORDINATOR, EVENTS, overview)
+        .also_for_read_keys()
         .summary("getBundle", "Get a bundle's seats and tickets on each date")
         .description(
             "Responds with 404 unless the event is a published bundle. A date that does not \

@@ -2,6 +2,8 @@
 
 mod charges;
 pub mod house_export;
+pub mod included;
+pub mod journal;
 pub mod order_search;
 pub mod orders;
 pub mod pay;

@@ -182,6 +182,7 @@ async fn check_and_run(
         cx: Context { grant: who.grant(), ..charged.after_wait(*cx) },
         freshness,
         caller,
+        only_reads: who.only_reads(route),
         payer,
         request,
         body,

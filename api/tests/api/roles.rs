@@ -76,8 +76,10 @@ async fn every_route_admits_only_the_roles_and_scopes_of_its_row() {
             .find(|row| row[..2] == [method, route.path])
             .unwrap_or_else(|| panic!("add {} to roles.txt", route.path));
         let least = row[2].parse::<Role>().ok();
-        let needed = row[3].parse::<Scope>().ok();
-        assert_eq!(route.scope, needed, "{row:?}");
+        let needed: Vec<Scope> = row[3].split(',').filter_map(|name| name.parse().ok()).collect();
+        let read = route.is_for_read_keys.then_some(Scope::Read);
+        assert_eq!(Vec::from_iter(route.scope.into_iter().chain(read)), needed, "{row:?}");
+        assert!(read.is_none() || route.method == Verb::Get, "{row:?}");
         let step_up = match route.step_up {
             StepUp::Never => "-",
             StepUp::Always => "always",
@@ -102,8 +104,9 @@ async fn every_route_admits_only_the_roles_and_scopes_of_its_row() {
                     "",
                 )
                 .await;
-            let is_allowed =
-                least.is_none_or(|least| *role >= least && (scope.is_none() || *scope == needed));
+            let is_allowed = least.is_none_or(|least| {
+                *role >= least && scope.is_none_or(|one| needed.contains(&one))
+            });
             assert_eq!(
                 reply.code() != "forbidden",
                 is_allowed,

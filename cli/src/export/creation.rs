@@ -16,6 +16,7 @@ const UNCHANGED: &[&str] = &[
     "ticket_types",
     "questions",
     "tax_ppm",
+    "booking_fee",
     "per_user_limit",
     "abandoned_holds_max",
     "hold_ttl_s",

@@ -7,7 +7,8 @@ use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::states::RefundState;
 
-use super::notices::{amount_with_tax, failure, place, start};
+use super::amounts::Included;
+use super::notices::{failure, place, start};
 use crate::texts::{Texts, args};
 
 /// The tickets that an order replaces; `None` if it is, or has become, an ordinary purchase.
@@ -39,14 +40,14 @@ pub(super) fn amounts(texts: &Texts, event: &EventView, old: &Exchange) -> Strin
     texts.format(id, &args!(amount = money(old.refund()), fee = money(old.fee))) + "\n\n"
 }
 
-/// The tickets that the old order gave up, and what it pays back. `tax` is in minor units.
+/// The tickets that the old order gave up, and what it pays back.
 pub(super) fn outcome(
     texts: &Texts,
     event: &EventView,
     order: &OrderRecord,
     tickets: &[TicketRecord],
     refund: &Refund,
-    tax: u64,
+    included: &Included,
     sold: Option<&Order>,
 ) -> String {
     let old = tickets.iter().filter(|ticket| refund.tickets.contains(&order_of(ticket.id).1));
@@ -54,7 +55,7 @@ pub(super) fn outcome(
     if refund.amount == 0 {
         return places;
     }
-    let amount = amount_with_tax(texts, order, refund.amount, tax);
+    let amount = included.after(texts, Money { amount: refund.amount, currency: order.currency });
     let back = match refund.state {
         RefundState::Failed => failure(texts, amount, sold),
         _ => texts.format("exchange-back", &args!(amount)),

@@ -8,7 +8,7 @@ use boxoffice_ledger::accounts::{Account, AccountLedger, Notice, NoticeKind};
 use boxoffice_ledger::command::{Deadline, EventStatus, OrderRecord, Role};
 use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::model::backup::LostOrder;
-use boxoffice_ledger::model::orders::{Actor, Order, Refund, TaxRate, order_of};
+use boxoffice_ledger::model::orders::{Actor, Order, Refund, order_of};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::{Reentry, TicketRecord};
 use boxoffice_ledger::money::Money;
@@ -17,6 +17,7 @@ use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::Timestamp;
 use fluent_bundle::FluentArgs;
 
+use super::amounts::{self, Included};
 use super::{Button, Compose, Email, MailedTicket, bundles, exchanges};
 use crate::brand::Brand;
 use crate::texts::{Texts, args};
@@ -101,13 +102,14 @@ pub fn render(
         {
             return None;
         }
-        NoticeKind::Refunded { order, amount, tax, .. } => {
+        NoticeKind::Refunded { order, amount, tax, position } => {
             // A payout at the box office, or of a debt, comes after the e-mail about the
             // cancellation.
             let is_payout = sold.is_some_and(|sold| sold.in_person.is_some())
                 || refund.is_some_and(|one| one.new.is_free_amount() && !one.earlier.is_empty());
             let is_cancelled = is_cancelled && !(amount > 0 && is_payout);
             let order = ledger.order(notice.user, order)?;
+            let tax = &Included::in_refund(&order, tax, sold, position);
             let own = ledger.tickets_in(notice.user, order.id);
             let receipt =
                 texts.format("receipt-number", &args!(receipt = order.receipt.to_string()));
@@ -350,7 +352,7 @@ fn money_back(
     texts: &Texts,
     order: &OrderRecord,
     amount: u64,
-    tax: u64,
+    included: &Included,
     sold: Option<&Order>,
     refund: Option<NewRefund<'_>>,
 ) -> String {
@@ -362,7 +364,7 @@ fn money_back(
     let unpaid = sold.and_then(|sold| {
         sold.refunds.iter().rfind(|refund| refund.by == Actor::System && refund.amount > 0)
     });
-    let paid = amount_with_tax(texts, order, amount, tax);
+    let paid = included.after(texts, Money { amount, currency: order.currency });
     let has_failed = |refund: &Refund| refund.state == RefundState::Failed;
     match (amount, unpaid) {
         (0, _) if order.total == 0 => texts.get("back-free"),
@@ -472,8 +474,7 @@ pub fn ordered(
     event: &EventView,
     order: &OrderRecord,
 ) -> String {
-    let OrderRecord { id, user, total, discount, tax, receipt, confirmed_at, currency, .. } =
-        *order;
+    let OrderRecord { id, user, discount, receipt, confirmed_at, currency, .. } = *order;
     let money = |amount| texts.money(Money { amount, currency });
     let line =
         |ticket: &TicketRecord| format!("{}: {}", place(texts, event, ticket), money(ticket.price));
@@ -490,15 +491,7 @@ pub fn ordered(
     }
     lines.push(String::new());
     lines.extend(ledger.tickets_in(user, id).iter().map(line));
-    lines.push(if tax.ppm().is_some() && total > 0 {
-        let percent = percent(texts, tax);
-        texts.format(
-            "total-with-tax",
-            &args!(total = money(total), tax = money(tax.included_in(total)), percent),
-        )
-    } else {
-        texts.format("total", &args!(total = money(total)))
-    });
+    lines.push(amounts::total(texts, order));
     lines
         .extend((discount > 0).then(|| texts.format("discount", &args!(amount = money(discount)))));
     let day = texts.day(
@@ -510,20 +503,6 @@ pub fn ordered(
         lines.join("\n"),
         texts.format("receipt", &args!(receipt = receipt.to_string(), day, order = id.to_string()))
     )
-}
-
-/// Both are in minor units. A tax of zero is not named.
-pub(super) fn amount_with_tax(texts: &Texts, order: &OrderRecord, amount: u64, tax: u64) -> String {
-    let money = |amount| texts.money(Money { amount, currency: order.currency });
-    if tax == 0 {
-        return money(amount);
-    }
-    let percent = percent(texts, order.tax);
-    texts.format("amount-with-tax", &args!(amount = money(amount), tax = money(tax), percent))
-}
-
-fn percent(texts: &Texts, rate: TaxRate) -> String {
-    texts.decimal(rate.to_string().trim_end_matches('%'))
 }
 
 /// Whether e-mails about an offer may quote what its account typed. Anybody can register with any

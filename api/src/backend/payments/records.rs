@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use boxoffice_ledger::command::{Event, OrderRecord};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::model::orders::{DateRefunds, ShareTotals, Takings, TaxRate, Tender};
+use boxoffice_ledger::model::orders::{
+    DateRefunds, JournalLine, ShareTotals, Takings, TaxRate, Tender,
+};
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
@@ -132,6 +134,14 @@ pub struct MonthLine {
     pub takings: Takings,
 }
 
+/// The changes of money in a month.
+#[derive(Debug, Default)]
+pub struct MonthJournal {
+    pub events: Vec<EventView>,
+    /// Each with the index of its event. Those of one order are in their order.
+    pub lines: Vec<(usize, JournalLine)>,
+}
+
 /// What a bundle would refund if one of its dates were cancelled.
 #[derive(Clone, Debug)]
 pub struct ShareQuote {
@@ -188,6 +198,8 @@ pub trait Records: Send + Sync + 'static {
         caller: Caller,
         event: EventId,
     ) -> BackendResult<Read<(EventView, Report)>>;
+    /// Like [`Self::takings`], but it reads the orders of each of those events.
+    async fn journal(&self, cx: Context, month: u32) -> BackendResult<Read<MonthJournal>>;
     /// Reads only the events with movements in the month, and fails if one cannot be read.
     async fn takings(&self, cx: Context, month: u32) -> BackendResult<Read<MonthTakings>>;
     /// One for each published bundle with this date. Fails if one cannot be read.

@@ -316,8 +316,14 @@ pub struct TakingsOut {
     pub disputed: i64,
     /// `gross` less `refunded` and `charged_back`. The provider's fees are not deducted.
     pub net: i64,
-    /// The tax that `net` includes. It is rounded once per order.
+    /// The tax that `net` includes. It is rounded once for each order and rate.
     pub tax: i64,
+    /// The booking fees that `net` includes; absent if 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub booking_fee: Option<i64>,
+    /// The part of `tax` that is on those fees; absent if 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub booking_fee_tax: Option<i64>,
 }
 
 impl From<Takings> for TakingsOut {
@@ -331,6 +337,7 @@ impl From<Takings> for TakingsOut {
             charged_back,
             disputed,
             tax,
+            ..
         } = takings;
         Self {
             tickets,
@@ -342,6 +349,8 @@ impl From<Takings> for TakingsOut {
             disputed,
             net: takings.net(),
             tax,
+            booking_fee: Some(takings.fee()).filter(|fee| *fee != 0),
+            booking_fee_tax: Some(takings.fee_tax()).filter(|tax| *tax != 0),
         }
     }
 }

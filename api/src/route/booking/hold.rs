@@ -9,6 +9,7 @@ use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, ORDER_TICKETS_MAX};
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
+use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::states::{HoldEnd, HoldState};
 use schemars::JsonSchema;
@@ -466,12 +467,8 @@ pub struct HoldOut<'a> {
     payment_methods: Vec<Named<PaymentMethod>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     replaces: Option<ExchangeView>,
-    /// The rate of the tax, in parts per million.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tax_ppm: Option<u32>,
-    /// The tax that the total includes.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tax: Option<MoneyOut>,
+    #[serde(flatten)]
+    included: IncludedOut,
     expires_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     order: Option<Text<OrderId>>,
@@ -542,8 +539,11 @@ impl<'a> HoldOut<'a> {
                 .map(Named)
                 .collect(),
             replaces: hold.replaces.as_ref().map(|old| ExchangeView::new(old, hold.currency)),
-            tax_ppm: hold.tax.map(|rate| rate.0),
-            tax: hold.tax.map(|rate| money(rate.included_in(hold.total), hold.currency)),
+            included: IncludedOut::new(
+                Money { amount: hold.total, currency: hold.currency },
+                hold.tax.unwrap_or_default(),
+                hold.fee,
+            ),
             expires_at: Rfc3339(hold.expires_at),
             order: hold.order.map(Text),
             payment: None,

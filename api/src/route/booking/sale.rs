@@ -68,6 +68,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[InvalidSaleTransition, WrongState]);
     routes
         .get("/event/{id}/sale", COORDINATOR, EVENTS, status)
+        .also_for_read_keys()
         .summary("getSale", "Retrieve the state of the sale")
         .response(200, "The numbers of seats, the takings, and the orders that need attention.")
         .read();

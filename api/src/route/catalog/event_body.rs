@@ -113,6 +113,10 @@ pub struct EventBody {
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, range(max = TaxRate::PPM_MAX))]
     tax_ppm: Option<Option<u32>>,
+    /// The fee that each price includes. Earlier orders keep theirs.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(transform = clearable)]
+    booking_fee: Option<Option<terms::BookingFeeBody>>,
     /// Most tickets per buyer; 0 = no limit. By default, 8.
     #[schemars(range(max = PER_USER_MAX))]
     per_user_limit: Option<u32>,

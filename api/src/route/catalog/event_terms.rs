@@ -81,6 +81,28 @@ impl RefundPolicyOut {
     }
 }
 
+/// The fee that the price of each ticket includes: `fixed` and `share_bps` together, rounded down,
+/// and at most the price.
+#[derive(Serialize, JsonSchema)]
+pub struct BookingFeeOut {
+    fixed: MoneyOut,
+    /// A share of the price that is paid, in basis points.
+    share_bps: u32,
+    /// Absent if it has the event's rate.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tax_ppm: Option<u32>,
+}
+
+impl BookingFeeOut {
+    pub fn new(terms: &SaleTerms) -> Option<Self> {
+        terms.booking_fee.map(|fee| Self {
+            fixed: money(fee.fixed, terms.currency),
+            share_bps: fee.share_bps,
+            tax_ppm: fee.tax.map(|rate| rate.0),
+        })
+    }
+}
+
 /// The terms on which buyers exchange tickets.
 #[derive(Serialize, JsonSchema)]
 pub struct ExchangeTermsOut {

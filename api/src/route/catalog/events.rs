@@ -17,7 +17,7 @@ use strum::{IntoStaticStr, VariantNames};
 use super::event_body::OrganiserJson;
 use super::event_bundles::{BundleOfferOut, BundleTermsOut};
 use super::event_terms::{
-    EntryTermsOut, ExchangeTermsOut, QuestionOut, RefundPolicyOut, TicketTypeOut,
+    BookingFeeOut, EntryTermsOut, ExchangeTermsOut, QuestionOut, RefundPolicyOut, TicketTypeOut,
 };
 use super::linked_data;
 use super::performers::PerformerOut;
@@ -48,6 +48,7 @@ pub fn routes(routes: &mut Routes) {
     };
     routes
         .get("/event/{id}", OPTIONAL, EVENTS, show)
+        .also_for_read_keys()
         .any_origin()
         .summary("getEvent", "Retrieve an event")
         .description(
@@ -215,6 +216,8 @@ pub struct EventOut<'a> {
     /// The rate of the tax that the prices include, in parts per million.
     #[serde(skip_serializing_if = "Option::is_none")]
     tax_ppm: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    booking_fee: Option<BookingFeeOut>,
     /// Whether the sale opens by itself.
     open_sale: bool,
     per_user_limit: u32,
@@ -396,6 +399,7 @@ impl<'a> EventOut<'a> {
             ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
             questions: event.questions().iter().map(QuestionOut::new).collect(),
             tax_ppm: event.terms.tax.ppm(),
+            booking_fee: BookingFeeOut::new(&event.terms),
             open_sale: !event.terms.opens_by_hand,
             per_user_limit: event.terms.per_user_limit,
             abandoned_holds_max: event.terms.abandoned_holds_max,

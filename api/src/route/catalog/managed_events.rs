@@ -17,6 +17,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/user/event", SELLER, EVENTS, list)
+        .also_for_read_keys()
         .summary("listManagedEvents", "List the events that the caller manages")
         .description(
             "Includes drafts and cancelled events. Upcoming events come first, the next one first. \

@@ -56,6 +56,7 @@ pub fn routes(routes: &mut Routes) {
     };
     routes
         .get("/changes", COORDINATOR, EVENTS, follow)
+        .also_for_read_keys()
         .summary("getChanges", "Read the change feed")
         .description(
             "One change per line. The changes of each group are in order. To continue, set `after` \

@@ -13,7 +13,7 @@ use futures::{FutureExt, StreamExt, stream};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::records::{old_number, payment_name, tax_rate};
+use super::records::{fee_rate, old_number, payment_name, tax_rate};
 use crate::backend::{
     BackendResult, Caller, ContactDetails, Context, ExportedCustomer, Failure, Found, PaidPrice,
     People, RecordQuery, SaleAnswers,
@@ -70,6 +70,9 @@ const MOVEMENT_TITLES: &[&str] = &[
     "tax_rate",
     "imported",
     "old_order",
+    "booking_fee",
+    "booking_fee_tax",
+    "booking_fee_tax_rate",
 ];
 
 const CUSTOMER_TITLES: &[&str] =
@@ -334,6 +337,9 @@ fn movements_of(order: &Order, staff: &People, cells: &Cells) -> Vec<Row> {
             tax_rate(order),
             cells.amount(if order.import.is_some() { whole.takings.net() } else { 0 }),
             old_number(order),
+            cells.amount(takings.fee()),
+            cells.amount(takings.fee_tax()),
+            fee_rate(order),
         ]);
     }
     rows

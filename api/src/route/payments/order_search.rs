@@ -19,6 +19,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/order", SELLER, EVENTS, search)
+        .also_for_read_keys()
         .summary("searchOrders", "Find a buyer's orders in all events")
         .description(
             "An address finds the orders of its account and of all its guests that were ever \

@@ -6,17 +6,18 @@ use boxoffice_ledger::command::{OrderRecord, Role};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, TicketId};
 use boxoffice_ledger::model::bundles::{BundleOrigin, BundleTerms};
 use boxoffice_ledger::model::orders::{Confirmation, DisputeState, Order, Receipt, Tender};
-use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::states::OrderState;
 use schemars::JsonSchema;
 use serde::Serialize;
 use strum::VariantNames;
 
+use super::included::IncludedOut;
 use crate::backend::{
     AttemptView, BackendResult, Caller, Context, DisputeView, ExchangeView, OrderView, People,
     PersonOut, Progress, RefundView, Revision,
 };
-use crate::endpoint::extract::{Linearizable, Paging, Path};
+use crate::endpoint::extract::{Linearizable, OnlyReads, Paging, Path};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{GUEST, Routes, TICKETS};
 use crate::http::json::{ListOut, MoneyOut, Named, Rfc3339, Text, money};
@@ -25,6 +26,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/order/{id}", GUEST, TICKETS, show)
+        .also_for_read_keys()
         .summary("getOrder", "Retrieve an order")
         .description(
             "Available to its buyer and to the staff of its event. Read it when the buyer returns \
@@ -49,11 +51,12 @@ async fn show(
     State(app): State<App>,
     Linearizable(cx): Linearizable,
     caller: Caller,
+    only_reads: OnlyReads,
     Path(order): Path<OrderId>,
 ) -> JsonResult<OrderOut> {
     let found = app.backend.order(cx, caller, order).await?;
     let out = OrderOut::for_caller(&app, cx, caller, &found.value).await?;
-    Ok(JsonResponse::read(&found, out))
+    Ok(JsonResponse::read(&found, out.shown_to(only_reads)))
 }
 
 async fn list(
@@ -87,12 +90,8 @@ pub struct OrderOut {
     #[serde(skip_serializing_if = "Option::is_none")]
     discount: Option<MoneyOut>,
     total: MoneyOut,
-    /// The rate of the tax that the total includes, in parts per million.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tax_ppm: Option<u32>,
-    /// The tax that the total includes.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tax: Option<MoneyOut>,
+    #[serde(flatten)]
+    included: IncludedOut,
     /// How it was paid, if it was sold at the box office, or `imported` if by another system. Staff
     /// hand back its refunds.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -192,8 +191,11 @@ impl OrderOut {
             promo: None,
             discount: (order.discount > 0).then(|| money(order.discount)),
             total: money(order.total),
-            tax_ppm: order.tax.ppm(),
-            tax: order.tax.ppm().map(|_| money(order.tax.included_in(order.total))),
+            included: IncludedOut::new(
+                Money { amount: order.total, currency: order.currency },
+                order.tax,
+                order.fee,
+            ),
             in_person: None,
             old_order: None,
             payment_method: None,
@@ -274,6 +276,15 @@ impl OrderOut {
         }
     }
 
+    /// A key that only reads gets neither the promo code nor the link to the buyer's bank.
+    pub fn shown_to(mut self, OnlyReads(only_reads): OnlyReads) -> Self {
+        if only_reads {
+            self.promo = None;
+            self.payment.iter_mut().for_each(|payment| payment.next_action = None);
+        }
+        self
+    }
+
     /// An order at the moment of its confirmation.
     pub fn paid(event: EventId, paid: &Confirmation, revision: Option<Revision>) -> Self {
         let record = OrderRecord {
@@ -290,6 +301,7 @@ impl OrderOut {
             confirmed_at: paid.at,
             state: OrderState::Confirmed,
             tax: paid.tax,
+            fee: paid.fee,
             bundle: None,
             new_refund: None,
             is_quiet: None,

@@ -14,7 +14,7 @@ use serde::Deserialize;
 use super::orders::OrderOut;
 use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
 use crate::endpoint::export::{self, Cell, Cells, Export, Row, Table};
-use crate::endpoint::extract::{ClientAddress, Linearizable, Paging, Path, Query};
+use crate::endpoint::extract::{ClientAddress, Linearizable, OnlyReads, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, with_media_type};
 use crate::endpoint::{EVENTS, Routes, SELLER};
 use crate::http::check::Variant;
@@ -28,6 +28,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/order", SELLER, EVENTS, list)
+        .also_for_read_keys()
         .summary("listEventOrders", "Find or export the orders of an event")
         .description(
             "If `Accept` asks for CSV or a workbook, the response is a file of all matching \
@@ -92,7 +93,7 @@ async fn list(
     Path(event): Path<EventId>,
     paging: Paging,
     Query(query): Query<OrderQuery>,
-    Export(format): Export,
+    (Export(format), only_reads): (Export, OnlyReads),
 ) -> HttpResult {
     let text = search_text(query.q)?;
     let state = query.state.map(|name| name.checked("?state")).transpose()?;
@@ -108,7 +109,8 @@ async fn list(
             .await?;
         let what = format!("{} orders as {}", found.value.ids.len(), format.name());
         app.backend.record_export(cx, caller, event, &what).await?;
-        return Ok(export::response(app, cx, format, found.value, &ORDERS));
+        let table = if only_reads.0 { &ORDERS_WITHOUT_CODES } else { &ORDERS };
+        return Ok(export::response(app, cx, format, found.value, table));
     }
 
     let query = RecordQuery {
@@ -125,7 +127,9 @@ async fn list(
     let bundle = read.value.sale.bundle();
     let data = orders
         .iter()
-        .map(|order| OrderOut::for_staff(event, currency, bundle, order, &people))
+        .map(|order| {
+            OrderOut::for_staff(event, currency, bundle, order, &people).shown_to(only_reads)
+        })
         .collect();
     let next = read.value.next_cursor();
     Ok(JsonResponse::read(&read, json::list(data, next.clone()))
@@ -192,12 +196,24 @@ static ORDERS: Table<OrderId> = Table {
         "refunded_tickets",
         "old_order",
         "imported",
+        "booking_fee",
+        "booking_fee_tax",
+        "booking_fee_tax_rate",
     ],
     user: |found, id| found.sale.order_ref(id).map(|order| order.user),
     row,
     per: Per::Order,
     order: |id| id,
     answer: |answers, id, question| answers.of_order(id, question),
+};
+
+static ORDERS_WITHOUT_CODES: Table<OrderId> = Table {
+    row: |found, id, people, cells| {
+        let mut row = row(found, id, people, cells)?;
+        row[ORDERS.header.iter().position(|title| *title == "promo")?] = Cell::default();
+        Some(row)
+    },
+    ..ORDERS
 };
 
 fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Row> {
@@ -240,7 +256,15 @@ fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> O
         Cell::number(takings.refunded_tickets),
         old_number(order),
         cells.amount(imported),
+        cells.amount(takings.fee()),
+        cells.amount(takings.fee_tax()),
+        fee_rate(order),
     ])
+}
+
+/// Empty for an order without a booking fee.
+pub fn fee_rate(order: &Order) -> Cell {
+    order.included_fee().map(|fee| Cell::number(fee.tax)).unwrap_or_default()
 }
 
 /// Empty for an imported order, which states no tax.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use axum::extract::State;
 use axum::response::IntoResponse;
 use boxoffice_ledger::ids::{EventId, OrderId};
-use boxoffice_ledger::model::orders::{DateRefunds, Receipt, Takings, Tender};
+use boxoffice_ledger::model::orders::{DateRefunds, EarnedShare, Receipt, Takings, Tender};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::Till;
 use schemars::JsonSchema;
@@ -29,7 +29,7 @@ use crate::wire::{CurrencyCode, MoneyOut, decimals, money};
 use crate::zones;
 
 /// How long the takings of a month may take. They can need many files of the archive.
-const MONTH_TIME: Duration = Duration::from_secs(30);
+pub(super) const MONTH_TIME: Duration = Duration::from_secs(30);
 
 /// The most debts that are listed for a bundle.
 const DEBTS_MAX: usize = 100;
@@ -37,6 +37,7 @@ const DEBTS_MAX: usize = 100;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/report", COORDINATOR, EVENTS, show)
+        .also_for_read_keys()
         .summary("getReport", "Retrieve the takings of an event")
         .description(
             "Each breakdown except `by_seller` adds up to `total`, and so does the export of \
@@ -46,15 +47,17 @@ pub fn routes(routes: &mut Routes) {
         .read();
     routes
         .get("/event/{id}/shares", COORDINATOR, EVENTS, shares)
-        .summary("getShares", "Ask what bundles would refund if the event were cancelled")
+        .also_for_read_keys()
+        .summary("getShares", "Ask what a date earns from bundles, and what they would refund")
         .description(
-            "This comes on top of the `net` in the event's own report. After a cancellation, \
+            "Both come on top of the `net` in the event's own report. After a cancellation, \
              `refunds` has what is still open. If a bundle cannot be read, the request fails.",
         )
         .response(200, "The amounts at this moment.")
         .read();
     routes
         .get("/takings", COORDINATOR, EVENTS, of_month)
+        .also_for_read_keys()
         .summary("getTakings", "Retrieve the takings of a month")
         .description(
             "Covers all events, also cancelled and archived ones. Money counts in the month in \
@@ -70,12 +73,30 @@ pub fn routes(routes: &mut Routes) {
 }
 
 #[derive(Deserialize, JsonSchema)]
-struct MonthQuery {
+pub(super) struct MonthQuery {
     /// The month, such as `2031-05`. Default: the current one, in UTC.
     #[schemars(pattern("^[0-9]{4}-(0[1-9]|1[0-2])$"))]
     month: Option<String>,
     /// Only return the lines of events with this `series`, and of bundles that have one of them.
     series: Option<String>,
+}
+
+impl MonthQuery {
+    /// The month as a number such as 203105, and as a text.
+    pub fn month(&self, app: &App) -> HttpResult<(u32, String)> {
+        let current = || zones::local(app.now(), "UTC").strftime("%Y-%m").to_string();
+        let text = self.month.clone().unwrap_or_else(current);
+        let month = parse_month(&text).ok_or_else(|| {
+            HttpProblem::field("?month", "invalid", "must be a month, such as 2031-05")
+        })?;
+        Ok((month, text))
+    }
+
+    pub fn covers(&self, view: &EventView) -> bool {
+        let series = self.series.as_deref();
+        let mut events = once(&view.event).chain(view.dates.iter().map(|date| &date.event));
+        series.is_none() || events.any(|event| event.series.as_deref() == series)
+    }
 }
 
 /// The month as a number, such as 203105.
@@ -92,21 +113,13 @@ fn month_text(month: u32) -> String {
 async fn of_month(
     State(app): State<App>,
     Linearizable(cx): Linearizable,
-    Query(MonthQuery { month, series }): Query<MonthQuery>,
+    Query(query): Query<MonthQuery>,
     Export(format): Export,
 ) -> HttpResult {
-    let text =
-        month.unwrap_or_else(|| zones::local(app.now(), "UTC").strftime("%Y-%m").to_string());
-    let month = parse_month(&text).ok_or_else(|| {
-        HttpProblem::field("?month", "invalid", "must be a month, such as 2031-05")
-    })?;
+    let (month, text) = query.month(&app)?;
     let cx = Context { deadline: Instant::now() + MONTH_TIME, ..cx };
     let read = app.backend.takings(cx, month).await?;
-    let is_wanted = |view: &EventView| {
-        let mut events = once(&view.event).chain(view.dates.iter().map(|date| &date.event));
-        series.is_none() || events.any(|event| event.series.as_deref() == series.as_deref())
-    };
-    let lines = read.value.lines.iter().filter(|line| is_wanted(&line.event));
+    let lines = read.value.lines.iter().filter(|line| query.covers(&line.event));
     if let Some(format) = format {
         let rows = lines.map(|line| month_row(&text, line));
         let titles = Vec::from_iter(MONTH_HEADER.iter().copied().map(String::from));
@@ -160,6 +173,8 @@ const MONTH_HEADER: &[&str] = &[
     "tax_rate",
     "net_without_tax",
     "refunded_tickets",
+    "booking_fee",
+    "booking_fee_tax",
 ];
 
 fn month_row(month: &str, line: &MonthLine) -> Row {
@@ -183,6 +198,8 @@ fn month_row(month: &str, line: &MonthLine) -> Row {
         Cell::number(tax),
         cells.amount(takings.net() - takings.tax),
         Cell::number(takings.refunded_tickets),
+        cells.amount(takings.fee()),
+        cells.amount(takings.fee_tax()),
     ]
 }
 
@@ -249,6 +266,7 @@ async fn shares(
         online: money(totals.online, bundle.event.terms.currency),
         in_person: money(totals.in_person, bundle.event.terms.currency),
         by_hand: money(totals.by_hand, bundle.event.terms.currency),
+        earned: totals.earned.map(|share| EarnedOut::new(share, bundle.event.terms.currency)),
         refunds: refunds.as_ref().map(|all| DateRefundsOut::new(all, bundle.event.terms.currency)),
     });
     Ok(JsonResponse::read(&read, SharesOut { object: "shares", bundles: bundles.collect() }))
@@ -285,7 +303,8 @@ struct SalesReportOut {
     /// `imported`. The last two have tickets but no money: that is in the report of the bundle, or
     /// in `imported`.
     by_payment: Vec<ReportLine>,
-    /// By the `tax_ppm` of the orders, such as `70000`; `0` without a tax.
+    /// By the `tax_ppm` of the orders, such as `70000`; `0` without a tax. A booking fee with its
+    /// own rate is in the line of that.
     by_tax_rate: Vec<ReportLine>,
     /// What each member of staff took and handed back at the box office. The `net` of `cash` is
     /// what their till gained on that day.
@@ -345,9 +364,30 @@ struct ShareLine {
     in_person: MoneyOut,
     /// What staff would owe, because the online payment is too old for a refund, or disputed.
     by_hand: MoneyOut,
+    #[serde(flatten)]
+    earned: Option<EarnedOut>,
     /// Only once the date is cancelled. Its own `refunds` count these orders as done.
     #[serde(skip_serializing_if = "Option::is_none")]
     refunds: Option<DateRefundsOut>,
+}
+
+/// What a date has earned from the subscribers of a bundle.
+#[derive(Serialize, JsonSchema)]
+struct EarnedOut {
+    /// Their valid tickets for this date.
+    tickets: u64,
+    /// The date's share of what they paid and did not get back, without the booking fee.
+    earned: MoneyOut,
+    /// The tax that it includes.
+    earned_tax: MoneyOut,
+}
+
+impl EarnedOut {
+    /// A share is below zero only if banks have taken back refunded money, which is no date's loss.
+    fn new(EarnedShare { tickets, amount, tax }: EarnedShare, currency: Currency) -> Self {
+        let [earned, earned_tax] = [amount, tax].map(|sum| money(sum.max(0) as u64, currency));
+        Self { tickets, earned, earned_tax }
+    }
 }
 
 /// The orders of a bundle that have not got back their share of a cancelled date.

@@ -30,6 +30,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/event/{id}/ticket", SELLER, EVENTS, list)
+        .also_for_read_keys()
         .summary("listEventTickets", "Find or export the tickets of an event")
         .description(
             "If `Accept` asks for CSV or a workbook, the response is a file of all matching \
@@ -43,6 +44,7 @@ pub fn routes(routes: &mut Routes) {
         .paged();
     routes
         .get("/ticket/{id}", SELLER, EVENTS, show)
+        .also_for_read_keys()
         .summary("getEventTicket", "Retrieve a ticket of any holder")
         .description("For staff, such as after a webhook. Holders use GET /user/ticket/{id}.")
         .response(200, "The ticket with its holder and its last scan, but without its code.")

@@ -62,6 +62,7 @@ pub fn routes(routes: &mut Routes) {
         .problems(&[IdempotencyKeyReused, TicketRefused, WrongState]);
     routes
         .get("/event/{id}/scan", COORDINATOR, EVENTS, report)
+        .also_for_read_keys()
         .summary("getScanReport", "Retrieve the scan statistics of an event")
         .response(200, "The numbers of scans by gate, and a page of conflicts.")
         .read()

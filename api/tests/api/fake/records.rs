@@ -85,6 +85,10 @@ impl Records for Fake {
         self.stub()
     }
 
+    async fn journal(&self, _: Context, _: u32) -> BackendResult<Read<MonthJournal>> {
+        self.stub()
+    }
+
     async fn waiting_buyers(
         &self,
         _: Context,

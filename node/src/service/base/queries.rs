@@ -18,7 +18,7 @@ use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::Tree;
 use boxoffice_ledger::model::orders::{
-    CodeHash, DateRefunds, Exchange, Order, Receipt, ShareTotals,
+    CodeHash, DateRefunds, Exchange, JournalLine, Order, Receipt, ShareTotals,
 };
 use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
@@ -295,6 +295,8 @@ queries! {
     81 fn waiting_users(event: EventId, after: Option<UserId>, limit: usize) -> Read<Vec<UserId>>;
     /// The takings of a month, such as 203105.
     82 fn takings(month: u32) -> Read<GroupTakings>;
+    /// The journal of a month, by event.
+    230 fn month_journal(month: u32) -> Read<Vec<(EventId, Vec<JournalLine>)>>;
     83 fn queue_terms(event: EventId) -> Read<QueueTerms>;
     /// Adds people to a queue, unless they have a place. Returns the outcomes in the same order.
     84 [once] fn join_all(event: EventId, people: Vec<PersonId>) -> Read<Vec<WirePlace>>;

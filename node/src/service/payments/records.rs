@@ -12,9 +12,9 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, MonthTakings, OrderMatch,
-    OrderSearch, Page, People, Read, RecordQuery, Records, Report, ShareQuote, TicketFormat,
-    TicketView, WriteContext, Written,
+    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, MonthJournal,
+    MonthTakings, OrderMatch, OrderSearch, Page, People, Read, RecordQuery, Records, Report,
+    ShareQuote, TicketFormat, TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -139,6 +139,10 @@ impl Records for Service {
 
     async fn takings(&self, cx: Context, month: u32) -> BackendResult<Read<MonthTakings>> {
         self.takings_of_month(cx, month).await
+    }
+
+    async fn journal(&self, cx: Context, month: u32) -> BackendResult<Read<MonthJournal>> {
+        self.journal_of_month(cx, month).await
     }
 
     async fn shares(

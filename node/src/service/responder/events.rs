@@ -13,7 +13,7 @@ use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::gates::{DateGate, Gate};
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::model::orders::{
-    CodeHash, DateRefunds, Exchange, Order, Receipt, ShareTotals, order_of,
+    CodeHash, DateRefunds, Exchange, JournalLine, Order, Receipt, ShareTotals, order_of,
 };
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::queue::pack;
@@ -330,6 +330,13 @@ impl Local<'_> {
                 .collect()
         })
         .await
+    }
+
+    pub async fn month_journal(
+        self,
+        month: u32,
+    ) -> BackendResult<Read<Vec<(EventId, Vec<JournalLine>)>>> {
+        self.service.journal_in_group(self.cx, self.group, month).await
     }
 
     pub async fn takings(self, month: u32) -> BackendResult<Read<GroupTakings>> {

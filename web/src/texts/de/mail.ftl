@@ -181,6 +181,9 @@ charged-back = Deine Bank hat die Zahlung für diese Bestellung zurückgebucht, 
     .subject = Deine Tickets für { $name } gelten nicht mehr
 total = Summe: { $total }
 total-with-tax = { total }, enthält { $tax } Steuer ({ $percent } %)
+total-with-fee =
+    { total }
+    Darin enthalten: { $parts }.
 discount = Ein Rabatt von { $amount } ist schon abgezogen.
 receipt-number = Belegnummer: { $receipt }
 order-number = Bestellnummer: { $order }
@@ -218,7 +221,7 @@ exchange-dates =
     Alter Termin: { $before }
     Neuer Termin: { $after }
 exchange-back = Für die alten Tickets bekommst du { $amount } auf das damalige Zahlungsmittel zurück.
-exchange-back-less-fee = { exchange-back } Die Gebühr von { $fee } ist schon abgezogen.
+exchange-back-less-fee = { exchange-back } Der Abzug von { $fee } ist schon berücksichtigt.
 refunded-exchanged =
     Dein Umtausch ist fertig. Deine neuen Tickets stehen in einer eigenen E-Mail und ersetzen diese:
 
@@ -226,7 +229,9 @@ refunded-exchanged =
     .subject = Dein Umtausch für { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
-amount-with-tax = { $amount } (darin { $tax } Steuer zu { $percent } %)
+amount-including = { $amount } (darin { $parts })
+part-fee = eine Gebühr von { $fee }
+part-tax = { $tax } Steuer zu { $percent } %
 back-free = Die Tickets waren kostenlos, deshalb gibt es nichts zu erstatten.
 back-collect = Die Kasse zahlt dir { $amount } zurück. Bitte hole das Geld dort ab.
 back-disputed = Du hast diese Zahlung angefochten, deshalb entscheidet deine Bank über das Geld. Wenn sie es dir nicht zurückgibt, schuldet dir der Veranstalter die Erstattung.

@@ -167,6 +167,9 @@ charged-back = Your bank has reversed the payment for this order, so its tickets
     .subject = Your tickets for { $name } are no longer valid
 total = Total: { $total }
 total-with-tax = { total }, including { $tax } tax ({ $percent }%)
+total-with-fee =
+    { total }
+    This includes { $parts }.
 discount = These prices are after a discount of { $amount }.
 receipt-number = Receipt number: { $receipt }
 order-number = Order number: { $order }
@@ -204,7 +207,7 @@ exchange-dates =
     Old date: { $before }
     New date: { $after }
 exchange-back = You get { $amount } back for the old tickets, the way you paid for them.
-exchange-back-less-fee = { exchange-back } That is after a fee of { $fee }.
+exchange-back-less-fee = { exchange-back } That is after a deduction of { $fee }.
 refunded-exchanged =
     Your exchange is complete. Your new tickets are in another e-mail, and replace these:
 
@@ -212,7 +215,9 @@ refunded-exchanged =
     .subject = Your exchange for { $name }
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
-amount-with-tax = { $amount } (including { $tax } tax at { $percent }%)
+amount-including = { $amount } (including { $parts })
+part-fee = a fee of { $fee }
+part-tax = { $tax } tax at { $percent }%
 back-free = The tickets were free, so there is nothing to refund.
 back-collect = The box office hands { $amount } back to you. Please collect it there.
 back-disputed = You have disputed this payment, so your bank decides about the money. If it does not return it to you, the organiser owes you the refund.

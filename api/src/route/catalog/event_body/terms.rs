@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::{Event, EventStatus, RefundWho, SaleTerms};
 use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
-use boxoffice_ledger::model::orders::{ExchangeTerms, TaxRate};
+use boxoffice_ledger::model::orders::{BookingFee, ExchangeTerms, TaxRate};
 use boxoffice_ledger::model::pricing::{BPS, Policy};
 use boxoffice_ledger::model::ticket_types::{
     GATE_NOTE_CHARS_MAX, TYPE_NAME_CHARS_MAX, TYPES_MAX, TicketType, TypePrice,
@@ -95,8 +95,22 @@ pub struct ExchangeBody {
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable, range(max = HOURS_BEFORE_MAX))]
     pub until_hours_before: Option<Option<u64>>,
-    /// The fee for each ticket.
+    /// The deduction for each ticket.
     keep_fixed: Option<AmountBody>,
+}
+
+/// The part of each ticket's price that is the house's fee: `fixed` and `share_bps` together,
+/// rounded down, and at most the price. It replaces the whole earlier fee.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct BookingFeeBody {
+    fixed: Option<AmountBody>,
+    /// A share of the price that is paid, in basis points.
+    #[schemars(range(max = BPS))]
+    share_bps: Option<u32>,
+    /// The rate of the tax that the fee includes, in parts per million; by default, the event's.
+    #[schemars(range(max = TaxRate::PPM_MAX))]
+    tax_ppm: Option<u32>,
 }
 
 /// A ticket type. It needs `percent_bps` or `amount`.
@@ -134,6 +148,9 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
     if let Some(ppm) = body.tax_ppm {
         terms.tax = TaxRate(ppm.unwrap_or(0));
         check.range("/tax_ppm", terms.tax.0.into(), 0, TaxRate::PPM_MAX.into());
+    }
+    if let Some(fee) = &body.booking_fee {
+        terms.booking_fee = fee.as_ref().and_then(|fee| fee.checked(check, terms.currency));
     }
     if let Some(seconds) = body.hold_ttl_s {
         check.range("/hold_ttl_s", seconds, hold_ttl_min_s, HOLD_TTL_S_MAX);
@@ -204,6 +221,10 @@ pub fn check_amounts_replaced(body: &EventBody, check: &mut Check, old: &SaleTer
             "/refunds/keep_fixed",
             body.refunds.as_ref().is_none_or(|refunds| refunds.keep_fixed.is_none())
                 && old.refunds.keep_fixed > 0,
+        ),
+        (
+            "/booking_fee",
+            body.booking_fee.is_none() && old.booking_fee.is_some_and(|fee| fee.fixed > 0),
         ),
         (
             "/exchange/keep_fixed",
@@ -301,6 +322,21 @@ impl RefundPolicyBody {
             policy.keep_fixed = fee.checked(check, "/refunds/keep_fixed", event.terms.currency);
             check.range("/refunds/keep_fixed", policy.keep_fixed, 0, PRICE_MAX);
         }
+    }
+}
+
+impl BookingFeeBody {
+    /// `None` if it is nothing.
+    fn checked(&self, check: &mut Check, currency: Currency) -> Option<BookingFee> {
+        let fixed =
+            self.fixed.map_or(0, |fixed| fixed.checked(check, "/booking_fee/fixed", currency));
+        let share_bps = self.share_bps.unwrap_or(0);
+        check.range("/booking_fee/fixed", fixed, 0, PRICE_MAX);
+        check.range("/booking_fee/share_bps", share_bps.into(), 0, BPS.into());
+        let ppm = self.tax_ppm.unwrap_or(0).into();
+        check.range("/booking_fee/tax_ppm", ppm, 0, TaxRate::PPM_MAX.into());
+        let fee = BookingFee { fixed, share_bps, tax: self.tax_ppm.map(TaxRate) };
+        (fixed > 0 || share_bps > 0).then_some(fee)
     }
 }
 
