@@ -197,6 +197,7 @@ impl Booking for Fake {
         let index = self.move_seats(&numbers, SeatState::Held);
         let hold = HoldInfo {
             tax: None,
+            fee: None,
             hold: HoldId::new(1_790_000_000_000, event.slot(), u128::from(index)),
             user: caller.user,
             state: HoldState::Active,
@@ -421,6 +422,7 @@ fn paid_order(id: OrderId, user: UserId) -> Order {
         card: 0,
         in_person: None,
         tax: TaxRate(190_000),
+        fee: None,
         adjustments: vec![],
         online_tender: None,
         seat_changes: None,
@@ -450,6 +452,7 @@ impl Tickets for Fake {
             currency: euro(),
             receipt: RECEIPT,
             tax: TaxRate(0),
+            fee: None,
             tickets: 2,
             confirmed_at: EXPIRES,
             state: OrderState::Confirmed,

@@ -301,6 +301,7 @@ mod tests {
             currency: Currency::parse("EUR").unwrap(),
             receipt: Default::default(),
             tax: Default::default(),
+            fee: None,
             tickets: 1,
             confirmed_at: Timestamp(1),
             state: OrderState::Confirmed,

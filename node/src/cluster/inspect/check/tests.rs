@@ -60,6 +60,7 @@ fn record() -> OrderRecord {
         currency: Currency::parse("EUR").unwrap(),
         receipt: Default::default(),
         tax: Default::default(),
+        fee: None,
         tickets: 1,
         confirmed_at: AT,
         state: OrderState::Confirmed,
