@@ -1,5 +1,6 @@
 //! Payments and refunds, with the sandbox provider.
 
+mod books;
 mod costs;
 mod declines;
 pub mod exchange;

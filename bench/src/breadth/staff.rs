@@ -18,6 +18,7 @@ async fn reads(house: &House<'_>) -> anyhow::Result<()> {
         ("the state of a sale", format!("{event}/sale")),
         ("an event's report", format!("{event}/report")),
         ("the takings of a month", format!("/takings?month={month}")),
+        ("the journal of a month", format!("/journal?month={month}")),
         ("a page of orders", format!("{event}/order")),
         ("an event's orders, by name", format!("{event}/order?q=lovelace")),
         ("the orders of an address, in all events", format!("/order?q={}", house.sale.email(1))),

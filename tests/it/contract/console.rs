@@ -88,6 +88,7 @@ impl Script<'_, '_> {
         let of_ticket = [("id", ticket.as_str().expect("an id"))];
         self.call(&staff, "getEventTicket", &of_ticket, Value::Null).await;
         self.call(&staff, "getTakings", &[], Value::Null).await;
+        self.call(&staff, "getJournal", &[], Value::Null).await;
         for read in [
             "listEventOrders",
             "listEventTickets",

@@ -40,9 +40,9 @@ use crate::http::json::{
 };
 use crate::http::refusal::from_failure;
 use crate::layout::PriceList;
+use crate::route::payments::included::IncludedOut;
 use crate::route::payments::refund::{REFUND_TICKETS_MAX, tickets_of};
 use crate::route::queue::pass::PassHeader;
-use crate::route::payments::included::IncludedOut;
 use crate::state::{App, AppState};
 
 pub fn routes(routes: &mut Routes) {
