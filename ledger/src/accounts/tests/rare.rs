@@ -77,7 +77,7 @@ fn a_key_that_reads_needs_the_third_level() {
         assert_eq!(AccountLedger::needed_level(&create), level);
 
         let ledger = after(&[create]);
-        let key = ledger.account(ADA).unwrap().key(secret, Timestamp(9)).unwrap();
+        let key = ledger.user(ADA).unwrap().key(secret, Timestamp(9)).unwrap();
         assert!(key.scopes.iter().eq([scope]));
     }
 }
