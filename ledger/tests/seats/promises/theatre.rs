@@ -33,6 +33,8 @@ pub enum Action {
     /// A message about an order arrives late, or again. The number counts back from the newest.
     Repeat(OrderId, usize),
     AtProvider(OrderId, Incident),
+    /// The report of an order's dispute arrives before the workers do anything else.
+    ReportDispute(OrderId),
     /// The house's balance is paid out. It is topped up when everything settles.
     PayOut,
     /// The provider reports that this date of a bundle's order was returned before a restore.
@@ -144,6 +146,7 @@ impl Theatre {
                 self.at_provider(*order, *incident);
                 Ok(())
             }
+            Action::ReportDispute(order) => self.report_dispute(*order),
             Action::PayOut => {
                 self.provider.is_balance_empty = true;
                 self.history.push("# the balance is empty".into());

@@ -58,6 +58,11 @@ impl Theatre {
         line.map_or(Ok(()), |line| self.run(self.dates.date_of(order).unwrap(), &line))
     }
 
+    pub fn report_dispute(&mut self, order: OrderId) -> Checked {
+        let line = self.provider.payments.get(&order).and_then(|one| one.dispute_report(order));
+        self.send(order, line, Luck::Good)
+    }
+
     /// The provider turns out to have the return of a date that a restore has lost. It is for the
     /// tickets whose part the ledger has not sent since.
     pub fn find_lost_return(&mut self, id: OrderId, date: Date) -> Checked {

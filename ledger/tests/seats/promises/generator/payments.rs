@@ -6,6 +6,7 @@ use boxoffice_ledger::model::orders::DisputeState::{Closed, Inquiry, Lost, Open,
 use super::{Action, Turn};
 use crate::promises::provider::Incident;
 use crate::promises::workers::Luck;
+use crate::render::order_name;
 
 pub(super) fn work(turn: &mut Turn<'_>) -> Option<()> {
     let order = turn.order(|_| true)?;
@@ -32,7 +33,17 @@ pub(super) fn incident(turn: &mut Turn<'_>) -> Option<()> {
             turn.pick([50, 100, 100]),
         ),
     };
-    turn.actions.push(Action::AtProvider(order, incident));
+    if matches!(incident, Incident::Dispute(Lost, _)) && turn.one_in(2) {
+        // The dispute overtakes a refund that the workers have not sent yet.
+        turn.request(format!(
+            "refund {} amount=501 staff=9 id=r{}",
+            order_name(order),
+            turn.number
+        ));
+        turn.actions.extend([Action::AtProvider(order, incident), Action::ReportDispute(order)]);
+    } else {
+        turn.actions.push(Action::AtProvider(order, incident));
+    }
     follow_up(turn, order, 1);
     Some(())
 }
