@@ -15,7 +15,7 @@ const PAGES = /^\/($|search$|e\/|checkout\/|tickets($|\/)|login$|account$)/;
 
 /** Only a device that has opened this page stores it, and its files. */
 const GATE = "/gate";
-const GATE_FILES = /\/gate[./]|\/qr-reader\./;
+const GATE_FILES = /\/gate[./]|\/(qr-reader|sha256)\./;
 /** These need a network anyway. */
 const NEVER_STORED = /\/(docs|wait)\/|console|uplot|(mail|pages|wait)\.ftl/i;
 /** Tickets and gates open without these. */

@@ -5,7 +5,7 @@ import { createHash, createHmac } from "node:crypto";
 import { test } from "node:test";
 
 import { fault, positionOf } from "../src/wait/draw.js";
-import { hmac, isSolved, sha256 } from "../src/wait/sha256.js";
+import { hmac, isSolved, sha256 } from "../src/shared/sha256.js";
 import "./english.mjs";
 
 const hex = (bytes) => Buffer.from(bytes).toString("hex");

@@ -1,11 +1,23 @@
-// The camera: shows its picture, and reports the QR codes in it.
+// The camera: shows its picture, and reports the codes in it.
 
 import { t } from "../shared/texts.js";
 import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 import { oncePerShowing } from "./code.js";
 
-/** @typedef {(video: HTMLVideoElement) => Promise<string>} Reader returns "" if it finds no code */
+/**
+ * @typedef {(video: HTMLVideoElement, hasOldCodes: boolean) => Promise<string>} Reader returns ""
+ *   if it finds no code
+ * @typedef {{found: (text: string) => boolean, hasOldCodes: boolean}} Props
+ */
 
+/**
+ * What other ticket systems print. Of several codes in a picture, the first format wins. Only a
+ * browser's own detector reads more than QR codes.
+ */
+const FORMATS = [
+  ...["qr_code", "aztec", "data_matrix", "pdf417"],
+  ...["code_128", "code_39", "code_93", "itf", "codabar", "ean_13", "ean_8", "upc_a", "upc_e"],
+];
 /** The pause between two pictures, in milliseconds. The battery must last for an evening. */
 const PAUSE = 100;
 /** The worker gets the square in the middle of the picture, at most this many pixels wide. */
@@ -24,15 +36,29 @@ const TROUBLES = {
 /** @type {Promise<Reader> | undefined} */
 let reader;
 
+const { BarcodeDetector: Detector } = /** @type {any} */ (window);
+
+/** The formats that the browser's own detector reads. */
+async function detectedFormats() {
+  const supported = (await Detector?.getSupportedFormats().catch(() => [])) ?? [];
+  return FORMATS.filter((format) => supported.includes(format));
+}
+
 /** @returns {Promise<Reader>} */
 async function createReader() {
-  const { BarcodeDetector: Detector } = /** @type {any} */ (window);
-  const formats = (await Detector?.getSupportedFormats().catch(() => [])) ?? [];
+  const formats = await detectedFormats();
   if (!formats.includes("qr_code")) return workerReader();
-  const detector = new Detector({ formats: ["qr_code"] });
+  // Each further format costs time and battery.
+  const ofOurs = new Detector({ formats: ["qr_code"] });
+  const ofAll = new Detector({ formats });
   // Some phones list the format, but lack the service behind it.
   const giveUp = () => ((reader = Promise.resolve(workerReader())), []);
-  return async (video) => (await detector.detect(video).catch(giveUp))[0]?.rawValue ?? "";
+  return async (video, hasOldCodes) => {
+    /** @type {{format: string, rawValue: string}[]} */
+    const codes = await (hasOldCodes ? ofAll : ofOurs).detect(video).catch(giveUp);
+    codes.sort((a, b) => formats.indexOf(a.format) - formats.indexOf(b.format));
+    return codes[0]?.rawValue ?? "";
+  };
 }
 
 /** @returns {Reader} */
@@ -76,9 +102,9 @@ function workerReader() {
  * Films until the signal stops it.
  * @param {HTMLVideoElement} video
  * @param {AbortSignal} signal
- * @param {(text: string) => boolean} found
+ * @param {{current: Props}} newest
  */
-async function film(video, signal, found) {
+async function film(video, signal, newest) {
   const stream = await navigator.mediaDevices.getUserMedia({
     video: { facingMode: "environment", width: 1280, height: 720 },
   });
@@ -86,11 +112,12 @@ async function film(video, signal, found) {
     if (signal.aborted) return;
     video.srcObject = stream;
     await video.play();
-    const see = oncePerShowing(found);
+    const see = oncePerShowing((text) => newest.current.found(text));
     while (!signal.aborted) {
       if (!stream.active) throw new Error("the camera has stopped");
       const hasPicture = video.readyState >= video.HAVE_CURRENT_DATA && video.videoWidth > 0;
-      const text = hasPicture && (await (await (reader ??= createReader()))(video));
+      const read = hasPicture && (await (reader ??= createReader()));
+      const text = read && (await read(video, newest.current.hasOldCodes));
       if (!signal.aborted) see(text || "", performance.now());
       await new Promise((done) => setTimeout(done, PAUSE));
     }
@@ -101,12 +128,14 @@ async function film(video, signal, found) {
 
 /**
  * It starts with a tap, because browsers play no tones before one.
- * @param {{found: (text: string) => boolean}} props
+ * @param {Props} props
  */
-export function Camera({ found }) {
+export function Camera(props) {
   const video = useRef(/** @type {HTMLVideoElement | null} */ (null));
-  const newest = useRef(found);
-  newest.current = found;
+  const newest = useRef(props);
+  newest.current = props;
+  const [readsBars, setReadsBars] = useState(true);
+  useEffect(() => void detectedFormats().then((all) => setReadsBars(all.length > 1)), []);
   const [isOn, setOn] = useState(false);
   const [isHidden, setHidden] = useState(document.hidden);
   const [trouble, setTrouble] = useState(
@@ -123,7 +152,7 @@ export function Camera({ found }) {
     const stop = new AbortController();
     const failed = (/** @type {Error} */ error) =>
       stop.signal.aborted || (setTrouble(TROUBLES[error.name] ?? "failed"), setOn(false));
-    film(video.current, stop.signal, (text) => newest.current(text)).catch(failed);
+    film(video.current, stop.signal, newest).catch(failed);
     return () => stop.abort();
   }, [isOn, isHidden]);
   const toggle = () => (setTrouble(""), setOn(!isOn));
@@ -136,7 +165,11 @@ export function Camera({ found }) {
           ${t(isOn ? "gate-stop" : "gate-start")}
         </button>
       `}
-      ${!isOn && html`<p class="hint">${t("gate-hand-scanner")}</p>`}
+      ${!isOn && html`
+        <p class="hint">
+          ${t("gate-hand-scanner")} ${props.hasOldCodes && !readsBars && t("gate-only-qr")}
+        </p>
+      `}
     </div>
   `;
 }

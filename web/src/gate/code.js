@@ -22,11 +22,11 @@ const BODY_BYTES = 53;
 const CODE_CHARS = 176;
 
 /**
- * The code in a scanner's input, which may have a prefix, and is in lower case
+ * Our code in a scanner's input, which may have a prefix, and is in lower case
  * while caps lock is on.
  * @param {string} text
  */
-const codeIn = (text) => text.trimEnd().slice(-CODE_CHARS).toUpperCase();
+export const codeIn = (text) => text.trimEnd().slice(-CODE_CHARS).toUpperCase();
 
 /**
  * The content of a code; null if it is not one. Does not check the signature.

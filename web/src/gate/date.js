@@ -13,6 +13,11 @@ export class StoredDate {
    * @type {Map<string, Listed>}
    */
   tickets = new Map();
+  /**
+   * Its tickets by the hashes of their old codes.
+   * @type {Map<string, Listed>}
+   */
+  oldCodes = new Map();
   /** When the reads began, by the phone's clock; 0 if there is none. */
   readAt = { terms: 0, list: 0 };
   /** How far the server's clock was ahead when the terms were stored, in milliseconds. */
@@ -108,6 +113,9 @@ export class StoredDate {
    */
   takeList(tickets, at) {
     this.tickets = new Map(tickets.map((ticket) => [ticket.id, ticket]));
+    this.oldCodes = new Map();
+    for (const ticket of tickets)
+      for (const hash of ticket.old_codes ?? []) this.oldCodes.set(hash, ticket);
     this.readAt.list = at;
   }
 

@@ -38,12 +38,14 @@ const SIGNALS = {
   },
 };
 
-/** A hand scanner types at least this many characters. */
-const TYPED_MIN = 8;
+/** A hand scanner types at least this many characters. An old code can be a short number. */
+const TYPED_MIN = 3;
 /** Its pauses are shorter than this many milliseconds. */
 const TYPING_PAUSE = 1000;
 /** No person types this many characters into the search. */
 const TYPED_IN_FIELD_MIN = 100;
+/** Nor does a person type so many keys with, on average, so few milliseconds between them. */
+const BURST = { keys: 6, pause: 30 };
 
 /** @type {AudioContext | undefined} */
 let audio;
@@ -111,16 +113,22 @@ export function useHandScanner(found) {
       event.timeStamp - (typed.current.at(-1)?.timeStamp ?? 0) < TYPING_PAUSE ? typed.current : [];
     if (event.key === "Enter" || event.key === "Tab" || event.code === "Enter") {
       typed.current = [];
-      if (keys.length < (isInField ? TYPED_IN_FIELD_MIN : TYPED_MIN)) return;
+      if (keys.length < (isInField && !isBurst(keys) ? TYPED_IN_FIELD_MIN : TYPED_MIN)) return;
       event.preventDefault();
       found(readings(keys));
-    } else if (isCharacter(event) && !event.ctrlKey && !event.metaKey) {
+    } else if (isCharacter(event)) {
       typed.current = [...keys, event];
       // A space in a code must not press the button that has the focus.
       if (!isInField && typed.current.some(({ key }) => key !== " ")) event.preventDefault();
     }
   });
 }
+
+/** @param {KeyboardEvent[]} keys */
+const isBurst = (keys) =>
+  keys.length >= BURST.keys &&
+  !keys.some(({ repeat }) => repeat) &&
+  keys[keys.length - 1].timeStamp - keys[0].timeStamp < (keys.length - 1) * BURST.pause;
 
 /** Asks the service worker to store the gate's files. Returns whether it has them. */
 export function useOfflineFiles() {

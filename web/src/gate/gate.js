@@ -9,7 +9,7 @@ import { announce } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
 import { doorsText, gateName, placeText, Verdict, whenText } from "./answer.js";
 import { Camera } from "./camera.js";
-import { findCode } from "./code.js";
+import { codeAmong, hasOldCodes } from "./claims.js";
 import { signal, useHandScanner, useListener, useOfflineFiles, useWakefulness } from "./device.js";
 import { DoorList, Recent } from "./lists.js";
 import { Scanner } from "./scanner.js";
@@ -109,8 +109,7 @@ function useScans(scanner, direction) {
     queue.last = queue.last.then(async () => {
       setAnswer(null);
       setChecking(true);
-      const keys = scanner.current.flatMap(({ terms }) => terms?.keys ?? []);
-      const shown = "ticket" in input ? input : { code: await findCode(input.readings, keys) };
+      const shown = "ticket" in input ? input : { code: await codeAmong(scanner, input.readings) };
       const next = await scanner
         .scan(shown, direction)
         .catch(() => /** @type {Answer} */ ({ reason: "failed" }));
@@ -188,7 +187,7 @@ function Door({ scanner, gate }) {
           ${choice("in")}${choice("out")}
         </div>
       `}
-      <${Camera} found=${scanIfIdle} />
+      <${Camera} found=${scanIfIdle} hasOldCodes=${hasOldCodes(scanner)} />
       <div class="gate-status">
         ${undone && html`<${Undone} scanner=${scanner} line=${undone} />`}
         <${Status} scanner=${scanner} isStored=${isStored} isChecking=${isChecking} />

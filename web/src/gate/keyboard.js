@@ -1,36 +1,65 @@
 // What a hand scanner has typed. It sends positions of keys, which become other characters if the
-// device has another keyboard layout.
-
-/** @typedef {Pick<KeyboardEvent, "key" | "code" | "shiftKey">} Key */
+// device has another keyboard layout, or if its caps lock is on.
 
 /**
- * The layouts to which scanners are set: US, German and French. Each lists the keys that do not
- * type their own name. ⇧ is Shift.
+ * @typedef {Pick<KeyboardEvent, "key" | "code" | "shiftKey"> &
+ *   Partial<Pick<KeyboardEvent, "ctrlKey" | "altKey" | "metaKey" | "getModifierState">>} Key
+ */
+
+/** @param {string} prefix */
+const named = (prefix, names = "") => Array.from(names, (name) => prefix + name);
+
+/** The keys that type a character, row by row. */
+const POSITIONS = [
+  ["Backquote", ...named("Digit", "1234567890"), "Minus", "Equal"],
+  [...named("Key", "QWERTYUIOP"), "BracketLeft", "BracketRight"],
+  [...named("Key", "ASDFGHJKL"), "Semicolon", "Quote", "Backslash"],
+  ["IntlBackslash", ...named("Key", "ZXCVBNM"), "Comma", "Period", "Slash"],
+].flat();
+
+/**
+ * The layouts to which scanners are set: US, German and French. Each has the characters of
+ * `POSITIONS` without Shift, and then with it.
  */
 const LAYOUTS = [
-  "⇧Digit4=$ ⇧Digit5=% ⇧Digit8=* ⇧Equal=+ Minus=- Period=. Slash=/ ⇧Semicolon=:",
-  "⇧Digit4=$ ⇧Digit5=% ⇧BracketRight=* BracketRight=+ Slash=- Period=. " +
-    "⇧Digit7=/ ⇧Period=: KeyY=Z KeyZ=Y",
-  "BracketRight=$ ⇧Quote=% Backslash=* ⇧Equal=+ Digit6=- ⇧Digit6=6 ⇧Comma=. " +
-    "⇧Period=/ Period=: KeyQ=A KeyA=Q KeyW=Z KeyZ=W Semicolon=M",
-].map((keys) => Object.fromEntries(keys.split(" ").map((key) => key.split("="))));
+  [
+    "`1234567890-= qwertyuiop[] asdfghjkl;'\\ \\zxcvbnm,./",
+    '~!@#$%^&*()_+ QWERTYUIOP{} ASDFGHJKL:"| |ZXCVBNM<>?',
+  ],
+  [
+    "^1234567890ß´ qwertzuiopü+ asdfghjklöä# <yxcvbnm,.-",
+    "°!\"§$%&/()=?` QWERTZUIOPÜ* ASDFGHJKLÖÄ' >YXCVBNM;:_",
+  ],
+  [
+    "²&é\"'(-è_çà)= azertyuiop^$ qsdfghjklmù* <wxcvbn,;:!",
+    "²1234567890°+ AZERTYUIOP¨£ QSDFGHJKLM%µ >WXCVBN?./§",
+  ],
+].map((levels) => levels.map((rows) => rows.replaceAll(" ", "")));
 
 /**
- * @param {Record<string, string>} layout
+ * Windows reports AltGr as Ctrl and Alt.
+ * @param {Key} key
+ */
+const hasAltGr = (key) => key.getModifierState?.("AltGraph") || (key.ctrlKey && key.altKey);
+
+/**
+ * @param {string[]} layout
  * @param {Key} key
  * @returns {string | undefined}
  */
-const characterOf = (layout, { code, shiftKey }) =>
-  (shiftKey && layout[`⇧${code}`]) ||
-  layout[code] ||
-  (code === "Space" ? " " : /^(?:Key|Digit)(.)$/.exec(code)?.[1]);
+function characterOf([plain, shifted], key) {
+  if (key.code === "Space") return " ";
+  return hasAltGr(key) ? undefined : (key.shiftKey ? shifted : plain)[POSITIONS.indexOf(key.code)];
+}
 
 /**
  * Whether a key types a character in some layout. In the device's own, it may be a dead key.
  * @param {Key} key
  */
 export const isCharacter = (key) =>
-  key.key?.length === 1 || LAYOUTS.some((layout) => characterOf(layout, key));
+  (key.key?.length === 1 || characterOf(LAYOUTS[0], key) !== undefined) &&
+  !key.metaKey &&
+  Boolean(!key.ctrlKey || hasAltGr(key));
 
 /**
  * The text in the device's own layout, and then in each layout of a scanner.

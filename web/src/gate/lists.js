@@ -41,7 +41,7 @@ export function DoorList({ scanner, direction, admit, close }) {
     setQuery(event.currentTarget.value);
   // The list may be outdated, so every ticket can be tried.
   const item = (/** @type {Listed} */ listed) => {
-    const { id, ticket_type: type, receipt } = listed;
+    const { id, ticket_type: type, receipt, old_order: old } = listed;
     const date = scanner.dateToScan(id, null, direction);
     const { event, terms } = date;
     const when = dateText(scanner, event);
@@ -62,6 +62,7 @@ export function DoorList({ scanner, direction, admit, close }) {
           <p>${[placeText(listed), type].filter(Boolean).join(" · ")}</p>
           ${when && html`<p>${when}</p>`}
           <p class="soft">${t("gate-receipt", { number: receipt })}</p>
+          ${old && html`<p class="soft">${t("gate-old-order", { number: old })}</p>`}
           ${refusal && html`<p class="signal">${refusal}</p>`}
         </div>
         <button

@@ -83,17 +83,28 @@ function byNumber(query) {
         (bundle !== undefined && isId(bundle.slice(4)))));
 }
 
-/** @type {WeakMap<Listed, {names: string, text: string}>} */
+/**
+ * A test whether a query is the number of an order in another system. Tickets often have their
+ * position after it, as in `ABC12-1`.
+ * @param {string} query
+ */
+function byOldNumber(query) {
+  const typed = [query, query.replace(/-\d+\s*$/, "")].map(letters);
+  return (/** @type {string} */ number) => number !== "" && typed.includes(number);
+}
+
+/** @type {WeakMap<Listed, ReturnType<typeof prepare>>} */
 const prepared = new WeakMap();
 
 /**
  * Only the number at the end of a receipt tells the orders of an event apart.
  * @param {Listed} ticket
  */
-function prepare({ name, section, row, seat, receipt }) {
+function prepare({ name, section, row, seat, receipt, old_order: old }) {
   const names = spellings(name).join(" ");
   return {
     names,
+    oldNumber: old ? letters(old) : "",
     text: fold(`${receipt.split("-").at(-1)} ${name} ${section} ${row} ${seat}`) + names,
   };
 }
@@ -113,18 +124,22 @@ export function search(tickets, query, labels) {
   const parts = words.map((word) => (/^(\d+|[a-z])$/.test(word) ? ` ${word} ` : word));
   const asName = query.split(/\s+/).map(spellings);
   const hasNumber = byNumber(query);
+  const isOldNumber = byOldNumber(query);
   /** @type {Listed[]} */
   const best = [];
   /** @type {Listed[]} */
   const others = [];
   for (const ticket of words.length > 0 ? tickets : []) {
-    const { names, text } = prepared.get(ticket) ?? prepare(ticket);
-    prepared.set(ticket, { names, text });
+    const facts = prepared.get(ticket) ?? prepare(ticket);
+    prepared.set(ticket, facts);
+    const { names, text, oldNumber } = facts;
     const isFound =
+      isOldNumber(oldNumber) ||
       asName.every((word) => word.some((spelling) => names.includes(spelling))) ||
       parts.every((part) => text.includes(part)) ||
       hasNumber(ticket);
-    if (isFound) (text.includes(` ${words.join(" ")}`) ? best : others).push(ticket);
+    if (isFound)
+      (isOldNumber(oldNumber) || text.includes(` ${words.join(" ")}`) ? best : others).push(ticket);
   }
   return [...best, ...others];
 }

@@ -2,6 +2,7 @@
 // data fresh. Does not use the DOM.
 
 import { Api, newKey } from "../shared/api.js";
+import { claimsOf, hasOldCodes, offlineRefusalOfUnlisted, refusalOfUnlisted } from "./claims.js";
 import { isSigned, mayVerify, readCode } from "./code.js";
 import { StoredDate } from "./date.js";
 import { isRefusal, isSamePost, Log, shownIn } from "./log.js";
@@ -9,6 +10,7 @@ import { decide, isForOldDate, listedUse, undone, wrongGate } from "./rules.js";
 import { chosenDate, currentDates, datesToKeep, datesToPrepare } from "./schedule.js";
 
 /** @import { Schema } from "../types.js" */
+/** @import { Claim } from "./claims.js" */
 /** @import { Pass } from "./code.js" */
 /** @import { Line, Post } from "./log.js" */
 /** @import { Entry, Refusal } from "./rules.js" */
@@ -240,21 +242,36 @@ export class Scanner {
     const { access } = this;
     if (!access || access.ended) return { reason: access?.ended ?? "expired" };
     if (!this.date.event) return { reason: this.schedule ? "no_date" : "no_data" };
-    const pass = "code" in shown ? readCode(shown.code) : null;
-    const ticket = "code" in shown ? pass?.ticket : shown.ticket;
-    if (!ticket) return { reason: "bad_code" };
-    const date = this.dateToScan(ticket, pass, direction);
-    /** @type {Line} */
-    const line = {
-      kind: direction,
-      event: date.event,
-      series: access.series,
-      gate: access.gate,
-      ticket,
-      ...shown,
-      nonce: newKey(),
-      at: this.api.now(),
-    };
+    const claims =
+      "code" in shown
+        ? claimsOf(this, shown.code, direction)
+        : [{ ...shown, date: this.dateToScan(shown.ticket, null, direction) }];
+    /** @type {Answer} */
+    let answer = { reason: "bad_code" };
+    // A node may know that another gate has used the earliest ticket of a season card.
+    for (const claim of claims) {
+      answer = await this.check(claim, {
+        kind: direction,
+        event: claim.date.event,
+        series: access.series,
+        gate: access.gate,
+        ticket: claim.ticket,
+        ...shown,
+        nonce: newKey(),
+        at: this.api.now(),
+      });
+      if ("line" in answer || answer.isOffline || access.ended) break;
+    }
+    return answer;
+  }
+
+  /**
+   * @param {Claim} claim
+   * @param {Line} line
+   * @returns {Promise<Answer>}
+   */
+  async check(claim, line) {
+    const { ticket, date, pass } = claim;
     // No node knows what this phone has not uploaded.
     const isAlone =
       this.isOffline ||
@@ -262,11 +279,17 @@ export class Scanner {
     const asked = isAlone ? null : this.ask(line);
     const reply = asked && (await within(PATIENCE, asked));
     if (asked && !reply) this.isOffline = true;
-    const answer = await (reply ? this.follow(line, reply) : this.decideAlone(line, pass));
+    const answer = await (reply ? this.follow(line, reply) : this.decideAlone(line, claim));
     // The node may still admit someone who was sent away. Their ticket must stay unused.
     if (!reply && "reason" in answer)
       asked?.then((late) => this.takeBack(line, late)).catch(() => {});
     if (!reply) this.sync();
+    if (!ticket)
+      return {
+        event: "line" in answer ? answer.line.event : undefined,
+        ...answer,
+        isOffline: !reply,
+      };
     const isGenuine = !("reason" in answer && ["bad_code", "unverified"].includes(answer.reason));
     const details = isGenuine && this.detailsOf(ticket, date);
     const event = isGenuine && (!pass || pass.event === date.event) ? date.event : undefined;
@@ -291,9 +314,17 @@ export class Scanner {
    * @returns {Promise<Reply | null>}
    */
   ask(line) {
+    // The node finds the date of an unlisted code. It knows neither the steward's choice, nor at
+    // which event a user stands.
+    const isOpen =
+      !line.ticket &&
+      hasOldCodes(this) &&
+      this.current.length > 1 &&
+      this.access?.token &&
+      !this.chosen();
     const body = {
       ...shownIn(line),
-      event: line.event,
+      event: isOpen ? undefined : line.event,
       gate: line.gate,
       nonce: line.nonce,
       direction: line.kind,
@@ -319,7 +350,8 @@ export class Scanner {
         seat: seat?.name ?? "",
       };
       const after = { isInside: line.kind === "in", entries, at: line.at, gate: line.gate };
-      const sent = { ...line, code: undefined, place, after, sentAt: Date.now() };
+      const { event = line.event, ticket = line.ticket } = reply.scan;
+      const sent = { ...line, event, ticket, code: undefined, place, after, sentAt: Date.now() };
       await this.log.add(sent);
       return { line: sent, place, type, note, ...(name && { name, lacks_name: false }) };
     }
@@ -337,7 +369,8 @@ export class Scanner {
       (isInside && date.terms?.entry.times) || 1,
     );
     const used = { isInside, entries, at: Date.parse(problem.used_at), gate: problem.used_gate };
-    await this.log.add({ ...line, kind: "seen", code: undefined, after: used, sentAt: Date.now() });
+    const seen = { ...line, code: undefined, after: used, sentAt: Date.now() };
+    if (line.ticket) await this.log.add({ ...seen, kind: "seen" });
     return { reason: problem.reason, used };
   }
 
@@ -351,6 +384,7 @@ export class Scanner {
   refusalOf({ event, gate, ticket, code = "" }, { reason, section, gates, ticket_starts_at }) {
     const { terms, tickets } = this.dateOf(event);
     const pass = readCode(code);
+    if (reason === "bad_code") return refusalOfUnlisted(this, code);
     if (reason === "wrong_event") {
       const named = ticket_starts_at && { starts_at: ticket_starts_at };
       return { reason, date: this.scheduled(pass?.event) ?? named };
@@ -362,14 +396,15 @@ export class Scanner {
 
   /**
    * @param {Line} line
-   * @param {Pass | null} pass
+   * @param {Claim} claim
    * @returns {Promise<Answer>}
    */
-  async decideAlone(line, pass) {
+  async decideAlone(line, { pass, epoch }) {
     const date = this.dateOf(line.event);
     const { terms, tickets, readAt } = date;
     const { ticket, at, gate } = line;
     if (!terms) return { reason: "no_data" };
+    if (!ticket) return offlineRefusalOfUnlisted(this, line.code ?? "");
     if (pass && !this.mayVerify) return { reason: "unverified" };
     if (pass && !(await isSigned(pass, terms.keys))) return { reason: "bad_code" };
     if (pass && pass.event !== line.event)
@@ -378,7 +413,7 @@ export class Scanner {
     const listedAt = readAt.list && readAt.list + this.api.clockAhead;
     const after = decide(terms, tickets.get(ticket), this.useOf(ticket, date), {
       ticket,
-      epoch: pass?.epoch,
+      epoch,
       place: pass?.place,
       direction,
       at,
@@ -403,8 +438,9 @@ export class Scanner {
    */
   async takeBack(line, late) {
     if (!late || !("scan" in late)) return;
+    const { ticket: admitted = line.ticket } = late.scan;
     const isRepeated = this.log.lines.some(
-      ({ kind, ticket, at }) => kind !== "refused" && ticket === line.ticket && at > line.at,
+      ({ kind, ticket, at }) => kind !== "refused" && ticket === admitted && at > line.at,
     );
     const answer = await this.follow(line, late);
     if ("line" in answer && !isRepeated) await this.undo(answer.line);

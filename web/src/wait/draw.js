@@ -1,7 +1,7 @@
 // The draw of a queue: computes a position, and checks that it is fair. Pure.
 
+import { hmac, sha256 } from "../shared/sha256.js";
 import { t } from "../shared/texts.js";
-import { hmac, sha256 } from "./sha256.js";
 
 /** @import { Schema } from "../types.js" */
 

@@ -4,10 +4,10 @@
 import "../shared/polyfills.js";
 import { backoff } from "../shared/backoff.js";
 import { exchangedTickets, withExchange } from "../shared/exchange.js";
+import { isSolved } from "../shared/sha256.js";
 import { deviceStore, hasLoginCookie, queuePlace, stored, USER } from "../shared/storage.js";
 import { DATE_LOCALE, hasText, language, loadTexts, t } from "../shared/texts.js";
 import { fault } from "./draw.js";
-import { isSolved } from "./sha256.js";
 import { count, duration, pause, priceNote, prices, tell, time } from "./status.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
