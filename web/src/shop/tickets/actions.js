@@ -26,6 +26,17 @@ import { comingOfSeat, isOwned } from "./stored.js";
 /** @import { MyTickets } from "./load.js" */
 /** @import { Ticket } from "./stored.js" */
 
+/** The reasons against a return that the ticket's page explains. */
+const EXPLAINED = [
+  "policy",
+  "not_buyer",
+  "accompanies",
+  "disputed",
+  "in_person",
+  "imported",
+  "payment_too_old",
+];
+
 /**
  * What the API allows for a ticket now, and what to say about refunds and exchanges.
  * @param {Ticket} ticket
@@ -40,12 +51,7 @@ function useOptions({ id, order, event, state, price, seat }, mine) {
   useEffect(() => data && reload(), [mine.tickets?.filter(isOwned).length]);
   const { refund, refund_refusal: reason = "policy", transferable = false } = data ?? {};
   const hasTerms =
-    data &&
-    event.refunds.who === "buyer" &&
-    price.amount > 0 &&
-    ["policy", "not_buyer", "accompanies", "disputed", "in_person", "payment_too_old"].includes(
-      reason,
-    );
+    data && event.refunds.who === "buyer" && price.amount > 0 && EXPLAINED.includes(reason);
   const terms =
     hasTerms &&
     (reason === "policy" && (refund || Date.parse(event.refunds.until ?? "") <= api.now())

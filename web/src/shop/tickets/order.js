@@ -66,10 +66,11 @@ export function Order({ id, event, mine }) {
 function Paid({ order }) {
   const { total, tax, in_person: tender } = order;
   const online = order.payment_method === "paypal" ? "paid-paypal" : "paid-total";
+  const elsewhere = tender === "imported" ? "paid-imported" : "paid-in-person";
   return html`
     <p>
       <b class="good">
-        ${t(tender ? "paid-in-person" : online, { total: money(total, { exact: true }) })}
+        ${t(tender ? elsewhere : online, { total: money(total, { exact: true }) })}
       </b>
       ${tax && html`<br /><span class="hint">${taxText(order)}</span>`}
     </p>
@@ -114,8 +115,10 @@ function Going({ order, tickets, mine }) {
     </div>
     <div class="page receipt">
       <p>
-        ${t(event.bundle ? "link-sent-to" : "sent-to", { email })}${" "}
-        ${role === "guest" && html`
+        ${order?.old_order
+          ? t("order-imported", { number: order.old_order })
+          : t(event.bundle ? "link-sent-to" : "sent-to", { email })}${" "}
+        ${role === "guest" && !order?.old_order && html`
           ${" "}
           <button type="button" class="link" onClick=${() => setOpen("address")}>
             ${t("wrong-address")}

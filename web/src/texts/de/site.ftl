@@ -245,6 +245,7 @@ error-wrong_state-tickets_pending = Die Tickets für einige Termine sind noch ni
 error-wrong_state-from_bundle = Dieses Ticket wurde zusammen mit anderen Terminen gekauft, daher geht das nicht. Frag an der Kasse.
 error-wrong_state-seats_lent = Diese Plätze sind für Tickets reserviert, die für mehrere Termine gelten.
 error-wrong_state-payment_too_old = Die Zahlung ist zu alt, um online zu erstatten oder umzutauschen. Frag an der Kasse.
+error-wrong_state-imported = In unserem früheren Ticketshop gekauft, daher kannst du es hier nicht zurückgeben oder umtauschen. Bitte den Veranstalter um eine Erstattung und kaufe ein neues Ticket, wenn du ein anderes möchtest.
 exchange-refused = Diese Tickets lassen sich online nicht umtauschen. Frag an der Kasse.
 exchange-refused-from_bundle = Dieses Ticket wurde zusammen mit anderen Terminen gekauft. Du kannst es nicht umtauschen oder zurückgeben.
 exchange-refused-accompanies = Ein Ticket, das nur mit einem anderen gilt, etwa für eine Begleitung, musst du mit umtauschen.

@@ -245,6 +245,7 @@ error-wrong_state-tickets_pending = The tickets for some dates are not ready yet
 error-wrong_state-from_bundle = This ticket was bought together with other dates, so that is not possible. Ask the box office.
 error-wrong_state-seats_lent = These seats are set aside for tickets that cover several dates.
 error-wrong_state-payment_too_old = The payment is too old for a refund or an exchange online. Ask the box office.
+error-wrong_state-imported = Bought in our earlier ticket shop, so you cannot return or exchange it here. Ask the organiser to refund it, and buy a new ticket if you want another.
 exchange-refused = These tickets cannot be exchanged online. Ask the box office.
 exchange-refused-from_bundle = This ticket was bought together with other dates, so you cannot exchange or return it.
 exchange-refused-accompanies = A ticket that needs another, such as a companion’s, must be exchanged with it.
