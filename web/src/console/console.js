@@ -32,6 +32,7 @@ export const assets = [
     "console-editor.ftl",
     "console-event.ftl",
     "console-files.ftl",
+    "console-import.ftl",
     "console-queue.ftl",
     "console-series.ftl",
   ],

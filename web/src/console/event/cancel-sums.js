@@ -19,14 +19,26 @@ const PAYPAL_DAYS = 178;
  * @param {number} now
  * @returns {Line[]}
  */
-export function eventRefunds({ by_payment: payments, by_day: days, total }, now) {
+export function eventRefunds(report, now) {
+  const { by_payment: payments, by_day: days, total } = report;
   const hasOld = days.some(({ key }) => Date.parse(key ?? "") + PAYPAL_DAYS * DAY <= now);
   const lines = payments.map(({ key, takings }) => ({
     text: key === "paypal" && hasOld ? "c-back-paypal-old" : `c-back-${key}`,
     amount: takings.net - takings.disputed,
   }));
-  return [...lines, { text: "c-back-disputed", amount: total.disputed }];
+  return [
+    ...lines,
+    { text: "c-back-imported", amount: importedKept(report) },
+    { text: "c-back-disputed", amount: total.disputed },
+  ];
 }
+
+/**
+ * What the old system has taken for imported orders, and not paid back. No total includes it.
+ * @param {Schema<"SalesReport">} report
+ */
+export const importedKept = ({ imported }) =>
+  imported ? Math.max(0, imported.paid.amount - imported.refunded.amount) : 0;
 
 /**
  * For a bundle. Each date is quoted alone, so after goodwill the sums can be too high. They never

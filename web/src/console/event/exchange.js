@@ -30,6 +30,12 @@ const place = (/** @type {string} */ event) =>
   `boxoffice.console.${session.user?.id}.exchange.${event}`;
 const exact = (/** @type {Schema<"Money">} */ amount) => money(amount, { exact: true });
 
+/**
+ * A subscriber's ticket, or one from another system, changes its seat but is not exchanged.
+ * @param {Schema<"Order">} order
+ */
+const mayOnlyMove = (order) => Boolean(order.bundle) || order.in_person === "imported";
+
 /** @param {{options?: Schema<"OrderOptions">}} props */
 export const RefundWarning = ({ options }) =>
   options?.refund_warning && html`<p class="notice error">${t("c-refund-too-old")}</p>`;
@@ -37,7 +43,7 @@ export const RefundWarning = ({ options }) =>
 /** @param {{event: FullEvent, options: Schema<"OrderOptions">} & Begun} props */
 export function BeginExchange({ event, order, tickets, options }) {
   const isMovable = options.seats_changeable;
-  const refund = order.bundle ? undefined : options.refund;
+  const refund = mayOnlyMove(order) ? undefined : options.refund;
   /** @type {ReturnType<typeof useList<FullEvent>>} */
   const list = useList(event.series && refund ? `/event?series=${event.series}&sort=start` : null, {
     pages: 5,
@@ -52,12 +58,14 @@ export function BeginExchange({ event, order, tickets, options }) {
   const fields = [
     dates.length > 1 && { name: "date", label: t("c-exchange-date"), options: dates, wide: true },
   ];
+  const refusal =
+    order.in_person === "imported" ? "c-no-exchange-imported" : "c-exchange-impossible";
   const terms = refund
     ? t("c-exchange-text", { count: tickets.length, refund: exact(refund) })
-    : t(order.bundle ? "c-move-subscriber" : "c-exchange-impossible");
+    : t(order.bundle ? "c-move-subscriber" : refusal);
   const hasSeats = event.sale?.seats !== 0;
   const submit = t(hasSeats ? "c-exchange-go" : "choose-tickets");
-  const label = t(order.bundle ? "c-move-seats" : "c-exchange");
+  const label = t(mayOnlyMove(order) ? "c-move-seats" : "c-exchange");
   return html`
     <${Ask} label=${label} submit=${submit} fields=${fields} send=${send}>
       ${isMovable && hasSeats && html`<p>${t("c-move-text")}</p>`}
@@ -116,8 +124,7 @@ export function useExchange(event) {
   const options = useRead(quote ?? null);
   /** @type {import("../data.js").Read<Schema<"Hold">>} */
   const sent = useRead(begun?.hold ? `/event/${event.id}/hold/${begun.hold}` : null);
-  // A subscriber's ticket can only move.
-  const refund = begun?.order.bundle ? undefined : options.data?.refund;
+  const refund = begun && mayOnlyMove(begun.order) ? undefined : options.data?.refund;
   const isHere = named.data?.order.event === event.id && `${begun?.tickets}` === `${named.ids}`;
   const movable =
     isHere && named.data && options.data?.seats_changeable

@@ -21,6 +21,7 @@ import { ReplaceCodes } from "./reissue.js";
 /** @typedef {Schema<"Ticket">} Ticket */
 
 const REFRESH_MS = 5000;
+const CANCELLED_THERE = "cancelled in the earlier ticket system";
 /**
  * The texts for the reasons that the ledger gives its own refunds.
  * @type {Map<string | undefined, string>}
@@ -30,6 +31,8 @@ const RETURN_REASONS = new Map([
   ["the bundle is cancelled", "c-reason-bundle-cancelled"],
   ["a dispute is lost", "c-dispute-lost"],
   ["a failed refund is repeated", "c-reason-repeated"],
+  [CANCELLED_THERE, "c-reason-cancelled-there"],
+  ["paid in the earlier ticket system", "c-imported-refunded"],
 ]);
 
 const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });
@@ -38,6 +41,8 @@ const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amoun
  * @param {Schema<"Order">} order
  */
 const isPaidToStaff = (order) => order.in_person === "cash" || order.in_person === "terminal";
+/** @param {Schema<"Order">} order */
+const isImported = (order) => order.in_person === "imported";
 /**
  * What the buyer got back from the house, in any way.
  * @param {Schema<"Order">} order
@@ -74,6 +79,7 @@ export function Order({ event, id }) {
     setSaid(t("c-mailed-to", { email: buyer.email ?? "" }));
     announce(t("command-done"));
   };
+  const promo = order.discount ? `${order.promo}: −${exact(order.discount)}` : order.promo;
   const figures = [
     [t("c-total"), exact(order.total), taxText(order)],
     [t("c-refunded"), exact({ ...order.total, amount: returned(order) })],
@@ -81,7 +87,7 @@ export function Order({ event, id }) {
     [
       t("c-by-payment"),
       paymentOf(order),
-      order.discount ? `${order.promo}: −${exact(order.discount)}` : order.promo,
+      order.old_order ? t("c-old-order", { number: order.old_order }) : promo,
     ],
   ];
   return html`
@@ -203,7 +209,7 @@ export function Owed({ order: { id, state, in_person: tender }, owed, isAtSale }
         </p>
         <div class="actions">
           <${Action} run=${() => refund({ amount: owed.amount })}>
-            ${t("c-handed-back", { amount: exact(owed) })}
+            ${t(tender === "imported" ? "c-paid-there" : "c-handed-back", { amount: exact(owed) })}
           <//>
           ${writeOff}
         </div>
@@ -245,7 +251,8 @@ function Tickets({ event, order, tickets }) {
   // Without a coming date, staff can still choose a played one.
   const isRefundable = Boolean(worth || (event.bundle && reason === "nothing_to_return"));
   const Refund = event.bundle || order.bundle ? ReturnDates : RefundTickets;
-  const isMovable = !event.bundle && (options.data?.seats_changeable || (worth && !order.bundle));
+  const isExchangeable = worth && !order.bundle && !isImported(order);
+  const isMovable = !event.bundle && (options.data?.seats_changeable || isExchangeable);
   const immovable = options.data?.seat_change_refusal;
   const subject = { order, tickets: affected.map(({ id }) => id), options: options.data };
   const untick = () => setTicked([]);
@@ -358,7 +365,8 @@ function RefundTickets({ order, tickets, options, count, done }) {
     mayBlock && { name: "block", type: "checkbox", label: t("c-keep-off-sale") },
   ];
   const online = options.refund_warning ? "c-refund-voids" : "c-refund-text";
-  const text = order.in_person ? "c-refund-by-hand" : online;
+  const byStaff = isImported(order) ? "c-refund-imported" : "c-refund-by-hand";
+  const text = order.in_person ? byStaff : online;
   return html`
     <${Ask}
       label=${count > 0 ? t("c-refund-some", { count }) : t("c-refund-all")}
@@ -399,10 +407,11 @@ function RefundAmount({ order }) {
     },
     reasonField(),
   ];
+  const byStaff = isImported(order) ? "c-refund-part-imported" : "c-refund-part-by-hand";
   return html`
     <div class="actions">
       <${Ask} label=${t("c-refund-part")} submit=${t("c-refund-now")} fields=${fields} send=${refund}>
-        <p>${t(tender ? "c-refund-part-by-hand" : "c-refund-part-text", { amount: exact(left) })}</p>
+        <p>${t(tender ? byStaff : "c-refund-part-text", { amount: exact(left) })}</p>
         <${RefundWarning} options=${options.data} />
       <//>
     </div>
@@ -447,6 +456,8 @@ function Movements({ order, dates = [], zone, isPart }) {
   // What waits at the box office has not moved yet.
   const paid = refunds.filter((one) => isPart || one.failure_code !== "in_person");
   const labelOf = (/** @type {Schema<"Refund">} */ refund) => {
+    if (isImported(order) && !refund.written_off)
+      return refund.reason === CANCELLED_THERE ? "c-voided-by-import" : "c-refund-in-old-system";
     if (refund.failure_code === "in_person") return "c-refund-at-box-office";
     if (refund.written_off) return "c-order-refund_written_off";
     if (refund.paid_elsewhere) return "c-refund-elsewhere";

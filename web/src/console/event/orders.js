@@ -1,4 +1,4 @@
-// The orders of an event: search and export.
+// The orders of an event: search, export and import.
 
 import { dateLabel, money, shortDate } from "../../shared/format.js";
 import { session } from "../../shared/shop.js";
@@ -7,6 +7,7 @@ import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
 import { read, useList, useLoad } from "../data.js";
 import { fileName, saveWorkbook } from "../export.js";
+import { ImportOrders } from "../import/orders.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
 import { datesOf, FailedDates, forEachDate } from "../series/dates.js";
 import { Order, paymentOf, stateOf } from "./order.js";
@@ -38,8 +39,15 @@ const HEAD = [
 const TYPING_PAUSE = 250;
 
 /** @param {import("../event.js").TabProps} props */
-export const Orders = ({ event, item }) =>
-  item ? html`<${Order} event=${event} id=${item} />` : html`<${Search} event=${event} />`;
+export function Orders({ event, item }) {
+  if (item === "import" && takesImport(event)) return html`<${ImportOrders} event=${event} />`;
+  if (item && item !== "import") return html`<${Order} event=${event} id=${item} />`;
+  return html`<${Search} event=${event} />`;
+}
+
+/** @param {FullEvent} event */
+const takesImport = ({ bundle, state }) =>
+  session.hasRole("coordinator") && !bundle && state !== "cancelled";
 
 /** @param {{event: FullEvent}} props */
 function Search({ event }) {
@@ -90,6 +98,11 @@ function Search({ event }) {
           <div class="actions">
             <${Action} run=${save("order")}>${t("c-export-orders")}<//>
             <${Action} run=${save("ticket")}>${t("c-export-tickets")}<//>
+            ${takesImport(event) && html`
+              <a class="button outline" href="/console/e/${event.id}/orders/import">
+                ${t("c-takeover-import")}
+              </a>
+            `}
           </div>
         `}
       </div>
@@ -148,7 +161,7 @@ function OtherDates({ event, query }) {
  * @param {Schema<"Order">} order
  */
 const cellsOf = (event, order) => [
-  receiptOf(order),
+  html`${receiptOf(order)} ${order.old_order && html`<span class="soft">${order.old_order}</span>`}`,
   html`
     <a class="row-link" href="/console/e/${event.id}/orders/${order.id}">
       ${order.buyer.name || t("c-no-name")}

@@ -4,13 +4,13 @@ import { count, datePart, isoDay, money } from "../../shared/format.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
-import { html } from "../../vendor/preact.js";
+import { html, useEffect } from "../../vendor/preact.js";
 import { Differences } from "../bundles/differences.js";
 import { Loans } from "../bundles/loans.js";
 import { Chart } from "../chart.js";
 import { useRead, write } from "../data.js";
 import { netTickets } from "../month.js";
-import { Action, Figures, sum, Table } from "../parts.js";
+import { Action, Ask, Figures, sum, Table } from "../parts.js";
 import { DAY, moneyOf } from "../values.js";
 
 /** @import { Schema } from "../../types.js" */
@@ -28,6 +28,8 @@ export function Overview({ event, status }) {
   const { data: report, error, reload } = useRead(`/event/${event.id}/report`, 30_000);
   const { currency, takings, refunds } = status;
   const { gross, refunded, charged_back: lost, disputed, discounts, net, tax } = takings;
+  // A cancellation adds the debts of imported orders one by one.
+  useEffect(() => void (report?.imported && reload()), [refunds?.failed]);
   const back = [
     lost > 0 && t("c-charged-back", { amount: sum(lost, currency) }),
     disputed > 0 && t("c-disputed", { amount: sum(disputed, currency) }),
@@ -56,16 +58,20 @@ export function Overview({ event, status }) {
     <div class="stack roomy">
       <${Incidents} event=${event.id} incidents=${status.incidents} />
       <${Debts} status=${status} report=${report} />
+      ${report?.imported && html`<${ImportedDebts} id=${event.id} owed=${report.imported.owed} />`}
       ${refunds && html`<${Refunds} id=${event.id} refunds=${refunds} report=${report} />`}
       <${Differences} event=${event} />
       <${Figures} items=${figures} />
+      ${report?.imported && html`<${Imported} ...${report.imported} />`}
       <${Loans} event=${event} />
       <${Failure} error=${error} retry=${reload} />
       ${report?.orders === 0 && html`
         <p class="lead">${t("c-no-sales")} <a class="link" href=${url}>${url}</a></p>
       `}
       ${report && report.orders > 0 && html`
-        <${DailyChart} report=${report} zone=${event.time_zone} />
+        ${(gross > 0 || !report.imported) && html`
+          <${DailyChart} report=${report} zone=${event.time_zone} />
+        `}
         <${Breakdowns} report=${report} />
       `}
     </div>
@@ -142,6 +148,42 @@ function Debts({ status: { event, currency, incidents, refunds_waiting: waiting 
         <//>
       </div>
     </div>
+  `;
+}
+
+/** @param {{id: string, owed: Schema<"Money">}} props */
+function ImportedDebts({ id, owed }) {
+  if (owed.amount === 0) return null;
+  const amount = money(owed, { exact: true });
+  return html`
+    <div class="stack">
+      <p class="notice error">${t("c-hand-back-imported", { amount })}</p>
+      <div class="actions">
+        <${Ask}
+          label=${t("c-imported-settle")}
+          submit=${t("c-imported-settle-send")}
+          send=${() => write("POST", `/event/${id}/order/import/paid`)}
+        >
+          <p>${t("c-imported-settle-text", { amount })}</p>
+        <//>
+      </div>
+    </div>
+  `;
+}
+
+/** @param {NonNullable<Report["imported"]>} props */
+function Imported({ tickets, paid, refunded, owed }) {
+  const figures = [
+    [t("nav-tickets"), count(tickets)],
+    [t("c-imported-paid"), money(paid, { exact: true })],
+    [t("c-imported-refunded"), money(refunded, { exact: true })],
+    [t("c-imported-owed"), money(owed, { exact: true })],
+  ];
+  return html`
+    <section class="stack">
+      <div><h2>${t("c-imported-title")}</h2><p class="soft">${t("c-imported-text")}</p></div>
+      <${Figures} items=${figures} />
+    </section>
   `;
 }
 

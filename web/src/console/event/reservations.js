@@ -63,7 +63,8 @@ const explain = (text, codes) => (/** @type {unknown} */ error) =>
   );
 
 /** @param {Reservation} reservation */
-const noteOf = ({ buyer, note }) => (buyer ? t("c-renewal-of", { receipt: note }) : note);
+const noteOf = ({ buyer, note }) =>
+  buyer ? t(note ? "c-renewal-of" : "c-renewal-listed", { receipt: note }) : note;
 
 /**
  * @param {Reservation} reservation

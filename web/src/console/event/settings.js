@@ -20,6 +20,7 @@ import { offerToLaterDates } from "../series/later.js";
 import { Invalid, Parser } from "../values.js";
 import { Announce, useMessage } from "./announcement.js";
 import { CancelRefunds } from "./cancel-refunds.js";
+import { importedKept } from "./cancel-sums.js";
 import { Prices } from "./prices.js";
 import { Unreachable } from "./unreachable.js";
 
@@ -341,10 +342,11 @@ function Affected({ event, isCancelled }) {
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   const { valid_orders: orders, total, currency } = report;
   const tickets = netTickets(total);
+  const amount = sum(total.net + importedKept(report), currency);
   return html`
     <p><b>${event.name}<br />${startText({ ...event, date_unknown: false }, longDate)}</b></p>
     ${!event.bundle && html`
-      <p>${t("c-affected", { orders, tickets, amount: sum(total.net, currency) })}</p>
+      <p>${t("c-affected", { orders, tickets, amount })}</p>
     `}
     ${isCancelled
       ? html`<${CancelRefunds} event=${event} report=${report} />`

@@ -299,7 +299,6 @@ c-reservations-more = Mehr als { $count }
 c-renew = Plätze der letzten Saison reservieren
 c-renew-text = Wer das frühere Paket gekauft hat, bekommt eine Reservierung für dieselben Plätze und eine E-Mail mit einem Link zum Bezahlen. Erledige das vor dem Verkaufsstart. Wenn du es wiederholst, bekommt niemand eine zweite Reservierung oder E-Mail.
 c-renew-from = Früheres Paket
-c-renew-none = Es gibt kein früheres Paket. Wähle zum Reservieren Plätze im Plan und dann „Weiter“.
 c-renew-places = Insgesamt { $count ->
     [one] wird 1 Platz
    *[other] werden { $count } Plätze

@@ -299,7 +299,6 @@ c-reservations-more = More than { $count }
 c-renew = Reserve last season’s seats
 c-renew-text = Each buyer of the earlier bundle gets a reservation for the same seats, and an e-mail with a link to pay. Do this before the sale opens. If you repeat it, nobody gets a second reservation or e-mail.
 c-renew-from = Earlier bundle
-c-renew-none = There is no earlier bundle. To reserve seats, choose them on the map and continue.
 c-renew-places = { $count ->
     [one] 1 place
    *[other] { $count } places
