@@ -188,10 +188,12 @@ test("a cancellation does not promise to refund disputed or old PayPal payments"
     by_payment: [paid("online", 9000, 3000), paid("paypal", 2000)],
     by_day: [{ key: day }],
     total: { disputed: 3000 },
+    imported: { paid: { amount: 11_700 }, refunded: { amount: 3900 } },
   });
   assert.deepEqual(written(eventRefunds(report("2031-04-01"), NOW)), [
     "c-back-online 6000",
     "c-back-paypal 2000",
+    "c-back-imported 7800",
     "c-back-disputed 3000",
   ]);
   assert.equal(eventRefunds(report("2030-10-13"), NOW)[1].text, "c-back-paypal-old");

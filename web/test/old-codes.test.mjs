@@ -133,7 +133,7 @@ test("online, the node decides about an unlisted code, and its entry can be undo
   assert.deepEqual([writes.at(-1).path, writes.at(-1).ticket], ["undo", ticket]);
 });
 
-test("offline, a season card uses its earliest unused date, and is uploaded there", async (context) => {
+test("offline, a season card takes and uploads its earliest unused date", async (context) => {
   const card = ({ name }) => withCodes("Card", name);
   const { scanner, node, online, asked } = await seriesPhone(context, [-2, -1, 20], card);
   const eventOf = async (direction) =>

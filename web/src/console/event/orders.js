@@ -161,7 +161,9 @@ function OtherDates({ event, query }) {
  * @param {Schema<"Order">} order
  */
 const cellsOf = (event, order) => [
-  html`${receiptOf(order)} ${order.old_order && html`<span class="soft">${order.old_order}</span>`}`,
+  order.old_order
+    ? html`${receiptOf(order)} <span class="soft">${order.old_order}</span>`
+    : receiptOf(order),
   html`
     <a class="row-link" href="/console/e/${event.id}/orders/${order.id}">
       ${order.buyer.name || t("c-no-name")}

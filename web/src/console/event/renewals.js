@@ -56,7 +56,12 @@ function Renew({ event }) {
   return html`
     <div class="stack renewals">
       ${data.length > 0 && html`
-        <${Choices} label=${t("c-renew-source")} options=${sources} value=${source} set=${setSource} />
+        <${Choices}
+          label=${t("c-renew-source")}
+          options=${sources}
+          value=${source}
+          set=${setSource}
+        />
       `}
       ${data.length > 0 && source === "bundle"
         ? html`<${FromBundle} event=${event} bundles=${data} />`

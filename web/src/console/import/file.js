@@ -1,4 +1,4 @@
-// A list that the node reads: sends it whenever a choice changes, and lets staff assign its columns.
+// A list that the node reads: sends it after each choice, and lets staff assign its columns.
 
 import { api } from "../../shared/shop.js";
 import { hasText, t } from "../../shared/texts.js";

@@ -162,7 +162,7 @@ function DryRun({ event, file, query, finish }) {
       refresh();
     }
   };
-  const voiding = data?.missing_count && {
+  const voiding = !!data?.missing_count && {
     name: "void_missing",
     type: "checkbox",
     label: t("c-takeover-void", { count: data.missing_count }),
@@ -180,7 +180,7 @@ function DryRun({ event, file, query, finish }) {
       <${Outcome} result=${data} />
       <${Missing} result=${data} />
       <${Failure} error=${hasChanged && t("c-takeover-changed-meanwhile")} />
-      <${Fields} look="button" submit=${t("c-takeover-send")} fields=${voiding ? [voiding] : []} send=${send} />
+      <${Fields} look="button" submit=${t("c-takeover-send")} fields=${[voiding]} send=${send} />
     `}
   `;
 }
@@ -296,7 +296,9 @@ function MailEverybody({ event }) {
   return html`
     <${Section} title=${t("c-takeover-mail-title")} text=${t("c-takeover-mail-text")}>
       <${Failure} error=${error} retry=${reload} />
-      ${sent && html`<p class="notice good">${t("c-takeover-mailed", { count: sent.recipients })}</p>`}
+      ${sent && html`
+        <p class="notice good">${t("c-takeover-mailed", { count: sent.recipients })}</p>
+      `}
       ${unreachable > 0 && html`<p>${t("c-takeover-unreachable", { count: unreachable })}</p>`}
       ${recipients > 0 && html`
         <div class="actions">
