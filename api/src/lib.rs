@@ -45,3 +45,8 @@ mod route;
 #[cfg(test)]
 #[path = "../../tests/deadline.rs"]
 mod _deadline;
+
+/// The lists of a house that moves in, as the backend gets them.
+pub mod lists {
+    pub use boxoffice_import::{message, sold, subscribers};
+}

@@ -410,6 +410,7 @@ fn paid_order(id: OrderId, user: UserId) -> Order {
         total: ticket.price,
         promo: Some(promo.into()),
         tier_restarts: None,
+        import: None,
         refunded: 0,
         state: OrderState::Confirmed,
         receipt: RECEIPT,
@@ -613,6 +614,7 @@ impl Payments for Fake {
                 self.written(Payment::Pending(HoldView { hold, payment }))
             }
             _ => self.written(Payment::Confirmed(Confirmation {
+                fee: None,
                 hold: hold.hold,
                 tickets: 2,
                 total: hold.total,

@@ -18,7 +18,7 @@ use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, ImportedBuyers, ListedRenewals, MovingIn, OrderImport,
     OrderImportReport, Read, WriteContext, Written,
 };
-use boxoffice_import::subscribers::ListedPlace;
+use boxoffice_api::lists::subscribers::ListedPlace;
 use boxoffice_ledger::accounts::{AccountLedger, IMPORT_BATCH_MAX};
 use boxoffice_ledger::command::{AccountCommand, ImportAction, ImportCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};

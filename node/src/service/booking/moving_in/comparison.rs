@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use boxoffice_api::backend::{MissingTicket, OrderImportReport, People};
-use boxoffice_import::message::{Message, Reason};
-use boxoffice_import::sold::{Note, SoldOrder, SoldTicket};
+use boxoffice_api::lists::message::{Message, Reason};
+use boxoffice_api::lists::sold::{Note, SoldOrder, SoldTicket};
 use boxoffice_ledger::ids::{TicketId, UserId};
 use boxoffice_ledger::model::orders::{
     ImportObstacle, ImportResult, ListedOrder, ListedTicket, Order, order_of,

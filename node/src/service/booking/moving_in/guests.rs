@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use boxoffice_api::backend::{BackendResult, Context, Failure};
-use boxoffice_import::sold::Buyer;
+use boxoffice_api::lists::sold::Buyer;
 use boxoffice_ledger::accounts::{AccountLedger, IMPORT_BATCH_MAX};
 use boxoffice_ledger::command::{AccountCommand, ImportCommand, NewGuest};
 use boxoffice_ledger::ids::{EventId, UserId};

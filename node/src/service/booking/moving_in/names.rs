@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::{BackendResult, Context};
-use boxoffice_import::sold::SoldOrder;
+use boxoffice_api::lists::sold::SoldOrder;
 use boxoffice_ledger::accounts::{AccountLedger, IMPORT_BATCH_MAX};
 use boxoffice_ledger::command::{AccountCommand, ImportCommand};
 use boxoffice_ledger::ids::TicketId;

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use boxoffice_api::backend::{BackendResult, Failure, ListedRenewals, Read, WriteContext};
-use boxoffice_import::message::{Message, Reason};
-use boxoffice_import::subscribers::ListedPlace;
+use boxoffice_api::lists::message::{Message, Reason};
+use boxoffice_api::lists::subscribers::ListedPlace;
 use boxoffice_ledger::ids::{EventId, HoldId, TicketId, UserId};
 use boxoffice_ledger::model::bundles::Renewal;
 use boxoffice_ledger::model::orders::{Receipt, TicketPlace};
