@@ -3,7 +3,7 @@
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, new_email};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::questions::csv;
 use crate::bundles::{Season, dates};
@@ -14,11 +14,6 @@ async fn with_fee(staff: &Client, series: &str) -> String {
     let fee = json!({"fixed": 400, "tax_ppm": 190_000});
     let more = json!({"tax_ppm": 70_000, "booking_fee": fee, "series": series});
     shop::put_on_sale(staff, &Terms { more, ..Terms::free(4).priced(4_400) }).await
-}
-
-fn month_of(order: &Value) -> String {
-    let at: jiff::Timestamp = order["confirmed_at"].as_str().expect("a time").parse().expect("one");
-    at.in_tz("Europe/Berlin").expect("a zone").strftime("%Y-%m").to_string()
 }
 
 #[tokio::test]
@@ -46,7 +41,8 @@ async fn a_fee_is_on_the_receipt_in_the_reports_and_in_the_journal() {
     assert_eq!(rates, [4_000, 400]);
     assert!(csv(&staff, &event, "order").await.contains(",4.00,0.64,19%"));
 
-    let path = format!("/journal?month={}&series=books", month_of(&order));
+    let day = report["by_day"][0]["key"].as_str().expect("the day of the sale");
+    let path = format!("/journal?month={}&series=books", &day[..7]);
     let lines = eventually("the provider's id of the refund", TIMEOUT, async || {
         let lines = staff.get(&path).await.expect(200)["lines"].take();
         lines[1]["provider_id"].is_string().then_some(lines)

@@ -22,7 +22,7 @@ pub(super) struct Comparison {
 impl Comparison {
     /// The paid rows that have a ticket.
     pub fn known(&self) -> impl Iterator<Item = (&SoldOrder, &SoldTicket, &Order, TicketId)> {
-        self.file.iter().flat_map(|sold| {
+        self.file.iter().flat_map(move |sold| {
             sold.paid.iter().filter_map(move |row| {
                 let (order, ticket) = known_ticket(&self.sale, &sold.number, row.position)?;
                 Some((sold, row, order, ticket))
