@@ -1,6 +1,6 @@
 // The types of the API. `npm run types` generates the module "openapi" from docs/openapi.json.
 
-import type { components } from "openapi";
+import type { components, paths } from "openapi";
 
 /** A schema of the API by name, such as `Schema<"Hold">`. */
 export type Schema<Name extends keyof components["schemas"]> = components["schemas"][Name];
@@ -10,6 +10,10 @@ export type FullEvent = Omit<Schema<"Event">, "venue" | "performers"> & {
   venue: Schema<"Venue">;
   performers: Schema<"Performer">[];
 };
+
+/** How the node reads a list of sold tickets. */
+export type OrderFile =
+  paths["/order-list"]["post"]["responses"][200]["content"]["application/json"];
 
 /** One page of a list. */
 export type List<Item> = { data: Item[]; has_more: boolean; next_cursor?: string };

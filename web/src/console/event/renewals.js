@@ -22,7 +22,7 @@ import { itemOf, messagesIn } from "../import/messages.js";
 import { Choices, fieldErrors, Fields, Input, Opens, Problems, reasonOf, Table } from "../parts.js";
 import { localOf, Parser } from "../values.js";
 
-/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { FullEvent, OrderFile, Schema } from "../../types.js" */
 /** @import { Read } from "../data.js" */
 /** @import { Columns, ListFile } from "../import/file.js" */
 /** @typedef {Schema<"Renewals"> | Schema<"ListedRenewals">} Counts */
@@ -130,7 +130,7 @@ function ListPreview({ event, file }) {
   const { data, error, reload, isFresh } = useReading(file, pathWith());
   /**
    * This route names the headings of any list.
-   * @type {Read<Schema<"OrderList">>}
+   * @type {Read<OrderFile>}
    */
   const { data: list } = useReading(file, "/order-list");
   if (done) return html`<${Renewed} ...${done} /><${LeftOutOfList} ...${done} />`;

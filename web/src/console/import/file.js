@@ -7,7 +7,7 @@ import { html, useEffect, useState } from "../../vendor/preact.js";
 import { Drop, Input, Problems, reasonOf } from "../parts.js";
 import { itemOf, messagesIn } from "./messages.js";
 
-/** @import { Schema } from "../../types.js" */
+/** @import { OrderFile, Schema } from "../../types.js" */
 /** @typedef {{name: string, body: Blob, number: number}} ListFile `number` counts the choices */
 /** @typedef {Record<string, number>} Columns by their fields, from 1; 0 is no column */
 /** @typedef {{currentTarget: HTMLInputElement}} Changed */
@@ -113,7 +113,7 @@ export function Refused({ error, retry }) {
 /** The most characters of an example. A code can be long. */
 const EXAMPLE_CHARS_MAX = 24;
 
-/** @param {Schema<"OrderList">["headings"]} headings */
+/** @param {OrderFile["headings"]} headings */
 export const headingOptions = (headings) =>
   headings.map(({ heading, example }, at) => {
     const name = heading || t("c-list-column", { number: at + 1 });

@@ -21,7 +21,7 @@ import {
 } from "./file.js";
 import { itemOf } from "./messages.js";
 
-/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { FullEvent, OrderFile, Schema } from "../../types.js" */
 /** @import { Read } from "../data.js" */
 /** @import { Changed, Columns, ListFile } from "./file.js" */
 /** @typedef {Schema<"OrderImport">} Result */
@@ -69,7 +69,7 @@ function Reading({ event, file, finish }) {
   const [eventColumn, setEventColumn] = useState(/** @type {string | undefined} */ (undefined));
   const [chosen, setChosen] = useState(/** @type {string | undefined} */ (undefined));
   const query = { columns: columnsParameter(columns), event_column: eventColumn };
-  /** @type {Read<Schema<"OrderList">>} */
+  /** @type {Read<OrderFile>} */
   const { data: list, error, isFresh, reload } = useReading(file, withQuery("/order-list", query));
   const failure = html`<${Refused} error=${error} retry=${reload} />`;
   if (!list)
@@ -145,6 +145,7 @@ function Reading({ event, file, finish }) {
 function DryRun({ event, file, query, finish }) {
   const [areas, setAreas] = useState(/** @type {Map<string, string | null>} */ (new Map()));
   const [hasChanged, setChanged] = useState(false);
+  const [isImporting, setImporting] = useState(false);
   const products = areas.size > 0 ? JSON.stringify(Object.fromEntries(areas)) : undefined;
   const pathWith = (/** @type {Query} */ more) =>
     withQuery(`/event/${event.id}/order/import`, { ...query, products, ...more });
@@ -152,6 +153,7 @@ function DryRun({ event, file, query, finish }) {
   const { data, error, isFresh, reload } = useReading(file, query && pathWith({}));
   const send = async (/** @type {Record<string, string>} */ values) => {
     const missing = values.void_missing ? data?.missing_count : undefined;
+    setImporting(true);
     try {
       finish(await sendFile(file, pathWith({ dry_run: "false", void_missing: missing })));
     } catch (failure) {
@@ -159,6 +161,7 @@ function DryRun({ event, file, query, finish }) {
       if (!missing || !isConflict) throw failure;
       (setChanged(true), reload());
     } finally {
+      setImporting(false);
       refresh();
     }
   };
@@ -174,13 +177,14 @@ function DryRun({ event, file, query, finish }) {
     `}
     <${Refused} error=${error} retry=${reload} />
     <p class="soft" role="status">
-      ${isFresh ? !error && t("c-takeover-dry-run") : query && t("c-list-reading")}
+      ${isFresh ? !error && !isImporting && t("c-takeover-dry-run") : query && t("c-list-reading")}
     </p>
     ${data && isFresh && !error && html`
       <${Outcome} result=${data} />
       <${Missing} result=${data} />
       <${Failure} error=${hasChanged && t("c-takeover-changed-meanwhile")} />
       <${Fields} look="button" submit=${t("c-takeover-send")} fields=${[voiding]} send=${send} />
+      <p class="soft" role="status">${isImporting && t("c-takeover-importing")}</p>
     `}
   `;
 }

@@ -70,6 +70,7 @@ c-takeover-void = Stornieren, was in der Datei fehlt ({ $count })
 c-takeover-void-text = Nur wenn die Datei alle Bestellungen dieser Veranstaltung enthält. Die Plätze gehen in den Verkauf. Niemand bekommt Geld oder eine E-Mail.
 c-takeover-changed-meanwhile = Die Tickets haben sich seit dem Probelauf geändert. Prüfe die neuen Zahlen und importiere noch einmal.
 c-takeover-send = Importieren
+c-takeover-importing = Der Import läuft … Falls er abbricht, importiere die Datei noch einmal. Nichts wird verdoppelt.
 c-takeover-done = Die Datei ist importiert.
 c-takeover-mail-title = Neue Tickets per E-Mail
 c-takeover-mail-text = Das ist freiwillig, denn die alten Codes gelten. Erledige es nach dem letzten Import.

@@ -70,6 +70,7 @@ c-takeover-void = Void what the file lacks ({ $count })
 c-takeover-void-text = Only if the file has all orders of this event. The places go on sale. Nobody gets money or an e-mail.
 c-takeover-changed-meanwhile = The event’s tickets have changed since the dry run. Check the new numbers, and import again.
 c-takeover-send = Import
+c-takeover-importing = Importing … If this is interrupted, import the file again. Nothing is doubled.
 c-takeover-done = The file is imported.
 c-takeover-mail-title = New tickets by e-mail
 c-takeover-mail-text = This is optional, because the old codes admit. Do it after the last import.
