@@ -63,16 +63,18 @@ const HALL = [
   inHall("ADA01", 1, 1, { name: "Ada <b>Lovelace</b>" }),
   inHall("ADA01", 2, 2),
   inHall("MOVED", 1, 3),
+  inHall("MOVED", 2, 7),
   inHall("GONE1", 1, 4),
   inHall("LEFT1", 1, 5),
   inHall("WAITS", 1, 6, { status: "pending" }),
   inHall("WRONG", 1, 99),
 ];
 
-/** One order has moved, one is cancelled, one is left out, one is now paid, and one is new. */
+/** One ticket has moved, two are cancelled, one is left out, one is now paid, and one is new. */
 const HALL_LATER = [
   ...HALL.slice(0, 2),
   inHall("MOVED", 1, 10),
+  inHall("MOVED", 2, 7, { status: "canceled" }),
   inHall("GONE1", 1, 4, { status: "canceled" }),
   inHall("WAITS", 1, 6),
   inHall("LATE1", 1, 4),
@@ -113,7 +115,7 @@ async function confirmImport(page) {
 
 async function importHall(page, event) {
   await chooseExport(page, event, [...HALL, CLUB[0]]);
-  await figure(page, "New tickets", "5");
+  await figure(page, "New tickets", "6");
   await figure(page, "Reserved", "1");
   await see(page, "order WRONG");
   await check(page);
@@ -122,7 +124,7 @@ async function importHall(page, event) {
   await see(page, "choose the column for: Price paid");
   await check(page);
   await fill(page, { "columns/price": { label: "Price (39.00)" } });
-  await figure(page, "New tickets", "5");
+  await figure(page, "New tickets", "6");
   assert.equal((await read(`/event/${event.id}/sale`)).sold, 0, "a dry run imports nothing");
   await confirmImport(page);
 }
@@ -149,14 +151,14 @@ async function importHallAgain(page, event) {
   await chooseExport(page, event, [...HALL_LATER, CLUB[0]]);
   await figure(page, "New tickets", "2");
   await figure(page, "Changed", "1");
-  await figure(page, "Voided", "1");
+  await figure(page, "Voided", "2");
   await see(page, "Order LEFT1, position 1");
   const voiding = page.getByLabel("Void what the file lacks (1)");
   assert.equal(await voiding.isChecked(), false);
   await voiding.check();
   await check(page);
   await confirmImport(page);
-  await figure(page, "Voided", "2");
+  await figure(page, "Voided", "3");
 
   assert.deepEqual(await mailsTo("ada01@example.com"), [], "an import sends no e-mail");
   await press(page, "Mail everybody their tickets");
@@ -167,7 +169,7 @@ async function importHallAgain(page, event) {
   await check(page);
 }
 
-/** A buyer opens the mailed tickets, and staff refund another order. */
+/** A buyer opens the mailed tickets, and staff move and refund another order. */
 async function serveBuyers(page, phone, event) {
   await phone.goto(await mailedLink("ada01@example.com", "guest"));
   await press(phone, "Show my tickets");
@@ -189,10 +191,26 @@ async function serveBuyers(page, phone, event) {
   await see(page, "Change seats");
   assert.doesNotMatch(await page.innerText("main"), /tax|Exchange/);
   await check(page);
+  const orderPage = page.url();
+  await press(page, "Change seats");
+  await see(page, "Refund them, and sell new ones.");
+  await press(page, "Choose seats");
+  await press(page, "Select the best seats");
+  await press(page, "Change seat");
+  await see(page, "Tickets changed");
+  await page.goto(orderPage);
   await press(page, "Refund all tickets");
   await see(page, "pay it in the old system");
   await press(page, "Refund €39.00");
   await see(page, "Refunded in the old system");
+  await see(page, "No longer valid");
+
+  await tab(page, "Orders");
+  await see(page, "Import sold tickets");
+  await page.locator("tbody tr", { hasText: "MOVED" }).waitFor();
+  await check(page);
+  await page.locator("tbody tr", { hasText: "MOVED" }).getByRole("link").click();
+  await see(page, "Voided by an import");
   await check(page);
 }
 

@@ -209,6 +209,7 @@ function Choice({ sale, held, moved, exchange }) {
   const [best, setBest] = useState(0);
   const [blocks, setBlocks] = useState(false);
   const subscribed = exchange.begun?.order.bundle;
+  const isImported = exchange.begun?.order.in_person === "imported";
   const areas = [...selection.areas].map(([area, quantity]) => ({ area, quantity }));
   const picked = areas.reduce((sum, { quantity }) => sum + quantity, selection.chosen.size);
   const old = sale.exchange;
@@ -227,6 +228,7 @@ function Choice({ sale, held, moved, exchange }) {
   const hold = async () => {
     if (picked + best === 0) throw new Error(t("c-choose-first"));
     if (subscribed) throw new Error(t("c-move-subscriber"));
+    if (isImported) throw new Error(t("c-no-exchange-imported"));
     if (exchange.begun && !exchange.refund) throw new Error(t("c-exchange-impossible"));
     if (exchange.begun?.holders?.[1]) throw new Error(t("c-exchange-holders"));
     if (old?.keepsSeat(selection)) throw new Error(t("exchange-keeps-seat"));
@@ -280,7 +282,9 @@ function Choice({ sale, held, moved, exchange }) {
     <${Action} look="button" run=${isMove ? move : hold}>
       ${t(isMove ? moveText : "c-continue", { count: picked || best })}
     <//>
-    ${!isMove && !subscribed && html`<${CodeEntry} code=${code} event=${event} />`}
+    ${!isMove && !subscribed && !isImported && html`
+      <${CodeEntry} code=${code} event=${event} />
+    `}
     ${picked > 0 && html`
       <p>
         <button type="button" class="link" onClick=${() => selection.clear()}>

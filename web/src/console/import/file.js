@@ -151,7 +151,7 @@ export function AssignColumns({ fields, options, columns, unset, isNeeded, set, 
   return html`
     <details class="fold" open=${wasNeeded}>
       <summary><b>${t("c-list-assign")}</b></summary>
-      <div class="fields">${fields.map(select)}${children}</div>
+      <div class="fields assigned">${fields.map(select)}${children}</div>
     </details>
   `;
 }

@@ -222,7 +222,7 @@ function Products({ event, products, areas, set }) {
   };
   return html`
     <h3>${t("c-takeover-products")}</h3>
-    <div class="fields">${products.map(select)}</div>
+    <div class="fields assigned">${products.map(select)}</div>
   `;
 }
 
