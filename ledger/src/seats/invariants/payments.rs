@@ -208,7 +208,7 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
     Ok(())
 }
 
-/// Each ticket has earned the fee that its net amount allows, and tax is rounded once for each rate.
+/// Each ticket has earned the fee that its net amount allows. Tax is rounded once for each rate.
 fn check_fee_and_tax(order: &Order) -> Check {
     must!(order.fee.is_none() || order.is_sold_here(), "it has a fee, but was sold elsewhere");
     for (ticket, takings) in order.tickets.iter().zip(order.takings_by_ticket()) {
