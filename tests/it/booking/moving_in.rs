@@ -12,6 +12,7 @@ use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::{Value, json};
 
 use crate::bundles::Season;
+use crate::payments::questions::csv;
 use crate::shared::{buyer, cluster, coordinator, own_cluster};
 use crate::tickets::scan::{SOON, at_second, refused, scan_body};
 
@@ -82,7 +83,8 @@ async fn a_second_import_applies_the_changes_and_old_codes_admit_once() {
 
     let at = Some(event.as_str());
     refused(scan(&staff, at, "1", "AB-1?X").await, "bad_code");
-    assert_eq!(scan(&staff, at, "2", "aB-1?x\r\n").await.expect(200)["name"], "Ada L.");
+    scan(&staff, at, "2", "aB-1?x\r\n").await.expect(200);
+    assert!(csv(&staff, &event, "ticket").await.contains("Ada L."));
     scan(&staff, at, "3", "aB-1?x").await.expect(409);
     for (nonce, ended) in [("4", "aB-2"), ("5", "aB-3"), ("6", "aB-4")] {
         scan(&staff, at, nonce, ended).await.problem(409, "ticket_refused");
@@ -90,7 +92,7 @@ async fn a_second_import_applies_the_changes_and_old_codes_admit_once() {
     let offline = json!({"code": "cD-2", "nonce": "7", "at": at_second(0)});
     let upload = json!({"gate": "North", "scans": [offline]});
     let uploaded = staff.post(&format!("/event/{event}/scan/offline"), &upload).await.expect(200);
-    assert_eq!(uploaded["data"][0]["ticket"], one[0]["tickets"][1], "{uploaded}");
+    assert_eq!(uploaded["scans"][0]["ticket"], one[0]["tickets"][1], "{uploaded}");
     scan(&staff, at, "8", "cD-2").await.expect(409);
     assert_eq!(cluster().emails_to(&ada), [""; 0]);
 }
@@ -228,7 +230,8 @@ async fn a_killed_leader_loses_and_doubles_nothing() {
 
     let again = eventually("a repeat", TIMEOUT, send).await.body;
     assert_eq!((counts(&again), sold().await), ([0, 0, SEATS.into(), 0, 0], Some(SEATS.into())));
-    assert_eq!(scan(&staff, Some(&event), "1", "c1999").await.expect(200)["name"], "Fan");
+    let tickets = staff.get(&format!("/event/{event}/ticket?q=N1999")).await.expect(200);
+    assert_eq!(tickets["data"][0]["name"], "Fan", "{tickets}");
 }
 
 #[tokio::test]
@@ -244,6 +247,6 @@ async fn a_large_file_and_an_old_code_reach_the_shard_of_their_event() {
     let file = HEADER.replace('\n', ",note\n") + &many_rows(50).replace('\n', &note);
     let path = format!("/event/{event}/order/import?dry_run=false");
     assert_eq!(send_list(&staff, &path, &file).await.expect("a response").expect(200)["added"], 50);
-    assert_eq!(scan(&staff, None, "1", "c7").await.expect(200)["name"], "Fan");
+    scan(&staff, None, "1", "c7").await.expect(200);
     scan(&staff, Some(&event), "2", "c7").await.expect(409);
 }

@@ -28,13 +28,13 @@ async fn a_fee_is_on_the_receipt_in_the_reports_and_in_the_journal() {
     let taxes = [0, 1].map(|at| &order["taxes"][at]["tax"]["amount"]);
     assert_eq!((taxes, &order["tax"]["amount"]), ([&json!(523), &json!(128)], &json!(651)));
     let receipt = cluster().email_with(&address, "includes a fee of").await.expect("a receipt");
-    assert!(receipt.contains("5.23 tax at 7%") && receipt.contains("1.28 tax at 19%"), "{receipt}");
+    assert!(receipt.contains("8.00 EUR, 5.23 EUR tax at 7%, 1.28 EUR tax at 19%."), "{receipt}");
 
     shop::change(&staff, &event, &json!({"booking_fee": null})).await.expect(200);
     let refund = json!({"tickets": [order["tickets"][0]]});
     staff.post(&format!("/order/{}/refund", id(&order)), &refund).await.expect(201);
     let mail = cluster().email_with(&address, "including a fee of").await.expect("a refund");
-    assert!(mail.contains("0.64 tax at 19%"), "{mail}");
+    assert!(mail.contains("0.64 EUR tax at 19%"), "{mail}");
     let report = staff.get(&format!("/event/{event}/report")).await.expect(200);
     assert_eq!([&report["total"]["net"], &report["total"]["booking_fee"]], [4_400, 400]);
     let rates = [0, 1].map(|at| &report["by_tax_rate"][at]["takings"]["net"]);

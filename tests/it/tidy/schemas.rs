@@ -3,11 +3,12 @@
 use super::source::{files, none, production_code};
 
 /// One row for each other list: its file in `api/src`, and why it has no enum.
-const EXCEPTIONS: [(&str, &str); 6] = [
+const EXCEPTIONS: [(&str, &str); 7] = [
     ("backend/cluster/cluster_status.rs", "it repeats the roles that other nodes report"),
     ("backend/cluster/members.rs", "the enum of roles is in raft, which api must not use"),
     ("route/changes/webhooks.rs", "the kinds of change, and a wildcard"),
     ("route/media.rs", "widths are numbers"),
+    ("route/payments/journal.rs", "the tenders that move money, `online` and `by_hand`"),
     ("route/payments/report.rs", "the tenders, and `online` for an order without one"),
     ("route/site.rs", "it comes from the table of error codes"),
 ];

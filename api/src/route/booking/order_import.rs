@@ -113,11 +113,11 @@ impl FileQuery {
     }
 }
 
-async fn preview(Query(query): Query<FileQuery>, body: ListFile) -> JsonResult<OrderListOut> {
+async fn preview(Query(query): Query<FileQuery>, body: ListFile) -> JsonResult<SoldListOut> {
     let choices = query.choices(None)?;
     let list = body.parse(move |file| Ok(sold::read(file, choices)?.preview())).await?;
     let headings = list.headings.into_iter();
-    Ok(JsonResponse::new(OrderListOut {
+    Ok(JsonResponse::new(SoldListOut {
         object: "order_list",
         rows: list.rows,
         headings: headings.map(|(heading, example)| HeadingOut { heading, example }).collect(),
@@ -140,6 +140,8 @@ async fn import(
 ) -> JsonResult<OrderImportOut> {
     let choices = file.choices(query.products.as_deref())?;
     let is_dry_run = query.dry_run != Some(false);
+    // The upload may have used up the time of the request.
+    let cx = cx.renewed();
     let event = app.backend.event(cx, Some(caller), id).await?.value.event;
     let layout = app.price_lists.layout(&*app.backend, cx, event.plan).await?;
     let (currency, target) = (event.terms.currency, Arc::clone(&event));
@@ -209,7 +211,7 @@ async fn record_paid(
 
 /// How a file of sold tickets is read.
 #[derive(Serialize, JsonSchema)]
-struct OrderListOut {
+struct SoldListOut {
     #[schemars(extend("const" = "order_list"))]
     object: &'static str,
     /// The number of rows below the header.

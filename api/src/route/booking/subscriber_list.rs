@@ -64,6 +64,7 @@ async fn renew(
         check.add_problem("?expires_at", "missing", "is required with dry_run=false");
     }
     check.done()?;
+    let cx = cx.renewed();
     let plan = app.backend.event(cx, Some(caller), id).await?.value.event.plan;
     let layout = app.price_lists.layout(&*app.backend, cx, plan).await?;
     let read =

@@ -12,7 +12,6 @@ use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
 
 use super::{Order, Takings, TaxRate, signed};
-use crate::command::SaleTerms;
 use crate::limits::PRICE_MAX;
 use crate::model::invalid_field::InvalidField;
 use crate::model::promos::BPS_MAX;
@@ -115,9 +114,12 @@ impl BookingFee {
 
 impl OrderFee {
     /// The fee of a new order with this total. A free order has none.
-    pub(crate) fn of_sale(terms: &SaleTerms, total: u64) -> Option<Arc<Self>> {
-        let fee = terms.booking_fee.filter(|_| total > 0)?;
-        Some(Arc::new(Self { terms: fee, is_of_bundle: terms.bundle.is_some() }))
+    pub(crate) fn of_sale(
+        fee: Option<BookingFee>,
+        is_of_bundle: bool,
+        total: u64,
+    ) -> Option<Arc<Self>> {
+        fee.filter(|_| total > 0).map(|terms| Arc::new(Self { terms, is_of_bundle }))
     }
 
     /// The fee that the house earns of a ticket with this price and net amount.

@@ -376,7 +376,8 @@ impl Transaction<'_> {
         });
         let receipt = self.next_receipt();
         let tax = self.sale.terms.tax;
-        let fee = OrderFee::of_sale(&self.sale.terms, total);
+        let fee =
+            OrderFee::of_sale(self.sale.terms.booking_fee, self.sale.bundle().is_some(), total);
         let confirm = |order: &mut Order| {
             order.state = OrderState::Confirmed;
             order.receipt = receipt;

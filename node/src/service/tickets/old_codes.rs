@@ -14,7 +14,7 @@ use futures::future::join_all;
 use super::gates::{DoorEvent, in_a_hurry};
 use super::scan::GateScan;
 use crate::service::Service;
-use crate::service::base::context::linearizable;
+use crate::service::base::context::{linearizable, with_half_the_time};
 use crate::service::base::replies::OldClaim;
 
 const BAD_CODE: Failure = Failure::NotAdmitted(ScanReason::BadCode);
@@ -32,7 +32,7 @@ impl Service {
         if let Some(claim) = self.old_claim_at(cx, &input.shown, door.view.event.id).await? {
             return self.scan_claim(cx, GateScan::online(&door, input, claim), claim).await;
         }
-        let (elsewhere, _) = self.old_claims(cx, &input.shown).await;
+        let (elsewhere, _) = self.old_claims(in_a_hurry(cx), &input.shown).await;
         Err(elsewhere.first().map_or(BAD_CODE, |old| self.wrong_event(&door, old.claim.event)))
     }
 
@@ -56,7 +56,7 @@ impl Service {
         caller: Caller,
         input: &ScanInput,
     ) -> BackendResult<Written<ScanView>> {
-        let (found, mut refusal) = self.old_claims(cx, &input.shown).await;
+        let (found, mut refusal) = self.old_claims(with_half_the_time(cx), &input.shown).await;
         let now = self.clock();
         let mut dates = Vec::new();
         for old in found {
@@ -98,7 +98,7 @@ impl Service {
         shown: &ScanMethod,
     ) -> (Vec<OldClaim>, Option<Failure>) {
         let Some(codes) = self.readings(shown) else { return (Vec::new(), None) };
-        let ask = |group| self.ask(in_a_hurry(cx), group).old_claims(codes.clone(), None);
+        let ask = |group| self.ask(cx, group).old_claims(codes.clone(), None);
         let (mut found, mut failure) = (Vec::new(), None);
         for reply in join_all(self.counts.event_groups().map(ask)).await {
             match reply {
