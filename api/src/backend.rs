@@ -28,6 +28,7 @@ pub use accounts::staff::*;
 pub use archive::*;
 pub use backup::*;
 pub use booking::hold::*;
+pub use booking::moving_in::*;
 pub use booking::prices::*;
 pub use booking::promos::*;
 pub use booking::sale::*;
@@ -48,6 +49,7 @@ pub use cluster::members::*;
 pub use cluster::metrics::*;
 pub use cluster::status::*;
 pub use media::*;
+pub use payments::house_export::*;
 pub use payments::orders::*;
 pub use payments::pay::*;
 pub use payments::printed_number::*;
@@ -71,11 +73,13 @@ pub trait Backend:
     + Catalog
     + Booking
     + BoxOffice
+    + MovingIn
     + Bundles
     + Orders
     + Questions
     + Refunds
     + Records
+    + HouseExport
     + Tickets
     + SeatChanges
     + Transfers

@@ -74,7 +74,13 @@ fn collect() -> Routes {
             payments::records::routes,
             tickets::records::routes,
             payments::report::routes,
+            payments::house_export::routes,
         ],
+    );
+    routes.tag(
+        "Moving in",
+        "Imports of the tickets and subscribers of another system.",
+        &[booking::order_import::routes, booking::subscriber_list::routes],
     );
     routes.tag(
         "Queues",

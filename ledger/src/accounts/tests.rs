@@ -8,6 +8,7 @@ mod forgetting;
 mod guests;
 mod identity;
 mod joining;
+mod moving_in;
 mod notices;
 mod questions;
 mod rare;
@@ -82,6 +83,7 @@ fn order(user: u64, id: u64, revision: u64) -> Delivery {
         bundle: None,
         new_refund: None,
         is_quiet: None,
+        fee: None,
     })
 }
 

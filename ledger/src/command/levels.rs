@@ -8,13 +8,14 @@ use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
     ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, IncidentKind, KeyCommand,
     OrderRecord, PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction,
-    SeatCommand, SessionCommand,
+    Scope, SeatCommand, SessionCommand,
 };
 use crate::feature_level::FeatureLevel;
 use crate::limits::BLOCK_SEATS_MAX;
 use crate::model::backup::BackupCommand;
 use crate::model::bundles::BundleTerms;
 use crate::model::members::MemberCommand;
+use crate::model::orders::Tender;
 use crate::model::promos::PromoAction;
 use crate::model::questions::Question;
 use crate::model::queue::QueueAction;
@@ -51,8 +52,14 @@ levels!(SeatCommand {
     3: Import;
 } else {
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
+    Self::Confirm { tender: Some(Tender::Imported), .. } => FeatureLevel::THIRD,
     Self::SetTerms { terms, .. } if terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
     Self::CreateEvent { terms, .. } if terms.bundle.as_deref().is_some_and(is_large) => {
+        FeatureLevel::THIRD
+    }
+    Self::CreateEvent { terms, .. } | Self::SetTerms { terms, .. }
+        if terms.booking_fee.is_some() =>
+    {
         FeatureLevel::THIRD
     }
     Self::SetSale { action, .. } => action.feature_level(),
@@ -75,6 +82,7 @@ levels!(AccountCommand {
     Self::Deliver { records, .. } => {
         records.iter().map(Delivery::feature_level).fold(FeatureLevel::SECOND, FeatureLevel::max)
     }
+    Self::SetAnswers { set, .. } if set.imported.is_some() => FeatureLevel::THIRD,
     Self::Session { command, .. } => command.feature_level(),
     Self::Password { command, .. } => command.feature_level(),
     Self::Email { command, .. } => command.feature_level(),
@@ -95,6 +103,7 @@ levels!(CatalogCommand {
     }
     Self::PutEvent { event, .. } if event.bundle().is_some_and(is_large) => FeatureLevel::THIRD,
     Self::PutEvent { event, .. } if event.terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
+    Self::PutEvent { event, .. } if event.terms.booking_fee.is_some() => FeatureLevel::THIRD,
     Self::Exported { event: None, .. } => FeatureLevel::THIRD,
     Self::Webhook(command) => command.feature_level(),
     Self::Member(command) => command.feature_level(),
@@ -112,6 +121,7 @@ levels!(PaymentCommand {
         FeatureLevel::THIRD
     }
     Self::SellInPerson { expect_total: Some(_), .. } => FeatureLevel::THIRD,
+    Self::SellInPerson { sale, .. } if sale.tender == Tender::Imported => FeatureLevel::THIRD,
 });
 levels!(BlockAction { 2: Block Unblock Kill; });
 levels!(ReservationAction { 2: Create Release; 3: Extend; });
@@ -153,7 +163,9 @@ levels!(GuestCommand {
         session.iter().map(SessionCommand::feature_level).fold(FeatureLevel::SECOND, Ord::max)
     }
 });
-levels!(KeyCommand { 1: Revoke; 2: Create; });
+levels!(KeyCommand { 1: Revoke; 2: Create; } else {
+    Self::Create { scopes, .. } if scopes.contains(Scope::Read) => FeatureLevel::THIRD,
+});
 levels!(ClusterCommand { 2: Claim EndClaim; });
 levels!(ErasureCommand { 2: Close ForgetAddress Reopen Decide Finish; });
 levels!(AccessCommand { 1: EnrolTotp UseTotp RemoveTotp Suspend; });
@@ -174,7 +186,9 @@ levels!(Delivery {
     {
         FeatureLevel::THIRD
     }
-    Self::Order(OrderRecord { new_refund: Some(_), .. } | OrderRecord { is_quiet: Some(_), .. }) => FeatureLevel::THIRD,
+    Self::Order(OrderRecord { new_refund: Some(_), .. }) => FeatureLevel::THIRD,
+    Self::Order(OrderRecord { is_quiet: Some(_), .. }) => FeatureLevel::THIRD,
+    Self::Order(OrderRecord { fee: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Incident { incident, .. } => incident.kind.feature_level(),
 });
 levels!(IncidentKind { 2: RefundFailed Dispute ExchangeRefused; });

@@ -10,11 +10,13 @@
 //! event's file), `copied` (the blocked seats of a copy), `lent` (a date's free places that are
 //! kept for bundles), `shares 2` (what a bundle would return if that date were cancelled),
 //! `typenames o1` (the types that its tickets show).
+//!
+//! The lines about imports are in `imports.rs`, and those about the booking fee in `fees.rs`.
 
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::model::gates::{GateAccess, SeriesGrant};
-use boxoffice_ledger::model::orders::{InPerson, Movement, Takings};
+use boxoffice_ledger::model::orders::{InPerson, Movement, ShareTotals, Takings};
 use boxoffice_ledger::model::ticket_types::{TYPES_MAX, TypeNumber};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
@@ -23,9 +25,9 @@ use crate::dates::{event_of, number_of};
 use crate::script::{
     Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id,
 };
-use crate::{money, render, terms};
+use crate::{fees, imports, money, render, terms};
 
-/// One of the commands above, or else one about money.
+/// One of the commands above, or else one about imports or money.
 pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
     let names = &words.plain[1..];
     let event = words.event();
@@ -95,6 +97,7 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
                 action: TicketAction::UndoScan { ticket, gate, by },
             }
         }
+        "import" | "importpaid" | "scanold" => imports::command(sale, words, request),
         other => SeatCommand::Payment(money::command(sale, other, names, words, request)),
     }
 }
@@ -157,7 +160,9 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
         ),
         "shares" => {
             let date = event_of(name.parse().unwrap());
-            vec![format!("{:?}", sale.quote_shares(date, 0, ledger.now().clock))]
+            let ShareTotals { online, in_person, by_hand, .. } =
+                sale.quote_shares(date, 0, ledger.now().clock);
+            vec![format!("online={online} in_person={in_person} by_hand={by_hand}")]
         }
         "revenue" => vec![sale.revenue().to_string()],
         "quotes" => {
@@ -173,7 +178,7 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             records.map(|one| one.type_name(sale.terms()).unwrap_or("full").into()).collect()
         }
         "takings" => vec![takings(order().takings())],
-        "movements" => order().movements().map(movement).collect(),
+        "movements" => order().movements().map(|one| movement(&one)).collect(),
         "days" => sale
             .report(|at| at.since(moment("0s")).0 / 1_000_000)
             .by_day
@@ -191,18 +196,18 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             let terms = sale.queue().unwrap().terms();
             vec![format!("active={} rate={}", terms.active_max, terms.rate_max)]
         }
-        _ => return None,
+        _ => return fees::ask(ledger, words).or_else(|| imports::ask(ledger, words)),
     };
     Some(if parts.is_empty() { "nothing".into() } else { parts.join("; ") })
 }
 
-fn movement(movement: Movement) -> String {
+fn movement(movement: &Movement) -> String {
     let by = movement.by.map_or_else(String::new, |by| format!(" by {}", render::user_name(by)));
     format!("#{}{by} net={} tax={}", movement.ordinal, movement.takings.net(), movement.takings.tax)
 }
 
 /// The sums that are not zero.
-fn takings(sums: Takings) -> String {
+pub fn takings(sums: Takings) -> String {
     let Takings {
         tickets,
         refunded_tickets,
@@ -212,6 +217,7 @@ fn takings(sums: Takings) -> String {
         charged_back,
         disputed,
         tax,
+        ..
     } = sums;
     let all = [
         ("tickets", tickets),

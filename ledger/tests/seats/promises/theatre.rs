@@ -234,6 +234,8 @@ fn needs_raise(line: &str) -> bool {
         "bundle",
         "expire",
         "repeat",
+        "import",
+        "fee=",
     ];
     words.iter().any(|word| line.contains(word))
         || (line.contains("reservation=") && !line.contains("office="))

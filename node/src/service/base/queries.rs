@@ -17,7 +17,9 @@ use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::merkle::Tree;
-use boxoffice_ledger::model::orders::{DateRefunds, Exchange, Order, Receipt, ShareTotals};
+use boxoffice_ledger::model::orders::{
+    CodeHash, DateRefunds, Exchange, Order, Receipt, ShareTotals,
+};
 use boxoffice_ledger::model::questions::{AnswerSet, AnswersKey};
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
@@ -31,10 +33,10 @@ use minicbor::bytes::ByteVec;
 use super::ask::Ask;
 use super::replies::{
     AccountState, Activity, AddressChange, AddressOwner, ArchiveCounts, Contact, CurrentTerms,
-    EndedHolds, Figures, FoundOrder, Grants, GroupMembers, GroupTakings, JournalRange, KeptList,
-    LoanCounts, MapState, OrderBatch, PendingRefund, SaleFacts, SnapshotHead, StepOutcome,
-    TicketEpoch, TokenState, TypedTicket, WaitlistEntry, WireEntry, WireEntryId, WireHeaders,
-    WirePlace, WireResponse,
+    CustomerEntry, EndedHolds, Figures, FoundOrder, Grants, GroupMembers, GroupTakings,
+    JournalRange, KeptList, LoanCounts, MapState, OldClaim, OrderBatch, PendingRefund, SaleFacts,
+    SnapshotHead, StepOutcome, TicketEpoch, TokenState, TypedTicket, WaitlistEntry, WireEntry,
+    WireEntryId, WireHeaders, WirePlace, WireResponse,
 };
 use super::wire;
 use super::wire::Streamed;
@@ -167,6 +169,8 @@ queries! {
     /// The names and addresses of those of these accounts that exist.
     25 fn people(users: Vec<UserId>) -> Read<Vec<Contact>>;
     26 fn staff() -> Read<Vec<Account>>;
+    /// The next customers and guests of the group, by id.
+    220 fn customer_entries(after: Option<UserId>, limit: usize) -> Read<Vec<CustomerEntry>>;
     /// The newest guests who have bought with an address.
     27 fn guests_at(email: String, limit: usize) -> Read<Vec<Account>>;
     /// All guests with an address, also those who bought nothing.
@@ -218,6 +222,9 @@ queries! {
     44 fn hold(event: EventId, hold: HoldId) -> Read<Option<HoldInfo>>;
     /// A ticket of an event in memory, with its type. A quorum confirms that there is none.
     45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<TypedTicket>>;
+    /// The tickets that have one of these old codes, at one event or at all in memory. At one that
+    /// has old codes, a quorum confirms that there is none. It needs feature level 3.
+    200 fn old_claims(codes: Vec<CodeHash>, event: Option<EventId>) -> Read<Vec<OldClaim>>;
     /// The gates of an event in memory. Fails if it is archived or unknown.
     46 fn gates(event: EventId) -> Read<Vec<Gate>>;
     /// The gates that tickets in these sections name.
@@ -306,6 +313,9 @@ queries! {
     118 fn subscriptions(event: EventId, from: Option<EventId>) -> Read<Vec<Subscription>>;
     /// What a bundle would refund if this date were cancelled.
     120 fn quote_shares(bundle: EventId, date: EventId) -> Read<ShareTotals>;
+    /// Each ticket of a bundle, in memory or archived, with this date's part of its price, and what
+    /// refunds have left of that part, in minor units.
+    221 fn parts_of_date(bundle: EventId, date: EventId) -> Read<Vec<(TicketId, u64, u64)>>;
     /// How far a bundle has refunded a cancelled date.
     196 fn date_refunds(bundle: EventId, date: EventId) -> Read<DateRefunds>;
     /// What a seat of each level costs without an early discount or a surcharge, in minor units.

@@ -7,13 +7,14 @@ use boxoffice_ledger::command::{SaleSummary, SaleTerms};
 use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
+use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::orders::{Order, Takings, TaxRate, Tender};
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::TierOutlook;
 use boxoffice_ledger::model::questions::AnswersKey;
 use boxoffice_ledger::model::queue::QueueTerms;
 use boxoffice_ledger::model::ticket_types::TicketType;
-use boxoffice_ledger::model::tickets::TicketRecord;
+use boxoffice_ledger::model::tickets::{Claim, TicketRecord};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::{Counts, Loan, WaitlistView};
 use boxoffice_ledger::states::SaleState;
@@ -198,6 +199,24 @@ pub struct Contact {
     pub name: String,
     #[n(2)]
     pub email: String,
+    #[n(3)]
+    pub language: Option<Language>,
+}
+
+/// What an export has of an account.
+#[derive(Encode, Decode)]
+pub struct CustomerEntry {
+    #[n(0)]
+    pub contact: Contact,
+    #[n(1)]
+    pub is_guest: bool,
+    #[n(2)]
+    pub is_confirmed: bool,
+    #[n(3)]
+    pub opened_at: Timestamp,
+    /// The account that a guest has joined.
+    #[n(4)]
+    pub joined: Option<UserId>,
 }
 
 /// What the catalog's side needs to know of a sale.
@@ -418,4 +437,14 @@ pub enum StepOutcome {
     Waits,
     #[n(2)]
     NoResponse,
+}
+
+/// A ticket that has a code of another system.
+#[derive(Clone, Copy, Debug, Encode, Decode)]
+pub struct OldClaim {
+    #[n(0)]
+    pub claim: Claim,
+    /// Whether it has admitted.
+    #[n(1)]
+    pub is_used: bool,
 }
