@@ -140,7 +140,7 @@ scenario(
     const oldCode = await scan(page);
     await press(page, "Exchange");
     await page.locator("dialog [type=checkbox]").nth(1).uncheck();
-    await sees(page, "has a fee of €2");
+    await sees(page, "has a deduction of €2");
     await press(page, "Choose a date");
     await page.tap(`.event-dates a[href*="${second.id}"]`);
     await sees(page, "You are exchanging your ticket");

@@ -144,10 +144,10 @@ test("buyers see the refund terms", () => {
   const terms = { who: "buyer", until: "2031-05-01T19:30:00Z", keep_bps: 0, keep_fixed: nothing };
   const text = (changes, now = 0) => refundText({ ...terms, ...changes }, "Europe/Berlin", now);
   assert.equal(text({}), "Full refund until Thu 1 May 2031, 21:30 CEST.");
-  assert.match(text({ keep_bps: 1250 }), /We keep 12.5% of the price\.$/);
+  assert.match(text({ keep_bps: 1250 }), /with a deduction of 12.5% of the price\.$/);
   assert.match(
     text({ keep_bps: 1000, keep_fixed: { ...nothing, amount: 200 } }),
-    /We keep 10% of the price and €2 per ticket\.$/,
+    /with a deduction of 10% of the price and €2 per ticket\.$/,
   );
   assert.match(text({}, Date.parse(terms.until)), /^It is too late for refunds/);
   assert.match(text({ who: "staff" }), /^Ask the organiser .* you get your money back\.$/);

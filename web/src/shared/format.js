@@ -371,11 +371,11 @@ export function refundText(
 ) {
   if (who !== "buyer") return t(`refunds-${who}`);
   if (until && Date.parse(until) <= now) return t("refunds-over");
-  const fees = [
+  const deductions = [
     share > 0 && t("refunds-share", { percent: share / 100 }),
     fixed.amount > 0 && t("refunds-fixed", { amount: money(fixed) }),
   ];
-  const kept = listOf(fees.filter((fee) => fee !== false));
+  const kept = listOf(deductions.filter((one) => one !== false));
   const relative = t("refunds-before", { hours: hours ?? 0 });
   return t(kept ? "refunds-part" : "refunds-full", {
     until: until ? shortDeadline(until, zone, now) : relative,
@@ -462,12 +462,12 @@ export const exchangeRefusalText = (reason) =>
  */
 export function exchangeText({ exchange, sale, time_zone: zone }, now) {
   if (!exchange || Date.parse(exchange.until ?? "") <= now) return "";
-  const { until, keep_fixed: fee } = exchange;
+  const { until, keep_fixed: kept } = exchange;
   const text = sale?.seats === 0 ? "exchange-standing" : "exchange";
   const when = until
     ? t(`${text}-until`, { date: shortDeadline(until, zone, now) })
     : t(`${text}-open`);
-  return fee.amount > 0 ? `${when} ${t("exchange-fee", { fee: money(fee) })}` : when;
+  return kept.amount > 0 ? `${when} ${t("exchange-deduction", { amount: money(kept) })}` : when;
 }
 
 /**

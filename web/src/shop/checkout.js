@@ -446,7 +446,7 @@ const Acceptance = () =>
 function Exchange({ hold }) {
   const { replaces, total } = hold;
   if (!replaces) return null;
-  const [paid, refund, fee] = [total, replaces.refund, replaces.fee].map((one) =>
+  const [paid, refund, amount] = [total, replaces.refund, replaces.fee].map((one) =>
     money(one, { exact: true }),
   );
   const count = replaces.tickets.length;
@@ -455,7 +455,8 @@ function Exchange({ hold }) {
   const amounts = html`
     <p class="notice">
       <b>${t("exchange-amounts", { paid, refund })}</b>${" "}
-      ${replaces.fee.amount > 0 && t("exchange-rule-fee", { fee })} ${t("exchange-void", { count })}
+      ${replaces.fee.amount > 0 && t("exchange-deducted", { amount })}${" "}
+      ${t("exchange-void", { count })}
     </p>
   `;
   return html`

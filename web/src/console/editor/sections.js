@@ -292,7 +292,7 @@ function DateTerms({ binding: { form, field } }) {
             ...WHOLE,
             hint: hoursHint(form, "exchange", "c-exchange-hours"),
           }),
-          field("exchange/fixed", "c-exchange-fee", { ...DECIMAL, unit: form.currency }),
+          field("exchange/fixed", "c-exchange-deduction", { ...DECIMAL, unit: form.currency }),
         ]}
       </div>
     <//>

@@ -290,12 +290,12 @@ exchange-void = { $count ->
         [one] Dein altes Ticket wird ungültig.
        *[other] Deine { $count } alten Tickets werden ungültig.
     }
-exchange-rule-fee = Die Gebühr von { $fee } ist schon abgezogen.
+exchange-deducted = Der Abzug von { $amount } ist schon eingerechnet.
 exchange-nothing = { $count ->
         [one] Dein altes Ticket wird ungültig, und du bekommst dafür kein Geld zurück.
        *[other] Deine { $count } alten Tickets werden ungültig, und du bekommst dafür kein Geld zurück.
     }
-exchange-no-better = Hatten deine alten Tickets eine höhere Gebühr für Erstattungen, gilt diese.
+exchange-no-better = Hatten deine alten Tickets einen höheren Abzug bei Erstattungen, gilt dieser.
 error-wrong_state-exchange_count = Wähle so viele Tickets, wie du umtauschst.
 invalid-replaces = Deine Tickets lassen sich nicht gegen diesen Termin tauschen. Wähle einen anderen.
 exchange-cheaper = Deine neue Auswahl ist { $surplus } günstiger. Diese Differenz erstatten wir nicht.

@@ -102,7 +102,7 @@ reentry-times = { $times ->
    *[other] Ein Ticket gilt für { $times } Eintritte.
 }
 refunds-full = Volle Erstattung bis { $until }.
-refunds-part = Erstattung bis { $until }. Wir behalten { $kept } ein.
+refunds-part = Erstattung bis { $until }, mit einem Abzug von { $kept }.
 refunds-share = { $percent } % des Preises
 refunds-fixed = { $amount } pro Ticket
 
@@ -235,7 +235,7 @@ exchange-until = Du kannst bis { $date } Plätze wechseln oder Tickets umtausche
 exchange-open = Du kannst Plätze wechseln oder Tickets umtauschen.
 exchange-standing-until = Du kannst bis { $date } Tickets umtauschen.
 exchange-standing-open = Du kannst Tickets umtauschen.
-exchange-fee = Für einen anderen Termin oder eine andere Preiskategorie fallen { $fee } Gebühr pro Ticket an.
+exchange-deduction = Für einen anderen Termin oder eine andere Preiskategorie gilt ein Abzug von { $amount } pro Ticket.
 error-wrong_state-too_many_exchanges = Diese Tickets lassen sich online nicht noch einmal umtauschen. Frag an der Kasse.
 error-wrong_state-too_many_seat_changes = Die Plätze dieser Bestellung lassen sich online nicht noch einmal wechseln. Frag an der Kasse.
 error-wrong_state-worth_changed = Ein Teil deiner alten Bestellung wurde gerade erstattet, daher haben sich die Beträge geändert. Bitte wähle deine Tickets noch einmal.

@@ -293,12 +293,12 @@ exchange-void = { $count ->
         [one] Your old ticket becomes void.
        *[other] Your { $count } old tickets become void.
     }
-exchange-rule-fee = That is after a fee of { $fee }.
+exchange-deducted = That is after a deduction of { $amount }.
 exchange-nothing = { $count ->
         [one] Your old ticket becomes void, and you get no money back for it.
        *[other] Your { $count } old tickets become void, and you get no money back for them.
     }
-exchange-no-better = If your old tickets had a higher fee for refunds, it applies.
+exchange-no-better = If your old tickets had a higher deduction for refunds, it applies.
 error-wrong_state-exchange_count = Choose as many tickets as you are exchanging.
 invalid-replaces = Your tickets cannot be exchanged for this date. Choose another.
 exchange-cheaper = Your new choice is { $surplus } cheaper. We do not return that difference.

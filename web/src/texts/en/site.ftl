@@ -102,7 +102,7 @@ reentry-times = { $times ->
    *[other] A ticket admits { $times } times.
 }
 refunds-full = Full refund until { $until }.
-refunds-part = Refund until { $until }. We keep { $kept }.
+refunds-part = Refund until { $until }, with a deduction of { $kept }.
 refunds-share = { $percent }% of the price
 refunds-fixed = { $amount } per ticket
 
@@ -235,7 +235,7 @@ exchange-until = You can change seats or exchange tickets until { $date }.
 exchange-open = You can change seats or exchange tickets.
 exchange-standing-until = You can exchange tickets until { $date }.
 exchange-standing-open = You can exchange tickets.
-exchange-fee = Another date or price category has a fee of { $fee } per ticket.
+exchange-deduction = Another date or price category has a deduction of { $amount } per ticket.
 error-wrong_state-too_many_exchanges = These tickets cannot be exchanged online again. Ask the box office.
 error-wrong_state-too_many_seat_changes = The seats of this order cannot be changed online again. Ask the box office.
 error-wrong_state-worth_changed = Part of your old order was just refunded, so the amounts have changed. Please choose your tickets again.
