@@ -24,6 +24,15 @@ export { Input };
  */
 export const sum = (amount, currency) => money(moneyOf(amount, currency), { exact: true });
 
+/**
+ * The hint of a field, with each text on a line of its own; false if all are empty.
+ * @param {unknown[]} texts
+ */
+export function hintOf(...texts) {
+  const lines = texts.filter(Boolean);
+  return lines.length > 0 && lines.map((text, at) => [at > 0 && html`<br />`, text]);
+}
+
 /** @param {{title: string, children?: ComponentChildren}} props */
 export function Head({ title, children }) {
   useTitle(title);
@@ -99,15 +108,15 @@ export const ListEnd = ({ list, empty }) => html`
 
 /**
  * @param {{items: (string | false | undefined)[][]}} props each has a label, a value,
- *   and optionally a note
+ *   and any notes
  */
 export const Figures = ({ items }) => html`
   <dl class="key-figures">
-    ${items.map(([label, value, note]) => html`
+    ${items.map(([label, value, ...notes]) => html`
       <div>
         <dt>${label}</dt>
         <dd class="headline">${value}</dd>
-        ${note && html`<dd>${note}</dd>`}
+        ${notes.map((note) => note && html`<dd>${note}</dd>`)}
       </div>
     `)}
   </dl>

@@ -412,13 +412,21 @@ export function bundleRefundText({ bundle, refunds }) {
 }
 
 /**
- * `Includes €3.99 tax (19%)`; empty without a tax.
- * @param {{tax?: Money, tax_ppm?: number}} holdOrOrder
+ * What a total includes: `Includes a fee of €4.00` if it has a fee, and
+ * `Includes €3.99 tax (19%)` if it has a tax.
+ * @param {Pick<Schema<"Hold">, "booking_fee" | "tax" | "tax_ppm" | "taxes">} holdOrOrder
  */
-export const taxText = ({ tax, tax_ppm: ppm = 0 }) =>
-  tax?.amount
-    ? t("tax-included", { amount: money(tax, { exact: true }), percent: ppm / 10_000 })
-    : "";
+export function includedTexts({ booking_fee: fee, tax, tax_ppm = 0, taxes }) {
+  const rates = (taxes ?? [{ tax, tax_ppm }]).flatMap(({ tax, tax_ppm: ppm }) =>
+    tax?.amount
+      ? t("tax-at-rate", { amount: money(tax, { exact: true }), percent: ppm / 10_000 })
+      : [],
+  );
+  return [
+    fee ? t("fee-included", { amount: money(fee, { exact: true }) }) : "",
+    rates.length > 0 ? t("tax-included", { taxes: listOf(rates) }) : "",
+  ].filter(Boolean);
+}
 
 /**
  * How often a ticket admits; empty if only once.

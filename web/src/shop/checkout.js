@@ -13,10 +13,10 @@ import {
   cancelledDatesText,
   exchangeText,
   holdCountdown,
+  includedTexts,
   money,
   refundText,
   startText,
-  taxText,
   venueText,
 } from "../shared/format.js";
 import { decodeStates, FREE } from "../shared/map/state.js";
@@ -219,7 +219,6 @@ function Clock({ checkout }) {
 /** @param {{event: FullEvent, hold: Hold}} props */
 function Summary({ event, hold }) {
   const saved = hold.discount?.amount ? money(hold.discount, { exact: true }) : null;
-  const tax = taxText(hold);
   const surplus = surplusText(hold);
   const carried = { surplus, count: hold.replaces?.tickets.length ?? 0 };
   return html`
@@ -237,7 +236,7 @@ function Summary({ event, hold }) {
         ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
         <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
         ${surplus && html`<p>${t("exchange-surplus", carried)}</p>`}
-        ${tax && html`<p>${tax}</p>`}
+        ${includedTexts(hold).map((text) => html`<p>${text}</p>`)}
       </div>
     </section>
   `;

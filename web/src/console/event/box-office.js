@@ -2,7 +2,7 @@
 
 import { checkAddress } from "../../shared/address.js";
 import { ApiError } from "../../shared/api.js";
-import { countdown, dateLabel, money } from "../../shared/format.js";
+import { countdown, dateLabel, includedTexts, money } from "../../shared/format.js";
 import { session, useNow } from "../../shared/shop.js";
 import { tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
@@ -15,7 +15,7 @@ import { lentIn } from "../bundles/lent.js";
 import { hasStopped, LentPlaces } from "../bundles/loans.js";
 import { OldSeats } from "../bundles/old-seats.js";
 import { read, useRead, write } from "../data.js";
-import { Action, Choices, Fields, Input } from "../parts.js";
+import { Action, Choices, Fields, hintOf, Input } from "../parts.js";
 import { Answers } from "./answers.js";
 import { Difference, ExchangeNotice, useExchange } from "./exchange.js";
 import { Owed } from "./order.js";
@@ -393,6 +393,7 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
         total: tender === "free" ? money({ ...hold.total, amount: 0 }, { exact: true }) : total,
       })}
     <//>
+    ${tender !== "free" && html`<${Included} sale=${hold} />`}
     <p class="hint">
       ${t("c-held-for", { time: countdown(Date.parse(hold.expires_at), useNow()).text })}
     </p>
@@ -421,6 +422,13 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
     </p>
   `;
 }
+
+/**
+ * The fee and the tax of a total that has a fee.
+ * @param {{sale: Schema<"Hold"> | Schema<"Order">}} props
+ */
+const Included = ({ sale }) =>
+  sale.booking_fee && html`<p class="hint">${hintOf(...includedTexts(sale))}</p>`;
 
 /**
  * A bundle is sold at its full price. The share of a cancelled date is then owed to the buyer.
@@ -458,6 +466,7 @@ function Receipt({ event, sold: { order, email, isMove }, next }) {
     <${Step}>
       <span class="good">${isMove ? t("c-moved") : t("c-sold-for", { total })}</span>
     <//>
+    ${!isMove && html`<${Included} sale=${order} />`}
     ${event.bundle && order.total.amount > 0 && html`<${Payout} event=${event} id=${order.id} />`}
     ${isMove && html`<p>${t("c-moved-text")}</p>`}
     <p>

@@ -1,7 +1,7 @@
 // One order: its tickets, scans, payments and refunds, and what staff can do about it.
 
 import { ApiError } from "../../shared/api.js";
-import { dateLabel, money, shortDate, startText, taxText } from "../../shared/format.js";
+import { dateLabel, includedTexts, money, shortDate, startText } from "../../shared/format.js";
 import { navigate } from "../../shared/router.js";
 import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
@@ -81,7 +81,7 @@ export function Order({ event, id }) {
   };
   const promo = order.discount ? `${order.promo}: −${exact(order.discount)}` : order.promo;
   const figures = [
-    [t("c-total"), exact(order.total), taxText(order)],
+    [t("c-total"), exact(order.total), ...includedTexts(order)],
     [t("c-refunded"), exact({ ...order.total, amount: returned(order) })],
     [t("c-state"), stateOf(order)],
     [

@@ -2,7 +2,7 @@
 
 import { ApiError } from "../../shared/api.js";
 import { withExchange } from "../../shared/exchange.js";
-import { longDate, money, startText, taxText } from "../../shared/format.js";
+import { includedTexts, longDate, money, startText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
 import { navigate } from "../../shared/router.js";
 import { storedHolds } from "../../shared/shell.js";
@@ -64,7 +64,7 @@ export function Order({ id, event, mine }) {
 
 /** @param {{order: Schema<"Order">}} props */
 function Paid({ order }) {
-  const { total, tax, in_person: tender } = order;
+  const { total, in_person: tender } = order;
   const online = order.payment_method === "paypal" ? "paid-paypal" : "paid-total";
   const elsewhere = tender === "imported" ? "paid-imported" : "paid-in-person";
   return html`
@@ -72,7 +72,7 @@ function Paid({ order }) {
       <b class="good">
         ${t(tender ? elsewhere : online, { total: money(total, { exact: true }) })}
       </b>
-      ${tax && html`<br /><span class="hint">${taxText(order)}</span>`}
+      ${includedTexts(order).map((text) => html`<br /><span class="hint">${text}</span>`)}
     </p>
   `;
 }
