@@ -24,8 +24,16 @@ export const FIGURES = /** @type {const} */ ([
   "charged_back",
   "net",
   "tax",
+  "booking_fee",
 ]);
 const PAYMENTS = ["online", "paypal", "cash", "terminal", "free"];
+
+/**
+ * The `FIGURES` to show. The fee is the last, and only a month that has one shows it.
+ * @param {Line[]} lines
+ */
+export const shownFigures = (lines) =>
+  lines.some(({ figures }) => figures.at(-1)) ? FIGURES : FIGURES.slice(0, -1);
 
 /** @param {{figures: number[]}[]} lines */
 const added = (lines) =>
@@ -42,7 +50,9 @@ export const linesOf = ({ lines }) =>
       currency,
       payment,
       rate,
-      figures: FIGURES.map((name) => (name === "tickets" ? netTickets(takings) : takings[name])),
+      figures: FIGURES.map((name) =>
+        name === "tickets" ? netTickets(takings) : (takings[name] ?? 0),
+      ),
     }))
     .filter(({ figures }) => figures.some(Boolean));
 

@@ -8,7 +8,7 @@ import { Failure } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useList, useRead } from "./data.js";
 import { saveWorkbook } from "./export.js";
-import { FIGURES, linesOf, monthsAcross, totalsOf } from "./month.js";
+import { linesOf, monthsAcross, shownFigures, totalsOf } from "./month.js";
 import { Action, Head, Input, sum, Table } from "./parts.js";
 
 /** @import { Schema } from "../types.js" */
@@ -46,12 +46,13 @@ export function Takings() {
     t("c-series-from", { name: first.name, date: startText(first) }),
   ]);
   const save = () => saveWorkbook(`${t("c-nav-takings")} ${month}`, "/takings", query);
+  const saveJournal = () => saveWorkbook(`${t("c-journal")} ${month}`, "/journal", query);
   const head = [
     t("c-event"),
     t("c-performance"),
     t("c-by-payment"),
     t("c-by-rate"),
-    ...FIGURES.map((name) => t(`c-${name}`)),
+    ...shownFigures(lines).map((name) => t(`c-${name}`)),
   ];
   return html`
     <${Head} title=${t("c-nav-takings")} />
@@ -75,6 +76,7 @@ export function Takings() {
           ])}
         />
         ${lines.length > 0 && html`<${Action} run=${save}>${t("c-export-month")}<//>`}
+        ${takings && html`<${Action} run=${saveJournal}>${t("c-export-journal")}<//>`}
       </div>
       <p class="soft">${t("c-takings-text")}</p>
       ${series && lines.some(({ date }) => date?.is_bundle) && html`
@@ -89,8 +91,8 @@ export function Takings() {
           label=${t("c-nav-takings")}
           main=${0}
           head=${head}
-          right=${[3, 4, 5, 6, 7, 8, 9]}
-          rows=${[...totalsOf(lines), ...lines].map(cellsOf)}
+          right=${[3, 4, 5, 6, 7, 8, 9, 10]}
+          rows=${[...totalsOf(lines), ...lines].map((line) => cellsOf(line).slice(0, head.length))}
         />
       `}
     </div>

@@ -12,6 +12,7 @@ import { useRead, write } from "../data.js";
 import { netTickets } from "../month.js";
 import { Action, Ask, Figures, sum, Table } from "../parts.js";
 import { DAY, moneyOf } from "../values.js";
+import { hasBookingFee, Settlement } from "./settlement.js";
 
 /** @import { Schema } from "../../types.js" */
 /** @typedef {Schema<"SalesReport">} Report */
@@ -62,6 +63,9 @@ export function Overview({ event, status }) {
       ${refunds && html`<${Refunds} id=${event.id} refunds=${refunds} report=${report} />`}
       <${Differences} event=${event} />
       <${Figures} items=${figures} />
+      ${report && report.orders > 0 && html`
+        <${Settlement} event=${event} takings=${takings} report=${report} />
+      `}
       ${report?.imported && html`<${Imported} ...${report.imported} />`}
       <${Loans} event=${event} />
       <${Failure} error=${error} retry=${reload} />
@@ -72,7 +76,7 @@ export function Overview({ event, status }) {
         ${(gross > 0 || !report.imported) && html`
           <${DailyChart} report=${report} zone=${event.time_zone} />
         `}
-        <${Breakdowns} report=${report} />
+        <${Breakdowns} report=${report} hasFee=${hasBookingFee(event, report)} />
       `}
     </div>
   `;
@@ -234,13 +238,14 @@ function DailyChart({ report: { by_day: lines, currency }, zone }) {
   `;
 }
 
-/** @param {{report: Report}} props */
-function Breakdowns({ report }) {
-  const columns = /** @type {("gross" | "refunded" | "net" | "tax")[]} */ ([
+/** @param {{report: Report, hasFee: boolean}} props */
+function Breakdowns({ report, hasFee }) {
+  const columns = /** @type {("gross" | "refunded" | "net" | "tax" | "booking_fee")[]} */ ([
     "gross",
     "refunded",
     "net",
     ...(report.by_day.some(({ takings }) => takings.tax) ? ["tax"] : []),
+    ...(hasFee ? ["booking_fee"] : []),
   ]);
   /**
    * @param {string} name
@@ -252,18 +257,18 @@ function Breakdowns({ report }) {
       <${Table}
         label=${t(`c-by-${name}`)}
         main=${0}
-        right=${[1, 2, 3, 4, 5]}
+        right=${[1, 2, 3, 4, 5, 6]}
         head=${[t(`c-by-${name}`), t("nav-tickets"), ...columns.map((column) => t(`c-${column}`))]}
         rows=${lines.map(([label, takings]) => [
           label,
           count(netTickets(takings)),
-          ...columns.map((column) => sum(takings[column], report.currency)),
+          ...columns.map((column) => sum(takings[column] ?? 0, report.currency)),
         ])}
       />
     `;
   const tills = report.by_seller.toReversed();
   return html`
-    <div class="breakdowns">
+    <div class=${hasFee ? "breakdowns has-fee" : "breakdowns"}>
       ${table(
         "level",
         report.by_level.map(({ key, takings }) => [key ?? "", takings]),

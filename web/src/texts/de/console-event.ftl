@@ -20,6 +20,7 @@ c-gross = Brutto
 c-refunded = Erstattet
 c-net = Einnahmen
 c-tax = Davon Steuer
+c-booking_fee = Davon Gebühr
 c-sold-note = von { $capacity }{ $held ->
     [0] {""}
     [one] , 1 reserviert
@@ -36,6 +37,13 @@ c-after-discounts = nach { $amount } Rabatt
 c-charged-back = und { $amount } durch Anfechtungen verloren
 c-disputed = { $amount } angefochten
 c-with-tax = enthält { $amount } Steuer
+c-settlement = Abrechnung
+c-settlement-fee = Der Künstleranteil sind die Einnahmen ohne die Buchungsgebühr.
+c-settlement-shares = Die Anteile aus Paketen sind deren Einnahmen für diesen Termin, ohne ihre Gebühr. Sie zählen nicht zu den Einnahmen oben.
+c-artist-share = Künstleranteil
+c-subscriber-shares = Anteile aus Paketen
+c-with-subscribers = Summe mit Paketen
+c-shares-failed = Die Anteile aus Paketen konnten nicht geladen werden.
 c-refund-progress = { $done } von { $orders } Bestellungen sind erledigt. { $pending } laufen noch, { $failed } muss dein Team auszahlen.
 c-hand-back-cash = Bargeld wird nicht automatisch erstattet. Dein Team gibt an der Kasse insgesamt { $amount } zurück.
 c-hand-back-terminal = Zahlungen per Terminal werden nicht automatisch erstattet. Dein Team erstattet dort insgesamt { $amount }.

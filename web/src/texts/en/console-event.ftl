@@ -20,6 +20,7 @@ c-gross = Gross
 c-refunded = Refunded
 c-net = Net
 c-tax = Of which tax
+c-booking_fee = Of which fee
 c-sold-note = of { $capacity }{ $held ->
     [0] {""}
     [one] , 1 on hold
@@ -36,6 +37,13 @@ c-after-discounts = after { $amount } of discounts
 c-charged-back = and { $amount } lost in disputes
 c-disputed = { $amount } disputed
 c-with-tax = includes { $amount } tax
+c-settlement = Settlement
+c-settlement-fee = The artist’s share is the net without the booking fee.
+c-settlement-shares = Subscribers’ shares are what bundles have earned for this date, without their fee. They are not part of the net above.
+c-artist-share = Artist’s share
+c-subscriber-shares = Subscribers’ shares
+c-with-subscribers = Total with subscribers
+c-shares-failed = The subscribers’ shares could not be loaded.
 c-refund-progress = { $done } of { $orders } orders are settled. { $pending } are under way, and { $failed } must be paid by your staff.
 c-hand-back-cash = Cash is not refunded automatically. Your staff hand back { $amount } in total at the box office.
 c-hand-back-terminal = Terminal payments are not refunded automatically. Your staff refund { $amount } in total at the terminal.
