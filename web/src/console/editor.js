@@ -10,6 +10,7 @@ import { useList, write } from "./data.js";
 import { Duplicate } from "./duplicate.js";
 import { useBinding } from "./editor/binding.js";
 import { Draft, keptForm } from "./editor/draft.js";
+import { feeBody, lastFee, splitText } from "./editor/fee.js";
 import {
   blankForm,
   bodyOf,
@@ -25,12 +26,22 @@ import { lookOfForm, PlanFields, storeOnVenue, takeVenuePlan } from "./editor/pl
 import { PolicyChart, PolicyFields, TierList } from "./editor/pricing.js";
 import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
 import { schedule } from "./schedule.js";
-import { Action, Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
-import { sharedChanges } from "./series/changes.js";
+import {
+  Action,
+  Ask,
+  fieldErrors,
+  Head,
+  hintOf,
+  Input,
+  ownZone,
+  reasonOf,
+  zoneOptions,
+} from "./parts.js";
+import { isSame, sharedChanges } from "./series/changes.js";
 import { AllDates } from "./series/dates.js";
 import { LaterDates, offerToLaterDates } from "./series/later.js";
 import { shiftText } from "./times.js";
-import { currencyIn, localOf } from "./values.js";
+import { currencyIn, localOf, Parser } from "./values.js";
 import { currencies } from "./standards.js";
 
 /** @import { FullEvent, Schema } from "../types.js" */
@@ -94,11 +105,11 @@ function useAutosave(binding, draft) {
 }
 
 /**
- * Takes defaults from the organiser's other events: sets the currency, and returns the venues with
- * the seats that they last had.
+ * Takes defaults from the organiser's other events: sets the currency and the booking fee, and
+ * returns the venues with the seats that they last had.
  * @param {Binding} binding
  */
-function useDefaults({ form, set }) {
+function useDefaults({ form, set, newest }) {
   /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
   const venues = useList("/venue", { pages: 10 });
   /** @type {ReturnType<typeof useList<FullEvent>>[]} */
@@ -110,9 +121,13 @@ function useDefaults({ form, set }) {
   const lastAt = (/** @type {string} */ id) => events.find(({ venue }) => venue.id === id);
   const currency =
     (lastAt(form.venue.id) ?? events[0])?.prices[0]?.currency ?? currencyIn(form.venue.time_zone);
-  const mustChange =
-    form.isCurrencyGuessed && currency !== form.currency && lists.every((list) => list.data);
+  const isLoaded = lists.every((list) => list.data);
+  const mustChange = form.isCurrencyGuessed && currency !== form.currency && isLoaded;
   useLayoutEffect(() => void (mustChange && set("currency", currency)), [mustChange, currency]);
+  const fee = lastFee(events, form.currency);
+  useLayoutEffect(() => {
+    if (isLoaded && newest().isFeeGuessed && !isSame(fee, form.fee)) set("", { ...newest(), fee });
+  });
   return (venues.data?.data ?? []).map((venue) => {
     const last = lastAt(venue.id);
     return venue.layout || !last || last.sale?.seats === 0
@@ -126,9 +141,10 @@ export function Editor({ event, layout }) {
   const palette = Object.keys(PALETTES)[Date.now() % Object.keys(PALETTES).length];
   const first = () =>
     keptForm(event) ?? (event && layout ? formOf(event, layout) : blankForm(ownZone(), palette));
-  const binding = useBinding(first, (next, before) =>
-    withTiersMoved(withPricesMoved(next, before), before),
-  );
+  const binding = useBinding(first, (next, before) => ({
+    ...withTiersMoved(withPricesMoved(next, before), before),
+    isFeeGuessed: next.isFeeGuessed && next.fee === before.fee,
+  }));
   const { form, field } = binding;
   const [draft] = useState(() => new Draft(binding, event));
   draft.venues = useDefaults(binding);
@@ -314,12 +330,21 @@ export function VenueFields({ binding, venues, mustExist = false }) {
 function PriceFields({ binding: { form, field, set } }) {
   const levels = usedLevels(form.plan);
   const { colors } = lookOfForm(form);
-  const input = { inputmode: "decimal", required: true, unit: form.currency };
-  const named = (/** @type {(typeof levels)[0]} */ { name, at, places }) => ({
-    ...input,
-    label: html`<i class="level-color" style=${{ background: colors[at] }} />${name}`,
-    hint: !form.bundle && places && t("c-level-places", { places }),
-  });
+  const fee = feeBody(form.fee, new Parser(form.currency));
+  const price = (/** @type {(typeof levels)[0]} */ { name, at, places }) => {
+    const isNamed = levels.length > 1;
+    const label = html`<i class="level-color" style=${{ background: colors[at] }} />${name}`;
+    return field(`prices/${at}`, "c-price", {
+      inputmode: "decimal",
+      required: true,
+      unit: form.currency,
+      hint: hintOf(
+        isNamed && !form.bundle && places && t("c-level-places", { places }),
+        splitText(fee, form.prices[at], form.currency),
+      ),
+      ...(isNamed && { label }),
+    });
+  };
   const choose = (
     /** @type {{currentTarget: HTMLSelectElement}} */ { currentTarget: { value } },
   ) => {
@@ -328,9 +353,7 @@ function PriceFields({ binding: { form, field, set } }) {
   };
   return html`
     <div class="fields">
-      ${levels.map((level) =>
-        field(`prices/${level.at}`, "c-price", levels.length > 1 ? named(level) : input),
-      )}
+      ${levels.map(price)}
       ${field("currency", "c-currency", {
         options: currencies().map((code) => [code]),
         onInput: choose,
@@ -368,6 +391,8 @@ function Pricing({ binding, event }) {
         path="pricing/${at}"
         pricePath="prices/${at}"
         policy=${form.pricing[at]}
+        price=${form.prices[at]}
+        fee=${body.booking_fee}
         doors=${doorsAt > 0 ? localOf(doorsAt, units.zone) : ""}
         ...${units}
       />

@@ -96,6 +96,12 @@ export function unscaled(value, decimals = 0) {
 }
 
 /**
+ * A tax rate as it is typed: `7`, or `8.875`.
+ * @param {number | null | undefined} ppm
+ */
+export const rateText = (ppm) => unscaled(ppm, 4).replace(/([.,]\d+?)0+$/, "$1");
+
+/**
  * A time as a date input shows it, in a time zone.
  * @param {string | number | undefined} at
  * @param {string} zone

@@ -8,13 +8,16 @@ import { Failure, useAction } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { read, readAll, useLoad, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
-import { Fold } from "../editor/sections.js";
+import { feeBody, splitText } from "../editor/fee.js";
+import { FeeFold, Fold } from "../editor/sections.js";
 import { Picker, useStaffSale } from "../event/picker.js";
-import { fieldErrors, Head, Input, reasonOf, Section, sum } from "../parts.js";
+import { fieldErrors, Head, hintOf, Input, reasonOf, Section, sum } from "../parts.js";
 import { byStart } from "../series/dates.js";
+import { Parser } from "../values.js";
 import {
   blankBundle,
   bundleBody,
+  bundleFee,
   bundleFieldFor,
   DISCOUNT_PERCENT,
   hasWeights,
@@ -230,6 +233,8 @@ function Prices({ binding, choice, names }) {
   const { form, field } = binding;
   const { first, levels, types, isKnown } = pricesOf(form, choice);
   const { currency } = first.prices[0];
+  const typed = bundleFee(form, first);
+  const fee = feeBody(typed, new Parser(currency));
   /**
    * @param {string} path
    * @param {string} label
@@ -242,7 +247,10 @@ function Prices({ binding, choice, names }) {
       unit: currency,
       inputmode: "decimal",
       required: true,
-      hint: isKnown && t("c-bundle-single", { amount: sum(single, currency) }),
+      hint: hintOf(
+        isKnown && t("c-bundle-single", { amount: sum(single, currency) }),
+        splitText(fee, text, currency),
+      ),
     });
   return html`
     <${Section}
@@ -257,7 +265,10 @@ function Prices({ binding, choice, names }) {
           )}
           ${types.map((type) => amount("types", type.name, type))}
         </div>
-        <${Weights} binding=${binding} choice=${choice} />
+        <div>
+          <${FeeFold} ...${{ field, typed, fee, currency }} />
+          <${Weights} binding=${binding} choice=${choice} />
+        </div>
       `}
     <//>
   `;

@@ -1,6 +1,7 @@
 // What an organiser has typed about a new bundle, its defaults, and how it becomes a request. Pure.
 
 import { t } from "../../shared/texts.js";
+import { FEE_FIELDS, feeBody, feeForm } from "../editor/fee.js";
 import { DAY, decimalsOf, localOf, Parser, scaled, unscaled } from "../values.js";
 
 /** @import { FullEvent } from "../../types.js" */
@@ -83,6 +84,8 @@ export const blankBundle = (dates, free, hasSeats) => ({
   weights: /** @type {Record<string, string | undefined>} */ ({}),
   /** Asked for only if the dates have different rates. */
   tax: "",
+  /** Each part follows the first date's until it is typed. */
+  fee: /** @type {Partial<import("../editor/fee.js").FeeForm>} */ ({}),
   opening: "now",
   opens: "",
 });
@@ -194,6 +197,16 @@ export function pricesOf(form, choice) {
   return { dates, first, levels, types, isKnown };
 }
 
+/**
+ * The booking fee as the form shows it.
+ * @param {BundleForm} form
+ * @param {FullEvent} first the first date
+ */
+export const bundleFee = (form, first) => ({
+  ...feeForm(first.booking_fee, first.prices[0].currency),
+  ...form.fee,
+});
+
 /** @param {FullEvent} date */
 const activeTypes = (date) => (date.ticket_types ?? []).filter(({ active }) => active);
 
@@ -232,6 +245,7 @@ export function bundleBody(form, choice) {
       until: parse.time("until", untilOf(form, choice).text, true),
     },
     tax_ppm: taxRatesOf(dates).length > 1 ? parse.percent("tax", form.tax, true, 4) : undefined,
+    booking_fee: feeBody(bundleFee(form, first), parse),
     // A level without places needs a price too. The highest leaves the range of prices as it is.
     prices: first.prices.map((_, at) => prices.get(at) ?? Math.max(...prices.values())),
     ticket_types: activeTypes(first).map((type, at) => ({
@@ -249,6 +263,7 @@ export function bundleBody(form, choice) {
  * @param {string} path
  */
 export const bundleFieldFor = (path) =>
+  FEE_FIELDS[path] ??
   path
     .replace(/^bundle\//, "")
     .replace("on_sale_at", "opens")

@@ -3,7 +3,17 @@
 
 import { ownColors } from "../../shared/map/colors.js";
 import { t } from "../../shared/texts.js";
-import { currencyIn, decimalsOf, localOf, MINUTE, Parser, scaled, unscaled } from "../values.js";
+import {
+  currencyIn,
+  decimalsOf,
+  localOf,
+  MINUTE,
+  Parser,
+  rateText,
+  scaled,
+  unscaled,
+} from "../values.js";
+import { FEE_FIELDS, feeBody, feeForm } from "./fee.js";
 import { movedTiers, POLICY_TYPES, policyBody, policyForm, startingPrice } from "./policy.js";
 import { blankLine, layoutOf } from "./rows.js";
 
@@ -99,6 +109,9 @@ export const blankForm = (zone, palette = "petrol") => ({
   types: /** @type {TypeForm[]} */ ([]),
   questions: /** @type {QuestionForm[]} */ ([]),
   tax: "",
+  fee: { fixed: "", percent: "", tax: "" },
+  /** True until the organiser changes the fee. */
+  isFeeGuessed: true,
   sale: {
     opening: "now",
     opens: "",
@@ -413,6 +426,7 @@ export function bodyOf(form) {
       policyBody(used.has(at) ? form.pricing[at] : null, price, parse, `pricing/${at}`),
     ),
     tax_ppm: parse.percent("tax", form.tax, false, 4) ?? 0,
+    booking_fee: feeBody(form.fee, parse),
     questions: questionsBody(form.questions, parse),
     ...terms,
     ...(form.bundle && { bundle: { until: parse.time("bundle/until", form.bundle.until, true) } }),
@@ -435,6 +449,7 @@ const FIELDS = /** @type {Record<string, string>} */ ({
   ends_at: "end",
   min_age: "age",
   tax_ppm: "tax",
+  ...FEE_FIELDS,
   prices: "prices/0",
   open_sale: "sale/opening",
   on_sale_at: "sale/opens",
@@ -524,7 +539,9 @@ export function formOf(event, layout) {
       active: type.active,
     })),
     questions: (event.questions ?? []).map(questionForm),
-    tax: unscaled(event.tax_ppm, 4).replace(/([.,]\d+?)0+$/, "$1"),
+    tax: rateText(event.tax_ppm),
+    fee: feeForm(event.booking_fee, currency),
+    isFeeGuessed: false,
     sale: {
       opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand",
       opens: localOf(event.on_sale_at, zone),
@@ -571,7 +588,7 @@ export function changesOf(body, before) {
   // The API would move these with the start, although the form still shows them.
   for (const name of ["ends_at", "sales_end_at"])
     if (changes.starts_at && body[name]) changes[name] = body[name];
-  for (const name of ["prices", "pricing", "ticket_types", "refunds", "exchange"])
+  for (const name of ["prices", "pricing", "ticket_types", "booking_fee", "refunds", "exchange"])
     if (changes.currency) changes[name] = body[name];
   if (changes.exchange && before.exchange && !changes.currency)
     changes.exchange = changesOf(body.exchange, before.exchange);

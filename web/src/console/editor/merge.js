@@ -13,7 +13,7 @@ const KEYS = {
     before.some((old) => old.id === id) ? id : `${per} ${label.trim()}`,
 };
 /** The groups of fields that are independent of each other. All other values are taken whole. */
-const GROUPS = ["", "sale", "refunds", "exchange", "entry", "organiser"];
+const GROUPS = ["", "fee", "sale", "refunds", "exchange", "entry", "organiser"];
 
 /**
  * The form with the changes of both. Where both have changed the same thing, it has the

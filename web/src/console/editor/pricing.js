@@ -9,6 +9,7 @@ import { html, useEffect, useState } from "../../vendor/preact.js";
 import { Chart } from "../chart.js";
 import { Choices, reasonOf, sum, Table } from "../parts.js";
 import { moneyOf } from "../values.js";
+import { splitText } from "./fee.js";
 import {
   blankPolicy,
   hasDoorTier,
@@ -25,6 +26,8 @@ import {
  * @property {import("./binding.js").Binding<any>} binding
  * @property {string} path
  * @property {string} pricePath the field of the level's price, which is also the first tier's
+ * @property {string} [price] as it is typed in that field
+ * @property {import("./fee.js").Fee | null} [fee]
  * @property {PolicyForm} [policy]
  * @property {string} currency
  * @property {string} zone
@@ -40,11 +43,15 @@ const TIER_NAME_CHARS_MAX = 40;
 
 /** @param {PolicyProps} props */
 export function PolicyFields(props) {
-  const { binding, path, currency, children } = props;
+  const { binding, path, currency, fee, children } = props;
   const { set, field } = binding;
   const policy = props.policy ?? blankPolicy();
   const { type } = policy;
-  const amount = { inputmode: "decimal", unit: currency };
+  const amount = (/** @type {string} */ text) => ({
+    inputmode: "decimal",
+    unit: currency,
+    hint: splitText(fee, text, currency),
+  });
   return html`
     <div class="fields">
       <${Choices}
@@ -57,9 +64,9 @@ export function PolicyFields(props) {
       ${children}
       ${type === "tiers" && html`<${TierFields} ...${props} tiers=${policy.tiers} />`}
       ${type === "scarcity" && html`
-        ${field(`${path}/ceiling`, "c-ceiling", amount)}
+        ${field(`${path}/ceiling`, "c-ceiling", amount(policy.ceiling))}
         ${field(`${path}/mayFall`, "c-may-fall", { type: "checkbox" })}
-        ${policy.mayFall && field(`${path}/floor`, "c-floor", amount)}
+        ${policy.mayFall && field(`${path}/floor`, "c-floor", amount(policy.floor))}
         <p class="hint is-wide">${t("c-rush-needs-queue")}</p>
       `}
     </div>
@@ -67,7 +74,9 @@ export function PolicyFields(props) {
 }
 
 /** @param {PolicyProps & {tiers: TierForm[]}} props */
-function TierFields({ binding: { set, field }, path, pricePath, tiers, currency, zone, doors }) {
+function TierFields(props) {
+  const { binding, path, pricePath, tiers, fee, currency, zone, doors } = props;
+  const { set, field } = binding;
   const setTiers = (/** @type {TierForm[]} */ next) => set(`${path}/tiers`, next);
   const remove = (/** @type {number} */ at) => {
     if (at === 0 && tiers[1].price) set(pricePath, tiers[1].price);
@@ -76,7 +85,7 @@ function TierFields({ binding: { set, field }, path, pricePath, tiers, currency,
   const button = (/** @type {string} */ label, /** @type {() => void} */ onClick) => html`
     <button type="button" class="link" onClick=${onClick}>${t(label)}</button>
   `;
-  const one = (/** @type {TierForm} */ { name }, /** @type {number} */ at) => {
+  const one = (/** @type {TierForm} */ { name, price }, /** @type {number} */ at) => {
     const own = `${path}/tiers/${at}`;
     return html`
       <div class="fields tier is-wide" role="group" aria-label=${tierName(name, at)}>
@@ -84,6 +93,7 @@ function TierFields({ binding: { set, field }, path, pricePath, tiers, currency,
         ${field(at === 0 ? pricePath : `${own}/price`, "c-price", {
           inputmode: "decimal",
           unit: currency,
+          hint: splitText(fee, at === 0 ? props.price : price, currency),
         })}
         ${at < tiers.length - 1 && [
           field(`${own}/places`, "c-tier-places", { inputmode: "numeric" }),

@@ -4,17 +4,21 @@
 import { categoryName } from "../../shared/cards.js";
 import { listOf, longDate, money, timeOf, venueText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
+import { priceOf } from "../../shared/sale/types.js";
 import { api } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
-import { Drop } from "../parts.js";
+import { Drop, hintOf, sum } from "../parts.js";
 import { MINUTE, moneyOf } from "../values.js";
+import { splitText } from "./fee.js";
 import { bodyOf, colorsIn, PALETTES, usedLevels } from "./form.js";
 import { Questions, questionsText } from "./questions.js";
 
 /** @import { EventForm, TypeForm } from "./form.js" */
+/** @import { Fee, FeeForm } from "./fee.js" */
 /** @typedef {import("./binding.js").Binding<EventForm>} Binding */
+/** @typedef {ReturnType<typeof bodyOf>["body"]} Body */
 
 const CATEGORIES = ["concert", "theatre", "classical", "sport", "conference", "club"];
 const TYPES_MAX = 8;
@@ -95,10 +99,58 @@ export function About({ binding: { form, field, set } }) {
 }
 
 /**
- * @param {{binding: Binding, fixed: number}} props the first `fixed` types are published, so they
- *   can only be switched off
+ * The booking fee of an event or of a new bundle.
+ * @param {{
+ *   field: Binding["field"],
+ *   typed: FeeForm,
+ *   fee: Fee | null,
+ *   currency: string,
+ * }} props `fee` is what `typed` means
  */
-function Types({ binding: { form, field, set }, fixed }) {
+export function FeeFold({ field, typed, fee, currency }) {
+  const parts = [
+    fee?.fixed ? sum(fee.fixed, currency) : "",
+    fee?.share_bps ? t("refunds-share", { percent: fee.share_bps / 100 }) : "",
+  ];
+  const text = fee ? t("c-fee-included", { fee: listOf(parts.filter(Boolean)) }) : t("c-no-fee");
+  return html`
+    <${Fold} name="fee" text=${text}>
+      <p class="hint">${t("c-fee-text")}</p>
+      <div class="fields">
+        ${field("fee/fixed", "c-fee-fixed", { ...DECIMAL, unit: currency, value: typed.fixed })}
+        ${field("fee/percent", "c-fee-percent", { ...DECIMAL, unit: "%", value: typed.percent })}
+        ${field("fee/tax", "c-fee-tax", {
+          ...DECIMAL,
+          unit: "%",
+          value: typed.tax,
+          hint: t("c-fee-tax-text"),
+        })}
+      </div>
+    <//>
+  `;
+}
+
+/**
+ * How the fee splits each price that a ticket type has.
+ * @param {EventForm} form
+ * @param {Body} body of that form
+ * @param {Body["ticket_types"][0]} type
+ */
+function typeSplits(form, { prices, booking_fee: fee }, type) {
+  const value = "amount" in type ? type.amount : type.percent_bps;
+  if (!fee || value === null) return false;
+  const reduction = "amount" in type ? { amount: value } : { percent_bps: value };
+  const own = usedLevels(form.plan).map(({ at }) =>
+    priceOf({ full: prices[at] ?? 0, type: reduction }),
+  );
+  return hintOf(...[...new Set(own)].map((price) => splitText(fee, price, form.currency)));
+}
+
+/**
+ * @param {{binding: Binding, body: Body, fixed: number}} props the first `fixed` types are
+ *   published, so they can only be switched off
+ */
+function Types({ binding: { form, field, set }, body, fixed }) {
   const { types } = form;
   const blank = {
     name: "",
@@ -136,6 +188,7 @@ function Types({ binding: { form, field, set }, fixed }) {
       ${field(`types/${at}/value`, "c-type-value", {
         ...DECIMAL,
         unit: type.unit === "percent" ? "%" : form.currency,
+        hint: typeSplits(form, body, body.ticket_types[at]),
       })}
       ${field(`types/${at}/most`, "c-type-most", WHOLE)}
       ${field(`types/${at}/note`, "c-type-note", {
@@ -209,7 +262,7 @@ export function Terms({ binding, published, hasOpened = false, hasStopped = fals
       name="types"
       text=${names.length > 0 ? listOf([t("c-full-price"), ...names]) : t("c-no-types")}
     >
-      <${Types} binding=${binding} fixed=${published?.types.length ?? 0} />
+      <${Types} binding=${binding} body=${body} fixed=${published?.types.length ?? 0} />
     <//>
     <${Fold} name="questions" text=${questionsText(form.questions)}>
       <${Questions} binding=${binding} published=${published?.questions ?? []} />
@@ -222,6 +275,12 @@ export function Terms({ binding, published, hasOpened = false, hasStopped = fals
         ${field("tax", "c-tax-rate", { ...DECIMAL, unit: "%", hint: t("c-tax-text") })}
       </div>
     <//>
+    <${FeeFold}
+      field=${field}
+      typed=${form.fee}
+      fee=${body.booking_fee}
+      currency=${form.currency}
+    />
     <${Fold} name="sale" text=${saleText.filter(Boolean).join(" ")}>
       <div class="fields">
         ${!hasOpened &&

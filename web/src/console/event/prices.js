@@ -8,9 +8,10 @@ import { Failure, useAction } from "../../shared/ui.js";
 import { html, useRef, useState } from "../../vendor/preact.js";
 import { read, useRead, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
+import { splitText } from "../editor/fee.js";
 import { levelForm, policyBody } from "../editor/policy.js";
 import { PolicyChart, PolicyFields, TierList, tierName } from "../editor/pricing.js";
-import { fieldErrors, Opens, reasonOf, Section, Table } from "../parts.js";
+import { fieldErrors, hintOf, Opens, reasonOf, Section, Table } from "../parts.js";
 import { isSame, priceOf } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
 import { localOf, Parser } from "../values.js";
@@ -22,6 +23,10 @@ import { noteWarnings } from "../warnings.js";
 export function Prices({ event }) {
   /** @type {import("../data.js").Read<Schema<"Prices">>} */
   const { data, error, reload } = useRead(`/event/${event.id}/price`);
+  const split = (/** @type {Schema<"Money">} */ { amount, currency }) => {
+    const text = splitText(event.booking_fee, amount, currency);
+    return text && html`<span class="hint">${text}</span>`;
+  };
   const rows = (data?.levels ?? []).map((level) => [
     html`<b>${level.name}</b>`,
     level.tier === undefined
@@ -31,7 +36,7 @@ export function Prices({ event }) {
           left: level.remaining_tiers?.[0].places ?? 0,
         }),
     count(level.taken),
-    money(level.price, { exact: true }),
+    hintOf(money(level.price, { exact: true }), split(level.price)),
     html`
       <${Opens}
         look="link"
@@ -138,10 +143,16 @@ function Correction({ event, level, close }) {
         path="policy"
         pricePath="price"
         policy=${form.policy}
+        price=${form.price}
+        fee=${event.booking_fee}
         doors=${localOf(event.entry.doors_open_at ?? event.starts_at, zone)}
         ...${units}
       >
-        ${!policy.tiers && field("price", "c-price", { inputmode: "decimal", unit: currency })}
+        ${!policy.tiers && field("price", "c-price", {
+          inputmode: "decimal",
+          unit: currency,
+          hint: splitText(event.booking_fee, price, currency),
+        })}
       <//>
       ${isValid && policy.tiers && html`<${TierList} tiers=${policy.tiers} ...${units} />`}
       ${isValid && policy.type === "scarcity" && hasTimeLeft && html`

@@ -4,8 +4,8 @@
 /** @import { Schema } from "../../types.js" */
 /** @typedef {{full: number, type?: Schema<"TicketType">}} Typed */
 
-/** @param {Typed} ticket */
-const priceOf = ({ full, type }) =>
+/** @param {{full: number, type?: {amount?: number, percent_bps?: number}}} ticket */
+export const priceOf = ({ full, type }) =>
   Math.min(full, type?.amount ?? Math.floor((full * (type?.percent_bps ?? 10_000)) / 10_000));
 
 /**

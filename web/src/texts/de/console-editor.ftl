@@ -176,6 +176,15 @@ c-no-tax = Es wird keine Steuer ausgewiesen.
 c-tax-included = Die Preise enthalten { NUMBER($percent, maximumFractionDigits: 4) } % Steuer.
 c-tax-rate = Steuersatz
 c-tax-text = Deine Preise enthalten sie. Belege und Berichte weisen sie aus. Frühere Bestellungen behalten ihren Satz.
+c-fold-fee = Buchungsgebühr
+c-no-fee = Die Preise enthalten keine Gebühr.
+c-fee-included = Jedes Ticket enthält eine Gebühr von { $fee }.
+c-fee-text = Die Gebühr ist ein Teil deiner Preise, Käufer zahlen also nichts zusätzlich. Berichte trennen sie vom Künstleranteil. Frühere Bestellungen behalten ihre Gebühr.
+c-fee-fixed = Betrag pro Ticket
+c-fee-percent = Anteil am Preis
+c-fee-tax = Steuersatz der Gebühr
+c-fee-tax-text = Wenn leer, der Satz der Tickets.
+c-fee-split = { $rest } + { $fee } Gebühr
 
 ## Sale, refunds and entry
 

@@ -176,6 +176,15 @@ c-no-tax = No tax is shown.
 c-tax-included = Prices include { NUMBER($percent, maximumFractionDigits: 4) }% tax.
 c-tax-rate = Tax rate
 c-tax-text = Your prices include it. Receipts and reports show it. Earlier orders keep their rate.
+c-fold-fee = Booking fee
+c-no-fee = Prices include no fee.
+c-fee-included = Each ticket includes a fee of { $fee }.
+c-fee-text = The fee is a part of your prices, so buyers pay nothing on top. Reports show it apart from the artist’s share. Earlier orders keep their fee.
+c-fee-fixed = Amount per ticket
+c-fee-percent = Share of the price
+c-fee-tax = Tax rate of the fee
+c-fee-tax-text = If empty, that of the tickets.
+c-fee-split = { $rest } + { $fee } fee
 
 ## Sale, refunds and entry
 
