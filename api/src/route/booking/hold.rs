@@ -9,6 +9,7 @@ use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, ORDER_TICKETS_MAX};
 use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::promos::Proof;
 use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
+use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::states::{HoldEnd, HoldState};
 use schemars::JsonSchema;
@@ -39,6 +40,7 @@ use crate::http::json::{
 };
 use crate::http::refusal::from_failure;
 use crate::layout::PriceList;
+use crate::route::payments::included::IncludedOut;
 use crate::route::payments::refund::{REFUND_TICKETS_MAX, tickets_of};
 use crate::route::queue::pass::PassHeader;
 use crate::state::{App, AppState};
@@ -466,12 +468,8 @@ pub struct HoldOut<'a> {
     payment_methods: Vec<Named<PaymentMethod>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     replaces: Option<ExchangeView>,
-    /// The rate of the tax, in parts per million.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tax_ppm: Option<u32>,
-    /// The tax that the total includes.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tax: Option<MoneyOut>,
+    #[serde(flatten)]
+    included: IncludedOut,
     expires_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     order: Option<Text<OrderId>>,
@@ -542,8 +540,11 @@ impl<'a> HoldOut<'a> {
                 .map(Named)
                 .collect(),
             replaces: hold.replaces.as_ref().map(|old| ExchangeView::new(old, hold.currency)),
-            tax_ppm: hold.tax.map(|rate| rate.0),
-            tax: hold.tax.map(|rate| money(rate.included_in(hold.total), hold.currency)),
+            included: IncludedOut::new(
+                Money { amount: hold.total, currency: hold.currency },
+                hold.tax.unwrap_or_default(),
+                hold.fee,
+            ),
             expires_at: Rfc3339(hold.expires_at),
             order: hold.order.map(Text),
             payment: None,

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use boxoffice_api::backend::{ImportReport, MissingTicket, People};
-use boxoffice_import::message::{Message, Reason};
-use boxoffice_import::sold::{Note, SoldOrder, SoldTicket};
+use boxoffice_api::backend::{MissingTicket, OrderImportReport, People};
+use boxoffice_api::lists::message::{Message, Reason};
+use boxoffice_api::lists::sold::{Note, SoldOrder, SoldTicket};
 use boxoffice_ledger::ids::{TicketId, UserId};
 use boxoffice_ledger::model::orders::{
     ImportObstacle, ImportResult, ListedOrder, ListedTicket, Order, order_of,
@@ -22,7 +22,7 @@ pub(super) struct Comparison {
 impl Comparison {
     /// The paid rows that have a ticket.
     pub fn known(&self) -> impl Iterator<Item = (&SoldOrder, &SoldTicket, &Order, TicketId)> {
-        self.file.iter().flat_map(|sold| {
+        self.file.iter().flat_map(move |sold| {
             sold.paid.iter().filter_map(move |row| {
                 let (order, ticket) = known_ticket(&self.sale, &sold.number, row.position)?;
                 Some((sold, row, order, ticket))
@@ -115,7 +115,7 @@ impl Comparison {
     /// Adds what the commands have done. `renamed` are the known tickets that get another name.
     pub fn add_results(
         &self,
-        report: &mut ImportReport,
+        report: &mut OrderImportReport,
         batches: &[Vec<ListedOrder>],
         results: &[ImportResult],
         mut renamed: BTreeSet<TicketId>,
