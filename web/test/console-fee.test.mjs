@@ -40,7 +40,8 @@ test("the split is rounded down, and the fee is at most the price", () => {
 
 test("a new event has the fee of the last one, but no amount in another currency", () => {
   const event = (id, fee) => ({ id, prices: [{ currency: "EUR" }], booking_fee: fee });
-  const events = [event("evt_1"), event("evt_3", { fixed: 400, share_bps: 500 }), event("evt_2")];
+  const fee = { fixed: moneyOf(400, "EUR"), share_bps: 500 };
+  const events = [event("evt_1"), event("evt_3", fee), event("evt_2")];
   assert.deepEqual(lastFee(events, "EUR"), withFee("4", "5").fee);
   assert.deepEqual(lastFee(events, "JPY"), withFee("", "5").fee);
   assert.deepEqual(lastFee([...events, event("evt_4")], "EUR"), blank.fee);

@@ -126,18 +126,15 @@ scenario("a promoter sets a fee, sells, refunds, and reads the books", async (de
   await see(page, "€40.00 + €4.00 fee");
   await check(page);
   await open(page, "Booking fee");
-  for (const [typed, saved] of [
-    [
-      { "fee/percent": "5", "fee/tax": "" },
-      { fixed: 400, share_bps: 500 },
-    ],
-    [{ "fee/fixed": "", "fee/percent": "" }, undefined],
-  ]) {
+  const save = async (typed) => {
     await fill(page, typed);
     await press(page, "Save changes");
     await page.locator(".good[role=status]:not(:empty)").waitFor();
-    assert.deepEqual((await read(`/event/${event}`)).booking_fee, saved);
-  }
+    return (await read(`/event/${event}`)).booking_fee;
+  };
+  const { fixed, ...rest } = await save({ "fee/percent": "5", "fee/tax": "" });
+  assert.deepEqual([fixed.amount, rest], [400, { share_bps: 500 }]);
+  assert.equal(await save({ "fee/fixed": "", "fee/percent": "" }), undefined);
   await tab(page, "Overview");
   await seeFigure(page, "Booking fee", "€12.00");
 });

@@ -132,7 +132,9 @@ function access(/** @type {any} */ operation) {
   if (!roles?.length) return "No authentication required.";
   return (
     `Requires the role ${roles[0]} or higher. ` +
-    (scopes?.length ? `API keys require the scope ${scopes.join(" or ")}` : "API keys are not accepted") +
+    (scopes?.length
+      ? `API keys require the scope ${scopes.join(" or ")}`
+      : "API keys are not accepted") +
     "."
   );
 }

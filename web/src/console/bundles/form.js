@@ -1,7 +1,7 @@
 // What an organiser has typed about a new bundle, its defaults, and how it becomes a request. Pure.
 
 import { t } from "../../shared/texts.js";
-import { FEE_FIELDS, feeBody, feeForm } from "../editor/fee.js";
+import { FEE_FIELDS, feeBody, feeForm, storedFee } from "../editor/fee.js";
 import { DAY, decimalsOf, localOf, Parser, scaled, unscaled } from "../values.js";
 
 /** @import { FullEvent } from "../../types.js" */
@@ -203,7 +203,7 @@ export function pricesOf(form, choice) {
  * @param {FullEvent} first the first date
  */
 export const bundleFee = (form, first) => ({
-  ...feeForm(first.booking_fee, first.prices[0].currency),
+  ...feeForm(storedFee(first), first.prices[0].currency),
   ...form.fee,
 });
 

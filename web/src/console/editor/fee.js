@@ -7,7 +7,7 @@ import { decimalsOf, moneyOf, rateText, scaled, unscaled } from "../values.js";
 
 /** @import { FullEvent } from "../../types.js" */
 /** @import { Parser } from "../values.js" */
-/** @typedef {{fixed?: number, share_bps?: number, tax_ppm?: number | null}} Fee as in the API */
+/** @typedef {{fixed?: number, share_bps?: number, tax_ppm?: number | null}} Fee as in a request */
 /** @typedef {{fixed: string, percent: string, tax: string}} FeeForm */
 
 /** The fields of the form, by those of the API. */
@@ -19,7 +19,14 @@ export const FEE_FIELDS = /** @type {Record<string, string>} */ ({
 });
 
 /**
- * @param {Fee | null | undefined} fee
+ * @param {FullEvent} [event]
+ * @returns {Fee | null}
+ */
+export const storedFee = (event) =>
+  event?.booking_fee ? { ...event.booking_fee, fixed: event.booking_fee.fixed.amount } : null;
+
+/**
+ * @param {Fee | null} fee
  * @param {string} currency
  * @returns {FeeForm}
  */
@@ -37,7 +44,7 @@ export const feeForm = (fee, currency) => ({
 export function lastFee(events, currency) {
   // An id begins with the time of its creation.
   const [last] = events.toSorted((a, b) => (a.id < b.id ? 1 : -1));
-  const form = feeForm(last?.booking_fee, currency);
+  const form = feeForm(storedFee(last), currency);
   return last?.prices[0]?.currency === currency ? form : { ...form, fixed: "" };
 }
 

@@ -13,7 +13,7 @@ import {
   scaled,
   unscaled,
 } from "../values.js";
-import { FEE_FIELDS, feeBody, feeForm } from "./fee.js";
+import { FEE_FIELDS, feeBody, feeForm, storedFee } from "./fee.js";
 import { movedTiers, POLICY_TYPES, policyBody, policyForm, startingPrice } from "./policy.js";
 import { blankLine, layoutOf } from "./rows.js";
 
@@ -540,7 +540,7 @@ export function formOf(event, layout) {
     })),
     questions: (event.questions ?? []).map(questionForm),
     tax: rateText(event.tax_ppm),
-    fee: feeForm(event.booking_fee, currency),
+    fee: feeForm(storedFee(event), currency),
     isFeeGuessed: false,
     sale: {
       opening: event.on_sale_at ? "at" : event.open_sale ? "now" : "hand",

@@ -8,7 +8,7 @@ import { Failure, useAction } from "../../shared/ui.js";
 import { html, useRef, useState } from "../../vendor/preact.js";
 import { read, useRead, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
-import { splitText } from "../editor/fee.js";
+import { splitText, storedFee } from "../editor/fee.js";
 import { levelForm, policyBody } from "../editor/policy.js";
 import { PolicyChart, PolicyFields, TierList, tierName } from "../editor/pricing.js";
 import { fieldErrors, hintOf, Opens, reasonOf, Section, Table } from "../parts.js";
@@ -24,7 +24,7 @@ export function Prices({ event }) {
   /** @type {import("../data.js").Read<Schema<"Prices">>} */
   const { data, error, reload } = useRead(`/event/${event.id}/price`);
   const split = (/** @type {Schema<"Money">} */ { amount, currency }) => {
-    const text = splitText(event.booking_fee, amount, currency);
+    const text = splitText(storedFee(event), amount, currency);
     return text && html`<span class="hint">${text}</span>`;
   };
   const rows = (data?.levels ?? []).map((level) => [
@@ -135,6 +135,7 @@ function Correction({ event, level, close }) {
     run(() => correct().catch(failed))
   );
   const question = { event: { id, version }, level: level.level, price, policy };
+  const fee = storedFee(event);
   const units = { currency, zone };
   return html`
     <form class="form" ref=${binding.root} onSubmit=${onSubmit}>
@@ -144,14 +145,14 @@ function Correction({ event, level, close }) {
         pricePath="price"
         policy=${form.policy}
         price=${form.price}
-        fee=${event.booking_fee}
+        fee=${fee}
         doors=${localOf(event.entry.doors_open_at ?? event.starts_at, zone)}
         ...${units}
       >
         ${!policy.tiers && field("price", "c-price", {
           inputmode: "decimal",
           unit: currency,
-          hint: splitText(event.booking_fee, price, currency),
+          hint: splitText(fee, price, currency),
         })}
       <//>
       ${isValid && policy.tiers && html`<${TierList} tiers=${policy.tiers} ...${units} />`}

@@ -42,9 +42,9 @@ export function Settlement({ event, takings, report }) {
   const rest = takings.net - fee;
   const restTax = takings.tax - feeTax;
   const bundles = shares.error ? [] : (shares.data?.bundles ?? []);
-  const lines = bundles.filter(({ tickets, earned }) => tickets > 0 || earned.amount !== 0);
-  const earned = lines.reduce((total, line) => total + line.earned.amount, 0);
-  const earnedTax = lines.reduce((total, line) => total + line.earned_tax.amount, 0);
+  const lines = bundles.filter(({ tickets, earned }) => tickets || earned?.amount);
+  const earned = lines.reduce((total, line) => total + (line.earned?.amount ?? 0), 0);
+  const earnedTax = lines.reduce((total, line) => total + (line.earned_tax?.amount ?? 0), 0);
   const figures = [
     hasFee && figure(t("c-fold-fee"), fee, feeTax),
     hasFee && figure(t("c-artist-share"), rest, restTax),
@@ -70,7 +70,7 @@ export function Settlement({ event, takings, report }) {
 /** @param {{lines: Schema<"ShareLine">[]}} props */
 function Bundles({ lines }) {
   const head = [t("c-bundle"), t("nav-tickets"), t("c-subscriber-shares"), t("c-tax")];
-  const rows = lines.map(({ event, name, tickets, earned, earned_tax: tax }) => [
+  const rows = lines.map(({ event, name, tickets = 0, earned, earned_tax: tax }) => [
     html`<a class="row-link" href="/console/e/${event}">${name}</a>`,
     count(tickets),
     money(earned, { exact: true }),
