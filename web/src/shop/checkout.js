@@ -13,10 +13,10 @@ import {
   cancelledDatesText,
   exchangeText,
   holdCountdown,
+  includedTexts,
   money,
   refundText,
   startText,
-  taxText,
   venueText,
 } from "../shared/format.js";
 import { decodeStates, FREE } from "../shared/map/state.js";
@@ -219,7 +219,6 @@ function Clock({ checkout }) {
 /** @param {{event: FullEvent, hold: Hold}} props */
 function Summary({ event, hold }) {
   const saved = hold.discount?.amount ? money(hold.discount, { exact: true }) : null;
-  const tax = taxText(hold);
   const surplus = surplusText(hold);
   const carried = { surplus, count: hold.replaces?.tickets.length ?? 0 };
   return html`
@@ -237,7 +236,7 @@ function Summary({ event, hold }) {
         ${saved && html`<p>${t("discount", { code: hold.promo ?? "", amount: saved })}</p>`}
         <p class="total figures"><b>${money(hold.total, { exact: hold.total.amount > 0 })}</b></p>
         ${surplus && html`<p>${t("exchange-surplus", carried)}</p>`}
-        ${tax && html`<p>${tax}</p>`}
+        ${includedTexts(hold).map((text) => html`<p>${text}</p>`)}
       </div>
     </section>
   `;
@@ -446,7 +445,7 @@ const Acceptance = () =>
 function Exchange({ hold }) {
   const { replaces, total } = hold;
   if (!replaces) return null;
-  const [paid, refund, fee] = [total, replaces.refund, replaces.fee].map((one) =>
+  const [paid, refund, amount] = [total, replaces.refund, replaces.fee].map((one) =>
     money(one, { exact: true }),
   );
   const count = replaces.tickets.length;
@@ -455,7 +454,8 @@ function Exchange({ hold }) {
   const amounts = html`
     <p class="notice">
       <b>${t("exchange-amounts", { paid, refund })}</b>${" "}
-      ${replaces.fee.amount > 0 && t("exchange-rule-fee", { fee })} ${t("exchange-void", { count })}
+      ${replaces.fee.amount > 0 && t("exchange-deducted", { amount })}${" "}
+      ${t("exchange-void", { count })}
     </p>
   `;
   return html`
