@@ -63,7 +63,7 @@ enum Command {
     /// Run a suite of workloads and faults, a minute each, and a long run with mixed faults.
     /// Continues an interrupted suite.
     #[command(after_help = "Examples:\n  jepsen suite --dir store/suite\n  jepsen suite --dir \
-                            store/suite --page > docs/fault-results.md")]
+                            store/suite --page > results.md")]
     Suite(SuiteArgs),
     /// Search for new bugs: each seed chooses a workload and its faults. Keeps the runs that fail.
     #[command(

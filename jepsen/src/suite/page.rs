@@ -1,4 +1,4 @@
-//! The results of a suite as one page of Markdown. It is published as `docs/fault-results.md`.
+//! The results of a suite as one page of Markdown. `docs/faults.md` has a summary of it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write as _};
@@ -12,7 +12,7 @@ use crate::store;
 const INTRODUCTION: &str = "\
 # Results of the fault tests
 
-`jepsen suite --page` wrote this page from the stored runs. [Fault tests](faults.md) describes the \
+`jepsen suite --page` wrote this page from the stored runs. `docs/faults.md` describes the \
 workloads, the faults and the checks.
 ";
 
