@@ -1,5 +1,5 @@
 // The stable API still serves the clients of every release, except where the changelog tells them
-// what to change. docs/stability.md says what is stable.
+// what to change. docs/formats.md says what is stable.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
@@ -12,7 +12,7 @@ const file = (path) => new URL(`../../${path}`, import.meta.url);
 const current = () => JSON.parse(readFileSync(file("docs/openapi.json")));
 const unpacked = (path) => JSON.parse(gunzipSync(readFileSync(file(path))));
 const INTERNAL = /Internal routes:.*/
-  .exec(readFileSync(file("docs/stability.md")))[0]
+  .exec(readFileSync(file("docs/formats.md")))[0]
   .match(/\/\w+/g);
 
 /** The tool compares these lists by position. As keys, their values can move, but not go. */
