@@ -449,7 +449,7 @@ proptest! {
     }
 }
 
-/// Row 31 of the abuse list in `docs/security.md`: an account holds as many seats as it can,
+/// Row 31 of the list in `tests/abuse-list.md`: an account holds as many seats as it can,
 /// releases them, and repeats this. Compared with a sale without it, the price differs by no more
 /// than the weight of one account.
 #[test]

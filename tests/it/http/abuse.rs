@@ -1,4 +1,4 @@
-//! Attacks that are tried first: the entries of the abuse list (docs/security.md) that no other
+//! Attacks that are tried first: the entries of the list (tests/abuse-list.md) that no other
 //! module tests.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
