@@ -1,5 +1,5 @@
 //! Tests which connections the peer service accepts, over real sockets: request 28 of the abuse
-//! list in `docs/security.md`.
+//! list in `tests/abuse-list.md`.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
