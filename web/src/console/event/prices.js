@@ -11,7 +11,7 @@ import { useBinding } from "../editor/binding.js";
 import { splitText, storedFee } from "../editor/fee.js";
 import { levelForm, policyBody } from "../editor/policy.js";
 import { PolicyChart, PolicyFields, TierList, tierName } from "../editor/pricing.js";
-import { fieldErrors, hintOf, Opens, reasonOf, Section, Table } from "../parts.js";
+import { fieldErrors, Opens, reasonOf, Section, Table } from "../parts.js";
 import { isSame, priceOf } from "../series/changes.js";
 import { offerToLaterDates } from "../series/later.js";
 import { localOf, Parser } from "../values.js";
@@ -25,7 +25,7 @@ export function Prices({ event }) {
   const { data, error, reload } = useRead(`/event/${event.id}/price`);
   const split = (/** @type {Schema<"Money">} */ { amount, currency }) => {
     const text = splitText(storedFee(event), amount, currency);
-    return text && html`<span class="hint">${text}</span>`;
+    return text && html`<span class="soft">${text} = </span>`;
   };
   const rows = (data?.levels ?? []).map((level) => [
     html`<b>${level.name}</b>`,
@@ -36,7 +36,7 @@ export function Prices({ event }) {
           left: level.remaining_tiers?.[0].places ?? 0,
         }),
     count(level.taken),
-    hintOf(money(level.price, { exact: true }), split(level.price)),
+    [split(level.price), money(level.price, { exact: true })],
     html`
       <${Opens}
         look="link"
