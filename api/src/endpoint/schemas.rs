@@ -1,5 +1,7 @@
 //! Schemas of the types in requests and responses.
 
+use std::collections::BTreeSet;
+
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
@@ -82,7 +84,9 @@ impl Schemas {
         for (name, schema) in requests.take_definitions(true) {
             more.insert(short(&name), without_absent_nulls(tidy(schema)));
         }
+        let mut names = BTreeSet::new();
         for (name, schema) in responses.take_definitions(true) {
+            debug_assert!(names.insert(short(&name)), "two schemas would have the name of {name}");
             more.insert(short(&name), open(without_absent_nulls(tidy(schema))));
         }
         more

@@ -9,6 +9,8 @@ use crate::texts::{Texts, args};
 /// What an amount includes, in minor units.
 pub(super) struct Included {
     fee: u64,
+    /// The rate of the tickets. Tax at any other is on the fee.
+    rate: TaxRate,
     taxes: Vec<(TaxRate, u64)>,
 }
 
@@ -22,12 +24,13 @@ impl Included {
         position: Option<u32>,
     ) -> Self {
         if order.fee.is_none() {
-            return Self { fee: 0, taxes: vec![(order.tax, tax)] };
+            return Self { fee: 0, rate: order.tax, taxes: vec![(order.tax, tax)] };
         }
         let parts = sold.zip(position).map(|(sold, position)| sold.refund_parts(position as usize));
         let parts = parts.unwrap_or_default();
         Self {
             fee: parts.iter().map(|(_, part)| part.fee().unsigned_abs()).sum(),
+            rate: order.tax,
             taxes: parts.iter().map(|(rate, part)| (*rate, part.tax.unsigned_abs())).collect(),
         }
     }
@@ -44,7 +47,8 @@ impl Included {
         let money = |amount| texts.money(Money { amount, currency });
         let fee = (self.fee > 0).then(|| texts.format("part-fee", &args!(fee = money(self.fee))));
         let taxes = self.taxes.iter().filter(|(_, tax)| *tax > 0).map(|&(rate, tax)| {
-            texts.format("part-tax", &args!(tax = money(tax), percent = percent(texts, rate)))
+            let id = if rate == self.rate { "part-tax" } else { "part-fee-tax" };
+            texts.format(id, &args!(tax = money(tax), percent = percent(texts, rate)))
         });
         Vec::from_iter(fee.into_iter().chain(taxes)).join(", ")
     }
@@ -57,7 +61,7 @@ pub(super) fn total(texts: &Texts, order: &OrderRecord) -> String {
     let mut args = args!(total = texts.money(total));
     if let Some(included) = fee {
         let taxes = tax_parts(amount, rate, fee).iter().map(|part| (part.rate, part.tax)).collect();
-        args.set("parts", Included { fee: included.amount, taxes }.list(texts, total));
+        args.set("parts", Included { fee: included.amount, rate, taxes }.list(texts, total));
         return texts.format("total-with-fee", &args);
     }
     if rate.ppm().is_none() || amount == 0 {

@@ -28,7 +28,10 @@ async fn a_fee_is_on_the_receipt_in_the_reports_and_in_the_journal() {
     let taxes = [0, 1].map(|at| &order["taxes"][at]["tax"]["amount"]);
     assert_eq!((taxes, &order["tax"]["amount"]), ([&json!(523), &json!(128)], &json!(651)));
     let receipt = cluster().email_with(&address, "includes a fee of").await.expect("a receipt");
-    assert!(receipt.contains("8.00 EUR, 5.23 EUR tax at 7%, 1.28 EUR tax at 19%."), "{receipt}");
+    assert!(
+        receipt.contains("8.00 EUR, 5.23 EUR tax at 7%, 1.28 EUR tax at 19% on the fee."),
+        "{receipt}"
+    );
 
     shop::change(&staff, &event, &json!({"booking_fee": null})).await.expect(200);
     let refund = json!({"tickets": [order["tickets"][0]]});
@@ -40,6 +43,7 @@ async fn a_fee_is_on_the_receipt_in_the_reports_and_in_the_journal() {
     let rates = [0, 1].map(|at| &report["by_tax_rate"][at]["takings"]["net"]);
     assert_eq!(rates, [4_000, 400]);
     assert!(csv(&staff, &event, "order").await.contains(",4.00,0.64,19%"));
+    assert_eq!(csv(&staff, &event, "ticket").await.matches(",4.00\r\n").count(), 2);
 
     let day = report["by_day"][0]["key"].as_str().expect("the day of the sale");
     let path = format!("/journal?month={}&series=books", &day[..7]);

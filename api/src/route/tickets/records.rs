@@ -276,6 +276,7 @@ static TICKETS: Table<TicketId> = Table {
         "scanned_at",
         "gate",
         "bundle",
+        "booking_fee",
     ],
     user: |found, id| Some(found.sale.holder_of(found.sale.order_ref(order_of(id).0)?, id)),
     row,
@@ -291,10 +292,11 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
         last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();
     let bundle = found.bundle_of(&record).map(|bundle| bundle.name.clone()).unwrap_or_default();
     let holder = people.get(&record.user).cloned().unwrap_or_default();
+    let order = sale.order_ref(record.order)?;
     Some(vec![
         id.to_string().into(),
         record.order.to_string().into(),
-        sale.order_ref(record.order)?.buyers_receipt().to_string().into(),
+        order.buyers_receipt().to_string().into(),
         cells.time(record.issued_at),
         state.into_str().into(),
         holder.name.into(),
@@ -309,5 +311,6 @@ fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) ->
         scanned_at,
         gate.into(),
         bundle.into(),
+        cells.amount(order.fee.as_ref().map_or(0, |fee| fee.terms.of_price(record.price))),
     ])
 }

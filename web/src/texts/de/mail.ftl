@@ -230,6 +230,7 @@ refunded-exchanged =
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
 amount-including = { $amount } (darin { $parts })
+part-fee-tax = { part-tax } auf die Gebühr
 part-fee = eine Gebühr von { $fee }
 part-tax = { $tax } Steuer zu { $percent } %
 back-free = Die Tickets waren kostenlos, deshalb gibt es nichts zu erstatten.

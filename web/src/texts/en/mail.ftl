@@ -216,6 +216,7 @@ refunded-exchanged =
 refunded-cancelled = { cancelled } { $outcome }
     .subject = { cancelled.subject }
 amount-including = { $amount } (including { $parts })
+part-fee-tax = { part-tax } on the fee
 part-fee = a fee of { $fee }
 part-tax = { $tax } tax at { $percent }%
 back-free = The tickets were free, so there is nothing to refund.

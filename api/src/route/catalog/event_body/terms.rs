@@ -102,7 +102,7 @@ pub struct ExchangeBody {
 /// The part of each ticket's price that is the house's fee: `fixed` and `share_bps` together,
 /// rounded down, and at most the price. It replaces the whole earlier fee.
 #[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, expecting = "an object with fixed or share_bps")]
 pub struct BookingFeeBody {
     fixed: Option<AmountBody>,
     /// A share of the price that is paid, in basis points.
