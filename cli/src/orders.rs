@@ -128,7 +128,12 @@ async fn import(args: &ImportArgs) -> anyhow::Result<ExitCode> {
     let file = std::fs::read(&args.file)
         .with_context(|| format!("cannot read {}", args.file.display()))?;
     let mut query = file_query(&client, args, &file).await?;
-    let planned = send_orders(&client, &args.event, &query, &file).await?;
+    let mut planned = send_orders(&client, &args.event, &query, &file).await?;
+    let missing = count(&planned, "missing_count");
+    if missing > 0 && args.void_missing {
+        query.push(("void_missing", missing.to_string()));
+        planned = send_orders(&client, &args.event, &query, &file).await?;
+    }
     match args.output {
         Output::Table => print!("{}", describe(&planned)),
         output if args.consent.is_dry_run() => output.print_json(&planned),
@@ -136,14 +141,10 @@ async fn import(args: &ImportArgs) -> anyhow::Result<ExitCode> {
     }
     check_products(&planned)?;
 
-    let missing = count(&planned, "missing_count");
     let [added, changed, voided] = ["added", "changed", "voided"].map(|name| count(&planned, name));
-    let mut what = format!("add {added}, change {changed} and void {voided} tickets");
-    if missing > 0 && args.void_missing {
-        what.push_str(&format!(", and void the {missing} that the file lacks"));
-        query.push(("void_missing", missing.to_string()));
-    } else if missing > 0 {
-        eprintln!("hint: --void-missing voids the {missing} imported tickets that the file lacks");
+    let what = format!("add {added}, change {changed} and void {voided} tickets");
+    if missing > 0 && !args.void_missing {
+        eprintln!("hint: --void-missing voids or releases the {missing} that the file lacks");
     }
     if !args.consent.confirm(&what)? {
         return Ok(ExitCode::SUCCESS);
@@ -152,9 +153,11 @@ async fn import(args: &ImportArgs) -> anyhow::Result<ExitCode> {
     query.push(("dry_run", "false".into()));
     let done = send_orders(&client, &args.event, &query, &file).await?;
     match args.output {
-        // A buyer may have taken a seat since the dry run.
-        Output::Table if done["skipped"] != planned["skipped"] => print!("\n{}", describe(&done)),
         Output::Table => {
+            // A buyer may have taken a seat since the dry run.
+            if done["skipped"] != planned["skipped"] {
+                print!("\nthe import differs from its dry run:\n{}", remarks(&done));
+            }
             let counts = CHANGES.map(|name| format!("{} {name}", count(&done, name)));
             println!("imported: {}", counts.join(", "));
         }

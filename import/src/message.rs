@@ -210,7 +210,8 @@ pub enum Reason {
     NotInBundle,
     #[strum(message = "{value} is not free: it is held, sold, reserved, blocked or set aside")]
     RenewalTaken,
-    #[strum(message = "an earlier list has reserved {value} for somebody else")]
+    #[strum(message = "an earlier list has reserved {value} for another name or address: the box \
+                       office can copy its link")]
     RenewedForOther,
 
     // Warnings about orders and subscribers.
@@ -234,6 +235,8 @@ pub enum Reason {
     CheckedIn,
     #[strum(message = "the ticket for {value} is voided, although it was used or transferred here")]
     VoidedThoughChanged,
+    #[strum(message = "the ticket for {value} is voided, because its row is not paid, or missing")]
+    Voided,
     #[strum(message = "the file has the price {value}, but the ticket keeps its imported price \
                        of {other}")]
     PriceDiffers,

@@ -111,8 +111,8 @@ impl Joiner<'_> {
                     order.unpaid.push(position);
                     others.push(note(Reason::Cancelled));
                 }
+                // If an earlier import has made a ticket of it, that counts as missing.
                 Some(Content::AdmitsNobody(product)) => {
-                    order.left_out.push(position);
                     others.push(note(Reason::AdmitsNobody).value(&product));
                 }
                 None => order.left_out.push(position),

@@ -75,12 +75,14 @@ impl<'a> Products<'a> {
     fn propose(&self, item: Item<'_>, seats: &Seats<'_>) -> Result<Admission, Reason> {
         let Item { product, variation, section } = item;
         let named = [section, product, variation].into_iter().find_map(|name| seats.area(name));
+        let is_ticket = product.is_empty() || self.seated.contains(product);
         match seats.plan.areas.len() {
             _ if named.is_some() => Ok(named),
             _ if seats.has_section(section) => Err(Reason::NoSeat),
-            0 if product.is_empty() || self.seated.contains(product) => Err(Reason::NoSeat),
+            0 if is_ticket => Err(Reason::NoSeat),
             0 => Ok(None),
-            1 => Ok(Some(AreaIndex(0))),
+            // Beside seats, a product that never has one may as well be a T-shirt.
+            1 if seats.plan.sections.is_empty() || is_ticket => Ok(Some(AreaIndex(0))),
             _ => Err(Reason::NoArea),
         }
     }

@@ -72,6 +72,7 @@ async fn a_second_cluster_imports_the_export_and_admits_its_tickets_once() {
     let shown = staff.get(&format!("/event/{club}?consistency=linearizable")).await.expect(200);
     assert_eq!([&shown["sale"]["sold"], &shown["sale"]["capacity"]], [2, 12], "{shown}");
 
+    shop::change(&staff, &hall, &json!({"name": "Renamed"})).await.expect(200);
     let again = admin.json(&["import", "house", "--yes", &dir]);
     let row = row_of(&again, &house.hall);
     assert_eq!((id(row), &row["added"]), (hall.clone(), &json!(0)), "a repeat adds nothing");

@@ -2,7 +2,7 @@
 //! their tickets.
 //!
 //! Ids differ between clusters, so a venue is recognised by its name and city, and an event by its
-//! venue, name and start. The command can therefore be repeated, also with a newer export.
+//! venue, name and start, or else by its tickets. The command can therefore be repeated, also with a newer export.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -21,7 +21,7 @@ use crate::export::{
     CREATION, EVENT, EVENTS, INDEX, RETRY_PAUSE, RETRY_TIME, TICKETS, VENUES, plan_file, read_all,
 };
 use crate::orders::{count, remarks, send_orders};
-use crate::terminal::list::{Columns, print_list};
+use crate::terminal::list::{Columns, percent, print_list};
 use crate::terminal::output::{Output, cell};
 use crate::terminal::write::Consent;
 
@@ -131,10 +131,12 @@ fn coming_events(dir: &Path) -> anyhow::Result<Vec<Exported>> {
         let is_undated = event["date_unknown"] == true;
         let has_started = !is_ahead(&event["starts_at"]);
         let is_running = is_ahead(&event["ends_at"]) || is_ahead(&event["entry"]["doors_close_at"]);
-        if event["state"] == "cancelled" || (has_started && !is_running && !is_undated) {
+        if has_started && !is_running && !is_undated {
             continue;
         }
-        let reason = if !event["bundle"].is_null() {
+        let reason = if event["state"] == "cancelled" {
+            "it is cancelled; if an earlier import has created it here, cancel it here too"
+        } else if !event["bundle"].is_null() {
             "it is a bundle; the tickets of its subscribers come with each date"
         } else if is_undated || has_started {
             "it has started, or has no date; use `event create --file` with --starts-at"
@@ -178,19 +180,28 @@ impl Destination {
         let Exported { folder, event } = exported;
         let venue = self.venues.get(&text_of(&event["venue"], "id")?).cloned();
         let venue = venue.with_context(|| format!("{VENUES} lacks its venue"))?;
+        let tickets = folder.join(TICKETS);
+        let file = if event["sale"].is_null() { Vec::new() } else { read_file(&tickets)? };
         let wanted = identity(event, &venue);
-        let id = match self.events.iter().position(|(_, known)| *known == wanted) {
+        let mut known = self.events.iter().position(|(_, known)| *known == wanted);
+        if known.is_none() {
+            known = self.event_with_tickets(&wanted, &file).await?;
+            if let Some((id, _)) = known.map(|index| &self.events[index]) {
+                let folder = folder.display();
+                eprintln!("{folder}: warning: {id} has its tickets, but another name or start");
+            }
+        }
+        let id = match known {
             Some(index) => self.events.remove(index).0,
             None => self.create_event(folder, venue).await?,
         };
 
         let mut report = Value::Null;
-        let tickets = folder.join(TICKETS);
-        let file = if event["sale"].is_null() { Vec::new() } else { read_file(&tickets)? };
         let has_rows = file.trim_ascii_end().contains(&b'\n');
         if has_rows {
             let query = [("dry_run", "false".to_owned())];
             report = send_orders(&self.client, &id, &query, &file).await?;
+            forget_void_rows(&mut report);
             for line in remarks(&report).lines() {
                 eprintln!("{}: {line}", tickets.display());
             }
@@ -206,6 +217,31 @@ impl Destination {
             row[name] = json!(count(&report, name));
         }
         Ok(row)
+    }
+
+    /// Finds an event that was postponed or renamed since an earlier import, by its first order. It
+    /// must have kept its venue, and its name or its start.
+    async fn event_with_tickets(
+        &self,
+        wanted: &Value,
+        file: &[u8],
+    ) -> anyhow::Result<Option<usize>> {
+        // The first two cells are ids, which are never quoted.
+        let row = file.split(|byte| *byte == b'\n').nth(1).unwrap_or_default();
+        let Some(order) = row.split(|byte| *byte == b',').nth(1) else { return Ok(None) };
+        let order = String::from_utf8_lossy(order);
+        for (index, (id, known)) in self.events.iter().enumerate() {
+            if known[0] != wanted[0] || (known[1] != wanted[1] && known[2] != wanted[2]) {
+                continue;
+            }
+            match self.client.get(&format!("/event/{id}/order?q={}", percent(&order))).await {
+                Ok(found) if found["data"][0]["old_order"] == *order => return Ok(Some(index)),
+                // A draft has no orders.
+                Ok(_) | Err(ClientError::Refused { status: 404, .. }) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(None)
     }
 
     /// Returns the id once the event can take tickets.
@@ -224,6 +260,19 @@ impl Destination {
         }
         Ok(id)
     }
+}
+
+/// The void tickets of an export are no problem, and would bury those that are.
+fn forget_void_rows(report: &mut Value) {
+    let mut all = count(report, "skipped_count") as usize;
+    if let Some(skipped) = report["skipped"].as_array_mut() {
+        let is_void = |entry: &Value| entry["message"]["reason"] == "cancelled";
+        // The most frequent reason comes last, so the unlisted entries have that of the last one.
+        let unlisted = if skipped.last().is_some_and(is_void) { 0 } else { all - skipped.len() };
+        skipped.retain(|entry| !is_void(entry));
+        all = skipped.len() + unlisted;
+    }
+    report["skipped_count"] = all.into();
 }
 
 /// What an event has in common with its copy at this venue.

@@ -55,7 +55,8 @@ fn a_row_without_a_seat_goes_to_the_area_that_it_names() {
         (&two, "Deck", Ok("Deck")),
         (&two, "Ticket;Floor", Ok("Floor")),
         (&two, "Ticket", Err(Reason::NoArea)),
-        (&one, "Ticket", Ok("Floor")),
+        (&one, "T-shirt", Err(Reason::NoArea)),
+        (&one, "", Ok("Floor")),
         (&one, "Ticket;;Stalls", Err(Reason::NoSeat)),
         (&one, "Floor;;;1", Err(Reason::AdmitsNobody)),
         (&one, "Ticket;;;;5f3a", Err(Reason::NotInPlan)),
@@ -93,7 +94,7 @@ fn staff_choose_the_area_of_a_product() {
     let found = with(&chosen).unwrap();
     assert_eq!(found.labels(&plan), ["Floor", "Floor", "Deck"]);
     assert_eq!(found.tickets()[1].ticket_type, TypeNumber::at(0));
-    assert_eq!(found.orders[0].left_out, [3]);
+    assert!(found.orders[0].left_out.is_empty(), "an earlier ticket for the shirt is missing");
     assert_eq!(found.products[1].area.as_deref(), Some("Deck"));
     assert!(found.products[2].admits_nobody);
     assert_eq!(with(&[("Pass", Some("Roof"))]).unwrap_err().reason, Reason::NoSuchArea);

@@ -114,7 +114,7 @@ c-file-changed_here = Das Ticket für „{ $value }“ wurde hier benutzt oder g
 c-file-pending_taken = „{ $value }“ ist nicht frei, und lässt sich für diese unbezahlte Bestellung nicht zurückhalten.
 c-file-not_in_bundle = „{ $value }“ wird in diesem Paket nicht verkauft.
 c-file-renewal_taken = „{ $value }“ ist nicht frei, sondern im Warenkorb, verkauft, reserviert, gesperrt oder zurückgelegt.
-c-file-renewed_for_other = Eine frühere Liste hat „{ $value }“ für jemand anderen reserviert.
+c-file-renewed_for_other = Eine frühere Liste hat „{ $value }“ für einen anderen Namen oder eine andere Adresse reserviert. Die Kasse kann den Link kopieren.
 
 ## Warnings about orders and subscribers
 
@@ -126,6 +126,7 @@ c-file-unknown_ticket_type = Die Veranstaltung hat keine Ticketart „{ $value }
 c-file-no_codes = Tickets ohne Code: { $other }. Für den Einlass werden dafür neue Tickets gebraucht.
 c-file-codes_cut = Nur { $other } der alten Codes des Tickets wurden übernommen.
 c-file-checked_in = Das Ticket wurde vor dem Umzug schon eingelöst, und gewährt erneut Einlass.
+c-file-voided = Das Ticket für „{ $value }“ wird ungültig, weil seine Zeile nicht bezahlt ist oder fehlt.
 c-file-voided_though_changed = Das Ticket für „{ $value }“ wird ungültig, obwohl es hier benutzt oder weitergegeben wurde.
 c-file-price_differs = Die Datei nennt den Preis „{ $value }“, aber das Ticket behält den importierten Preis von { $other }.
 c-file-buyer_differs = Die Datei nennt die Adresse „{ $value }“, aber das Ticket bleibt bei der bisherigen Person.

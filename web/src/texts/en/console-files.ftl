@@ -114,7 +114,7 @@ c-file-changed_here = The ticket for “{ $value }” was used or changed here, 
 c-file-pending_taken = “{ $value }” is not free, so it cannot be kept for this unpaid order.
 c-file-not_in_bundle = “{ $value }” is not sold in this bundle.
 c-file-renewal_taken = “{ $value }” is not free. It is held, sold, reserved, blocked or set aside.
-c-file-renewed_for_other = An earlier list has reserved “{ $value }” for somebody else.
+c-file-renewed_for_other = An earlier list has reserved “{ $value }” for another name or address. The box office can copy its link.
 
 ## Warnings about orders and subscribers
 
@@ -126,6 +126,7 @@ c-file-unknown_ticket_type = The event has no ticket type “{ $value }”, so t
 c-file-no_codes = Tickets without a code: { $other }. Their buyers need new tickets to get in.
 c-file-codes_cut = Only { $other } of the ticket’s old codes were kept.
 c-file-checked_in = The ticket was checked in before the move, and will admit again.
+c-file-voided = The ticket for “{ $value }” is voided, because its row is not paid, or missing.
 c-file-voided_though_changed = The ticket for “{ $value }” is voided, although it was used or transferred here.
 c-file-price_differs = The file has the price “{ $value }”, but the ticket keeps its imported price of { $other }.
 c-file-buyer_differs = The file has the address “{ $value }”, but the ticket stays with its buyer.

@@ -142,7 +142,7 @@ impl Comparison {
                 if !refused.contains(&index) {
                     report.paid += self.sale.new_tickets(order).map(|row| row.price).sum::<u64>();
                 }
-                report.warnings.extend(self.risky_voids(order));
+                report.warnings.extend(self.voids(order));
                 for row in &order.paid {
                     let known = known_ticket(&self.sale, &order.number, row.position);
                     let differs = |(order, id): &(&Order, TicketId)| {
@@ -176,15 +176,16 @@ impl Comparison {
         note(sold, Message::new(reason).at(line).value(&labels.join(", ")))
     }
 
-    /// Names the tickets that an order voids, although they were used or changed here.
-    fn risky_voids(&self, listed: &ListedOrder) -> impl Iterator<Item = Note> {
+    /// Names the tickets that an order voids.
+    fn voids(&self, listed: &ListedOrder) -> impl Iterator<Item = Note> {
         listed.unpaid.iter().filter_map(|&position| {
             let (order, id) = known_ticket(&self.sale, &listed.number, position)?;
             let ticket = &order.tickets[usize::from(order_of(id).1)];
-            (!ticket.void && self.sale.was_changed_here(id)).then(|| Note {
+            let is_changed = self.sale.was_changed_here(id);
+            let reason = if is_changed { Reason::VoidedThoughChanged } else { Reason::Voided };
+            (!ticket.void).then(|| Note {
                 order: listed.number.clone(),
-                message: Message::new(Reason::VoidedThoughChanged)
-                    .value(&self.sale.label(ticket.place)),
+                message: Message::new(reason).value(&self.sale.label(ticket.place)),
             })
         })
     }
