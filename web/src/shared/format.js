@@ -371,11 +371,11 @@ export function refundText(
 ) {
   if (who !== "buyer") return t(`refunds-${who}`);
   if (until && Date.parse(until) <= now) return t("refunds-over");
-  const fees = [
+  const deductions = [
     share > 0 && t("refunds-share", { percent: share / 100 }),
     fixed.amount > 0 && t("refunds-fixed", { amount: money(fixed) }),
   ];
-  const kept = listOf(fees.filter((fee) => fee !== false));
+  const kept = listOf(deductions.filter((one) => one !== false));
   const relative = t("refunds-before", { hours: hours ?? 0 });
   return t(kept ? "refunds-part" : "refunds-full", {
     until: until ? shortDeadline(until, zone, now) : relative,
@@ -412,13 +412,21 @@ export function bundleRefundText({ bundle, refunds }) {
 }
 
 /**
- * `Includes €3.99 tax (19%)`; empty without a tax.
- * @param {{tax?: Money, tax_ppm?: number}} holdOrOrder
+ * What a total includes: `Includes a fee of €4.00` if it has a fee, and
+ * `Includes €3.99 tax (19%)` if it has a tax.
+ * @param {Pick<Schema<"Hold">, "booking_fee" | "tax" | "tax_ppm" | "taxes">} holdOrOrder
  */
-export const taxText = ({ tax, tax_ppm: ppm = 0 }) =>
-  tax?.amount
-    ? t("tax-included", { amount: money(tax, { exact: true }), percent: ppm / 10_000 })
-    : "";
+export function includedTexts({ booking_fee: fee, tax, tax_ppm = 0, taxes }) {
+  const rates = (taxes ?? [{ tax, tax_ppm }]).flatMap(({ tax, tax_ppm: ppm }) =>
+    tax?.amount
+      ? t("tax-at-rate", { amount: money(tax, { exact: true }), percent: ppm / 10_000 })
+      : [],
+  );
+  return [
+    fee ? t("fee-included", { amount: money(fee, { exact: true }) }) : "",
+    rates.length > 0 ? t("tax-included", { taxes: listOf(rates) }) : "",
+  ].filter(Boolean);
+}
 
 /**
  * How often a ticket admits; empty if only once.
@@ -462,12 +470,12 @@ export const exchangeRefusalText = (reason) =>
  */
 export function exchangeText({ exchange, sale, time_zone: zone }, now) {
   if (!exchange || Date.parse(exchange.until ?? "") <= now) return "";
-  const { until, keep_fixed: fee } = exchange;
+  const { until, keep_fixed: kept } = exchange;
   const text = sale?.seats === 0 ? "exchange-standing" : "exchange";
   const when = until
     ? t(`${text}-until`, { date: shortDeadline(until, zone, now) })
     : t(`${text}-open`);
-  return fee.amount > 0 ? `${when} ${t("exchange-fee", { fee: money(fee) })}` : when;
+  return kept.amount > 0 ? `${when} ${t("exchange-deduction", { amount: money(kept) })}` : when;
 }
 
 /**
