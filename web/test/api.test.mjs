@@ -6,8 +6,8 @@ import { test } from "node:test";
 
 import { Api, ApiError, explain, isPublicRead, newKey } from "../src/shared/api.js";
 import { backoff } from "../src/shared/backoff.js";
-import "./english.mjs";
-import "./seeded.mjs";
+import "./support/english.mjs";
+import "./support/seeded.mjs";
 
 /** An API client with scripted responses: a status with a body, or an error to throw. */
 function scripted(...answers) {

@@ -9,9 +9,9 @@ import { ApiError } from "../src/shared/api.js";
 import { Checkout } from "../src/shared/sale/checkout.js";
 import { hasText } from "../src/shared/texts.js";
 import { holdBodyOf, linesOf } from "../src/shop/buy/reserved.js";
-import "./english.mjs";
-import { euros, held, problem, scripted } from "./plans.mjs";
-import "./seeded.mjs";
+import "./support/english.mjs";
+import { euros, held, problem, scripted } from "./support/plans.mjs";
+import "./support/seeded.mjs";
 
 const SEATS = { seats: [2, 3] };
 const PAID = { id: "ord_1", $status: 200 };

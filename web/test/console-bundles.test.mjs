@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import "./english.mjs";
+import "./support/english.mjs";
 import { blankBundle, bundleBody, offersOf, sharesOf } from "../src/console/bundles/form.js";
 import { isComing, returnedOn } from "../src/console/bundles/parts.js";
 import { freePlacesOf, givenBack } from "../src/console/bundles/places.js";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import "./english.mjs";
+import "./support/english.mjs";
 import { feeForm, lastFee, splitText } from "../src/console/editor/fee.js";
 import { blankForm, bodyOf, changesOf, fieldFor } from "../src/console/editor/form.js";
 import { merged } from "../src/console/editor/merge.js";

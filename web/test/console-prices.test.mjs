@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import "./english.mjs";
+import "./support/english.mjs";
 import { blankForm, isUsable, withTiersMoved } from "../src/console/editor/form.js";
 import {
   blankPolicy,

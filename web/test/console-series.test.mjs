@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import "./english.mjs";
+import "./support/english.mjs";
 import { blankForm, questionForm } from "../src/console/editor/form.js";
 import { merged } from "../src/console/editor/merge.js";
 import { linesOf, monthsAcross, totalsOf } from "../src/console/month.js";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import "./english.mjs";
+import "./support/english.mjs";
 import { blankForm, bodyOf, changesOf, withPricesMoved } from "../src/console/editor/form.js";
 import { tableOf } from "../src/console/editor/reopen.js";
 import { blankLine, layoutOf, rowNames, seatKey } from "../src/console/editor/rows.js";

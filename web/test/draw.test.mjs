@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { fault, positionOf } from "../src/wait/draw.js";
 import { hmac, isSolved, sha256 } from "../src/shared/sha256.js";
-import "./english.mjs";
+import "./support/english.mjs";
 
 const hex = (bytes) => Buffer.from(bytes).toString("hex");
 const hash = (...parts) =>

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import "./english.mjs";
+import "./support/english.mjs";
 import { BLOCKED, FREE, SOLD } from "../src/shared/map/state.js";
 import { Checkout, surplusOf } from "../src/shared/sale/checkout.js";
 import { Exchange } from "../src/shared/sale/exchange.js";
 import { Selection } from "../src/shared/sale/selection.js";
 import { totalWithTypes } from "../src/shared/sale/types.js";
-import { euros, hall, held, problem, scripted } from "./plans.mjs";
+import { euros, hall, held, problem, scripted } from "./support/plans.mjs";
 
 const EVENT = { id: "evt_1", layout: "l", per_user_limit: 4 };
 const { model, seats } = hall("......", "111111");

@@ -23,7 +23,7 @@ import {
   startText,
   timeOf,
 } from "../src/shared/format.js";
-import "./english.mjs";
+import "./support/english.mjs";
 
 test("amounts have the decimals of their currency", () => {
   assert.equal(money({ amount: 12500, currency: "EUR", decimals: 2 }), "€125");

@@ -9,7 +9,7 @@ import { isCharacter, readings } from "../src/gate/keyboard.js";
 import { search } from "../src/gate/names.js";
 import { decide } from "../src/gate/rules.js";
 import { currentDates } from "../src/gate/schedule.js";
-import "./english.mjs";
+import "./support/english.mjs";
 import {
   code,
   DOORS,
@@ -25,8 +25,8 @@ import {
   TERMS,
   verdict,
   working,
-} from "./phone.mjs";
-import "./seeded.mjs";
+} from "./support/phone.mjs";
+import "./support/seeded.mjs";
 
 test("a code is read from a hand scanner's input", async () => {
   const { event, ticket, epoch } = readCode(

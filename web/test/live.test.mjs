@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 
 import { judge, LiveSeats, reconnectDelay } from "../src/shared/sale/live.js";
-import "./seeded.mjs";
+import "./support/seeded.mjs";
 
 test("a delta is applied only without a gap", () => {
   assert.equal(judge(100, { type: "delta", prev: 100, rev: 105 }), "apply");

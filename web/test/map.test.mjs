@@ -8,7 +8,7 @@ import { clusters, convexHull, grow, inside } from "../src/shared/map/geometry.j
 import { hitTest } from "../src/shared/map/input.js";
 import { INKS, lookOf, ownColors } from "../src/shared/map/colors.js";
 import { SEAT_CLICK, SEAT_TOUCH, View } from "../src/shared/map/view.js";
-import { modelOf } from "./plans.mjs";
+import { modelOf } from "./support/plans.mjs";
 
 const row = (name, y, count, level = 0, from = 0) => ({
   name,

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import "./english.mjs";
+import "./support/english.mjs";
 import { labelsOf } from "../src/shared/sale/map.js";
 import { findOffers, keepPositions, orphans, withoutCompanion } from "../src/shared/sale/offers.js";
-import { hall } from "./plans.mjs";
+import { hall } from "./support/plans.mjs";
 
 const offered = ({ model, states }, wish) =>
   findOffers(model, states, [100, 50], {

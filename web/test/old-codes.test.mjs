@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { codeAmong, hashOf } from "../src/gate/claims.js";
 import { isCharacter, readings } from "../src/gate/keyboard.js";
 import { search } from "../src/gate/names.js";
-import "./english.mjs";
+import "./support/english.mjs";
 import {
   code,
   id,
@@ -18,8 +18,8 @@ import {
   TERMS,
   verdict,
   working,
-} from "./phone.mjs";
-import "./seeded.mjs";
+} from "./support/phone.mjs";
+import "./support/seeded.mjs";
 
 const sha256 = (text) => createHash("sha256").update(text).digest("hex");
 const withCodes = (...codes) => ({ old_codes: codes.map(sha256), old_code_epoch: 0 });

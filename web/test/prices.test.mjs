@@ -8,8 +8,8 @@ import { SeatModel } from "../src/shared/map/model.js";
 import { Prices } from "../src/shared/sale/prices.js";
 import { Sale } from "../src/shared/sale/sale.js";
 import { atPrice, changesUpTo } from "../src/shop/event/levels.js";
-import "./english.mjs";
-import { euros, held, problem, scripted } from "./plans.mjs";
+import "./support/english.mjs";
+import { euros, held, problem, scripted } from "./support/plans.mjs";
 
 const line = (level, amount) => ({ level, name: `L${level}`, price: { amount, currency: "EUR" } });
 

@@ -7,7 +7,7 @@ import { test } from "node:test";
 process.env.TZ = "Asia/Tokyo";
 const time_zone = "America/New_York";
 
-await import("./english.mjs");
+await import("./support/english.mjs");
 const { PROOFS, proposedEnd, stage, termsOf } = await import("../src/console/event/queue-terms.js");
 
 const BEACON = "drand quicknet";

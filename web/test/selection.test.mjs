@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { Checkout } from "../src/shared/sale/checkout.js";
 import { Selection } from "../src/shared/sale/selection.js";
-import { euros, hall, held, problem, scripted } from "./plans.mjs";
+import { euros, hall, held, problem, scripted } from "./support/plans.mjs";
 
 function begin(...answers) {
   const { api, calls, store } = scripted(...answers);

@@ -5,9 +5,9 @@ import { test } from "node:test";
 
 import { Api } from "../src/shared/api.js";
 import { Session } from "../src/shared/session.js";
-import "./english.mjs";
-import { Store } from "./store.mjs";
-import "./seeded.mjs";
+import "./support/english.mjs";
+import { Store } from "./support/store.mjs";
+import "./support/seeded.mjs";
 
 const ADA = { id: "usr_1" };
 const BEN = { id: "usr_2" };

@@ -16,7 +16,7 @@ import {
   storeTickets,
   withBundles,
 } from "../src/shop/tickets/stored.js";
-import { Store } from "./store.mjs";
+import { Store } from "./support/store.mjs";
 
 const euros = (amount) => ({ amount, currency: "EUR", decimals: 2 });
 const eventOn = (day, more) => ({

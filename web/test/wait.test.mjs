@@ -8,8 +8,8 @@ import { test } from "node:test";
 import { t } from "../src/shared/texts.js";
 import { before } from "../src/wait/draw.js";
 import { about, pause, priceNote, prices, tell } from "../src/wait/status.js";
-import "./english.mjs";
-import "./seeded.mjs";
+import "./support/english.mjs";
+import "./support/seeded.mjs";
 
 process.env.TZ = "UTC";
 

@@ -2,7 +2,7 @@
 
 import { generateKeyPairSync, sign } from "node:crypto";
 
-import { Scanner } from "../src/gate/scanner.js";
+import { Scanner } from "../../src/gate/scanner.js";
 
 const { publicKey, privateKey } = generateKeyPairSync("ed25519");
 export const id = (prefix, number) => `${prefix}_${String(number).padStart(26, "0")}`;

@@ -1,8 +1,8 @@
 // Seating plans and a scripted server, for the tests of the map and the checkout.
 
-import { ApiError } from "../src/shared/api.js";
-import { SeatModel } from "../src/shared/map/model.js";
-import { SeatStates } from "../src/shared/map/state.js";
+import { ApiError } from "../../src/shared/api.js";
+import { SeatModel } from "../../src/shared/map/model.js";
+import { SeatStates } from "../../src/shared/map/state.js";
 
 /** The model of a layout whose seats have absolute positions. */
 export function modelOf(layout) {

@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 
-import { addTexts } from "../src/shared/texts.js";
+import { addTexts } from "../../src/shared/texts.js";
 
-const folder = new URL("../src/texts/en/", import.meta.url);
+const folder = new URL("../../src/texts/en/", import.meta.url);
 for (const name of readdirSync(folder))
   if (name !== "mail.ftl") addTexts(readFileSync(new URL(name, folder), "utf8"));
