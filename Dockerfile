@@ -1,6 +1,6 @@
 # docker build --build-arg BOXOFFICE_COMMIT=$(git rev-parse HEAD) -t boxoffice .
 # The release workflow replaces the stage `binary` with the result of scripts/release --pgo, which is faster.
-FROM rust:1.95-slim-bookworm AS build
+FROM rust:1.100-slim-bookworm AS build
 WORKDIR /src
 COPY . .
 ARG BOXOFFICE_COMMIT

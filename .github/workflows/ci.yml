@@ -22,7 +22,7 @@ jobs:
       ALL: ${{ github.event_name == 'schedule' || github.ref_type == 'tag' }}
     # Debian, because Ubuntu has Chromium only as a snap. Privileged, because tests create networks and mount disks.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init --volume /dev:/dev
     steps:
       - uses: actions/checkout@v5
@@ -61,7 +61,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: lts/*
-      - run: rustup default 1.95
+          node-version: 26
+      - run: rustup default 1.100
       - uses: Swatinem/rust-cache@v2
       - run: ulimit -n 10240 && cargo test --workspace

@@ -21,7 +21,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 150
     # The C library of the image: the binary runs with that one and later ones.
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     env:
       BOXOFFICE_COMMIT: ${{ github.sha }}
     steps:
@@ -47,7 +47,7 @@ jobs:
         with:
           name: amd64
           path: ${{ runner.temp }}/new
-      - run: rustup default 1.95
+      - run: rustup default 1.100
       - name: Roll from the previous release to this one during a sale
         shell: bash
         env:

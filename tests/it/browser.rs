@@ -14,9 +14,9 @@ use boxoffice_tests::requirements::{has_program, has_version, skip};
 
 /// Whether a usable Node.js is installed. If not, reports the test as skipped.
 fn require_node() -> bool {
-    let is_usable = has_version("node", [20, 11]);
+    let is_usable = has_version("node", [26, 0]);
     if !is_usable {
-        skip("node", "install Node.js 20.11 or newer");
+        skip("node", "install Node.js 26 or newer");
     }
     is_usable
 }
@@ -27,22 +27,14 @@ fn the_pages_modules_pass_their_tests() {
         return;
     }
     start_stopwatch();
-    // Node.js 20 takes no patterns, and later versions take no folders.
-    let files: Vec<_> = fs::read_dir(source_tree().join("web/test"))
-        .expect("the folder exists")
-        .map(|entry| entry.expect("the folder can be read").path())
-        .filter(|path| path.to_string_lossy().ends_with(".test.mjs"))
-        .collect();
-    assert!(!files.is_empty(), "no test was found");
-
     let output = Command::new("node")
-        .args(["--test", "--test-timeout=300000"])
-        .args(files)
+        .args(["--test", "--test-timeout=300000", "--test-reporter=tap", "web/test/*.test.mjs"])
         .current_dir(source_tree())
         .output()
         .expect("node runs");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
+    assert!(text.contains("\nok "), "no test was found");
 }
 
 #[test]
@@ -62,7 +54,7 @@ fn a_test_says_what_to_install_if_a_tool_is_missing_or_too_old() {
     };
     assert_skipped();
 
-    // Our own version is far below 20.
+    // Our own version is far below 26.
     symlink(boxoffice(), programs.path().join("node")).expect("a link");
     assert_skipped();
 }
