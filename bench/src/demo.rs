@@ -80,7 +80,7 @@ impl Demo {
             ("{layout}", text_of(&stadium, "layout")?),
             ("{photo}", text_of(&with_photo["images"][0], "url")?),
             ("{static}", files.context("the home page has no script")?.to_owned()),
-            ("{weekend}", weekend(jiff::Timestamp::now().to_zoned(TimeZone::UTC).date())),
+            ("{weekend}", weekend(jiff::Timestamp::now().to_zoned_datetime(TimeZone::UTC).date())),
         ];
         Ok(Self { operator: cluster.client(Role::Operator)?, cluster, node, event, names })
     }

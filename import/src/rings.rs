@@ -42,9 +42,9 @@ fn count(rings: &[Vec<Ring>; 3]) -> usize {
 /// Converts seats at the start of a row to wheelchair spaces, each with a companion's seat beside
 /// it.
 pub(super) fn reserve_wheelchairs(seats: &mut [Seat], pairs: usize) {
-    for pair in seats.chunks_exact_mut(2).take(pairs) {
-        pair[0].kind = SeatKind::Accessible;
-        pair[1].kind = SeatKind::Companion;
+    for [place, beside] in seats.as_chunks_mut().0.iter_mut().take(pairs) {
+        place.kind = SeatKind::Accessible;
+        beside.kind = SeatKind::Companion;
     }
 }
 

@@ -3,7 +3,7 @@
 
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::time::Timestamp;
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 
 /// The zone with this IANA name, in any case.
@@ -24,9 +24,9 @@ pub fn instead_of(name: &str) -> Option<&'static str> {
 }
 
 /// A moment in a zone. It is in UTC if this binary does not know the zone.
-pub fn local(at: Timestamp, zone: &str) -> Zoned {
+pub fn local(at: Timestamp, zone: &str) -> ZonedDateTime {
     let at = i64::try_from(at.0).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok());
-    at.unwrap_or(jiff::Timestamp::MAX).to_zoned(find(zone).unwrap_or(TimeZone::UTC))
+    at.unwrap_or(jiff::Timestamp::MAX).to_zoned_datetime(find(zone).unwrap_or(TimeZone::UTC))
 }
 
 /// What clocks in a zone show at a moment, such as `2031-05-01T19:30`.

@@ -72,6 +72,7 @@ pub struct Request<'a> {
 
 /// The builder for all HTTP clients here. No connection uses TLS, but the HTTP library requires a
 /// crypto provider.
+#[expect(deprecated, reason = "the nodes use ring too")]
 pub fn builder() -> reqwest::ClientBuilder {
     let _ =
         rustls::crypto::CryptoProvider::install_default(rustls::crypto::ring::default_provider());

@@ -12,7 +12,7 @@ use jiff::tz::TimeZone;
 pub fn year() -> i16 {
     // Read once, for a run that passes New Year.
     static YEAR: LazyLock<i16> = LazyLock::new(|| {
-        let mut year = Timestamp::now().to_zoned(TimeZone::UTC).year() + 4;
+        let mut year = Timestamp::now().to_zoned_datetime(TimeZone::UTC).year() + 4;
         while date(year, 5, 1).weekday() != Weekday::Thursday {
             year += 1;
         }

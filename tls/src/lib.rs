@@ -73,6 +73,7 @@ pub enum TlsError {
 }
 
 /// The cryptography for TLS. It is chosen here only.
+#[expect(deprecated, reason = "ring has no post-quantum key exchange, but aws-lc is slow to build")]
 fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
@@ -80,7 +81,7 @@ fn provider() -> Arc<CryptoProvider> {
 /// Makes it the default of the process, for libraries such as the HTTP client. Further calls have
 /// no effect.
 pub fn install() {
-    let _ = CryptoProvider::install_default(rustls::crypto::ring::default_provider());
+    let _ = CryptoProvider::install_default(Arc::unwrap_or_clone(provider()));
 }
 
 /// Seconds since the Unix epoch.

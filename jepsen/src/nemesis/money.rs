@@ -80,7 +80,7 @@ impl<'a> MoneyFaults<'a> {
     /// Refunds and disputes payments until the future is dropped.
     pub async fn act(&mut self) -> Infallible {
         if self.faults.is_empty() {
-            return std::future::pending().await;
+            std::future::pending::<()>().await;
         }
         loop {
             // Other faults kill the provider and lose its responses. What has happened is read from

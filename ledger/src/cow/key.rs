@@ -38,13 +38,12 @@ const fn mix128(value: u128) -> u64 {
 
 fn mix_bytes(bytes: &[u8]) -> u64 {
     let mut hash = fold(bytes.len() as u64 ^ K0, K1);
-    let mut words = bytes.chunks_exact(8);
-    for word in &mut words {
-        let word: [u8; 8] = word.try_into().unwrap_or_default();
+    let (words, rest) = bytes.as_chunks();
+    for &word in words {
         hash = fold(hash ^ u64::from_le_bytes(word) ^ K2, K1);
     }
     let mut tail = [0_u8; 8];
-    tail[..words.remainder().len()].copy_from_slice(words.remainder());
+    tail[..rest.len()].copy_from_slice(rest);
     fold(hash ^ u64::from_le_bytes(tail) ^ K0, K2)
 }
 

@@ -29,7 +29,8 @@ fn successes() -> Vec<Success> {
         histories().iter().filter(|(version, _)| version == env!("CARGO_PKG_VERSION"))
     {
         let lines: Vec<&str> = history.lines().skip(1).collect();
-        let steps = lines.chunks_exact(4).filter(|step| !step[2].contains("outcome: Rejected("));
+        let steps =
+            lines.as_chunks::<4>().0.iter().filter(|step| !step[2].contains("outcome: Rejected("));
         found.extend(steps.map(|step| Success {
             machine: words(history).next().unwrap().into(),
             hex: step[0].rsplit(' ').next().unwrap().into(),

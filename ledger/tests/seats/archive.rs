@@ -140,8 +140,8 @@ fn file_of(ledger: &SeatLedger, event: EventId) -> File {
             digest: encoded.digest,
             fences: ledger.stubs().fences(),
             months: Some(vec![203_105]),
-            sums: Some(ledger.event(event).unwrap().month_sums(|_| 203_105))
-                .filter(|_| ledger.feature_level() >= FeatureLevel::THIRD),
+            sums: (ledger.feature_level() >= FeatureLevel::THIRD)
+                .then(|| ledger.event(event).unwrap().month_sums(|_| 203_105)),
         },
         pieces: (0..).zip(encoded.content.chunks(100)).map(piece).collect(),
         content: encoded.content,

@@ -37,7 +37,7 @@ pub async fn run(
     let mut standings = Standings::default();
     let mut duties = Duties::default();
     let own = peers.identity().node;
-    for round in 0.. {
+    for round in 0..=usize::MAX {
         ticks.tick().await;
         let book = peers.book().current();
         let mut ranks = peers.fitness(&log);

@@ -289,8 +289,8 @@ async fn handle_forwarded(core: &GroupCore, from: u64, forward: proto::Forward) 
 }
 
 async fn read_index(core: &Arc<GroupCore>, from: u64, read: &proto::ReadIndex) -> HandlerResult {
-    for pair in read.requests.chunks_exact(2).take(READERS_NAMED_MAX) {
-        let request = RequestTag::from_halves(pair[0], pair[1]);
+    for &[first, second] in read.requests.as_chunks().0.iter().take(READERS_NAMED_MAX) {
+        let request = RequestTag::from_halves(first, second);
         tracing::debug!(
             target: LOG_TARGET,
             group = %core.id,

@@ -136,9 +136,7 @@ impl StateMachine for Counter {
     ) -> io::Result<()> {
         let mut state = State::default();
         let numbers = frames.next().ok_or(io::ErrorKind::UnexpectedEof)??;
-        let mut numbers = numbers
-            .chunks_exact(8)
-            .map(|bytes| u64::from_le_bytes(bytes.try_into().expect("chunks of 8")));
+        let mut numbers = numbers.as_chunks().0.iter().copied().map(u64::from_le_bytes);
         let mut next = || numbers.next().unwrap_or(0);
         state.sum = next();
         state.count = next();

@@ -456,7 +456,7 @@ pub fn present_prices(view: &EventView) -> &[u64] {
 }
 
 /// A time in RFC 3339 with the offset of a time zone. In UTC if the zone is unknown.
-pub struct LocalTime(jiff::Zoned);
+pub struct LocalTime(jiff::ZonedDateTime);
 
 impl LocalTime {
     /// A time in an IANA time zone.

@@ -165,7 +165,7 @@ impl Show {
     /// When it starts. If that leaves less than an hour to buy tickets, it starts later today, or
     /// else tomorrow.
     pub fn start(&self, venue: &Venue, now: Timestamp) -> anyhow::Result<Timestamp> {
-        let now = now.to_zoned(
+        let now = now.to_zoned_datetime(
             boxoffice_import::zones::find(&venue.time_zone)
                 .ok_or_else(|| anyhow::anyhow!("unknown time zone"))?,
         );

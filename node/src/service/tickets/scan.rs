@@ -506,7 +506,7 @@ fn day_began(at: Timestamp, zone: &str) -> Option<Timestamp> {
     Some(Timestamp(
         u64::try_from(
             day.to_datetime(DAY_BEGINS)
-                .to_zoned(local.time_zone().clone())
+                .to_zoned_datetime(local.time_zone().clone())
                 .ok()?
                 .timestamp()
                 .as_microsecond(),
