@@ -2,8 +2,11 @@
 // into a confirmation token. Card numbers stay in Stripe's frame. The server creates the payment
 // intent, with the same options as here.
 
-/** The release of Stripe.js that the pinned `@stripe/stripe-js` describes. */
-const SCRIPT = "https://js.stripe.com/clover/stripe.js";
+/**
+ * The release of Stripe.js that the pinned `@stripe/stripe-js` describes. The next one, `endive`,
+ * has no `paymentMethodTypes`, which must match the `payment_method_types` that the server sends.
+ */
+const SCRIPT = "https://js.stripe.com/dahlia/stripe.js";
 /** How long the script and the form may take to load, in milliseconds. */
 const LOAD_MS = 20_000;
 
