@@ -30,7 +30,7 @@ scenario("refunds wait for the balance, and a disputed one for the bank", async 
   const [waiting, disputed] = [await sell(event, 0), await sell(event, 1)];
   await dev.control("balance", { currency: "eur", amount: 1000 });
   const phone = await device(PHONE);
-  const show = async (path, text, act = async (_) => {}) => {
+  const show = async (path, text, act = async (_page) => {}) => {
     for (const one of [phone, page]) {
       await one.goto(`/console/e/${event.id}${path}`);
       await act(one);

@@ -38,13 +38,14 @@ test("the split is rounded down, and the fee is at most the price", () => {
   assert.equal(splitText(null, "44", "EUR"), "");
 });
 
+const eventWith = (id, fee) => ({ id, prices: [{ currency: "EUR" }], booking_fee: fee });
+
 test("a new event has the fee of the last one, but no amount in another currency", () => {
-  const event = (id, fee) => ({ id, prices: [{ currency: "EUR" }], booking_fee: fee });
   const fee = { fixed: moneyOf(400, "EUR"), share_bps: 500 };
-  const events = [event("evt_1"), event("evt_3", fee), event("evt_2")];
+  const events = [eventWith("evt_1"), eventWith("evt_3", fee), eventWith("evt_2")];
   assert.deepEqual(lastFee(events, "EUR"), withFee("4", "5").fee);
   assert.deepEqual(lastFee(events, "JPY"), withFee("", "5").fee);
-  assert.deepEqual(lastFee([...events, event("evt_4")], "EUR"), blank.fee);
+  assert.deepEqual(lastFee([...events, eventWith("evt_4")], "EUR"), blank.fee);
   assert.deepEqual(lastFee([], "EUR"), blank.fee);
 });
 
@@ -63,8 +64,9 @@ test("a later date gets a new fee, unless it has its own", () => {
   assert.deepEqual(applied(withFee("", "10"), changes).body, {});
 });
 
+const euros = (amount) => moneyOf(amount, "EUR");
+
 test("a total names its fee, and the tax of each rate", () => {
-  const euros = (amount) => moneyOf(amount, "EUR");
   const taxes = [
     { tax_ppm: 70_000, tax: euros(523) },
     { tax_ppm: 190_000, tax: euros(128) },

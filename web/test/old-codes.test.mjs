@@ -85,10 +85,11 @@ test("offline and without a door list, an old code is not called invalid", async
   assert.equal(await verdict(scanner, "12345670"), "no_data");
 });
 
+const press = (text) =>
+  text.split(" ").map((name) => ({ code: name.replace("⇧", ""), shiftKey: name[0] === "⇧" }));
+
 test("an old code keeps its case and its signs with any layout of the device", async () => {
   const { scanner } = await phone();
-  const press = (text) =>
-    text.split(" ").map((name) => ({ code: name.replace("⇧", ""), shiftKey: name[0] === "⇧" }));
   const scanners = {
     us: press("KeyA ⇧KeyZ KeyY ⇧Minus Digit7 Minus KeyQ"),
     german: press("KeyA ⇧KeyY KeyZ ⇧Slash Digit7 Slash KeyQ"),
@@ -133,9 +134,11 @@ test("online, the node decides about an unlisted code, and its entry can be undo
   assert.deepEqual([writes.at(-1).path, writes.at(-1).ticket], ["undo", ticket]);
 });
 
+const cardAndTicket = ({ name }) => withCodes("Card", name);
+const cardOnly = () => withCodes("Card");
+
 test("offline, a season card takes and uploads its earliest unused date", async (context) => {
-  const card = ({ name }) => withCodes("Card", name);
-  const { scanner, node, online, asked } = await seriesPhone(context, [-2, -1, 20], card);
+  const { scanner, node, online, asked } = await seriesPhone(context, [-2, -1, 20], cardAndTicket);
   const eventOf = async (direction) =>
     (await scanner.scan({ code: "Card" }, direction)).line?.event;
   assert.equal(await eventOf("in"), id("evt", 1));
@@ -151,8 +154,7 @@ test("offline, a season card takes and uploads its earliest unused date", async 
 });
 
 test("online, a season card moves on if another gate has used its first date", async (context) => {
-  const card = () => withCodes("Card");
-  const { scanner, node, online, writes } = await seriesPhone(context, [-2, -1], card);
+  const { scanner, node, online, writes } = await seriesPhone(context, [-2, -1], cardOnly);
   const replies = [
     refusal("already_used", { used_at: new Date().toISOString(), used_gate: "South" }),
     [200, { event: id("evt", 2), ticket: id("tkt", 12), entries: 1 }],

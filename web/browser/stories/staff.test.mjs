@@ -25,11 +25,11 @@ async function holdBestSeat(page, event) {
   await press(page, "Continue with 1 ticket");
 }
 
+const child = (amount) => ({ name: "Child", amount });
 const row = (page, text) => page.locator("tbody tr", { hasText: text });
 
 scenario("two people have the settings open, and neither undoes the other", async (device) => {
   const page = await office(device);
-  const child = (amount) => ({ name: "Child", amount });
   const event = await createEvent({ ticket_types: [child(1000)] });
   const types = async () =>
     (await read(`/event/${event.id}`)).ticket_types.map(({ name, amount }) => [name, amount]);

@@ -62,7 +62,7 @@ export async function schedule(method, path, body, options) {
       const fields = await new Promise((answer) =>
         show ? show({ ...question, answer }) : answer(undefined),
       );
-      if (!fields) throw new Error(question.fact);
+      if (!fields) throw new Error(question.fact, { cause: error });
       answers = { ...answers, ...fields };
     }
   }

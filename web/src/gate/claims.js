@@ -113,7 +113,7 @@ function inOrderOfUse(scanner, claims, direction) {
   });
   const passing = tried.filter(({ reason }) => !reason);
   if (passing.length > 0)
-    return passing.sort((a, b) => Number(!b.used) - Number(!a.used)).map(({ claim }) => claim);
+    return passing.toSorted((a, b) => Number(!b.used) - Number(!a.used)).map(({ claim }) => claim);
   const telling =
     tried.find(({ reason }) => reason === "wrong_gate") ?? tried.findLast(({ used }) => used);
   return [(telling ?? tried[0]).claim];

@@ -36,12 +36,13 @@ function isOneSlip(typed, right) {
   return isSwapped || a.slice(1) === b || a === b.slice(1) || a.slice(1) === b.slice(1);
 }
 
+const nameOf = (/** @type {string} */ domain) => domain.split(".")[0];
+
 /**
  * The domain that was probably meant.
  * @param {string} typed in lower case
  */
 function meantDomain(typed) {
-  const nameOf = (/** @type {string} */ domain) => domain.split(".")[0];
   const dotted = typed.includes(".") ? typed : typed.replace(/(?:com|net|org|de)$/, ".$&");
   const domain = ENDINGS.reduce((text, [wrong, right]) => text.replace(wrong, right), dotted);
   if ([...PROVIDERS, ...LOOKALIKES].includes(domain)) return domain;

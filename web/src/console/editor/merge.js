@@ -19,12 +19,12 @@ const GROUPS = ["", "fee", "sale", "refunds", "exchange", "entry", "organiser"];
  * The form with the changes of both. Where both have changed the same thing, it has the
  * colleague's value, and `conflicts` has the path of that field.
  * @template {object} F
- * @param {F} before as the form was opened
- * @param {F} own as it is now
- * @param {F} theirs as it would be opened now
+ * @param {F} opened the form as it was opened
+ * @param {F} typed as it is now
+ * @param {F} saved as it would be opened now
  * @returns {{form: F, conflicts: string[]}}
  */
-export function merged(before, own, theirs) {
+export function merged(opened, typed, saved) {
   /** @type {string[]} */
   const conflicts = [];
   /** @type {(path: string, before: any, own: any, theirs: any) => any} */
@@ -38,7 +38,7 @@ export function merged(before, own, theirs) {
       return Object.fromEntries(Object.keys(theirs).map((name) => [name, field(name)]));
     }
     const isItem = /\/\d+$/.test(path) && own && theirs;
-    const name = isItem && Object.keys(own).find((name) => differs(own[name], theirs[name]));
+    const name = isItem && Object.keys(own).find((key) => differs(own[key], theirs[key]));
     if (!isItem || name) conflicts.push(name ? `${path}/${name}` : path);
     return theirs;
   };
@@ -49,9 +49,7 @@ export function merged(before, own, theirs) {
     );
     // Two items with one key are a mistake, which saving the form reports.
     if (mine.size < own.length) return value(`${path}/`, before, own, theirs);
-    const order = (/** @type {Map<string, unknown>} */ a, /** @type {typeof a} */ b) =>
-      [...a.keys()].filter((key) => b.has(key));
-    const hasReordered = !isSame(order(mine, old), order(old, mine));
+    const hasReordered = !isSame(sharedKeys(mine, old), sharedKeys(old, mine));
     const keys = (hasReordered ? [mine, other] : [other, mine]).flatMap((map) => [...map.keys()]);
     const items = [];
     for (const key of new Set(keys)) {
@@ -60,8 +58,15 @@ export function merged(before, own, theirs) {
     }
     return items;
   };
-  return { form: value("", before, own, theirs), conflicts };
+  return { form: value("", opened, typed, saved), conflicts };
 }
+
+/**
+ * The keys that both maps have, in the order of the first.
+ * @param {Map<string, unknown>} first
+ * @param {Map<string, unknown>} second
+ */
+const sharedKeys = (first, second) => [...first.keys()].filter((key) => second.has(key));
 
 /**
  * A field that only a saved item has, such as its id, is no difference.

@@ -19,12 +19,12 @@ export function useOwnChanges(values) {
    */
   const changed = (typed, newest) => {
     const names = Object.keys(opened).filter((name) => !isSame(typed[name], opened[name]));
-    const name = names.find(
+    const conflict = names.find(
       (name) => !isSame(newest[name], told[name]) && !isSame(newest[name], typed[name]),
     );
-    if (!name) return names;
-    const value = (told[name] = newest[name]);
-    throw new Invalid(name, t(value ? "c-colleague-set" : "c-colleague-cleared", { value }));
+    if (!conflict) return names;
+    const value = (told[conflict] = newest[conflict]);
+    throw new Invalid(conflict, t(value ? "c-colleague-set" : "c-colleague-cleared", { value }));
   };
   return { opened, changed };
 }

@@ -54,7 +54,9 @@ export function Import() {
   const take = (/** @type {File} */ chosen) => {
     // Hours are confirmed for one file.
     const kept = { ...values, half_of_day: "" };
-    (setFile(chosen), setValues(kept), setInsists(false));
+    setFile(chosen);
+    setValues(kept);
+    setInsists(false);
     send(chosen, kept);
   };
   const skipped = [...messagesIn(error), ...(result?.skipped ?? []).map((one) => one.message)];

@@ -173,7 +173,7 @@ export function RowMessages({ title, entries, total }) {
     const { reason } = entry.message;
     groups.set(reason, [...(groups.get(reason) ?? []), entry]);
   }
-  const sorted = [...groups.values()].sort((a, b) => a.length - b.length).flat();
+  const sorted = [...groups.values()].toSorted((a, b) => a.length - b.length).flat();
   const items = sorted.map(({ message, order }) => {
     const { pointer, detail } = itemOf(message);
     const parts = [order && t("c-list-order", { order }), pointer];

@@ -28,10 +28,10 @@ import { itemOf } from "./messages.js";
 /** @typedef {Record<string, string | number | undefined>} Query */
 
 const FIELDS = [
-  ...["order", "position", "status", "price", "currency", "quantity", "code", "old_code_hash"],
-  ...["email", "buyer", "name", "holder", "language", "product", "variation", "ticket_type"],
-  ...["section", "row", "seat", "add_on", "blocked"],
-];
+  ["order", "position", "status", "price", "currency", "quantity", "code", "old_code_hash"],
+  ["email", "buyer", "name", "holder", "language", "product", "variation", "ticket_type"],
+  ["section", "row", "seat", "add_on", "blocked"],
+].flat();
 const REQUIRED = ["order", "price"];
 /** The value of a product that admits nobody. The others are the indexes of areas. */
 const NOBODY = "nobody";
@@ -159,7 +159,8 @@ function DryRun({ event, file, query, finish }) {
     } catch (failure) {
       const isConflict = failure instanceof ApiError && failure.code === "wrong_state";
       if (!missing || !isConflict) throw failure;
-      (setChanged(true), reload());
+      setChanged(true);
+      reload();
     } finally {
       setImporting(false);
       refresh();
@@ -268,20 +269,21 @@ function Outcome({ result }) {
   `;
 }
 
+const missingItem = (/** @type {Result["missing"][0]} */ { order, position, place }) => html`
+  <li>
+    ${position === undefined
+      ? t("c-takeover-missing-pending", { order, place })
+      : t("c-takeover-missing-ticket", { order, position: `${position}`, place })}
+  </li>
+`;
+
 /** @param {{result: Result}} props */
 function Missing({ result: { missing, missing_count: total } }) {
   if (total === 0) return null;
-  const line = (/** @type {Result["missing"][0]} */ { order, position, place }) => html`
-    <li>
-      ${position === undefined
-        ? t("c-takeover-missing-pending", { order, place })
-        : t("c-takeover-missing-ticket", { order, position: `${position}`, place })}
-    </li>
-  `;
   return html`
     <h3>${t("c-takeover-missing", { count: total })}</h3>
     <p>${t("c-takeover-missing-text")}</p>
-    <ul class="problems notice" tabindex="0">${missing.map(line)}</ul>
+    <ul class="problems notice" tabindex="0">${missing.map(missingItem)}</ul>
     ${total > missing.length && html`
       <p class="hint">${t("c-list-first", { count: missing.length })}</p>
     `}
