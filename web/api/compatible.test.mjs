@@ -3,11 +3,11 @@
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 
-const { compareOpenApi } = createRequire(import.meta.url)("api-smart-diff");
+import { compareOpenApi } from "api-smart-diff";
+
 const file = (path) => new URL(`../../${path}`, import.meta.url);
 const current = () => JSON.parse(readFileSync(file("docs/openapi.json")));
 const unpacked = (path) => JSON.parse(gunzipSync(readFileSync(file(path))));
