@@ -6,17 +6,16 @@
 //!  Draft --join rows, [renumber]--> check --arrange--> Plan + notices
 //!                                     \--> every problem, and the fix for them
 //! ```
-//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, and `demo` embeds real
-//! files. `sheet` reads every list, and `listings`, `members`, `sold` and `subscribers` know their
-//! columns. `zones`, `days` and `written` have the rules for local times and written dates, which
-//! other crates share.
+//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, and `race_track` one for
+//! the demo. `sheet` reads every list, and `listings`, `members`, `sold` and `subscribers` know
+//! their columns. `zones`, `days` and `written` have the rules for local times and written dates,
+//! which other crates share.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
 mod arrange;
 pub mod bowl;
 pub mod days;
-pub mod demo;
 mod draft;
 mod floors;
 pub mod hall;
@@ -30,6 +29,7 @@ mod order;
 mod overlaps;
 mod pretix;
 mod problem;
+pub mod race_track;
 mod renumber;
 mod rings;
 mod seatsio;

@@ -1,5 +1,6 @@
-//! Tests of the plan importers with real charts and hostile input.
+//! Tests of the plan importers with whole charts and hostile input.
 
+mod charts;
 mod floors;
 mod halls;
 
@@ -8,8 +9,8 @@ use std::collections::BTreeSet;
 use boxoffice_ledger::model::plan::{Plan, Point, Seat, SeatKind};
 use serde_json::{Value, json};
 
-use super::demo::*;
 use super::*;
+use charts::{PRETIX_BLOCKS, SEATSIO_ERRORS, SEATSIO_ROWS, SEATSIO_SECTIONS, SEATSIO_ZONES};
 
 fn read(value: &Value, fix: Fix) -> Result<Imported, ImportError> {
     read_plan(value.to_string().as_bytes(), fix)
@@ -88,148 +89,6 @@ fn sections_that_lie_on_each_other_are_named() {
         let text = r#""Circle" lie on other seats of "Stalls" (2 in all)"#;
         assert_eq!(warnings.iter().filter(|one| one.detail.contains(text)).count(), count);
     }
-}
-
-#[test]
-fn the_blocks_of_the_stadium_become_sections_and_the_changes_are_reported() {
-    let imported = read_plan(PRETIX_STADIUM, Fix::None).unwrap();
-    let plan = &imported.plan;
-    assert_sound(plan);
-    assert_eq!(seats(plan).count(), 738);
-
-    let names: Vec<&str> = plan.sections.iter().map(|section| section.name.as_str()).collect();
-    assert_eq!((names[0], names[1]), ("Ground floor 1", "Ground floor 2"));
-    assert!(names.contains(&"First Floor 1"));
-    let colors: Vec<(&str, u32)> =
-        plan.levels.iter().map(|level| (level.name.as_str(), level.color)).collect();
-    assert_eq!(colors[0], ("Category I", 0xF44336));
-
-    let mut per_level = vec![0; plan.levels.len()];
-    seats(plan).for_each(|seat| per_level[usize::from(seat.level.0)] += 1);
-    assert_eq!(per_level, [369, 168, 0, 84, 117]);
-    // The pitch: 611.67 + 846.88 / 2 across, 661.25 + 349.77 / 2 down.
-    assert_eq!(plan.focal, Point { x: 103_511, y: 83_613 });
-
-    // 1261.0567 from the row, 25 from the seat.
-    let first = &plan.sections[0].rows[0];
-    assert_eq!(
-        (first.name.as_str(), first.seats[0].at, first.seats[1].at.x),
-        ("A", Point { x: 126_106, y: 47_885 }, 128_606)
-    );
-    assert_eq!(imported.warnings.counts[&Code::Renumbered], 1 + plan.sections.len());
-    assert!(
-        imported
-            .warnings
-            .listed
-            .iter()
-            .any(|notice| notice.detail.contains("738 seats had only 318 distinct"))
-    );
-    assert_eq!(imported, read_plan(PRETIX_STADIUM, Fix::Renumber).unwrap());
-}
-
-#[test]
-fn a_chart_without_sections() {
-    let imported = read_plan(SEATSIO_CHART, Fix::None).unwrap();
-    let plan = &imported.plan;
-    assert_sound(plan);
-    assert_eq!(
-        (plan.name.as_str(), plan.sections.len(), plan.sections[0].name.as_str()),
-        ("Sample chart", 1, "Main")
-    );
-    assert_eq!(
-        plan.sections[0]
-            .rows
-            .iter()
-            .map(|row| (row.name.as_str(), row.seats.len()))
-            .collect::<Vec<_>>(),
-        [("A", 8), ("B", 8), ("C", 8), ("D", 8)]
-    );
-    assert_eq!(
-        plan.levels.iter().map(|level| (level.name.as_str(), level.color)).collect::<Vec<_>>(),
-        [("Cat1", 0x87A9CD), ("Cat2", 0x5E42ED), ("Cat3", 0x5E42BB)]
-    );
-    assert_eq!(
-        plan.areas
-            .iter()
-            .map(|area| (area.name.as_str(), area.capacity, area.level.0))
-            .collect::<Vec<_>>(),
-        [("GA1", 100, 0), ("GA2", 100, 1)]
-    );
-    assert_eq!(
-        (plan.focal, plan.areas[0].at),
-        (Point { x: 22_500, y: 3_323 }, Point { x: 5_322, y: 13_945 })
-    );
-    assert_eq!(seats(plan).filter(|seat| seat.kind == SeatKind::Accessible).count(), 1);
-    assert_eq!(seats(plan).filter(|seat| seat.level.0 == 1).count(), 16);
-}
-
-#[test]
-fn a_chart_whose_sections_have_the_categories() {
-    let plan = read_plan(SEATSIO_SECTIONS, Fix::None).unwrap().plan;
-    assert_sound(&plan);
-    let sections: Vec<_> = plan
-        .sections
-        .iter()
-        .map(|section| {
-            (section.name.as_str(), section.rows.len(), section.rows[0].seats[0].level.0)
-        })
-        .collect();
-    assert_eq!(sections, [("Section A", 6, 0), ("Section B", 7, 1)]);
-    assert_eq!(seats(&plan).count(), 71);
-    // 16.25 within the section, which is at 189.94.
-    assert_eq!(plan.sections[1].rows[0].seats[0].at, Point { x: 20_619, y: 4_525 });
-}
-
-#[test]
-fn the_race_track() {
-    let imported = read_plan(SEATSIO_ZONES, Fix::None).unwrap();
-    let plan = &imported.plan;
-    assert_sound(plan);
-    assert_eq!((plan.name.as_str(), seats(plan).count()), ("Race Track", 8_897));
-    assert_eq!(
-        plan.sections.iter().map(|section| section.name.as_str()).collect::<Vec<_>>(),
-        ["Goal Stand 4", "Goal Stand 3", "MT1", "MT3"]
-    );
-    assert_eq!(plan.focal, Point { x: 1_544_545, y: 1_818_182 });
-    assert_eq!(listed(&imported.warnings), [("/zones/list/0/focalPoint", "assumed")]);
-    assert_eq!(plan.sections[0].rows[0].seats[0].at, Point { x: 4_041_123, y: 2_299_406 });
-    assert_eq!(seats(plan).filter(|seat| seat.level.0 == 1).count(), 2_418 + 3_614);
-}
-
-#[test]
-fn the_chart_with_errors_is_refused_with_every_one_of_them() {
-    let problems = refused(read_plan(SEATSIO_ERRORS, Fix::None));
-    assert_eq!(
-        listed(&problems),
-        [
-            ("/subChart/rows/0/seats/3", "missing_category"),
-            ("/subChart/rows/0/seats/1", "duplicate_seat"),
-            ("/subChart/rows/0/seats/2", "missing_label"),
-        ]
-    );
-    assert_eq!(problems.fix(), None, "a category cannot be guessed");
-    assert_eq!(
-        listed(&refused(read_plan(SEATSIO_ERRORS, Fix::Renumber))),
-        [("/subChart/rows/0/seats/3", "missing_category")]
-    );
-}
-
-#[test]
-fn the_chart_with_errors_needs_only_its_category_and_the_fix() {
-    let mut value: Value = serde_json::from_slice(SEATSIO_ERRORS).unwrap();
-    value["subChart"]["rows"][0]["seats"][3]["categoryKey"] = json!(9);
-    assert_eq!(refused(read(&value, Fix::None)).fix(), Some(Fix::Renumber));
-    let imported = read(&value, Fix::Renumber).unwrap();
-    assert_sound(&imported.plan);
-    let row: Vec<&str> =
-        imported.plan.sections[0].rows[0].seats.iter().map(|seat| seat.name.as_str()).collect();
-    assert_eq!(row, ["1", "1.2", "3", "4", "5", "6", "7", "8"]);
-    let renumbered: Vec<_> =
-        imported.warnings.listed.iter().filter(|notice| notice.code == Code::Renumbered).collect();
-    assert_eq!(
-        renumbered.iter().map(|notice| notice.pointer.as_str()).collect::<Vec<_>>(),
-        ["/subChart/rows/0/seats/1", "/subChart/rows/0/seats/2"]
-    );
 }
 
 /// A small chart: a section with one row of `seats`, and an area.
@@ -441,7 +300,7 @@ fn uploads_without_a_plan_are_refused() {
     assert!(matches!(read_plan(b"\xff\xfe{}", Fix::None), Err(ImportError::Malformed(_))));
 }
 
-/// Replaces every value of the real charts with values of every type. The result may be an error,
+/// Replaces every value of the charts with values of every type. The result may be an error,
 /// but never a panic.
 #[test]
 fn no_mutation_of_a_chart_panics() {
@@ -465,7 +324,7 @@ fn no_mutation_of_a_chart_panics() {
         }
     }
     let fields = [pretix::FIELDS, seatsio::FIELDS].concat();
-    for bytes in [SEATSIO_ERRORS, SEATSIO_SECTIONS] {
+    for bytes in [PRETIX_BLOCKS, SEATSIO_ROWS, SEATSIO_SECTIONS, SEATSIO_ZONES, SEATSIO_ERRORS] {
         let (value, _) = json::parse(bytes, &fields).unwrap();
         let mut all = Vec::new();
         pointers(&value, String::new(), &mut all);

@@ -28,7 +28,7 @@ const { becomeAdmin, closed, see, startSelling, tab } = await import("./stories/
 const { downloadWorkbook } = await import("./stories/workbook.mjs");
 
 const DAY = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
-const demoFile = (path) => fileURLToPath(new URL(`../../demo/${path}`, import.meta.url));
+const repositoryFile = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const fill = (page, name, value) => page.fill(`[name="${name}"]`, value);
 const hasCurrency = (page, code) =>
   page.locator("[name=currency] option:checked", { hasText: code }).waitFor({ state: "attached" });
@@ -109,7 +109,7 @@ scenario(
     await page.reload();
     await fill(page, "venue/name", "Old Theatre");
     await page.getByText("Picture and text", { exact: true }).click();
-    await page.setInputFiles("input[accept^=image]", demoFile("photos/rocket.jpg"));
+    await page.setInputFiles("input[accept^=image]", repositoryFile("demo/photos/rocket.jpg"));
     await page.locator(".buyers-view img").waitFor();
     await page.getByText("Dynamic prices", { exact: true }).click();
     await page.getByLabel("By scarcity").first().check();
@@ -188,35 +188,48 @@ scenario(
   },
 );
 
+const uploadPlan = (page, plan) =>
+  page.setInputFiles("input[accept^='.json']", {
+    name: "plan.json",
+    mimeType: "application/json",
+    buffer: Buffer.from(JSON.stringify(plan)),
+  });
+
+/** A seats.io chart of four stands in two categories, each with 30 rows of 70 seats. */
+function stadiumChart() {
+  const numbered = (length, fields) =>
+    Array.from({ length }, (_, at) => ({ label: `${at + 1}`, ...fields(at) }));
+  const rows = numbered(30, (y) => ({ seats: numbered(70, (x) => ({ x: 5 * x, y: 8 * y })) }));
+  const sections = numbered(4, (at) => ({
+    categoryKey: 1 + (at % 2),
+    topLeft: { x: 400 * at, y: 100 },
+    subChart: { rows },
+  }));
+  const list = numbered(2, (at) => ({ key: at + 1 }));
+  return { categories: { list }, subChart: { focalPoint: { x: 800, y: 0 }, sections } };
+}
+
 scenario("a stadium comes from a seats.io file, and is duplicated", async (device) => {
   const page = await open(device, "/console/new");
   await beginEvent(page, "Cup Final", "Arena North");
   await page.getByLabel("File", { exact: true }).check();
   await page.setInputFiles(
     "input[accept^='.json']",
-    demoFile("seating/seatsio-sampleChartWithErrors.json"),
+    repositoryFile("import/src/tests/charts/seatsio-errors.json"),
   );
   await page.locator(".problems.error li").first().waitFor();
   const twice = {
     sections: [{ name: "A", rows: [{ name: "1", seats: [0, 50].map((x) => ["1", 0, x, 100]) }] }],
   };
-  const file = {
-    name: "twice.json",
-    mimeType: "application/json",
-    buffer: Buffer.from(JSON.stringify(twice)),
-  };
-  await page.setInputFiles("input[accept^='.json']", file);
+  await uploadPlan(page, twice);
   await press(page, "Renumber these seats for me");
   await see(page, /^2 places$/);
-  await page.setInputFiles(
-    "input[accept^='.json']",
-    demoFile("seating/seatsio-sampleChartWithZones.json"),
-  );
-  await see(page, /^\d+,\d+ places$/);
+  await uploadPlan(page, stadiumChart());
+  await see(page, /^8,400 places$/);
   for (const input of await page.locator("[name^='prices/']").all()) await input.fill("55");
   await page.selectOption("[name=currency]", "GBP");
   await assertAccessible(page);
-  assert.ok((await publish(page)).sale.capacity > 8000);
+  assert.equal((await publish(page)).sale.capacity, 8400);
 
   await press(page, "Add dates");
   await fill(page, "dates/0", `${DAY}T15:00`);

@@ -331,9 +331,7 @@ async fn prepare_venue(
                 .await?
         }
         Plan::RaceTrack => {
-            client
-                .upload_plan(&id, boxoffice_import::demo::SEATSIO_ZONES.to_vec(), None, &key)
-                .await?
+            client.upload_plan(&id, boxoffice_import::race_track::chart(), None, &key).await?
         }
     };
     Ok((id, plan))

@@ -140,7 +140,8 @@ fn benches_without_categories() {
 
 #[test]
 fn arranged_plans_stay_as_they_are() {
-    let files = [PRETIX_STADIUM, SEATSIO_CHART, SEATSIO_SECTIONS, SEATSIO_ZONES]
+    let track = race_track::chart();
+    let files = [PRETIX_BLOCKS, SEATSIO_ROWS, SEATSIO_SECTIONS, SEATSIO_ZONES, &track]
         .map(|bytes| read_plan(bytes, Fix::None).unwrap().plan);
     let halls = [50, 51, 199, 738, 2_200].map(|seats| hall::hall("Hall", seats).unwrap());
     let bowls = [1_000, 1_001, 2_345, 18_000].map(|seats| bowl::bowl("Bowl", seats).unwrap());

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use boxoffice_import::demo;
 use boxoffice_ledger::ids::hex_bytes;
 use serde_json::{Value, json};
 
@@ -112,7 +111,7 @@ fn plans() -> anyhow::Result<Vec<Vec<u8>>> {
     let categories = json!([{"name": "A", "color": "#fff"}]);
     let size = json!({"width": 100, "height": 100});
     let pretix = json!({"name": "Small", "categories": categories, "zones": [zone], "size": size});
-    let chart: Value = serde_json::from_slice(demo::SEATSIO_CHART)?;
+    let chart: Value = serde_json::from_str(include_str!("../../../import/src/tests/charts/seatsio-rows.json"))?;
     let bowls = [
         json!({"bowl": {"capacity": 5000}}),
         json!({"bowl": {"name": "Arena", "capacity": 12_000}}),

@@ -55,7 +55,7 @@ pub enum Plan {
     Hall(u32),
     /// No seats, but areas with these names and capacities. Each has its own price.
     Areas(Vec<(String, u32)>),
-    /// The sample chart of seats.io with 8,897 seats.
+    /// Five stands with about 9,000 seats, from `import/src/race_track.rs`.
     RaceTrack,
     /// `demo/theatre.json`: stalls with odd and even seats, two side boxes and a standing gallery.
     Theatre,
