@@ -1,9 +1,11 @@
 // Finds good seats for a party, and applies the seat rules of `ledger/src/seats/booking/rules.rs`
-// before the server does. Pure functions.
+// before the server does. `ledger/tests/tables/seat_rules.txt` tests both. Pure functions.
 
 import { ACCESSIBLE, COMPANION, FREE, isOrdinaryKind, RESTRICTED } from "../map/state.js";
 
 const OFFERS_MAX = 6;
+/** More than the distances of a whole party from the stage add up to. */
+const LAST_RESORT_COST = 2 ** 40;
 
 /**
  * @typedef {import("../map/model.js").SeatModel} SeatModel
@@ -140,7 +142,6 @@ export function findOffers(model, states, amounts, wish) {
 function bestInRow(model, states, amounts, wish, row) {
   const { quantity, maxPrice, accessible, seed = 0, accepts } = wish;
   const focal = model.focal ?? { x: (model.box.x0 + model.box.x1) / 2, y: model.box.y0 };
-  const far = model.box.x1 - model.box.x0 + model.box.y1 - model.box.y0;
   const luck = 1 + 0.3 * Math.abs(Math.sin(seed * (row.first + 1)));
   /** @type {Map<number, Offer>} */
   const best = new Map();
@@ -159,7 +160,8 @@ function bestInRow(model, states, amounts, wish, row) {
         cost += luck * Math.sqrt((model.x[seat] - focal.x) ** 2 + (model.y[seat] - focal.y) ** 2);
         // A restricted view is worse than any distance, and a party takes as few
         // wheelchair spaces as it can.
-        if (model.kind[seat] === RESTRICTED || model.kind[seat] === ACCESSIBLE) cost += far;
+        if (model.kind[seat] === RESTRICTED || model.kind[seat] === ACCESSIBLE)
+          cost += LAST_RESORT_COST;
       }
       if (amounts[level] > maxPrice || cost >= (best.get(level)?.cost ?? Infinity)) continue;
       const seats = Array.from({ length: quantity }, (_, at) => first + at);
