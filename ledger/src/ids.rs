@@ -150,59 +150,72 @@ macro_rules! id_type {
 
 id_type!(
     /// A show that is sold. Its slot is chosen at random.
-    EventId, "evt_"
+    EventId,
+    "evt_"
 );
 id_type!(
     /// An account. Its slot is derived from its e-mail address, so one group can check that the
     /// address is unique.
-    UserId, "usr_"
+    UserId,
+    "usr_"
 );
 id_type!(
     /// A temporary reservation of seats. Has the slot of its event.
-    HoldId, "hld_"
+    HoldId,
+    "hld_"
 );
 id_type!(
     /// An order. Has the slot of its event; the low 16 bits are zero (see [`TicketId::of_order`]).
-    OrderId, "ord_"
+    OrderId,
+    "ord_"
 );
 id_type!(
     /// Admission for one person. Has the slot of its event.
-    TicketId, "tkt_"
+    TicketId,
+    "tkt_"
 );
 id_type!(
     /// A place where events happen.
-    VenueId, "ven_"
+    VenueId,
+    "ven_"
 );
 id_type!(
     /// An artist or a team.
-    PerformerId, "prf_"
+    PerformerId,
+    "prf_"
 );
 id_type!(
     /// One attempt to pay an order; also the idempotency key at the payment provider.
-    AttemptId, "pay_"
+    AttemptId,
+    "pay_"
 );
 id_type!(
     /// A refund; also the idempotency key at the payment provider.
-    RefundId, "rfd_"
+    RefundId,
+    "rfd_"
 );
 id_type!(
     /// One log-in of an account, from its first refresh token to its last. Has the slot of the
     /// account.
-    SessionId, "ses_"
+    SessionId,
+    "ses_"
 );
 id_type!(
     /// An API key of an account. Has the slot of the account.
-    KeyId, "key_"
+    KeyId,
+    "key_"
 );
 
 id_type!(
     /// A customer's webhook.
-    WebhookId, "whk_"
+    WebhookId,
+    "whk_"
 );
 
 id_type!(
     /// A backup of the whole cluster.
-    BackupId, "bck_"
+    BackupId,
+    "bck_"
 );
 
 impl OrderId {

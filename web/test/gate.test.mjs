@@ -1,4 +1,5 @@
 // The gate without a browser: codes, the decision without a node, and uploads.
+// rules.test.mjs has the rules that it shares with the ledger.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -57,64 +58,17 @@ test("offline, signature, revoked codes, door list and earlier scans decide", as
   assert.equal((await reloaded.scan({ code: code(1) }, "in")).note, "Check the age");
 });
 
-test("the door list refuses old codes and offered tickets, but not newer codes", () => {
-  const reason = (fields, epoch) =>
-    decide(TERMS, listed(1, fields), undefined, { epoch, direction: "in", at: Date.now() }).reason;
-  assert.deepEqual(
-    [0, 1, 2, undefined].map((epoch) => reason({ epoch: 1 }, epoch)),
-    ["transferred", undefined, undefined, undefined],
-  );
-  assert.deepEqual(
-    [undefined, 1].map((epoch) => reason({ state: "offered" }, epoch)),
-    ["transferred", undefined],
-  );
-  assert.equal(reason({ state: "void" }), "void");
-});
-
-test("re-entry follows the ledger's rules", () => {
-  const cases = [
-    [{ reentry: "none" }, "out:not_inside in in:already_used out in:no_reentry"],
-    [{ reentry: "out_then_in" }, "in in:already_used out out:not_inside in"],
-    [{ reentry: "times", times: 2 }, "in in out in:already_used"],
-    [{ reentry: "daily" }, "in in:already_used out in"],
-  ];
-  for (const [entry, steps] of cases) {
-    let used;
-    for (const [direction, reason] of steps.split(" ").map((step) => step.split(":"))) {
-      const result = decide({ ...TERMS, entry: { ...DOORS, ...entry } }, listed(1), used, {
-        direction,
-        at: Date.now(),
-      });
-      assert.equal(result.reason, reason, steps);
-      if (!reason) used = result;
-    }
-  }
-});
-
-test("a venue's day begins at 5:00, also when clocks change; doors only bind entries", () => {
+test("a venue's day begins at 5:00, also when clocks change; no date, no entry", () => {
   const used = { isInside: true, entries: 1, at: Date.parse("2031-03-29T20:00:00+01:00") };
   const terms = { ...TERMS, entry: { ...DOORS, reentry: "daily" } };
-  const reason = (time, direction = "in") =>
-    decide(terms, listed(1), used, { direction, at: Date.parse(time) }).reason;
+  const reason = (time) =>
+    decide(terms, listed(1), used, { direction: "in", at: Date.parse(time) }).reason;
   assert.deepEqual(
     [reason("2031-03-30T04:59:59+02:00"), reason("2031-03-30T05:00:00+02:00")],
     ["already_used", undefined],
   );
-  assert.deepEqual(
-    [reason(DOORS.doors_close_at), reason(DOORS.doors_close_at, "out")],
-    ["outside_doors", undefined],
-  );
   terms.entry = { reentry: "daily" };
   assert.equal(reason("2031-03-30T05:00:00+02:00"), "outside_doors", "without a date");
-});
-
-test("offline, people can leave after a refund, and after the door list is deleted", () => {
-  const out = { direction: "out", epoch: 1, at: Date.parse(DOORS.doors_open_at) };
-  const refunded = { ...listed(1), state: "void" };
-  assert.equal(decide(TERMS, refunded, { isInside: true, entries: 1 }, out).isInside, false);
-  assert.equal(decide(TERMS, refunded, undefined, out).reason, "void");
-  const late = { ...out, at: Date.parse(DOORS.doors_close_at) };
-  assert.equal(decide(TERMS, undefined, undefined, late).isInside, false);
 });
 
 test("offline, nobody enters without a stored scan and a checked signature", async () => {
@@ -404,27 +358,6 @@ test("a second use is refused offline, and uploaded as a refusal", async () => {
   );
 });
 
-test("after a postponement, neither the phone's scans nor the door list's count", async () => {
-  const { scanner } = await offlinePhone();
-  await verdict(scanner, code(1));
-  scanner.date.tickets.set(
-    id("tkt", 2),
-    listed(2, {
-      state: "checked_in",
-      entries: 1,
-      last_scan: { at: DOORS.doors_open_at, gate: "South" },
-    }),
-  );
-  scanner.date.terms.scans_from = new Date(Date.now() + 60_000).toISOString();
-  scanner.api.clockAhead = 30 * 86_400_000;
-  for (const shown of [code(1), code(2)]) {
-    assert.deepEqual(
-      [await verdict(scanner, shown), await verdict(scanner, shown)],
-      ["admitted", "already_used"],
-    );
-  }
-});
-
 test("offline, a ticket at the wrong gate stays unused, and learns its gates", async () => {
   const AREA = 2 ** 31;
   const sections = [
@@ -448,8 +381,6 @@ test("offline, a ticket at the wrong gate stays unused, and learns its gates", a
     assert.deepEqual([answer.reason, answer.section, answer.gates], expected);
   }
   assert.equal(await verdict(scanner, code(2, { epoch: 1, place: 9 })), "admitted", "a new seat");
-  const leaving = { direction: "out", gate: "North" };
-  assert.equal(decide(scanner.date.terms, LIST[1], { isInside: true }, leaving).isInside, false);
   node.answer = working();
   await scanner.sync();
   assert.deepEqual(

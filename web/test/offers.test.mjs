@@ -1,11 +1,11 @@
-// Offers, and the seat rules.
+// The list of offers. rules.test.mjs has the seat rules.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./support/english.mjs";
 import { labelsOf } from "../src/shared/sale/map.js";
-import { findOffers, keepPositions, orphans, withoutCompanion } from "../src/shared/sale/offers.js";
+import { findOffers, keepPositions, orphans } from "../src/shared/sale/offers.js";
 import { hall } from "./support/plans.mjs";
 
 const offered = ({ model, states }, wish) =>
@@ -15,38 +15,6 @@ const offered = ({ model, states }, wish) =>
     accessible: false,
     ...wish,
   }).map(({ seats }) => seats);
-
-test("a single seat may be left only if every choice leaves one", () => {
-  for (const [row, chosen, alone] of [
-    [".....", [1, 2], [0]],
-    [".....", [0, 1], []],
-    [".....", [0, 2], [1]],
-    ["....", [2, 1], [0, 3]],
-    ["x...x", [1, 2], []],
-    ["C.....", [2, 3], [1]],
-    ["...._....", [1, 2], [0, 3]],
-    ["._....", [1, 2], []],
-  ]) {
-    const { model, states } = hall(row);
-    assert.deepEqual(orphans(model, states, new Set(chosen)), alone, `${row} ${chosen}`);
-  }
-});
-
-test("a free wheelchair space keeps a companion seat", () => {
-  for (const [rows, chosen, alone] of [
-    [["WC."], [1], [0]],
-    [["WC."], [0, 1], []],
-    [["CWC"], [0], []],
-    [["CWC"], [0, 2], [1]],
-    [["WCW"], [0, 1], []],
-    [["CW_C"], [0], [1]],
-    [["W_C"], [1], []],
-    [["..W", "C.."], [3], []],
-  ]) {
-    const { model, states } = hall(...rows);
-    assert.deepEqual(withoutCompanion(model, states, new Set(chosen)), alone, `${rows} ${chosen}`);
-  }
-});
 
 test("offers are near the stage, include the cheapest seats, and follow the wish", () => {
   const rows = ["RRxxWC", ...Array(8).fill("......"), "111111"];
@@ -60,12 +28,6 @@ test("offers are near the stage, include the cheapest seats, and follow the wish
     [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => `${offered(hall(...rows), { seed })[0]}`),
   );
   assert.ok(firsts.size > 1, "a crowd gets different offers");
-});
-
-test("no offer reaches across an aisle", () => {
-  assert.deepEqual(offered(hall("xx._.xx")), []);
-  assert.deepEqual(offered(hall("x._..")), [[2, 3]]);
-  assert.deepEqual(offered(hall("W_C"), { accessible: true }), []);
 });
 
 test("in every row of eight seats, adjacent seats give an offer that breaks no rule", () => {

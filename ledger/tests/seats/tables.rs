@@ -7,6 +7,11 @@
 //!
 //! With `UPDATE_CASES` set, the replies in the files are replaced by the actual ones. Review the
 //! difference before you keep it. `CASES=hold` runs only `hold.txt`.
+//!
+//! The two modules run the tables in `tests/tables` that the web application runs too.
+
+mod scan_rules;
+mod seat_rules;
 
 use std::fmt::Write as _;
 use std::fs;
@@ -88,6 +93,33 @@ pub fn run(text: &str, name: &str) -> (String, Vec<String>) {
     }
     end(script, title);
     (out, wrong)
+}
+
+/// Checks a table that the web application runs too, and returns the number of its lines. `begin`
+/// makes the state of each case. A result after `| web:` is not the ledger's.
+fn check_shared<State>(
+    table: &str,
+    begin: impl Fn() -> State,
+    run: impl Fn(&mut State, &str) -> String,
+) -> usize {
+    let mut state = None;
+    let mut count = 0;
+    let mut wrong = Vec::new();
+    for (number, line) in (1..).zip(table.lines()) {
+        if line.starts_with("case: ") {
+            state = Some(begin());
+        } else if !line.is_empty() && !line.starts_with('#') {
+            let own = line.split_once(" | web: ").map_or(line, |(own, _)| own);
+            let (command, expected) = own.split_once(" -> ").unwrap_or((own, ""));
+            let result = run(state.as_mut().unwrap(), command);
+            if result != expected {
+                wrong.push(format!("line {number}: {line}\n  came {result}"));
+            }
+            count += 1;
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    count
 }
 
 #[test]

@@ -1,5 +1,5 @@
-// What a gate decides without a node, by the rules of
-// ledger/src/seats/tickets/scan.rs. Pure functions.
+// What a gate decides without a node, by the rules of ledger/src/seats/tickets/scan.rs.
+// ledger/tests/tables/scan_rules.txt tests both. Pure functions.
 
 import { isoDay, timeOf } from "../shared/format.js";
 import { orderedAt } from "./code.js";

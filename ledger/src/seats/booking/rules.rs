@@ -9,6 +9,8 @@
 //!
 //! The companion rule always applies. A companion seat can be sold without an accessible seat next
 //! to it only if each free accessible seat next to it keeps another free companion seat next to it.
+//!
+//! The seat map has these rules too. `tests/tables/seat_rules.txt` tests both.
 
 use alloc::vec::Vec;
 

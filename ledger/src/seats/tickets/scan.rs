@@ -3,6 +3,8 @@
 //!
 //! A scan from an offline gate has already happened, so it is always recorded. If it should have
 //! been refused, it becomes a conflict and does not count as an entry.
+//!
+//! A gate's phone has these rules too. `tests/tables/scan_rules.txt` tests both.
 
 use alloc::collections::BTreeMap;
 
