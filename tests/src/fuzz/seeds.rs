@@ -111,7 +111,8 @@ fn plans() -> anyhow::Result<Vec<Vec<u8>>> {
     let categories = json!([{"name": "A", "color": "#fff"}]);
     let size = json!({"width": 100, "height": 100});
     let pretix = json!({"name": "Small", "categories": categories, "zones": [zone], "size": size});
-    let chart: Value = serde_json::from_str(include_str!("../../../import/src/tests/charts/seatsio-rows.json"))?;
+    let chart: Value =
+        serde_json::from_str(include_str!("../../../import/src/tests/charts/seatsio-rows.json"))?;
     let bowls = [
         json!({"bowl": {"capacity": 5000}}),
         json!({"bowl": {"name": "Arena", "capacity": 12_000}}),

@@ -99,7 +99,7 @@ impl Evening {
                 format!("{} {}", if way == "in" { "inside" } else { "left" }, scanned.entries)
             }
             SeatOutcome::Rejected(Rejection::TicketRefused { reason, used }) => {
-                let last = used.as_ref().map(|last| gate_and_time(last));
+                let last = used.as_ref().map(gate_and_time);
                 format!("{}{}", reason.into_str(), last.unwrap_or_default())
             }
             _ => reply,
