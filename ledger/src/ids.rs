@@ -391,8 +391,8 @@ impl fmt::Display for Hex<'_> {
 pub fn hex_bytes<const N: usize>(text: &str) -> Result<[u8; N], IdError> {
     let digits = Some(text.as_bytes()).filter(|digits| digits.len() == 2 * N).ok_or(IdError)?;
     let mut bytes = [0_u8; N];
-    for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
-        *byte = hex_digit(pair[0])? << 4 | hex_digit(pair[1])?;
+    for (byte, &[high, low]) in bytes.iter_mut().zip(digits.as_chunks().0) {
+        *byte = hex_digit(high)? << 4 | hex_digit(low)?;
     }
     Ok(bytes)
 }
