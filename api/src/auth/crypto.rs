@@ -101,8 +101,8 @@ mod tests {
     #[test]
     fn no_other_algorithm_signs_or_checks() {
         for algorithm in [Algorithm::HS256, Algorithm::RS256, Algorithm::ES256] {
-            assert!(signer(&algorithm, &EncodingKey::from_secret(b"secret")).is_err());
-            assert!(verifier(&algorithm, &DecodingKey::from_secret(b"secret")).is_err());
+            assert!(signer(&algorithm, &EncodingKey::from_secret(b"secret").unwrap()).is_err());
+            assert!(verifier(&algorithm, &DecodingKey::from_secret(b"secret").unwrap()).is_err());
         }
         assert!(signer(&Algorithm::EdDSA, &EncodingKey::from_ed_der(b"no key")).is_err());
     }

@@ -466,7 +466,7 @@ fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let first = digits.len() % 3;
     let commas =
-        |(at, digit): (usize, char)| [Some(',').filter(|_| at > 0 && at % 3 == first), Some(digit)];
+        |(at, digit): (usize, char)| [(at > 0 && at % 3 == first).then_some(','), Some(digit)];
     digits.chars().enumerate().flat_map(commas).flatten().collect()
 }
 

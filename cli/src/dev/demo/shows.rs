@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use anyhow::Context;
 use jiff::civil::{Time, Weekday};
-use jiff::{RoundMode, Timestamp, ToSpan, Unit, ZonedRound};
+use jiff::{RoundMode, Timestamp, ToSpan, Unit, ZonedDateTimeRound};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -175,7 +175,7 @@ impl Show {
         };
         let planned = now.checked_add(days.days())?.with().time(self.time).build()?;
         let half_hours =
-            ZonedRound::new().smallest(Unit::Minute).increment(30).mode(RoundMode::Ceil);
+            ZonedDateTimeRound::new().smallest(Unit::Minute).increment(30).mode(RoundMode::Ceil);
         let earliest = now.checked_add(1.hour())?.round(half_hours)?;
         if planned >= earliest {
             return Ok(planned.timestamp());

@@ -22,7 +22,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 const BUSY_ENTRIES: u64 = 50;
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    for round in 0_u32.. {
+    for round in 0..=u32::MAX {
         tokio::time::sleep(EVERY).await;
         if leads(&service, group) {
             recall_wanted(&service, group, round.is_multiple_of(ROUNDS_PER_COMPARISON)).await;
