@@ -15,6 +15,8 @@ light_tier() {
 }
 
 long_tier() {
+  RUSTDOCFLAGS="-D warnings" phase build docs doc --workspace --no-deps --document-private-items
+  phase cargo clippy --locked --manifest-path fuzz/Cargo.toml -- -D warnings
   phase build campaign build --workspace --features campaign --config .cargo/campaigns.toml --bin boxoffice --test it --test nodes
   phase scripts/previous-release
   release=$(scripts/previous-release)

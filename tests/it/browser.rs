@@ -1,7 +1,6 @@
 //! The web page in a real browser, and its modules under Node.js. The tests are skipped with a
 //! message if these are not installed.
 
-use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -40,3 +40,6 @@ pub mod shop;
 pub mod sim;
 
 pub use jepsen::ports;
+// Only `it` uses these, but a dependency of tests cannot be optional.
+#[cfg(feature = "campaign")]
+use {jsonschema as _, protox as _, tonic_prost_build as _};
