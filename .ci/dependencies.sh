@@ -19,9 +19,9 @@ build() {
   restore_dependencies target
   cargo "$2" --locked --message-format json-render-diagnostics "${@:3}" |
     jq -c 'select(.package_id // "" | startswith("registry+"))' >"$messages"
-  # The names of all files of a compiled crate contain the same hash.
+  # All files of a compiled crate are in one folder.
   mkdir -p target/debug/used
-  jq -r '.filenames[]?, .out_dir // empty' "$messages" | grep -oE -- '-[0-9a-f]{16}\b' | sort -u >"target/debug/used/$1"
+  jq -r '.filenames[]?, .out_dir // empty' "$messages" | grep -oE 'build/[^/]+/[0-9a-f]{16}\b' | sort -u >"target/debug/used/$1"
   if [ ! -e "$cache/dependencies.tar" ] || grep -q '"fresh":false' "$messages"; then save_dependencies; fi
 }
 
@@ -29,7 +29,7 @@ save_dependencies() (
   cd target/debug || return
   exec 9>"$cache/dependencies.lock" && flock 9
   # The POSIX format keeps fractions of seconds, which cargo compares.
-  if find .fingerprint build deps -mindepth 1 -maxdepth 1 | grep -Ff <(cat used/*) |
+  if find build -mindepth 2 -maxdepth 2 | grep -Ff <(cat used/*) |
     tar --format=posix -cf "$cache/dependencies.new" used -T - && sync "$cache/dependencies.new"; then
     mv "$cache/dependencies.new" "$cache/dependencies.tar"
   else

@@ -8,16 +8,14 @@ light_tier() {
   phase npm --prefix web run compatible
   phase build lint clippy --workspace --all-targets --features campaign -- -D warnings
   phase build default test --workspace --no-run
-  command=$(grep -m1 -x 'cargo test --workspace' README.md) # What a reader runs.
-  phase sh -c "$command"
+  phase sh -c "$(grep -m1 -x 'cargo test --workspace' README.md || echo false)" # What a reader runs.
   phase .ci/budgets
   phase scripts/campaigns --tier light
 }
 
 long_tier() {
-  RUSTDOCFLAGS="-D warnings" phase build docs doc --workspace --no-deps --document-private-items
-  phase cargo clippy --locked --manifest-path fuzz/Cargo.toml -- -D warnings
   phase build campaign build --workspace --features campaign --config .cargo/campaigns.toml --bin boxoffice --test it --test nodes
+  phase .ci/check-rest
   phase scripts/previous-release
   release=$(scripts/previous-release)
   UPGRADE_FROM=$release phase scripts/campaigns --tier long

@@ -4,6 +4,9 @@
 use std::path::Path;
 use std::process::Command;
 
+// Cargo warns of a dependency that no code names. See `Cargo.toml`.
+use regex_automata as _;
+
 fn main() {
     println!("cargo::rerun-if-env-changed=BOXOFFICE_COMMIT");
     let commit = std::env::var("BOXOFFICE_COMMIT")

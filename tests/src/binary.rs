@@ -53,12 +53,13 @@ pub fn scratch() -> PathBuf {
     folder
 }
 
-/// The target folder, from the path of this executable: `target/debug/deps/it-0123`.
+/// The target folder, from the path of this executable: `target/debug/simulate`, or for a test
+/// `target/debug/build/boxoffice-tests/0123/out/it-0123`.
 fn target() -> PathBuf {
     let this = std::env::current_exe().expect("the operating system knows this executable");
     let mut folder = this.parent().expect("an executable lies in a folder");
-    if folder.ends_with("deps") {
-        folder = folder.parent().expect("deps lies in a profile's folder");
+    if folder.ends_with("out") {
+        folder = folder.ancestors().nth(4).expect("a crate's output lies in a profile's folder");
     }
     folder.parent().expect("the profile's folder lies in the target folder").to_path_buf()
 }

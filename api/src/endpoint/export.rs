@@ -6,6 +6,7 @@ mod xlsx;
 use std::borrow::Cow;
 use std::fmt::Display;
 use std::io;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use axum::body::Body;
@@ -16,6 +17,7 @@ use axum::response::Response;
 use boxoffice_ledger::ids::{OrderId, UserId};
 use boxoffice_ledger::model::questions::{Per, Question};
 use boxoffice_ledger::money::{Decimal, Money};
+use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::stream::BoxStream;
@@ -251,18 +253,21 @@ pub fn response<I: Copy + Send + Sync + 'static>(
 ) -> Response {
     let name = file_name(table.name, &found.event);
     let named = if format == Format::Xlsx { EVENT_TITLES.len() } else { 0 };
-    let fixed = [&EVENT_TITLES[..named], table.header].concat();
+    let unused = unused_titles(&found.sale);
+    let mut fixed = [&EVENT_TITLES[..named], table.header].concat();
+    fixed.retain(|title| !unused.contains(title));
+    let is_shown: Arc<[bool]> = table.header.iter().map(|title| !unused.contains(title)).collect();
     let titles = titles_of(&fixed, &found.questions(table.per));
     let (writer, first) = match Writer::start(format, &titles) {
         Ok((writer, first)) => (Some(writer), Ok(first)),
         Err(error) => (None, Err(error)),
     };
 
-    let state = (app, found, writer, 0);
-    let rows = stream::try_unfold(state, move |(app, found, writer, from)| async move {
+    let state = (app, found, is_shown, writer, 0);
+    let rows = stream::try_unfold(state, move |(app, found, is_shown, writer, from)| async move {
         let Some(mut writer) = writer else { return Ok(None) };
         let Some(ids) = found.ids.get(from..).and_then(|rest| rest.chunks(ROWS).next()) else {
-            return Ok(Some((writer.finish()?, (app, found, None, from))));
+            return Ok(Some((writer.finish()?, (app, found, is_shown, None, from))));
         };
         let users = ids.iter().filter_map(|&id| (table.user)(&found, id)).collect();
         // The first piece brings this node's accounts up to date.
@@ -278,7 +283,8 @@ pub fn response<I: Copy + Send + Sync + 'static>(
         let questions = found.questions(table.per);
         let row = |id: I| {
             let mut row = event[..named].to_vec();
-            row.extend((table.row)(&found, id, &people, &cells)?);
+            let own = (table.row)(&found, id, &people, &cells)?.into_iter().zip(&*is_shown);
+            row.extend(own.filter_map(|(cell, is_shown)| is_shown.then_some(cell)));
             for question in &questions {
                 row.push((table.answer)(&answers, id, question).unwrap_or("").into());
             }
@@ -286,9 +292,22 @@ pub fn response<I: Copy + Send + Sync + 'static>(
         };
         let bytes = writer.write(ids.iter().copied().filter_map(row))?;
         tokio::time::sleep(begun.elapsed().saturating_mul(PAUSE_FACTOR).min(PAUSE_MAX)).await;
-        Ok::<_, io::Error>(Some((bytes, (app, found, Some(writer), from + ROWS))))
+        Ok::<_, io::Error>(Some((bytes, (app, found, is_shown, Some(writer), from + ROWS))))
     });
     file(&name, format, stream::iter([first]).chain(rows))
+}
+
+/// The columns of features that an event does not use. They are left out, so that the others stay
+/// where programs expect them.
+fn unused_titles(sale: &EventSale) -> Vec<&'static str> {
+    let (mut has_import, mut has_fee) = (false, sale.terms().booking_fee.is_some());
+    for order in sale.orders() {
+        has_import |= order.import.is_some();
+        has_fee |= order.fee.is_some();
+    }
+    let of_imports = ["old_order", "imported"].into_iter().filter(|_| !has_import);
+    let of_fees = ["booking_fee", "booking_fee_tax", "booking_fee_tax_rate"];
+    of_imports.chain(of_fees.into_iter().filter(|_| !has_fee)).collect()
 }
 
 /// Streams rows that are no [`Table`] of one sale, or need more than names. A failure aborts the

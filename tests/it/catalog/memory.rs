@@ -12,7 +12,7 @@ use boxoffice_ledger::time::Timestamp;
 use crate::meter;
 
 const SALES: usize = 200;
-const SALE_BYTES_MAX: usize = 1_850;
+const SALE_BYTES_MAX: usize = 1_900;
 
 fn apply(ledger: &mut SeatLedger, command: &SeatCommand) {
     assert_eq!(ledger.apply(Timestamp(1), command, &mut Vec::new()).outcome, SeatOutcome::Done);

@@ -121,8 +121,11 @@ async fn of_month(
     let read = app.backend.takings(cx, month).await?;
     let lines = read.value.lines.iter().filter(|line| query.covers(&line.event));
     if let Some(format) = format {
-        let rows = lines.map(|line| month_row(&text, line));
-        let titles = Vec::from_iter(MONTH_HEADER.iter().copied().map(String::from));
+        // The last two columns are only for a month with booking fees.
+        let has_fee = lines.clone().any(|line| line.takings.fee() != 0);
+        let width = MONTH_HEADER.len() - if has_fee { 0 } else { 2 };
+        let rows = lines.map(|line| month_row(&text, line).into_iter().take(width).collect());
+        let titles = Vec::from_iter(MONTH_HEADER[..width].iter().copied().map(String::from));
         return Ok(export::whole(&format!("takings-{text}"), format, &titles, rows));
     }
 

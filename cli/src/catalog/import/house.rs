@@ -2,7 +2,8 @@
 //! their tickets.
 //!
 //! Ids differ between clusters, so a venue is recognised by its name and city, and an event by its
-//! venue, name and start, or else by its tickets. The command can therefore be repeated, also with a newer export.
+//! venue, name and start, or else by its tickets. The command can therefore be repeated, also
+//! with a newer export.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
