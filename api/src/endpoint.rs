@@ -324,7 +324,7 @@ impl Route {
         self
     }
 
-    /// For a GET whose response has no code or link: see [`extract::OnlyReads`].
+    /// For a GET whose response has no code or link: see `OnlyReads`.
     pub fn also_for_read_keys(&mut self) -> &mut Self {
         self.is_for_read_keys = true;
         self

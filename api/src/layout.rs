@@ -115,7 +115,8 @@ impl PriceLists {
     /// client that knows of an event finds it even on a node that has not applied it yet.
     ///
     /// # Errors
-    /// Those of [`Backend::seat_map`], except that an archived event is found.
+    /// Those of [`seat_map`](crate::backend::Catalog::seat_map), except that an archived event is
+    /// found.
     pub async fn of_event(
         &self,
         backend: &dyn Backend,
@@ -161,7 +162,7 @@ impl PriceLists {
     /// The layout with this hash. Its plan is read from the backend once.
     ///
     /// # Errors
-    /// Those of [`Backend::layout`].
+    /// Those of [`layout`](crate::backend::Catalog::layout).
     pub async fn layout(
         &self,
         backend: &dyn Backend,

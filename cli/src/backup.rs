@@ -68,7 +68,7 @@ pub struct LocationArgs {
     /// A file with their encryption key.
     #[arg(long, value_name = "FILE", requires = "from", conflicts_with = "config")]
     key_file: Option<PathBuf>,
-    /// A node's configuration. Its section [backup] has the location and the key. Default, without
+    /// A node's configuration. Its backup section has the location and the key. Default, without
     /// --from: BOXOFFICE_CONFIG.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,

@@ -301,7 +301,7 @@ impl Suite {
 }
 
 impl WorstResult {
-    /// The result of a run with this [`Outcome::valid`].
+    /// The result of a run with this [`valid`](crate::run::Outcome::valid).
     pub fn of(valid: &str) -> Self {
         match valid {
             "true" => Self::Valid,

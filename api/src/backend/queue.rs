@@ -262,7 +262,7 @@ pub trait Queues: Send + Sync + 'static {
         caller: Caller,
         opened_before: Option<Timestamp>,
     ) -> BackendResult<String>;
-    /// Fails with [`Failure::Overloaded`](super::Failure::Overloaded) while too many e-mails are
+    /// Fails with [`Failure::Overloaded`] while too many e-mails are
     /// waiting to be sent, in all or for the client at this address.
     fn check_mail_capacity(&self, from: Option<IpAddr>) -> BackendResult<()>;
     /// Mails the code that proves access to a mailbox. Returns before it is sent. Staff need no

@@ -111,7 +111,7 @@ impl From<EntryId> for WireEntryId {
     }
 }
 
-/// An [`Entry`] in a query.
+/// An entry of the log in a query.
 #[derive(Encode, Decode)]
 pub struct WireEntry {
     #[n(0)]
@@ -120,7 +120,7 @@ pub struct WireEntry {
     pub payload: ByteVec,
 }
 
-/// A [`Snapshot`] without its frames.
+/// A snapshot without its frames.
 #[derive(Encode, Decode)]
 pub struct SnapshotHead {
     #[n(0)]
@@ -129,7 +129,7 @@ pub struct SnapshotHead {
     pub incarnation: u64,
     #[n(2)]
     pub digest: [u8; 16],
-    /// An encoded [`Stamp`].
+    /// An encoded stamp.
     #[n(3)]
     pub stamp: ByteVec,
 }
