@@ -42,9 +42,11 @@ pub(super) async fn time(house: &House<'_>) -> anyhow::Result<()> {
         Ok(String::from_utf8(file)?)
     };
     let exported = house.once("the export of those tickets with their codes", export).await?;
-    let ours =
-        exported.lines().filter_map(|line| line.split(',').find(|one| one.starts_with("BX")));
-    let ours = Vec::from_iter(ours.rev().map(String::from));
+    // No cell of this file has a comma.
+    let mut rows = exported.lines().map(|line| line.split(','));
+    let column = rows.next().and_then(|mut titles| titles.position(|title| title == "code"));
+    let ours = rows.rev().filter_map(|mut cells| Some(cells.nth(column?)?.trim_matches('"')));
+    let ours = Vec::from_iter(ours.map(String::from));
     let old = Vec::from_iter((0..3 * orders).map(secret));
     for (step, codes) in [("a scan of one of our codes", ours), ("a scan of an old code", old)] {
         let scan = async |at: usize| {
