@@ -23,7 +23,7 @@ use crate::service::base::writes::{audited, refused};
 
 /// The commands after which an import waits for its deliveries, because those of other events
 /// stand in the same line.
-const BATCHES_AHEAD_MAX: usize = 10;
+const BATCHES_AHEAD_MAX: usize = 50;
 
 impl Service {
     pub(super) async fn import_sold(
