@@ -33,7 +33,7 @@ for (const { title, lines } of casesOf("seat_rules.txt")) {
 
 for (const { title, lines } of casesOf("scan_rules.txt")) {
   test(`scans: ${title}`, async (context) => {
-    const run = await gate(context);
+    const run = await offlineGate(context);
     for (const [index, { command, expected }] of lines.entries()) {
       const result = await run(command.split(" "), expected.split(" "));
       if (/^(in|out) /.test(command))
@@ -42,6 +42,13 @@ for (const { title, lines } of casesOf("scan_rules.txt")) {
   });
 }
 
+function parse(line) {
+  const [command, results = ""] = line.split(" -> ");
+  return { command, expected: results.split(" | web: ").at(-1) };
+}
+
+const ticketId = (name) => id("tkt", TICKETS[name]);
+
 /** The cases of a table, with the results that it expects of the pages. */
 function casesOf(name) {
   const table = readFileSync(new URL(`../../ledger/tests/tables/${name}`, import.meta.url), "utf8");
@@ -49,10 +56,6 @@ function casesOf(name) {
   assert.ok(cases.length > 10, name);
   return cases.map((text) => {
     const [title, ...lines] = text.match(/^[^#\n].*/gm);
-    const parse = (line) => {
-      const [command, results = ""] = line.split(" -> ");
-      return { command, expected: results.split(" | web: ").at(-1) };
-    };
     return { title, lines: lines.map(parse) };
   });
 }
@@ -107,13 +110,12 @@ function hallOf(texts) {
 }
 
 /** A phone without a network. The result runs a line of the scan rules on it. */
-async function gate(context) {
+async function offlineGate(context) {
   let now = moment("18:00");
   context.mock.method(Date, "now", () => now);
   const { scanner } = await offlinePhone(serving({ ...TERMS, revoked: [], sections: SECTIONS }));
   const { terms, tickets } = scanner.date;
   const iso = (time) => new Date(moment(time)).toISOString();
-  const ticketId = (name) => id("tkt", TICKETS[name]);
 
   const steps = {
     in: (words) => scan(scanner, "in", words),
