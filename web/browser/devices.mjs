@@ -79,6 +79,24 @@ export function removeNewFunctions() {
     for (const name of names.split(" ")) delete owner[name];
 }
 
+/** Empties the HTTP cache, as browsers do at will. */
+export async function clearCache(page) {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Network.clearBrowserCache");
+  // While a second session is attached, a reload resets `navigator.onLine` to true.
+  await devtools.detach();
+}
+
+/** Also for the service worker, and without the HTTP cache. */
+export async function setOffline(page, isOffline) {
+  const context = page.context();
+  await clearCache(page);
+  await (isOffline
+    ? context.route("**", (route) => route.abort("internetdisconnected"))
+    : context.unroute("**"));
+  await context.setOffline(isOffline);
+}
+
 /** A script for `addInitScript`, which blocks storage as a browser's settings do. */
 export function blockStorage() {
   const refuse = () => {

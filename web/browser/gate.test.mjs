@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { after } from "node:test";
 
 import { asStaff, buy, call, createEvent, createPerson, eventually } from "./cluster.mjs";
-import { browserArgs } from "./devices.mjs";
-import { cameraArgs, filmCode, gateLink, setOffline, typeCode } from "./gates.mjs";
+import { browserArgs, setOffline } from "./devices.mjs";
+import { cameraArgs, filmCode, gateLink, typeCode } from "./gates.mjs";
 import { assertAccessible, heading, PHONE, press, scenario } from "./harness.mjs";
 
 const folder = await mkdtemp(join(tmpdir(), "boxoffice-camera-"));

@@ -23,16 +23,6 @@ export const typeCode = (page, code) =>
     [...code, "Enter"],
   );
 
-/** Also for the service worker, and without the HTTP cache. */
-export async function setOffline(page, isOffline) {
-  const context = page.context();
-  await (await context.newCDPSession(page)).send("Network.clearBrowserCache");
-  await (isOffline
-    ? context.route("**", (route) => route.abort("internetdisconnected"))
-    : context.unroute("**"));
-  await context.setOffline(isOffline);
-}
-
 /** Scans a code, and waits for an answer with this text. */
 export async function present(phone, code, text) {
   await Promise.all([

@@ -11,7 +11,7 @@ import { pathToFileURL } from "node:url";
 import { buyStates } from "./buy-states.mjs";
 import { BASE_URL, buy, call, createPerson, STAFF_EMAIL, STAFF_PASSWORD } from "./cluster.mjs";
 import { consoleStates } from "./console-states.mjs";
-import { DESKTOP, launch, logIn, openPage, PHONE } from "./devices.mjs";
+import { clearCache, DESKTOP, launch, logIn, openPage, PHONE } from "./devices.mjs";
 import { gateStates } from "./gates.mjs";
 
 const DARK = { colorScheme: "dark", locale: "de-DE" };
@@ -120,7 +120,7 @@ async function walk(page, variant, fan) {
 async function weigh(browser, name, url, fan) {
   const page = await openPage(browser, PHONE);
   if (fan) await logIn(page, fan);
-  await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
+  await clearCache(page);
   await page.goto(url, { waitUntil: "networkidle" });
   const entries = await page.evaluate(() =>
     performance

@@ -20,7 +20,7 @@ import {
   newEmail,
   PASSWORD,
 } from "./cluster.mjs";
-import { blockStorage, logIn } from "./devices.mjs";
+import { blockStorage, clearCache, logIn, setOffline } from "./devices.mjs";
 import { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } from "./harness.mjs";
 
 const codeOf = async (person, id) => (await call("GET", `/user/ticket/${id}`, person)).code;
@@ -42,7 +42,7 @@ for (const [name, options] of Object.entries({
     await page.getByText("Valid").nth(1).waitFor();
     await assertAccessible(page);
 
-    await goOffline(page);
+    await setOffline(page, true);
     await page.reload();
     await page.getByText("You’re offline. Your tickets still work.").waitFor();
     await press(page, "Show 2 tickets");
@@ -62,8 +62,7 @@ for (const [name, options] of Object.entries({
     await page.getByText("You are still logged in").waitFor();
     await page.reload();
     await heading(page, "Midnight Radio");
-    await page.context().unrouteAll();
-    await page.context().setOffline(false);
+    await setOffline(page, false);
     await press(page, "Log out and remove the tickets from this device");
     await page.getByText("Log in to see them").waitFor();
     assert.equal(
@@ -146,11 +145,11 @@ scenario("tickets are saved as soon as the files that they need have loaded", as
   await page.getByText("Valid").waitFor();
 
   broken = /\/(fonts|map|sale)\/|\/shop\/(?!tickets)|(account|buy|event)\.ftl|cards\.js/;
-  await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
+  await clearCache(page);
   await page.evaluate(() => dispatchEvent(new Event("online")));
   await page.getByText("Saved on this device").waitFor();
   broken = /./;
-  await goOffline(page);
+  await setOffline(page, true);
   await page.goto(`/tickets/${tickets[0]}`);
   assert.equal(await scan(page), await codeOf(fan, tickets[0]));
   await page.getByText("Saved on this device").waitFor();
@@ -166,14 +165,6 @@ async function proxy(isBroken) {
   });
   await once(server.listen(0, "127.0.0.1").unref(), "listening");
   return `http://127.0.0.1:${Object(server.address()).port}`;
-}
-
-/** Also for the service worker, and without the HTTP cache, which browsers empty at will. */
-async function goOffline(page) {
-  const devtools = await page.context().newCDPSession(page);
-  await devtools.send("Network.clearBrowserCache");
-  await page.context().route("**", (route) => route.abort("internetdisconnected"));
-  await page.context().setOffline(true);
 }
 
 scenario("a fan replaces a code, transfers one ticket and returns another", async (device) => {

@@ -11,7 +11,8 @@ const dev = await startDev();
 after(dev.stop);
 const { CONTINUE, useStripe } = await import("../buying.mjs");
 const { eventually, mailed, mailedLink, mailsTo } = await import("../cluster.mjs");
-const { present, setOffline } = await import("../gates.mjs");
+const { setOffline } = await import("../devices.mjs");
+const { present } = await import("../gates.mjs");
 const { assertAccessible, heading, PHONE, press, scan, scenario } = await import("../harness.mjs");
 const {
   becomeAdmin,

@@ -7,7 +7,8 @@ import { check, createBundle, createPlays, office, read } from "./scenes.mjs";
 
 const { asStaff, createEvent, eventually, hall, mailed, mailedLink, mailsTo, TIMEOUT } =
   await import("../cluster.mjs");
-const { gateLink, present, setOffline } = await import("../gates.mjs");
+const { setOffline } = await import("../devices.mjs");
+const { gateLink, present } = await import("../gates.mjs");
 const { assertAccessible, PHONE, press, scenario } = await import("../harness.mjs");
 const { cancelEvent, closed, fill, inMinutes, see, tab } = await import("./steps.mjs");
 

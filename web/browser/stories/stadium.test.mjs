@@ -10,7 +10,8 @@ const dev = await startDev(ADMIN);
 after(dev.stop);
 const { CONTINUE, useStripe } = await import("../buying.mjs");
 const { newEmail } = await import("../cluster.mjs");
-const { present, setOffline } = await import("../gates.mjs");
+const { setOffline } = await import("../devices.mjs");
+const { present } = await import("../gates.mjs");
 const { assertAccessible, heading, PHONE, press, scan, scenario } = await import("../harness.mjs");
 const { becomeAdmin, closed, fill, inMinutes, newEvent, payByCard, see, tab, typeRows } =
   await import("./steps.mjs");
