@@ -30,7 +30,10 @@ const TEXTS: [&str; 14] = [
 ];
 
 /// Bodies that are not JSON.
-const BROKEN: [&[u8]; 6] = [b"{", b"[1,", b"nul", b"{\"a\":1}}", b"\xff\xfe", b"{\"a\":\"\x01\"}"];
+const BROKEN: [&[u8]; 6] = [b"{", b"[1,", b"nul", b"{\"a\":1}}", b"\xfd\xfc", b"{\"a\":\"\x01\"}"];
+
+/// The largest body, unless the document allows an operation more.
+const USUAL_BODY_MAX: usize = 64 * 1024;
 
 /// Error codes for a wrong structure. They must not be returned for a request that matches the
 /// schema.
@@ -280,23 +283,8 @@ impl<'r> Probes<'_, 'r> {
             self.checker.expect(&who, operation, &ask, 415, "unsupported_media_type").await;
         }
 
-        // These operations accept larger bodies.
-        if !matches!(
-            operation.id.as_str(),
-            "putPlan"
-                | "createLayout"
-                | "createMemberLinks"
-                | "createEvent"
-                | "changeEvent"
-                | "importEvents"
-                | "previewMemberList"
-                | "previewOrderList"
-                | "importOrders"
-                | "renewListed"
-                | "uploadScans"
-                | "uploadMedia"
-        ) {
-            let ask = plain.with_body(vec![b' '; 64 * 1024 + 1]);
+        if operation.body_max.is_none_or(|max| max <= USUAL_BODY_MAX) {
+            let ask = plain.with_body(vec![b' '; USUAL_BODY_MAX + 1]);
             self.checker.expect(&who, operation, &ask, 413, "payload_too_large").await;
         }
         if operation.body.is_none() {

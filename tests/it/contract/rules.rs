@@ -35,6 +35,8 @@ pub struct Operation {
     pub parameters: Vec<Value>,
     /// The schema of the body.
     pub body: Option<Value>,
+    /// The largest body that the document allows, if it names one.
+    pub body_max: Option<usize>,
     /// An example of the body, or null.
     pub example: Value,
     responses: BTreeMap<u16, Response>,
@@ -214,6 +216,9 @@ impl Operation {
             role: role.map(|name| name.parse().expect("the name of a role")),
             parameters: list.map(|parameter| resolve(document, parameter).clone()).collect(),
             body: spec["requestBody"]["content"]["application/json"].get("schema").cloned(),
+            body_max: spec["requestBody"]["description"]
+                .as_str()
+                .and_then(|text| text.split(' ').find_map(|word| word.parse().ok())),
             example: spec["requestBody"]["content"]["application/json"]["example"].clone(),
             responses: responses
                 .map(|(status, response)| {

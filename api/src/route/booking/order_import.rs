@@ -54,6 +54,7 @@ pub fn routes(routes: &mut Routes) {
         .get("/event/{id}/order/import/mail", COORDINATOR, EVENTS, count_buyers)
         .summary("countImportedBuyers", "Ask how many buyers of imported tickets would be mailed")
         .response(200, "The result of a POST at this moment.")
+        .problems(&[WrongState])
         .read();
     routes
         .post("/event/{id}/order/import/mail", COORDINATOR, EVENTS, mail)
