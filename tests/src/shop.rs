@@ -178,6 +178,15 @@ pub fn id(object: &Value) -> String {
     object["id"].as_str().unwrap_or_else(|| panic!("no id in {object}")).to_owned()
 }
 
+/// Waits until an order's money is captured. A full refund before that only cancels the payment:
+/// the provider gets no refund, which could fail or be listed.
+pub async fn await_capture(client: &Client, order: &Value) {
+    let path = format!("/order/{}", id(order));
+    let is_captured =
+        async || (client.get(&path).await.body["payment"] == "captured").then_some(());
+    eventually("the capture", TIMEOUT, is_captured).await;
+}
+
 /// The states of an event's seats, from a linearizable read: 0 free, 1 held, 2 sold, 3 not for
 /// sale.
 pub async fn seat_states(client: &Client, event: &str, seats: u32) -> Vec<u8> {

@@ -197,9 +197,7 @@ async fn an_owed_refund_is_mailed_and_does_not_stop_the_ping() {
     let paid = shop::pay_with(&buyer, &path, "pm_test_refund_fails_later").await.expect(200);
     let order = format!("/order/{}", shop::id(&paid));
     let admin = club.cluster.client(1, Role::Admin);
-    let is_captured =
-        async || (admin.get(&order).await.body["payment"] == "captured").then_some(());
-    eventually("the capture", TIMEOUT, is_captured).await;
+    shop::await_capture(&admin, &paid).await;
     let _ = admin.post(&format!("{order}/refund"), &json!({})).await.expect(201);
     club.await_alerts("Problem: refund_failed", 1).await;
     club.restart_and_await_ping().await;

@@ -43,6 +43,7 @@ impl House {
     }
 
     async fn refund(&self, order: &Value, body: Value) {
+        shop::await_capture(&self.staff, order).await;
         let path = format!("/order/{}/refund", shop::id(order));
         let _ = self.staff.post(&path, &body).await.expect(201);
     }
