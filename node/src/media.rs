@@ -316,9 +316,12 @@ impl Library {
 
     /// Fetches a file from the first node that has it, and stores it. Returns `None` if a majority
     /// cannot have the file, which means that its upload was never acknowledged. Fails if too few
-    /// nodes respond to tell.
+    /// nodes respond to tell, or a shared store does not.
     async fn fetch_from_anyone(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
-        let Some(peers) = &self.peers else { return Ok(None) };
+        let Some(peers) = &self.peers else {
+            let is_missing = self.store.is_missing(Name { hash, width: None }).await;
+            return if is_missing { Ok(None) } else { Err(Failure::Overloaded(5_000)) };
+        };
         match from_any(&peers.others(), |peer| self.fetch(peers, peer, hash)).await {
             Ok(bytes) => Ok(Some(bytes)),
             Err(NotSent { lacking }) if lacking >= peers.misses_needed() => Ok(None),

@@ -55,11 +55,7 @@ impl Store {
     /// When the directory cannot be created, or the bucket's keys cannot be read.
     pub fn open(config: &Media, data_dir: &Path) -> anyhow::Result<Self> {
         if let Some(bucket) = &config.s3 {
-            return Ok(Self {
-                objects: super::bucket::open(bucket)?,
-                dir: None,
-                standby: Standby::default(),
-            });
+            return Ok(Self::of_bucket(super::bucket::open(bucket)?));
         }
         let dir = config.dir.clone().unwrap_or_else(|| data_dir.join("media"));
         std::fs::create_dir_all(&dir)
@@ -68,6 +64,10 @@ impl Store {
             .with_context(|| format!("cannot open {}", dir.display()))?
             .with_fsync(true);
         Ok(Self { objects: Arc::new(files), dir: Some(dir), standby: Standby::default() })
+    }
+
+    pub(super) fn of_bucket(objects: Arc<dyn ObjectStore>) -> Self {
+        Self { objects, dir: None, standby: Standby::default() }
     }
 
     /// Whether all nodes share this storage, so that no copies are needed.
@@ -89,6 +89,11 @@ impl Store {
 
     pub async fn has(&self, name: Name) -> bool {
         self.objects.head(&path(name)).await.is_ok()
+    }
+
+    /// Whether the storage says that it has no such file. One that fails says neither.
+    pub async fn is_missing(&self, name: Name) -> bool {
+        matches!(self.objects.head(&path(name)).await, Err(Error::NotFound { .. }))
     }
 
     /// The stored images of this node's own directory.

@@ -9,6 +9,7 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 
 use super::*;
+use crate::media::{Failure, Library, Store, hash_of};
 
 /// Longer than the library's limit for a whole request, and shorter than the limit of silence.
 const PAUSE: Duration = Duration::from_secs(40);
@@ -120,4 +121,26 @@ async fn an_object_is_deleted_without_a_bulk_request() {
         respond(&mut stream, "204 No Content", 0).await;
     };
     tokio::join!(bucket.delete(&place), serve).0.unwrap();
+}
+
+#[tokio::test]
+async fn an_image_is_missing_only_if_the_bucket_says_so() {
+    for (status, is_missing) in [("404 Not Found", true), ("403 Forbidden", false)] {
+        let (bucket, listener) = bucket();
+        let library = Arc::new(Library::new(Store::of_bucket(bucket), None, 1));
+        let serve = async {
+            loop {
+                let (mut stream, _) = accept(&listener).await;
+                respond(&mut stream, &format!("{status}\r\nconnection: close"), 0).await;
+            }
+        };
+        let found = tokio::select! {
+            found = library.stored_file(hash_of(b"poster")) => found,
+            never = serve => never,
+        };
+        match found {
+            Ok(None) => assert!(is_missing),
+            other => assert!(!is_missing && matches!(other, Err(Failure::Overloaded(_)))),
+        }
+    }
 }
