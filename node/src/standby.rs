@@ -7,7 +7,7 @@
 //! |---|---|
 //! | money | `Wire::post` in `payments/stripe/wire.rs` |
 //! | e-mails | `State::check_active` in `service/mail.rs` |
-//! | alerts | `run` in `service/cluster/alerts_worker.rs` |
+//! | alerts | `run` and `ping` in `service/cluster/alerts_worker.rs` |
 //! | webhooks | `call_webhook` in `service/changes/webhooks.rs` |
 //! | the bucket of images | `Store::write` in `media/store.rs` |
 //! | backups | `run` in `service/backup/jobs_worker.rs` |

@@ -25,6 +25,7 @@ pub fn start(service: &Arc<Service>) {
     let mut all = Starter { service, tasks: of_ledgers(service) };
     all.start(Worker::Alerts, cluster::alerts_worker::run);
     all.start_as("problems", Worker::Alerts, cluster::alerts_worker::watch);
+    all.start_as("ping", Worker::Alerts, cluster::alerts_worker::ping);
     all.start_as("retention", Worker::Alerts, retention::keep);
     all.start(Worker::Search, catalog::search_worker::run);
     all.start(Worker::Images, media::fetch_worker::run);

@@ -56,7 +56,6 @@ pub async fn run(service: Arc<Service>) {
     let now = service.clock();
     let mut mailed = blocking(move || Ok(Mailed::read(file, now))).await.unwrap_or_default();
     let standby = service.replicas.standby();
-    let mut pinged_at = Timestamp(0);
     loop {
         tokio::time::sleep(EVERY).await;
         if service.cluster_id().is_none() || standby.is_on() {
@@ -74,10 +73,26 @@ pub async fn run(service: Arc<Service>) {
                 tracing::warn!(%error, "failed to record an alert, a restart repeats it");
             }
         }
+    }
+}
+
+/// Calls the monitor while all is well, also while an alert waits for a slow mail server.
+pub async fn ping(service: Arc<Service>) {
+    let standby = service.replicas.standby();
+    let mut pinged_at = Timestamp(0);
+    loop {
+        tokio::time::sleep(EVERY).await;
+        let now = service.clock();
         let stops_ping = |one: &ProblemView| Kind::named(&one.kind).is_none_or(Kind::stops_ping);
-        let is_well = is_ready && !problems.iter().any(stops_ping);
+        let is_well = || {
+            service.cluster_id().is_some()
+                && !standby.is_on()
+                && service.ready().is_ok()
+                && !service.problem_views().iter().any(stops_ping)
+        };
         let is_due = now < pinged_at || now >= pinged_at.plus(PING_EVERY);
-        if let Some(url) = service.cluster.alerts.ping_url.as_ref().filter(|_| is_due && is_well) {
+        if let Some(url) = service.cluster.alerts.ping_url.as_ref().filter(|_| is_due && is_well())
+        {
             // The monitor reports missing calls, so their failure is no problem of its own.
             let work = async {
                 alerts::ping(url).await.map_err(|error| Failed::fault(error).reported_as(None))
