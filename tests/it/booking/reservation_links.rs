@@ -183,4 +183,12 @@ async fn a_deadline_is_before_the_doors_close_and_staff_can_extend_it() {
     let token = token_of(&listed(&staff, &event, &held).await);
     let shown = look_up(&buyer(1), &event, &token).await.expect(200);
     assert_eq!(shown["expires_at"].as_str().map(|at| &at[..19]), Some(&later[..19]));
+
+    for (closes_after_s, is_cut) in [(3_600, false), (600, true)] {
+        let sooner =
+            json!({"starts_at": at_second(900), "entry": {"doors_after_s": closes_after_s}});
+        let moved = shop::change(&staff, &event, &sooner).await.expect(200);
+        let warnings = moved["warnings"].to_string();
+        assert_eq!(warnings.contains("reservations_cut_short"), is_cut, "{warnings}");
+    }
 }

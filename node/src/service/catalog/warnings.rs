@@ -65,27 +65,35 @@ impl Service {
         }
         warnings.extend(self.policy_warnings(cx, old, new).await);
         warnings.extend(self.until_warnings(old, new));
-        warnings.extend(self.renewals_warning(cx, old, new).await);
+        warnings.extend(self.reservations_warning(cx, old, new).await);
         warnings.extend(self.differences_of(new).iter().map(Difference::warning));
         warnings
     }
 
-    /// Subscribers rely on the deadline in their e-mail.
-    async fn renewals_warning(
+    /// Subscribers and callers rely on the deadline that they were told.
+    async fn reservations_warning(
         &self,
         cx: Context,
         published: Option<&Event>,
         new: &Event,
     ) -> Option<Problem> {
-        let before = published?.bundle()?.until;
-        let until = Some(new.bundle()?.until).filter(|until| *until < before)?;
+        let before = published?.reservations_end();
+        let until = Some(new.reservations_end()).filter(|until| *until < before)?;
         let sale = self.ask_event(cx, new.id).current_terms(new.id).await.ok()?;
-        (sale.value.reserved_until? > until).then(|| Problem {
-            pointer: "/bundle/until".into(),
-            code: "renewals_cut_short",
-            detail: "open reservations now end sooner: subscribers are mailed, but callers are not"
-                .into(),
-        })
+        let (pointer, code, detail) = match new.bundle() {
+            Some(_) => (
+                "/bundle/until",
+                "renewals_cut_short",
+                "open reservations now end sooner: subscribers are mailed, but callers are not",
+            ),
+            None => (
+                "/starts_at",
+                "reservations_cut_short",
+                "the doors now close before the deadline of open reservations: tell their callers",
+            ),
+        };
+        let warning = Problem { pointer: pointer.into(), code, detail: detail.into() };
+        (sale.value.reserved_until? > until).then_some(warning)
     }
 
     /// About the `until` of a bundle, or of those that have this date.

@@ -319,4 +319,5 @@ c-warning-no_time_for_single_tickets = Der erste Termin hat weniger als einen Ta
 c-warning-bundle_ends_early = Das Verkaufsende eines Pakets verschiebt sich nicht mit diesem Termin.
 c-warning-differs_from_date = Die Bedingungen eines Pakets weichen von denen eines Termins ab.
 c-warning-renewals_cut_short = Offene Reservierungen enden jetzt früher als angekündigt. Wer einen Link zum Verlängern bekommen hat, erhält eine E-Mail. Sag allen anderen Bescheid.
+c-warning-reservations_cut_short = Der Einlass endet jetzt vor der Frist, die für einige Reservierungen genannt wurde. Sie enden dann. Sag den Betroffenen Bescheid.
 c-warning-renewals_open = Es sind noch Verlängerungen offen, und sie zahlen den Tagespreis. Mit dieser Regel kann jede Verlängerung den Preis der nächsten erhöhen.

@@ -319,4 +319,5 @@ c-warning-no_time_for_single_tickets = The first date has less than a day to sel
 c-warning-bundle_ends_early = The end of a bundle’s sale does not move with this date.
 c-warning-differs_from_date = A bundle’s terms differ from those of a date.
 c-warning-renewals_cut_short = Open reservations now end sooner than their buyers were told. Subscribers get an e-mail. Tell callers yourself.
+c-warning-reservations_cut_short = The doors now close before the deadline that some callers were told. Their reservations end then. Tell them yourself.
 c-warning-renewals_open = Renewals are still open, and pay the price of the day. With this policy, each renewal can raise the price of the next.
