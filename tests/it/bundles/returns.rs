@@ -222,3 +222,35 @@ async fn the_takings_of_a_series_have_its_bundles_on_lines_of_their_own() {
     lines.sort_unstable();
     assert_eq!(lines, [(Some(4_000), false), (Some(10_000), true)], "{takings}");
 }
+
+#[tokio::test]
+async fn a_cancelled_date_repeats_the_refunds_of_its_subscribers_and_lists_those_that_fail_again() {
+    let staff = coordinator();
+    let season = Season::on_sale(&staff).await;
+    let mut orders = Vec::new();
+    for (seat, method) in [(0, "pm_test_refund_fails"), (1, "pm_test_refund_fails_later")] {
+        let fan = buyer(1);
+        let held = shop::hold(&fan, &season.bundle, &[seat]).await.expect(201);
+        let path = format!("/event/{}/hold/{}", season.bundle, id(&held));
+        let order = shop::pay_with(&fan, &path, method).await.expect(200);
+        shop::await_capture(&staff, &order).await;
+        orders.push(order["id"].clone());
+    }
+    let date = format!("/event/{}", season.dates[1]);
+    let await_debts = async |debtors: &[Value]| {
+        eventually("the date's debts", TIMEOUT, async || {
+            let shares = staff.get(&format!("{date}/shares?consistency=linearizable")).await.body;
+            let refunds = &shares["bundles"][0]["refunds"];
+            (refunds["pending"] == 0 && each(&refunds["debts"], "order") == json!(debtors))
+                .then_some(())
+        })
+        .await;
+    };
+    cancel(&staff, &season.dates[1]).await;
+    await_debts(&orders).await;
+
+    let _ = staff.post(&format!("{date}/refund/repeat"), &json!({})).await.expect(200);
+    reaches(&staff, &orders[0], "/refunds/1/state", "failed").await;
+    reaches(&staff, &orders[1], "/refunds/1/state", "done").await;
+    await_debts(&orders[..1]).await;
+}

@@ -73,7 +73,7 @@ pub fn routes(routes: &mut Routes) {
             "Refunds what each order has as `owed`, and sends the refunds that wait for the \
              balance again at once. It leaves out orders of the box office, disputed ones, and \
              payments that are too old. No buyer gets more than they are owed, also if it is \
-             sent twice.",
+             sent twice. A cancelled date also repeats the failed refunds of its subscribers.",
         )
         .response(200, "The state of the sale afterwards.")
         .written()

@@ -95,12 +95,19 @@ impl EventSale {
             let is_for_date =
                 |refund: &&Refund| refund.returned.as_ref().is_some_and(|it| has_date(it.dates()));
             let refunds = || order.refunds.iter().filter(is_for_date);
-            let unpaid = refunds().fold(0, |sum: u64, refund| sum.saturating_add(refund.owed));
+            // A repeat of a failed refund names no date, and takes over its debt.
+            let has_failed =
+                |refund: &Refund| is_for_date(&refund) && refund.state == RefundState::Failed;
+            let later = order.refunds.iter().skip_while(|refund| !has_failed(refund));
+            let tries = later.filter(|refund| has_failed(refund) || refund.is_free_amount());
+            let failed = refunds().filter(|refund| has_failed(refund));
+            let unpaid = sum(tries.clone().map(|refund| refund.owed))
+                .min(sum(failed.map(|refund| refund.amount)));
             let amount = unpaid.min(order.due());
             if amount > 0 {
                 found.debts.push(Debt { order: order.id, receipt: order.receipt, amount });
             } else if has_date(order.open_dates(terms))
-                || refunds().any(|refund| refund.state == RefundState::Requested)
+                || refunds().chain(tries).any(|refund| refund.state == RefundState::Requested)
                 || unpaid.min(order.withheld()) > 0
             {
                 found.pending += 1;
@@ -127,6 +134,10 @@ impl EventSale {
         };
         (!dates.is_empty()).then_some((dates, reason))
     }
+}
+
+fn sum(amounts: impl Iterator<Item = u64>) -> u64 {
+    amounts.fold(0, u64::saturating_add)
 }
 
 impl Transaction<'_> {

@@ -123,17 +123,11 @@ impl Refunds for Service {
             let orders = sale.orders().filter(|order| order.has_refund_to_repeat(clock));
             Vec::from_iter(orders.map(|order| order.id))
         };
-        for orders in self.scan_sale(cx, find).await?.chunks(REFUND_ORDERS_MAX) {
-            let repeat = PaymentCommand::RepeatRefunds {
-                event,
-                orders: orders.to_vec(),
-                staff: caller.user,
-            };
-            let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Payment(repeat)));
-            let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-            if applied.outcome != SeatOutcome::Done {
-                return Err(applied.failure());
-            }
+        self.repeat_orders(cx, caller, event, self.scan_sale(cx, find).await?).await?;
+        for quote in self.shares_of_date(cx, event).await?.value {
+            let debts = quote.refunds.into_iter().flat_map(|refunds| refunds.debts);
+            let orders = debts.map(|debt| debt.order).collect();
+            self.repeat_orders(cx, caller, quote.bundle.event.id, orders).await?;
         }
         let status = self.sale_status(cx, caller, event).await.ok().ok_or(Failure::Unknown)?;
         Ok(Written { value: status.value, revision: status.revision, replayed: false })
@@ -152,6 +146,24 @@ fn refund_of(request: Request, event: EventId) -> RefundId {
 }
 
 impl Service {
+    async fn repeat_orders(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        orders: Vec<OrderId>,
+    ) -> BackendResult<()> {
+        for orders in orders.chunks(REFUND_ORDERS_MAX).map(<[OrderId]>::to_vec) {
+            let repeat = PaymentCommand::RepeatRefunds { event, orders, staff: caller.user };
+            let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Payment(repeat)));
+            let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+            if applied.outcome != SeatOutcome::Done {
+                return Err(applied.failure());
+            }
+        }
+        Ok(())
+    }
+
     /// An order, for its buyer and for staff. The holder of these transferred tickets may ask too:
     /// the ledger tells them why they are refused.
     pub(super) async fn order_to_change(

@@ -10,7 +10,7 @@ use crate::service::Service;
 
 impl Service {
     /// Fails if a bundle cannot be read, because a part of the sum would mislead.
-    pub(super) async fn shares_of_date(
+    pub(in crate::service::payments) async fn shares_of_date(
         &self,
         cx: Context,
         date: EventId,
