@@ -16,7 +16,7 @@ const withFee = (fixed, percent = "", tax = "") => ({ ...blank, fee: { fixed, pe
 const sent = (form) => bodyOf(form).body.booking_fee;
 
 test("a fee has an amount or a share, and a rate of 0 is not the event's rate", () => {
-  assert.deepEqual(sent(withFee("4")), { fixed: 400, share_bps: 0, tax_ppm: undefined });
+  assert.deepEqual(sent(withFee("4")), { fixed: 400, share_bps: 0, tax_ppm: null });
   assert.deepEqual(sent(withFee("", "2,5", "0")), { fixed: 0, share_bps: 250, tax_ppm: 0 });
   assert.equal(sent(withFee("0", "", "19")), null);
   for (const form of [withFee("4.50", "10", "8.875"), withFee("4", "", "0"), blank])

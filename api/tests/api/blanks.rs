@@ -14,7 +14,7 @@ const CLEARED: [(&str, &str); 3] = [
         "/announcement /series /ends_at /tax_ppm /offer_ttl_s /on_sale_at /sales_end_at /organiser \
          /min_age /entry/doors_after_s /entry/transfer_until /refunds/until \
          /refunds/until_hours_before /exchange /exchange/until /exchange/until_hours_before \
-         /booking_fee",
+         /booking_fee /booking_fee/tax_ppm",
     ),
     ("changeBrand", "/name /color /logo"),
     ("changePromo", "/uses_max /tickets_max /per_user_max /budget /from /until"),

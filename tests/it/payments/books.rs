@@ -3,7 +3,7 @@
 use boxoffice_tests::http::{Client, TIMEOUT};
 use boxoffice_tests::people::{self, new_email};
 use boxoffice_tests::shop::{self, Terms, eventually, id};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::questions::csv;
 use crate::bundles::{Season, dates};
@@ -33,6 +33,13 @@ async fn a_fee_is_on_the_receipt_in_the_reports_and_in_the_journal() {
         "{receipt}"
     );
 
+    for (fee, rate) in [
+        (json!({"fixed": 500}), json!(190_000)),
+        (json!({"fixed": 500, "tax_ppm": null}), Value::Null),
+    ] {
+        let changed = shop::change(&staff, &event, &json!({"booking_fee": fee})).await.expect(200);
+        assert_eq!(changed["booking_fee"]["tax_ppm"], rate);
+    }
     shop::change(&staff, &event, &json!({"booking_fee": null})).await.expect(200);
     let refund = json!({"tickets": [order["tickets"][0]]});
     staff.post(&format!("/order/{}/refund", id(&order)), &refund).await.expect(201);

@@ -7,7 +7,7 @@ import { decimalsOf, moneyOf, rateText, scaled, unscaled } from "../values.js";
 
 /** @import { FullEvent } from "../../types.js" */
 /** @import { Parser } from "../values.js" */
-/** @typedef {{fixed?: number, share_bps?: number, tax_ppm?: number}} Fee as in a request */
+/** @typedef {{fixed?: number, share_bps?: number, tax_ppm?: number | null}} Fee as in a request */
 /** @typedef {{fixed: string, percent: string, tax: string}} FeeForm */
 
 /** The fields of the form, by those of the API. */
@@ -57,7 +57,7 @@ export function lastFee(events, currency) {
 export function feeBody(form, parse) {
   const fixed = parse.amount("fee/fixed", form.fixed) ?? 0;
   const share = parse.percent("fee/percent", form.percent) ?? 0;
-  const rate = parse.percent("fee/tax", form.tax, false, 4) ?? undefined;
+  const rate = parse.percent("fee/tax", form.tax, false, 4) ?? null;
   return fixed > 0 || share > 0 ? { fixed, share_bps: share, tax_ppm: rate } : null;
 }
 

@@ -100,7 +100,7 @@ pub struct ExchangeBody {
 }
 
 /// The part of each ticket's price that is the house's fee: `fixed` and `share_bps` together,
-/// rounded down, and at most the price. It replaces the whole earlier fee.
+/// rounded down, and at most the price. The two replace both earlier ones.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, expecting = "an object with fixed or share_bps")]
 pub struct BookingFeeBody {
@@ -109,8 +109,10 @@ pub struct BookingFeeBody {
     #[schemars(range(max = BPS))]
     share_bps: Option<u32>,
     /// The rate of the tax that the fee includes, in parts per million; by default, the event's.
-    #[schemars(range(max = TaxRate::PPM_MAX))]
-    tax_ppm: Option<u32>,
+    /// An earlier fee's rate stays if this is left out.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(transform = clearable, range(max = TaxRate::PPM_MAX))]
+    tax_ppm: Option<Option<u32>>,
 }
 
 /// A ticket type. It needs `percent_bps` or `amount`.
@@ -150,7 +152,7 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
         check.range("/tax_ppm", terms.tax.0.into(), 0, TaxRate::PPM_MAX.into());
     }
     if let Some(fee) = &body.booking_fee {
-        terms.booking_fee = fee.as_ref().and_then(|fee| fee.checked(check, terms.currency));
+        terms.booking_fee = fee.as_ref().and_then(|fee| fee.checked(check, terms));
     }
     if let Some(seconds) = body.hold_ttl_s {
         check.range("/hold_ttl_s", seconds, hold_ttl_min_s, HOLD_TTL_S_MAX);
@@ -327,16 +329,18 @@ impl RefundPolicyBody {
 
 impl BookingFeeBody {
     /// `None` if it is nothing.
-    fn checked(&self, check: &mut Check, currency: Currency) -> Option<BookingFee> {
+    fn checked(&self, check: &mut Check, old: &SaleTerms) -> Option<BookingFee> {
+        let currency = old.currency;
         let fixed =
             self.fixed.map_or(0, |fixed| fixed.checked(check, "/booking_fee/fixed", currency));
         let share_bps = self.share_bps.unwrap_or(0);
         check.range("/booking_fee/fixed", fixed, 0, PRICE_MAX);
         check.range("/booking_fee/share_bps", share_bps.into(), 0, BPS.into());
-        let ppm = self.tax_ppm.unwrap_or(0).into();
+        let ppm = self.tax_ppm.flatten().unwrap_or(0).into();
         check.range("/booking_fee/tax_ppm", ppm, 0, TaxRate::PPM_MAX.into());
-        let fee = BookingFee { fixed, share_bps, tax: self.tax_ppm.map(TaxRate) };
-        (fixed > 0 || share_bps > 0).then_some(fee)
+        let kept = old.booking_fee.and_then(|fee| fee.tax);
+        let tax = self.tax_ppm.map_or(kept, |ppm| ppm.map(TaxRate));
+        (fixed > 0 || share_bps > 0).then_some(BookingFee { fixed, share_bps, tax })
     }
 }
 
