@@ -36,7 +36,8 @@ use crate::limits::uploads::Uploads;
 use crate::state::{App, AppState};
 
 /// Longest path and query, in bytes.
-const URI_BYTES_MAX: usize = 2048;
+/// A quote names all tickets of an order, and a bundle's dates. nginx takes 8 KiB.
+const URI_BYTES_MAX: usize = 8_000;
 /// Most bytes that are read from a body that is not used.
 const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 

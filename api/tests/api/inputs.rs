@@ -90,7 +90,7 @@ async fn bad_holds_are_refused_at_the_edge() {
 async fn bad_paths_and_queries_are_refused_at_the_edge() {
     let app = TestApp::new();
     let event = event_id();
-    let long = "x".repeat(3_000);
+    let long = "x".repeat(8_001);
     let rows: &[(&str, String, u16, &str)] = &[
         ("GET", "/event/1".into(), 404, "not_found"),
         ("GET", "/event/evt_00000000000000000000000000x".into(), 404, "not_found"),

@@ -388,3 +388,15 @@ async fn staff_learn_which_buyers_an_e_mail_cannot_reach() {
     let expected = json!([{"order": passer_by["id"], "receipt": passer_by["receipt"], "name": ""}]);
     assert_eq!([&found["count"], &found["unreachable"]], [&json!(1), &expected]);
 }
+
+#[tokio::test]
+async fn the_refund_of_the_largest_order_has_a_quote() {
+    let staff = coordinator();
+    let event = shop::put_on_sale(&staff, &Terms::free(200).priced(2000)).await;
+    let order = sell(&staff, &event, &Vec::from_iter(0..200), json!({"in_person": "cash"})).await;
+    let tickets = order["tickets"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let tickets = Vec::from_iter(tickets).join(",");
+    let options =
+        staff.get(&format!("/order/{}/options?tickets={tickets}", shop::id(&order))).await;
+    assert_eq!(options.expect(200)["refund"]["amount"], 400_000);
+}

@@ -216,7 +216,7 @@ impl<'r> Probes<'_, 'r> {
         }
 
         let mut long = plain.clone().renewed();
-        long.add_query("limit", &"9".repeat(3000));
+        long.add_query("limit", &"9".repeat(8_000));
         self.checker.expect(&who, operation, &long, 414, "uri_too_long").await;
         for parameter in &operation.parameters {
             let name = parameter["name"].as_str().unwrap_or_default();

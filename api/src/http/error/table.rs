@@ -236,7 +236,7 @@ static TABLE: &[Entry] = &[
         "detail gives the limit. It is 64 KiB for most requests, 16 MiB for seating plans, and \
          48 MiB for sold tickets."),
     entry(Code::UriTooLong, "uri_too_long", 414, "URL too long", false,
-        "Path and query can have at most 2,048 bytes together."),
+        "Path and query can have at most 8,000 bytes together."),
     entry(Code::UnsupportedMediaType, "unsupported_media_type", 415,
         "Unsupported media type", false,
         "Send Content-Type: application/json, without compression."),
