@@ -116,9 +116,18 @@ pub fn read(file: File<'_>, options: &Options) -> Result<Listings, Message> {
     let header = header.ok_or_else(|| Message::new(Reason::NoHeader))?;
     let header = Header::new(header, options, &mut found.warnings)?;
     let has_24_hours = rows.iter().any(|row| times::has_24_hours(&header, row, options.date_order));
+    let has_early_start =
+        rows.iter().any(|row| times::has_early_start(&header, row, options.date_order));
     let mut seen = BTreeMap::new();
     for row in &rows {
-        let mut line = Line { header: &header, options, has_24_hours, row, errors: Vec::new() };
+        let mut line = Line {
+            header: &header,
+            options,
+            has_24_hours,
+            has_early_start,
+            row,
+            errors: Vec::new(),
+        };
         match line.listing() {
             Some(listing) => found.add_unique(&mut seen, listing),
             None => found.skipped.append(&mut line.errors),

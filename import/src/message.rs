@@ -62,6 +62,8 @@ pub enum Reason {
     #[strum(message = "{value} can be before or after noon: write it as 19:30 or with am or pm, \
                        or set the half of the day to am or pm")]
     AmbiguousHour,
+    #[strum(message = "{value} may be a matinee beside the evening starts: add am or pm")]
+    Matinee,
     #[strum(
         message = "{value} is how spreadsheets write a date without a time: add the time. For \
                        midnight, write 12 am, or set the half of the day to am"

@@ -15,6 +15,8 @@ pub struct Line<'a> {
     pub options: &'a Options,
     /// Whether any time in the file is written as 13:00 or later.
     pub has_24_hours: bool,
+    /// Whether any start in the file is before 9:00, without am or pm.
+    pub has_early_start: bool,
     pub row: &'a Row,
     pub errors: Vec<Message>,
 }

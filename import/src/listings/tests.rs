@@ -287,8 +287,11 @@ fn an_hour_without_am_or_pm_must_be_confirmed() {
         let found = times(&format!("2031-05-01;{cells}"), None);
         assert_eq!(found, Err(Reason::AmbiguousHour), "{cells}");
     }
+    let mixed = times("2031-05-01;7:30\n2031-05-02;11:00", Some(HalfOfDay::Pm));
+    assert_eq!(mixed, Err(Reason::Matinee));
     for (cells, half, expected) in [
         ("7:30", Some(HalfOfDay::Am), "01 07:30"),
+        ("11:00", Some(HalfOfDay::Pm), "01 23:00"),
         ("7:30", Some(HalfOfDay::Pm), "01 19:30"),
         ("7:30 am", Some(HalfOfDay::Pm), "01 07:30"),
         ("07:30:00Z", None, "01 07:30"),

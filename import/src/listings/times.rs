@@ -50,6 +50,17 @@ pub fn has_24_hours(header: &Header, row: &Row, order: Option<DateOrder>) -> boo
     })
 }
 
+/// Whether a row starts at an hour such as 7:30, without am or pm.
+pub fn has_early_start(header: &Header, row: &Row, order: Option<DateOrder>) -> bool {
+    let mut texts = START.into_iter().map(|column| header.cell(row, column));
+    texts.any(|text| match cells::date_and_time(&one_line(text), order) {
+        Ok((_, Some((time, None)))) => {
+            (1..MORNING_HOUR).contains(&time.hour()) && !has_am_or_pm(text)
+        }
+        _ => false,
+    })
+}
+
 fn has_am_or_pm(text: &str) -> bool {
     let letters = text.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "");
     ["am", "pm", "noon"].iter().any(|end| letters.ends_with(end))
@@ -104,6 +115,12 @@ impl Line<'_> {
         };
         match (doubt, self.options.half_of_day) {
             (None, _) | (_, Some(HalfOfDay::Am)) => Ok((time, offset)),
+            // The answer "pm" is about the file's 7:30. Its 11:00 may well be a matinee.
+            (Some(Reason::AmbiguousHour), Some(HalfOfDay::Pm))
+                if self.has_early_start && time.hour() >= MORNING_HOUR =>
+            {
+                Err(Reason::Matinee)
+            }
             (Some(Reason::AmbiguousHour), Some(HalfOfDay::Pm)) => {
                 Ok((time.wrapping_add(HALF_DAY), offset))
             }

@@ -37,6 +37,7 @@ c-file-wrong_weekday = In „{ $value }“ passt der Wochentag nicht zum Datum.
 c-file-no_year = In „{ $value }“ fehlt das Jahr.
 c-file-not_time = „{ $value }“ enthält keine Uhrzeit wie 19:30.
 c-file-incomplete_start = „{ $value }“ reicht nicht. Der Beginn braucht ein Datum und eine Uhrzeit.
+c-file-matinee = „{ $value }“ kann eine Matinee sein, während die anderen Termine abends beginnen. Schreib alle Zeiten mit 24 Stunden, etwa 19:30.
 c-file-ambiguous_hour = „{ $value }“ kann morgens oder abends sein. Korrigiere es, oder wähle unten, was es bedeutet.
 c-file-midnight = „{ $value }“ ist vielleicht ein Datum ohne Uhrzeit. Ergänze sie. Wenn Mitternacht stimmt, wähle unten „wie geschrieben“.
 c-file-clock_change = „{ $value }“ fällt bei der Zeitumstellung aus, oder kommt zweimal vor. Ergänze den Abstand zu UTC, wie in 02:30:00+02:00.

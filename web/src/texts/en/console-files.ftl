@@ -37,6 +37,7 @@ c-file-wrong_weekday = In “{ $value }”, the weekday does not match the date.
 c-file-no_year = “{ $value }” has no year.
 c-file-not_time = “{ $value }” has no time of day, such as 19:30.
 c-file-incomplete_start = “{ $value }” is not enough. The start needs a date and a time of day.
+c-file-matinee = “{ $value }” may be a matinee, while the other starts are in the evening. Add “am” or “pm”.
 c-file-ambiguous_hour = “{ $value }” can be before or after noon. Correct it, or choose below what it means.
 c-file-midnight = “{ $value }” may be a date without a time. Add the time. If it starts at midnight, choose “as written” below.
 c-file-clock_change = “{ $value }” is skipped or repeated when the clocks change. Add its offset from UTC, as in 02:30:00+02:00.
