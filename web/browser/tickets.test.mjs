@@ -335,13 +335,15 @@ scenario(
 
 /** Buys two seats of a new event on the page, as a guest. */
 async function buyAsGuest(page, email, name = "Midnight Radio") {
-  await page.goto(`/e/${(await createEvent({ name })).id}/seats`);
+  const event = await createEvent({ name });
+  await page.goto(`/e/${event.id}/seats`);
   await page.locator(".offers .offer").first().click();
   await page.click(CONTINUE);
   await typeGuest(page, email);
   await page.click("dialog .button");
   await page.click(PAY);
   await page.locator(".stub", { hasText: name }).getByText("Valid").nth(1).waitFor();
+  return event;
 }
 
 async function buyElsewhere(email, name) {
@@ -437,6 +439,20 @@ scenario("a fan buys while logged out, logs in, and has the ticket", async (devi
   await logIn(page, fan);
   await isValid(page, "Midnight Radio");
   assert.equal(await page.getByText("only on this device").count(), 0);
+});
+
+scenario("a ticket that is only on the device follows its event", async (device) => {
+  const page = await device(PHONE);
+  const event = await buyAsGuest(page, newEmail());
+  await logIn(page, await createPerson());
+  await page.getByText("Some tickets are only on this device").waitFor();
+  const later = new Date(Date.parse(event.starts_at) + 40 * 86_400_000);
+  await asStaff("POST", `/event/${event.id}/postpone`, { starts_at: later });
+  await page.reload();
+  await page.locator(".stub").getByText("rescheduled").waitFor();
+  await asStaff("POST", `/event/${event.id}/cancel`, {});
+  await page.reload();
+  await page.locator(".stub").getByText("Cancelled").first().waitFor();
 });
 
 scenario("a fan who asks for her tickets gets them, and no new password", async (device) => {

@@ -11,6 +11,7 @@ import {
   storedTickets,
   storeTickets,
   ticketsPlace,
+  updateKeptEvents,
   withBundles,
 } from "./stored.js";
 
@@ -65,9 +66,14 @@ export function useTickets(user) {
     isLoading.current = false;
   };
   useEffect(() => {
-    reload();
-    addEventListener("online", reload);
-    return () => removeEventListener("online", reload);
+    const refresh = async () => {
+      reload();
+      await updateKeptEvents(api, deviceStore, user);
+      setState((last) => ({ ...last }));
+    };
+    refresh();
+    addEventListener("online", refresh);
+    return () => removeEventListener("online", refresh);
   }, []);
   const own = state.tickets ?? [];
   const kept = keptTickets(deviceStore, user, own);

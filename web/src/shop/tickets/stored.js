@@ -111,6 +111,35 @@ export function keptTickets(store, user, own) {
 }
 
 /**
+ * Reads the events of the kept tickets, which are public, so that those show a postponement or a
+ * cancellation. One that cannot be read stays as it was.
+ * @param {import("../../shared/api.js").Api} api
+ * @param {Store} store
+ * @param {string} user
+ */
+export async function updateKeptEvents(api, store, user) {
+  const ids = new Set(keptTickets(store, user, []).map(({ event }) => event.id));
+  if (ids.size === 0) return;
+  /** @type {PromiseSettledResult<Omit<Schema<"Event">, "venue"> & {venue: Schema<"Venue">}>[]} */
+  const reads = await Promise.allSettled(
+    [...ids].map((id) => api.get(`/event/${id}?expand=venue`, { attempts: 1 })),
+  );
+  const events = reads.flatMap((read) => (read.status === "fulfilled" ? [read.value] : []));
+  /** @type {(ticket: Ticket) => Ticket} */
+  const updated = (ticket) => {
+    const event = events.find(({ id }) => id === ticket.event.id);
+    if (!event) return ticket;
+    const { name, starts_at, last_day, date_unknown, venue } = event;
+    const place = { venue: venue.name, address: venue.address, city: venue.city };
+    const when = { starts_at, last_day, date_unknown, time_zone: venue.time_zone };
+    const summary = { name, ...when, ...place };
+    return { ...ticket, event: { ...event, venue: venue.id }, event_summary: summary };
+  };
+  for (const saved of allSaved(store).filter((one) => one.user !== user))
+    save(store, saved.place, saved.user, unpack(saved).map(updated));
+}
+
+/**
  * Replaces the user's tickets, and the older copies that were stored for other users.
  * @param {Store} store
  * @param {string} user
