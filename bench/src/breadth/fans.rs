@@ -6,11 +6,13 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
 use serde_json::{Value, json};
 
+use super::workers::count_down;
 use super::{House, SAMPLES, for_each, post, text};
 use crate::setup;
 
 pub(super) async fn time(house: &House<'_>) -> anyhow::Result<()> {
     with_tickets(house).await?;
+    with_guests(house).await?;
     queue(house).await?;
     waiting_list(house).await
 }
@@ -51,6 +53,40 @@ async fn with_tickets(house: &House<'_>) -> anyhow::Result<()> {
         post(fan, &path, json!({"payment_method": card})).await
     };
     house.sample("an exchange, until it is paid", exchange).await
+}
+
+/// An account with a proved address, under which many guests buy.
+async fn with_guests(house: &House<'_>) -> anyhow::Result<()> {
+    const EMAIL: &str = "regular@example.net";
+    let visitor = setup::client(&house.cluster.endpoints[0], None)?;
+    let session = async |path: &str, body: Value| {
+        anyhow::Ok(visitor.with_token(text(&post(&visitor, path, body).await?["access_token"])?))
+    };
+    let log_in = json!({"email": EMAIL, "password": "a password for the benchmark"});
+    let account = json!({"email": EMAIL, "password": log_in["password"], "name": "Ada"});
+    post(&visitor, "/user", account).await?;
+    let fan = session("/session", log_in.clone()).await?;
+    let proof = house.mail.next_to(EMAIL);
+    post(&fan, "/user/email", log_in).await?;
+    let proof = String::from_utf8(proof.await?)?;
+    let token = proof.split_once("/#/email/").and_then(|(_, rest)| rest.split(['/', '\r']).next());
+    post(&fan, "/user/email/confirm", json!({"token": token})).await?;
+
+    let guests = house.orders.div_ceil(20);
+    let holds = format!("/event/{}/hold", setup::put_on_sale(&house.admin, guests, 0).await?);
+    let buy = async |seat: u32| {
+        let guest = session("/user/guest", json!({"email": EMAIL})).await?;
+        let hold = post(&guest, &holds, json!({"seats": [seat]})).await?;
+        post(&guest, &format!("{holds}/{}/pay", text(&hold["id"])?), json!({})).await
+    };
+    for_each(guests, buy).await?;
+    let list = async || anyhow::Ok(fan.get("/user/ticket?limit=100&expand=event").await?);
+    let missing = async || {
+        let listed = list().await?["data"].as_array().map_or(0, Vec::len);
+        Ok(u64::from(guests.min(100)).saturating_sub(listed as u64))
+    };
+    count_down(missing).await?;
+    house.sample("the tickets of an address with orders / 20 guests", async |_| list().await).await
 }
 
 async fn queue(house: &House<'_>) -> anyhow::Result<()> {

@@ -88,7 +88,7 @@ async fn receive(stream: TcpStream, count: Arc<AtomicU32>) -> anyhow::Result<()>
 }
 
 /// Waits until a worker has nothing left.
-async fn count_down(left: impl AsyncFn() -> anyhow::Result<u64>) -> anyhow::Result<()> {
+pub(super) async fn count_down(left: impl AsyncFn() -> anyhow::Result<u64>) -> anyhow::Result<()> {
     let (mut known, mut since) = (left().await?, Instant::now());
     while known > 0 {
         anyhow::ensure!(since.elapsed() < STALLED, "{known} are left");
