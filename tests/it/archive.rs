@@ -85,6 +85,13 @@ async fn read_all(cluster: &Cluster, node: u64, reads: &[(&Client, String)]) -> 
     bodies
 }
 
+/// The files of tickets and of movements, with which a house moves out.
+async fn exports(cluster: &Cluster, event: &str) -> [String; 2] {
+    let admin = cluster.client(1, Role::Admin);
+    let file = async |name| admin.get(&format!("/event/{event}/export/{name}")).await.text;
+    [file("tickets").await, file("movements").await]
+}
+
 fn start_with_no_cache_on_node_3() -> Cluster {
     let cluster = Cluster::prepare(Options::default()).expect("configurations are written");
     write_config(
@@ -167,6 +174,8 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
         false
     );
     let in_memory = read_all(&cluster, 1, &reads).await;
+    let exported = exports(&cluster, &event).await;
+    assert!(exported.iter().all(|file| file.lines().count() == 3), "{exported:?}");
     archive(&cluster, &event).await;
     let loads = metric(&cluster, 1, "loads_total").await;
     let other = staff.get("/takings?month=2001-01").await.expect(200);
@@ -181,6 +190,7 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
             "all reads share one load"
         );
     }
+    assert_eq!(exports(&cluster, &event).await, exported);
     eventually("the cache", TIMEOUT, async || {
         (metric(&cluster, 2, "cache_bytes").await > 0.0).then_some(())
     })

@@ -1,5 +1,6 @@
 //! A bundle's life on a healthy cluster.
 
+use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::queue::Queue;
 use boxoffice_tests::shop::{self, eventually, id};
@@ -34,6 +35,13 @@ async fn a_bundle_borrows_is_paid_once_admits_refunds_a_cancelled_date_and_retur
     }
     assert_eq!(shop::seat_states(&staff, &dates[0], SEATS).await[..5], [0, 2, 2, 3, 0]);
     let _ = staff.get(&format!("/event/{}/bundle", dates[0])).await.expect(404);
+
+    let admin = shared::cluster().client(1, Role::Admin);
+    let exported = admin.get(&format!("/event/{}/export/tickets", dates[2])).await.text;
+    let row = exported
+        .lines()
+        .find(|row| tickets[2]["code"].as_str().is_some_and(|code| row.contains(code)));
+    assert!(row.is_some_and(|row| row.contains(",33.34,33.34,EUR,")), "a third: {exported}");
 
     let scan = async |ticket: &Value| {
         let body =
