@@ -25,7 +25,7 @@ pub(crate) mod tests;
 use std::collections::BTreeMap;
 
 use boxoffice_ledger::model::language::Language;
-use boxoffice_ledger::model::orders::{CodeHash, TicketPlace};
+use boxoffice_ledger::model::orders::{CodeHash, OldKey, TicketPlace};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber};
 use boxoffice_ledger::money::Currency;
@@ -164,6 +164,8 @@ pub struct Orders {
     pub rows: usize,
     /// In the order of the file. Skipped orders are among them, without paid tickets.
     pub orders: Vec<SoldOrder>,
+    /// They have signed the codes, if the file is the export of another boxoffice.
+    pub keys: Vec<OldKey>,
     pub products: Vec<Product>,
     /// First the mistakes, then the rows that rightly give no ticket.
     pub skipped: Vec<Note>,

@@ -18,6 +18,7 @@ mod base45;
 mod font;
 pub mod keys;
 mod map;
+pub mod old_code;
 pub mod pass;
 pub mod pdf;
 pub mod png;

@@ -27,18 +27,22 @@ const withCodes = (...codes) => ({ old_codes: codes.map(sha256), old_code_epoch:
 const LONG = `${"x".repeat(300)}+/=`;
 /** Another boxoffice has signed it. */
 const FOREIGN = code(77, { event: 5, key: 6 });
+const OLD_KEYS = [3, 4].map((key) => ({ ...TERMS.keys[0], kid: `0000000${key}` }));
 const LIST = [
   listed(1, withCodes("aZy_7-q", "12345670")),
   listed(2, withCodes(LONG)),
   listed(3, { ...withCodes("replaced"), epoch: 1 }),
   listed(4, withCodes(FOREIGN.trim())),
   listed(5, { ...withCodes("offered"), state: "offered" }),
+  listed(6, withCodes(` ${code(66, { event: 5 }).slice(9, 63)}`)),
   listed(8, withCodes("refunded")),
 ];
 const phone = () =>
   offlinePhone((path) => [
     200,
-    path.endsWith("/ticket") ? { data: LIST } : { ...TERMS, has_old_codes: true },
+    path.endsWith("/ticket")
+      ? { data: LIST }
+      : { ...TERMS, has_old_codes: true, old_keys: OLD_KEYS },
   ]);
 const refusal = (reason, more) => [409, { code: "ticket_refused", reason, ...more }];
 const scans = (writes) => writes.filter(({ path }) => path === "scan");
@@ -77,6 +81,22 @@ test("offline, an old code admits once as it is written, and is one ticket with 
     admitted.map((scan) => scan.code),
     ["aZy_7-q\n", LONG, FOREIGN, code(3, { epoch: 1 })],
   );
+});
+
+test("offline, each signed code of another boxoffice's ticket admits it, once", async () => {
+  const { scanner } = await phone();
+  const signed = code(66, { event: 5, key: 3 });
+  const forged = `${signed.slice(0, 99)}000${signed.slice(102)}`;
+  assert.equal(await codeAmong(scanner, [forged, signed.toLowerCase()]), signed);
+  for (const [shown, expected] of [
+    [forged, "bad_code"],
+    [code(66, { event: 5, key: 6 }), "bad_code"],
+    [code(66, { event: 5, key: 3, epoch: 1 }), "bad_code"],
+    [` ${signed.slice(9, 63)}`, "bad_code"],
+    [signed, "admitted"],
+    [code(66, { event: 5, key: 4 }), "already_used"],
+  ])
+    assert.equal(await verdict(scanner, shown), expected, shown);
 });
 
 test("offline and without a door list, an old code is not called invalid", async () => {

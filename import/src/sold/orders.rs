@@ -55,6 +55,7 @@ pub fn join<'a>(table: &'a Table<Field>, reader: Reader<'a>, rows: &[Chosen<'_>]
     Orders {
         rows: rows.len(),
         orders,
+        keys: reader.keys,
         products: reader.products.found.into_values().collect(),
         skipped: mistakes.into_iter().chain(others).collect(),
         warnings,

@@ -1,7 +1,9 @@
 //! Reads what one row says. It does not look at the other rows of its order.
 
+use std::collections::BTreeSet;
+
 use boxoffice_ledger::limits::PRICE_MAX;
-use boxoffice_ledger::model::orders::{CodeHash, OLD_CODES_MAX, TicketPlace};
+use boxoffice_ledger::model::orders::{CodeHash, OLD_CODES_MAX, OldKey, TicketPlace};
 use boxoffice_ledger::model::ticket_types::TypeNumber;
 
 use super::products::{Item, Products};
@@ -15,6 +17,7 @@ use crate::sheet::{self, Row};
 /// The whole name of a seat in one cell.
 const LABEL_NAMES: &str = "seatname sitzbezeichnung seatlabel seatid sitzplatzid";
 const CHECK_IN_NAMES: &str = "checkinlists checkinlisten";
+const KEY_NAMES: &str = "codekeys";
 
 /// The words for each status, in lower case and without spaces.
 const STATUSES: [(Status, &str); 4] = [
@@ -61,6 +64,7 @@ pub struct Reader<'a> {
     label_column: Option<usize>,
     check_in_column: Option<usize>,
     pub seats: Seats<'a>,
+    pub keys: Vec<OldKey>,
     pub products: Products<'a>,
 }
 
@@ -82,7 +86,8 @@ impl<'a> Reader<'a> {
         let seats = Seats::new(event.plan);
         let products = Products::new(&choices.products, seated, &seats)?;
         let check_in_column = table.find(CHECK_IN_NAMES);
-        Ok(Self { table, event, label_column, check_in_column, seats, products })
+        let keys = keys(table, rows)?;
+        Ok(Self { table, event, label_column, check_in_column, seats, products, keys })
     }
 
     /// # Errors
@@ -209,7 +214,9 @@ impl<'a> Reader<'a> {
         if is_mangled(code) {
             return Err(self.table.message(row, Field::Code, Reason::Mangled));
         }
-        let mut codes = Vec::from_iter((!code.is_empty()).then(|| CodeHash::of(code)));
+        let signed = CodeHash::of_signed(code).filter(|_| !self.keys.is_empty());
+        let own = signed.or_else(|| (!code.is_empty()).then(|| CodeHash::of(code)));
+        let mut codes = Vec::from_iter(own);
         let message = |reason| self.table.message(row, Field::OldCodeHash, reason);
         for text in self.table.cell(row, Field::OldCodeHash).split_whitespace() {
             let hash = CodeHash::parse(text).ok_or_else(|| message(Reason::NotCodeHash))?;
@@ -225,6 +232,20 @@ impl<'a> Reader<'a> {
         codes.sort_unstable();
         Ok(codes)
     }
+}
+
+/// The keys that any of the rows has, ascending.
+fn keys(table: &Table<Field>, rows: &[(&Row, Option<Message>)]) -> Result<Vec<OldKey>, Message> {
+    let column = table.find(KEY_NAMES);
+    let mut keys = BTreeSet::new();
+    for (row, _) in rows.iter().filter(|(_, mistake)| mistake.is_none()) {
+        let cell = table::text(row, column);
+        let mistake = || Message::new(Reason::NotCodeHash).at(row.line).value(cell);
+        for text in cell.split_whitespace() {
+            keys.insert(OldKey::parse(text).ok_or_else(mistake)?);
+        }
+    }
+    Ok(Vec::from_iter(keys))
 }
 
 /// Whether a spreadsheet has taken a text for a long number, as in "1.23E+12", or for a formula.

@@ -7,7 +7,7 @@ use minicbor::{CborLen, Decode, Encode};
 
 use crate::ids::{EventId, OrderId, Request, SecretHash, UserId};
 use crate::model::language::Language;
-use crate::model::orders::ListedOrder;
+use crate::model::orders::{ListedOrder, OldKey};
 use crate::model::questions::AnswerSet;
 
 /// A command of an event's group. A repeat changes nothing.
@@ -35,6 +35,10 @@ pub enum ImportAction {
         #[n(1)]
         orders: Vec<OrderId>,
     },
+    /// Accept the signatures of these keys, in addition to earlier ones, on the codes of imported
+    /// tickets.
+    #[n(2)]
+    Keys(#[n(0)] Vec<OldKey>),
 }
 
 /// A command of a user group, with at most

@@ -27,7 +27,7 @@ use super::tickets::TicketBook;
 use crate::command::{Delivery, OrderRecord, SaleSummary, SaleTerms};
 use crate::cow::{CowMap, CowSet};
 use crate::ids::{EventId, HoldId, OrderId, PlanHash, TicketId, UserId};
-use crate::model::orders::{Order, Ticket, TicketPlace, order_of};
+use crate::model::orders::{OldKey, Order, Ticket, TicketPlace, order_of};
 use crate::model::plan::{AreaIndex, LevelIndex, Plan, PlanIndex, SeatIndex};
 use crate::model::tickets::TicketRecord;
 use crate::outcome::{HoldInfo, Rejection};
@@ -62,6 +62,8 @@ pub struct EventSale {
     pub(crate) reservations: CowMap<HoldId, Reservation>,
     /// The tickets of earlier bundles whose places this one has reserved.
     pub(crate) renewed: CowSet<TicketId>,
+    /// They verify the codes of tickets that were imported from another boxoffice.
+    pub(crate) old_keys: BTreeSet<OldKey>,
     pub(crate) loans: Loans,
     /// Set if the event is a bundle.
     pub(crate) bundle_book: Option<Box<BundleBook>>,
@@ -137,6 +139,7 @@ impl EventSale {
             members: Persons::default(),
             reservations: CowMap::new(),
             renewed: CowSet::new(),
+            old_keys: BTreeSet::new(),
             loans: Loans::default(),
             bundle_book: terms.bundle.as_deref().map(|terms| Box::new(BundleBook::new(terms))),
             board: FreeSeats::taken(&seating),

@@ -12,7 +12,7 @@ use super::records::{AreaCell, Cell, Hold, UserCount};
 use crate::command::{Delivery, OrderRecord, SaleTerms};
 use crate::digest::RecordHasher;
 use crate::ids::{EventId, PlanHash, TicketId, UserId};
-use crate::model::orders::{Attempt, Order, Ticket, TicketPlace};
+use crate::model::orders::{Attempt, OldKey, Order, Ticket, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::tickets::TicketRecord;
 use crate::time::{Now, Timestamp};
@@ -32,6 +32,7 @@ const CURSOR: u32 = 111;
 const DELIVERY: u32 = 113;
 const RESERVATION: u32 = 114;
 const BLOCKED: u32 = 115;
+const OLD_KEY: u32 = 198;
 const RENEWED: u32 = 192;
 const RESTORE: u32 = 199;
 
@@ -54,6 +55,10 @@ pub(crate) fn reservation(event: EventId, reservation: &Reservation) -> u128 {
 
 pub(crate) fn renewed(event: EventId, ticket: TicketId) -> u128 {
     RecordHasher::new(RENEWED).u128(event.0).u128(ticket.0).finish()
+}
+
+pub(crate) fn old_key(event: EventId, key: &OldKey) -> u128 {
+    RecordHasher::new(OLD_KEY).u128(event.0).bytes(&key.0).finish()
 }
 
 pub(crate) fn blocked(event: EventId, seat: SeatIndex) -> u128 {

@@ -21,12 +21,13 @@ mod pending;
 use alloc::vec::Vec;
 
 use self::pending::without;
+use super::hashes;
 use super::payments::pay::Decision;
 use super::payments::refund_quote::RefundRequest;
 use super::transaction::Transaction;
 use crate::command::ImportAction;
 use crate::ids::{OrderId, UserId};
-use crate::model::orders::{Actor, ImportResult, ListedOrder};
+use crate::model::orders::{Actor, ImportResult, ListedOrder, OldKey};
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 
 const PAID_THERE: &str = "paid in the earlier ticket system";
@@ -39,7 +40,17 @@ impl Transaction<'_> {
                 Ok(Reply::first(SeatOutcome::Imported(result)))
             }
             ImportAction::RecordPaid { staff, orders } => Ok(self.record_paid(*staff, orders)),
+            ImportAction::Keys(keys) => self.add_old_keys(keys),
         }
+    }
+
+    fn add_old_keys(&mut self, keys: &[OldKey]) -> Decision {
+        let new = self.sale.new_old_keys(keys)?;
+        for key in &new {
+            self.digest.add(hashes::old_key(self.sale.id, key));
+            self.sale.old_keys.insert(*key);
+        }
+        Ok(Reply { outcome: SeatOutcome::Done, replayed: new.is_empty() })
     }
 
     fn import_orders(

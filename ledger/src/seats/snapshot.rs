@@ -51,6 +51,7 @@ const RESERVATION: u8 = 76;
 const MEMBER: u8 = 77;
 const LOAN: u8 = 79;
 const RENEWED: u8 = 78;
+const OLD_KEY: u8 = 84;
 const AUDIT_ROOT: u8 = 60;
 const AUDIT_ENTRY: u8 = 61;
 
@@ -163,6 +164,10 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
             sale?.renewed.insert(read_record(bytes)?);
             Ok(())
         }
+        OLD_KEY => {
+            sale?.old_keys.insert(read_record(bytes)?);
+            Ok(())
+        }
         LOAN => read_loan(sale?, read_record(bytes)?),
         PERSON => read_person(&mut sale?.persons.of, read_record(bytes)?),
         MEMBER => read_person(&mut sale?.members.of, read_record(bytes)?),
@@ -256,6 +261,7 @@ fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWrite
     sale.reservations().for_each(|reservation| writer.record(RESERVATION, reservation));
     sale.bundle_book.iter().for_each(|book| bundles::write(book, writer));
     sale.renewed.iter().for_each(|ticket| writer.record(RENEWED, &ticket));
+    sale.old_keys.iter().for_each(|key| writer.record(OLD_KEY, key));
     scans::write(&sale.book, writer);
     sale.queue().into_iter().for_each(|queue| queue::write(queue, writer));
     sale.waitlist.buyers.sorted().into_iter().for_each(|(_, entry)| writer.record(WAITLIST, entry));

@@ -6,7 +6,7 @@
 //! one. New orders get the first free names from `id` on (default: `o1`).
 //!
 //! `importpaid o1 o2` records that their debts are paid. `scanold c1` scans an old code at the
-//! entrance, with the words of `scan`.
+//! entrance, with the words of `scan`. `importkeys 1 3` adds the first three keys of old clusters.
 //!
 //! Queries: `tryimport ...` (the orders and the result of each command of a dry run), `imported`,
 //! `report`, `pending`, `oldcodes` (each as the ticket for which it stands), `mails` (what user
@@ -19,7 +19,8 @@ use boxoffice_ledger::ids::{Request, TicketId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::bundles::Renewal;
 use boxoffice_ledger::model::orders::{
-    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, Receipt, TicketPlace,
+    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, OldKey, Receipt,
+    TicketPlace,
 };
 use boxoffice_ledger::model::tickets::{Scan, TicketAction};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
@@ -37,6 +38,10 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
         "import" => {
             let seed = raw_order(words.get("id").unwrap_or("o1"));
             ImportAction::Orders { staff, seed, orders: listed(sale, names) }
+        }
+        "importkeys" => {
+            let key = |nth: u128| OldKey(CodeHash::of(&nth.to_string()).0);
+            ImportAction::Keys((number(names[0])..=number(names[1])).map(key).collect())
         }
         "importpaid" => ImportAction::RecordPaid {
             staff,

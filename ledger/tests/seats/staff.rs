@@ -97,7 +97,9 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
                 action: TicketAction::UndoScan { ticket, gate, by },
             }
         }
-        "import" | "importpaid" | "scanold" => imports::command(sale, words, request),
+        "import" | "importkeys" | "importpaid" | "scanold" => {
+            imports::command(sale, words, request)
+        }
         other => SeatCommand::Payment(money::command(sale, other, names, words, request)),
     }
 }

@@ -9,6 +9,7 @@ use std::num::NonZeroUsize;
 
 use boxoffice_cluster_config::file::TicketKeys;
 use boxoffice_ledger::ids::Hex;
+use boxoffice_ledger::model::orders::OldKey;
 use lru::LruCache;
 use parking_lot::Mutex;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
@@ -78,24 +79,38 @@ impl Keyring {
 
     /// The pass in a code, if one of the keys signed it.
     pub fn verify(&self, code: &str) -> Option<Pass> {
-        if code.len() > CODE_CHARS_MAX {
-            return None;
-        }
-        let bytes = base45::decode(code)?;
-        let (body, signature) = bytes.split_first_chunk::<BODY_BYTES>()?;
-        if signature.len() != SIGNATURE_BYTES {
-            return None;
-        }
-        let (id, pass) = Pass::read(body)?;
-        let key = self.keys.iter().find(|key| key.id == id)?;
-        let public = UnparsedPublicKey::new(&ED25519, &key.public);
-        public.verify(&[DOMAIN, &body[..]].concat(), signature).ok().map(|()| pass)
+        verify(code, |id| Some(self.keys.iter().find(|key| key.id == id)?.public))
     }
 
     /// Id and public key of every valid epoch, oldest first.
     pub fn public(&self) -> impl Iterator<Item = (String, [u8; 32])> + '_ {
         self.keys.iter().map(|key| (Hex(&key.id).to_string(), key.public))
     }
+}
+
+/// Whether one of these keys of another cluster has signed a code.
+pub fn is_signed_by(code: &str, mut keys: impl Iterator<Item = OldKey>) -> bool {
+    verify(code, |id| Some(keys.find(|key| id_of(&key.0) == id)?.0)).is_some()
+}
+
+/// The id by which codes name a public key.
+pub fn id_of(public: &[u8; 32]) -> [u8; 4] {
+    let [a, b, c, d, ..] = *blake3::hash(public).as_bytes();
+    [a, b, c, d]
+}
+
+fn verify(code: &str, public_key: impl FnOnce([u8; 4]) -> Option<[u8; 32]>) -> Option<Pass> {
+    if code.len() > CODE_CHARS_MAX {
+        return None;
+    }
+    let bytes = base45::decode(code)?;
+    let (body, signature) = bytes.split_first_chunk::<BODY_BYTES>()?;
+    if signature.len() != SIGNATURE_BYTES {
+        return None;
+    }
+    let (id, pass) = Pass::read(body)?;
+    let public = UnparsedPublicKey::new(&ED25519, public_key(id)?);
+    public.verify(&[DOMAIN, &body[..]].concat(), signature).ok().map(|()| pass)
 }
 
 /// Extracts the code from a scanner's keyboard input. The input may end with a new line or a tab,
@@ -120,8 +135,6 @@ impl Key {
         let pair = Ed25519KeyPair::from_seed_unchecked(&seed).map_err(|_invalid| KeyError)?;
         let public: [u8; 32] =
             pair.public_key().as_ref().try_into().map_err(|_wrong_length| KeyError)?;
-        let hash = blake3::hash(&public);
-        let [a, b, c, d, ..] = *hash.as_bytes();
-        Ok(Self { id: [a, b, c, d], pair, public })
+        Ok(Self { id: id_of(&public), pair, public })
     }
 }

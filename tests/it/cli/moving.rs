@@ -1,6 +1,7 @@
 //! "A house can move in, and out again": one cluster exports everything, and a second, empty one
 //! imports it with the command line alone.
 
+use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
@@ -26,6 +27,7 @@ struct House {
     valid: Vec<String>,
     /// For the hall: refunded, or from before a transfer.
     ended: Vec<String>,
+    /// From before the club's postponement, so the export has another.
     club_code: String,
     /// The address to which a ticket was transferred.
     receiver: String,
@@ -38,11 +40,13 @@ async fn a_second_cluster_imports_the_export_and_admits_its_tickets_once() {
     let dir = folder.display().to_string();
     let first = one_node();
     let house = sell(&first).await;
+    let later = json!({"starts_at": at_second(SOON + 60)});
+    let staff = first.client(1, Role::Coordinator);
+    let _ = staff.post(&format!("/event/{}/postpone", house.club), &later).await.expect(200);
     import_old_order(&first, &house.club, scratch.path());
 
     caller(&first, Role::Coordinator).refused(5, &["export", &dir]);
     assert!(!folder.exists());
-    let staff = first.client(1, Role::Coordinator);
     let with_codes = format!("/event/{}/export/tickets", house.hall);
     let _ = staff.get(&with_codes).await.problem(403, "forbidden");
 
@@ -61,6 +65,8 @@ async fn a_second_cluster_imports_the_export_and_admits_its_tickets_once() {
     }
     let sold = shop::seat_states(&staff, &house.hall, SEATS).await;
     assert_eq!(sold, [2, 2, 0, 0, 0, 0]);
+    let old_keys =
+        staff.get(&format!("/event/{}/gate", house.club)).await.expect(200)["keys"].take();
     drop(first);
 
     let second = one_node();
@@ -80,6 +86,14 @@ async fn a_second_cluster_imports_the_export_and_admits_its_tickets_once() {
     for code in &house.ended {
         assert_eq!(scan(&staff, &hall, code).await, "bad_code");
     }
+    let (signed, signature) = house.club_code.split_at(99);
+    let forged = format!("{signed}000{}", &signature[3..]);
+    assert_eq!(scan(&staff, &club, &forged).await, "bad_code");
+    let gate = staff.get(&format!("/event/{club}/gate")).await.expect(200);
+    let sorted = |keys: &Value| {
+        BTreeSet::from_iter(keys.as_array().into_iter().flatten().map(Value::to_string))
+    };
+    assert_eq!(sorted(&gate["old_keys"]), sorted(&old_keys), "for offline gates");
     let of_hall = house.valid.iter().map(|code| (&hall, code.as_str()));
     for (event, code) in of_hall.chain([(&club, house.club_code.as_str()), (&club, OLD_CODE)]) {
         assert_eq!(scan(&staff, event, code).await, "admitted", "{code}");
@@ -191,7 +205,8 @@ fn check_files(folder: &Path, house: &House) {
     assert!(house.ended.iter().all(|code| !tickets.contains(code)), "{tickets}");
     assert!(of_event(&house.hall, "movements.csv").contains(",-39.00,"));
     assert!(of_event(&house.club, "orders.csv").contains(",ABC12,18.00"));
-    assert!(!of_event(&house.club, "tickets.csv").contains(OLD_CODE));
+    let tickets = of_event(&house.club, "tickets.csv");
+    assert!(!tickets.contains(OLD_CODE) && !tickets.contains(&house.club_code), "{tickets}");
     assert!(read(&folder.join("customers.csv")).contains(&house.receiver));
 }
 

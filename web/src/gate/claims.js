@@ -10,8 +10,9 @@ import { decide } from "./rules.js";
 /** @import { Refusal } from "./rules.js" */
 /** @import { Scanner } from "./scanner.js" */
 /**
- * @typedef {{date: StoredDate, ticket: string, epoch?: number, pass?: Pass}} Claim `ticket` is
- *   empty for a code that only a node can know. `pass` is set for one of our codes
+ * @typedef {{date: StoredDate, ticket: string, epoch?: number, pass?: Pass, oldPass?: Pass}} Claim
+ *   `ticket` is empty for a code that only a node can know. `pass` is set for one of our codes, and
+ *   `oldPass` for one that needs the signature of another boxoffice
  */
 
 /** A node takes no longer code. */
@@ -26,12 +27,19 @@ const encoder = new TextEncoder();
  * of `trim`.
  * @param {string} code
  */
-export function hashOf(code) {
-  const bytes = encoder.encode(code.replace(/^\p{White_Space}+|\p{White_Space}+$/gu, ""));
-  return sha256([...bytes])
+export const hashOf = (code) => hexHash(code.replace(/^\p{White_Space}+|\p{White_Space}+$/gu, ""));
+
+/**
+ * The hash that all codes of one ticket of another boxoffice share, as `of_signed` there.
+ * @param {string} code
+ */
+const signedHashOf = (code) => hexHash(` ${code.slice(9, 63)}`);
+
+/** @param {string} text */
+const hexHash = (text) =>
+  sha256([...encoder.encode(text)])
     .map((byte) => byte.toString(16).padStart(2, "0"))
     .join("");
-}
 
 /**
  * The tickets that have an old code, in the order of the dates.
@@ -41,10 +49,14 @@ export function hashOf(code) {
  */
 function listedWith(dates, code) {
   const lists = [...dates].filter(({ oldCodes }) => oldCodes.size > 0);
-  const hash = lists.length > 0 ? hashOf(code) : "";
+  if (lists.length === 0) return [];
+  const hash = hashOf(code);
+  const pass = readCode(code) ?? undefined;
   return lists.flatMap((date) => {
-    const listed = date.oldCodes.get(hash);
-    return listed ? [{ date, ticket: listed.id, epoch: listed.old_code_epoch ?? 0 }] : [];
+    const exact = date.oldCodes.get(hash);
+    const listed = exact ?? (pass && date.oldCodes.get(signedHashOf(code)));
+    const oldPass = exact ? undefined : pass;
+    return listed ? [{ date, ticket: listed.id, epoch: listed.old_code_epoch ?? 0, oldPass }] : [];
   });
 }
 
@@ -58,7 +70,7 @@ const keysOf = ({ current }) => current.flatMap(({ terms }) => terms?.keys ?? []
 export const hasOldCodes = ({ current }) => current.some(({ terms }) => terms?.has_old_codes);
 
 /**
- * The code among the readings of an input: a listed old code, or else one of ours, or else the
+ * The code among the readings of an input: a listed old code, or else a signed one, or else the
  * first reading. An old code has our format if it is from another boxoffice.
  * @param {Scanner} scanner
  * @param {string[]} readings
@@ -66,8 +78,10 @@ export const hasOldCodes = ({ current }) => current.some(({ terms }) => terms?.h
 export async function codeAmong(scanner, readings) {
   const bare = readings.map((text) => text.replace(SYMBOL_TYPE, ""));
   const texts = new Set([...readings, ...bare, ...readings.map(codeIn).filter(readCode)]);
-  const old = [...texts].find((text) => listedWith(scanner.dates.values(), text).length > 0);
-  return old ?? ((await findCode(readings, keysOf(scanner))) || bare[0]);
+  const dates = [...scanner.dates.values()];
+  const old = [...texts].find((text) => listedWith(dates, text).some(({ oldPass }) => !oldPass));
+  const keys = [...keysOf(scanner), ...dates.flatMap(({ terms }) => terms?.old_keys ?? [])];
+  return old ?? ((await findCode(readings, keys)) || bare[0]);
 }
 
 /**

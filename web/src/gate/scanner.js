@@ -399,13 +399,14 @@ export class Scanner {
    * @param {Claim} claim
    * @returns {Promise<Answer>}
    */
-  async decideAlone(line, { pass, epoch }) {
+  async decideAlone(line, { pass, oldPass, epoch }) {
     const date = this.dateOf(line.event);
     const { terms, tickets, readAt } = date;
     const { ticket, at, gate } = line;
     if (!terms) return { reason: "no_data" };
     if (!ticket) return offlineRefusalOfUnlisted(this, line.code ?? "");
-    if (pass && !this.mayVerify) return { reason: "unverified" };
+    if ((pass || oldPass) && !this.mayVerify) return { reason: "unverified" };
+    if (oldPass && !(await isSigned(oldPass, terms.old_keys ?? []))) return { reason: "bad_code" };
     if (pass && !(await isSigned(pass, terms.keys))) return { reason: "bad_code" };
     if (pass && pass.event !== line.event)
       return { reason: "wrong_event", date: this.scheduled(pass.event) };

@@ -4,6 +4,7 @@ use boxoffice_import::message::Message;
 use boxoffice_import::sold::{Note, SoldOrder};
 use boxoffice_import::subscribers::ListedPlace;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::orders::OldKey;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -16,6 +17,8 @@ use crate::backend::{BackendResult, Caller, Context, Read, WriteContext, Written
 #[derive(Debug)]
 pub struct OrderImport {
     pub orders: Vec<SoldOrder>,
+    /// They have signed the codes, if those are from another boxoffice.
+    pub keys: Vec<OldKey>,
     pub is_dry_run: bool,
     /// The most missing tickets and pending orders that may be voided; `None` = they stay.
     pub void_missing: Option<usize>,

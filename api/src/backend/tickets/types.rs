@@ -192,6 +192,8 @@ pub struct GateView {
     pub gates: Vec<DateGate>,
     pub sections: Vec<GateSection>,
     pub has_old_codes: bool,
+    /// They have signed the old codes that are from another boxoffice.
+    pub old_keys: Vec<TicketKey>,
 }
 
 /// Statistics of an event's gates.

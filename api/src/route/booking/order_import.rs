@@ -150,14 +150,14 @@ async fn import(
         let ticket_types = &target.terms.ticket_types;
         sold::read(file, choices)?.orders(Target { plan: layout.plan(), ticket_types, currency })
     });
-    let Orders { rows, orders, products, mut skipped, mut warnings } = read.await?;
+    let Orders { rows, orders, keys, products, mut skipped, mut warnings } = read.await?;
 
     let mut tickets = orders.iter().flat_map(|order| &order.paid);
     if !is_dry_run && tickets.any(|ticket| !ticket.name.is_empty()) {
         app.backend.keep_names(cx.renewed(), caller, id).await?;
     }
     let void_missing = query.void_missing.map(|most| most.0 as usize);
-    let import = OrderImport { orders, is_dry_run, void_missing };
+    let import = OrderImport { orders, keys, is_dry_run, void_missing };
     let done = app.backend.import_orders(cx.renewed(), caller, id, import).await?;
 
     let OrderImportReport { counts, paid, missing, .. } = &done.value;

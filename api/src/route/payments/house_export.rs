@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use axum::extract::State;
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, Hex, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, order_of};
 use futures::future::BoxFuture;
 use futures::{FutureExt, StreamExt, stream};
@@ -47,6 +47,7 @@ const TICKET_TITLES: &[&str] = &[
     "code",
     "old_code_hash",
     "old_order",
+    "code_keys",
 ];
 
 /// The columns from `tickets` to `tax` add up to the totals of the report.
@@ -291,7 +292,18 @@ impl TicketFile {
             Cell::Verbatim(code.unwrap_or_default()),
             Cell::Verbatim(hashes.join(" ")),
             old_number(order),
+            Cell::Verbatim(self.code_keys(id)),
         ])
+    }
+
+    /// Only the first row has the keys, which are the same for all.
+    fn code_keys(&self, id: TicketId) -> String {
+        if self.found.ids.first() != Some(&id) {
+            return String::new();
+        }
+        let own = self.app.backend.ticket_keys().into_iter().map(|key| key.public);
+        let keys = own.chain(self.found.sale.old_keys().map(|key| key.0));
+        Vec::from_iter(keys.map(|key| Hex(&key).to_string())).join(" ")
     }
 }
 

@@ -100,6 +100,9 @@ pub struct OrderOut {
     /// The number of an imported order in the other system.
     #[serde(skip_serializing_if = "Option::is_none")]
     old_order: Option<String>,
+    /// The prices of the tickets that an import has voided. They cannot be refunded here.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    voided_by_import: Option<MoneyOut>,
     /// How it was paid, if through the provider.
     #[serde(skip_serializing_if = "Option::is_none")]
     payment_method: Option<Named<PaymentMethod>>,
@@ -198,6 +201,7 @@ impl OrderOut {
             ),
             in_person: None,
             old_order: None,
+            voided_by_import: None,
             payment_method: None,
             replaces: None,
             bundle: order.bundle.as_deref().map(OrderBundleOut::new),
@@ -250,6 +254,7 @@ impl OrderOut {
             confirmed_at: order.was_confirmed().then_some(Rfc3339(order.confirmed_at)),
             bundle: order.bundle.as_deref().map(OrderBundleOut::new),
             old_order: order.import.as_ref().map(|import| import.number.to_string()),
+            voided_by_import: unless_zero(order.dropped()),
             payment: Progress::of(order),
             refunded: money(order.refunded, currency),
             charged_back: unless_zero(order.disputed(DisputeState::Lost)),

@@ -387,6 +387,9 @@ struct GateOut<'a> {
     /// Whether codes of another system admit. The door list has their hashes.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     has_old_codes: bool,
+    /// The public keys of the clusters from which tickets were imported.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    old_keys: Vec<JwkOut>,
 }
 
 impl<'a> GateOut<'a> {
@@ -408,6 +411,7 @@ impl<'a> GateOut<'a> {
             gates: gates.collect(),
             sections: &gate.sections,
             has_old_codes: gate.has_old_codes,
+            old_keys: key_list(&gate.old_keys),
             restored_at: gate.restored_at.map(Rfc3339),
             scans_from: gate.event.terms.entry.scans_from.map(Rfc3339),
             revoked: gate

@@ -20,6 +20,9 @@ pub const OLD_NUMBER_CHARS_MAX: usize = 64;
 /// The most old codes of a ticket. It gains one with each move to another system.
 pub const OLD_CODES_MAX: usize = 4;
 
+/// The most keys of earlier clusters for one event.
+pub const OLD_KEYS_MAX: usize = 256;
+
 /// The most tickets in one command.
 pub const IMPORT_TICKETS_MAX: usize = 3_000;
 
@@ -30,6 +33,11 @@ const IMPORT: u32 = 154;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct CodeHash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
+
+/// A public key (Ed25519) with which another boxoffice has signed its codes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[cbor(transparent)]
+pub struct OldKey(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
 
 /// What an imported order keeps of the other system.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -156,8 +164,23 @@ pub struct ImportedSums {
 impl CodeHash {
     /// Spaces around a code do not count, because files and scanners add and drop them.
     pub fn of(code: &str) -> Self {
+        Self::of_bytes(code.trim().as_bytes())
+    }
+
+    /// The hash that all codes of one ticket of another boxoffice share. They differ in their
+    /// doors' times and their key, so it covers only the characters with the ticket and its epoch.
+    /// Those are no secret: check the signature with an [`OldKey`] too. The leading space keeps
+    /// [`Self::of`] from giving this hash for any text.
+    pub fn of_signed(code: &str) -> Option<Self> {
+        // The code has 176 characters, of which the first may be a space.
+        let code = code.trim();
+        let lost = 176_usize.checked_sub(code.len()).filter(|lost| *lost <= 1)?;
+        Some(Self::of_bytes(&[b" ", code.as_bytes().get(9 - lost..63 - lost)?].concat()))
+    }
+
+    fn of_bytes(bytes: &[u8]) -> Self {
         let mut hash = [0; 32];
-        hash.copy_from_slice(digest(&SHA256, code.trim().as_bytes()).as_ref());
+        hash.copy_from_slice(digest(&SHA256, bytes).as_ref());
         Self(hash)
     }
 
@@ -175,6 +198,13 @@ impl CodeHash {
 impl fmt::Display for CodeHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Hex(&self.0).fmt(f)
+    }
+}
+
+impl OldKey {
+    /// Reads 64 hexadecimal digits.
+    pub fn parse(text: &str) -> Option<Self> {
+        hex_bytes(&text.to_ascii_lowercase()).ok().map(Self)
     }
 }
 
@@ -225,6 +255,12 @@ impl Order {
     pub fn old_tickets(&self) -> impl Iterator<Item = (TicketId, &Ticket, &OldTicket)> {
         let old = self.import.iter().flat_map(|import| &import.tickets);
         self.tickets().zip(old).map(|((id, ticket), old)| (id, ticket, old))
+    }
+
+    /// The prices of its tickets that an import has voided. The other system has settled those.
+    pub fn dropped(&self) -> u64 {
+        let dropped = self.old_tickets().filter(|(_, _, old)| old.is_dropped);
+        dropped.map(|(_, ticket, _)| ticket.price).sum()
     }
 
     /// The movements that reports add up. Those of an imported order have tickets, but no money.

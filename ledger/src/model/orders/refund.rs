@@ -211,6 +211,12 @@ impl Order {
         self.refund_limit().saturating_sub(self.refunded)
     }
 
+    /// The most that a new refund may grant: what is refundable, without the tickets that another
+    /// system has settled.
+    pub(crate) fn left_to_refund(&self) -> u64 {
+        self.refundable().saturating_sub(self.dropped())
+    }
+
     /// Its refunds are multiples of this amount, in minor units. A provider's step of 0 means 1.
     pub(crate) fn refund_step(&self, of_provider: u64) -> u64 {
         if self.in_person.is_some() { 1 } else { of_provider.max(1) }

@@ -12,9 +12,12 @@ use crate::states::RefundState;
 
 impl Order {
     /// The worth of each ticket by its ordinal, in minor units. That of a void ticket is what the
-    /// house has kept of it.
+    /// house has kept of it, which is nothing if an import has voided it.
     pub fn worths(&self) -> Vec<u64> {
         let mut left = self.prices();
+        for (left, (_, _, old)) in left.iter_mut().zip(self.old_tickets()) {
+            *left = if old.is_dropped { 0 } else { *left };
+        }
         for (refund, amount) in self.refunds.iter().zip(self.granted()) {
             let parts = self.spread(amount, &[&refund.of_own_tickets(&left), &left]);
             left.iter_mut().zip(parts).for_each(|(left, part)| *left -= part);

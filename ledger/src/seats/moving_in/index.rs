@@ -1,14 +1,19 @@
 //! Finds the imported tickets of a sale. It is derived from the orders.
 
+use alloc::collections::BTreeSet;
+use alloc::format;
 use alloc::vec::Vec;
 
 use crate::cow::CowMap;
 use crate::ids::{HoldId, TicketId};
-use crate::model::orders::{CodeHash, ListedOrder, ListedTicket, OldTicket, Order, position_key};
+use crate::model::orders::{
+    CodeHash, ListedOrder, ListedTicket, OLD_KEYS_MAX, OldKey, OldTicket, Order, position_key,
+};
 use crate::model::tickets::Claim;
 use crate::outcome::Rejection;
 use crate::seats::Reservation;
 use crate::seats::event::EventSale;
+use crate::seats::validate::malformed;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ImportIndex {
@@ -71,6 +76,25 @@ impl EventSale {
     /// Whether any ticket has a code of another system.
     pub fn has_old_codes(&self) -> bool {
         !self.imports.codes.is_empty()
+    }
+
+    /// The keys of the clusters that its tickets have come from.
+    pub fn old_keys(&self) -> impl Iterator<Item = OldKey> + '_ {
+        self.old_keys.iter().copied()
+    }
+
+    /// Those of these keys that it does not have yet.
+    ///
+    /// # Errors
+    /// If it takes no import, or would have too many.
+    pub fn new_old_keys(&self, keys: &[OldKey]) -> Result<BTreeSet<OldKey>, Rejection> {
+        self.check_takes_import()?;
+        let new =
+            BTreeSet::from_iter(keys.iter().copied().filter(|key| !self.old_keys.contains(key)));
+        if self.old_keys.len() + new.len() > OLD_KEYS_MAX {
+            return Err(malformed("/keys", format!("at most {OLD_KEYS_MAX} keys for an event")));
+        }
+        Ok(new)
     }
 
     /// What a code of another system stands for. The scan decides whether it still admits.

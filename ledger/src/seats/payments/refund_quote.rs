@@ -133,7 +133,7 @@ impl EventSale {
         wanted.check_undisputed(order, amount)?;
 
         let amounts = order.refunds.iter().filter(|refund| refund.is_free_amount()).count();
-        if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.refundable() {
+        if ordinals.is_empty() && amounts >= REFUNDS_MAX && amount < order.left_to_refund() {
             return Err(StateReason::TooManyRefunds.refusal(
                 "the order has the maximum number of partial refunds: refund the whole \
                  remaining amount",
@@ -292,7 +292,7 @@ impl EventSale {
         let step = order.refund_step(wanted.step);
         check_step(wanted.amount.unwrap_or(0), step, self.terms.currency)?;
         match (wanted.amount, wanted.actor) {
-            (Some(amount), _) if amount > order.refundable() => Err(StateReason::AmountTooHigh
+            (Some(amount), _) if amount > order.left_to_refund() => Err(StateReason::AmountTooHigh
                 .refusal("the amount is more than what is left to refund")),
             (Some(amount), _) if !ordinals.is_empty() && amount > price => {
                 Err(StateReason::AmountTooHigh
@@ -314,7 +314,7 @@ impl EventSale {
                 } else {
                     worth
                 };
-                let amount = amount.saturating_add(wanted.owed(order)).min(order.refundable());
+                let amount = amount.saturating_add(wanted.owed(order)).min(order.left_to_refund());
                 Ok(first_level::rounded_refund(feature_level, amount, step)
                     .unwrap_or(round_to_step(amount, step, order.refundable())))
             }

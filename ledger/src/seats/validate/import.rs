@@ -24,6 +24,7 @@ pub(super) fn check(
         ImportAction::RecordPaid { orders, .. } => {
             return check_order_count("/orders", orders.len());
         }
+        ImportAction::Keys(_) => return Ok(()),
         ImportAction::Orders { seed, orders, .. } => (seed, orders),
     };
     new_order(event, *seed)?;

@@ -13,7 +13,7 @@ use boxoffice_ledger::model::bundles::Subscription;
 use boxoffice_ledger::model::gates::{DateGate, Gate};
 use boxoffice_ledger::model::merkle::{TILE, Tree};
 use boxoffice_ledger::model::orders::{
-    CodeHash, DateRefunds, Exchange, JournalLine, Order, Receipt, ShareTotals, order_of,
+    DateRefunds, Exchange, JournalLine, Order, Receipt, ShareTotals, order_of,
 };
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::queue::pack;
@@ -39,6 +39,7 @@ use crate::service::base::replies::{
 };
 use crate::service::base::wire::Streamed;
 use crate::service::views::records::unreadable;
+use crate::tickets::old_code::OldCode;
 
 /// How often the outbox is checked while a query waits for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -199,11 +200,12 @@ impl Local<'_> {
 
     pub async fn old_claims(
         self,
-        codes: Vec<CodeHash>,
+        text: String,
         event: Option<EventId>,
     ) -> BackendResult<Read<Vec<OldClaim>>> {
+        let code = OldCode::read(&text);
         let of_sale = |sale: &EventSale| {
-            let claim = codes.iter().find_map(|code| sale.claim_of(*code))?;
+            let claim = code.claim_at(sale)?;
             Some(OldClaim { claim, is_used: sale.entries(claim.ticket) > 0 })
         };
         let Some(event) = event else {

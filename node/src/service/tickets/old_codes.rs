@@ -6,7 +6,6 @@ use boxoffice_api::backend::{
 };
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::orders::CodeHash;
 use boxoffice_ledger::model::tickets::{Claim, Direction, ScanReason};
 use boxoffice_ledger::outcome::Rejection;
 use futures::future::join_all;
@@ -43,8 +42,8 @@ impl Service {
         shown: &ScanMethod,
         event: EventId,
     ) -> BackendResult<Option<Claim>> {
-        let Some(codes) = self.readings(shown) else { return Ok(None) };
-        let found = self.ask_event(cx, event).old_claims(codes, Some(event)).await?;
+        let Some(text) = self.old_text(shown) else { return Ok(None) };
+        let found = self.ask_event(cx, event).old_claims(text, Some(event)).await?;
         Ok(found.value.first().map(|old| old.claim))
     }
 
@@ -97,8 +96,8 @@ impl Service {
         cx: Context,
         shown: &ScanMethod,
     ) -> (Vec<OldClaim>, Option<Failure>) {
-        let Some(codes) = self.readings(shown) else { return (Vec::new(), None) };
-        let ask = |group| self.ask(cx, group).old_claims(codes.clone(), None);
+        let Some(text) = self.old_text(shown) else { return (Vec::new(), None) };
+        let ask = |group| self.ask(cx, group).old_claims(text.clone(), None);
         let (mut found, mut failure) = (Vec::new(), None);
         for reply in join_all(self.counts.event_groups().map(ask)).await {
             match reply {
@@ -114,14 +113,10 @@ impl Service {
         (found, failure)
     }
 
-    /// The hashes that a scanned text may stand for; `None` if nothing can be imported yet.
-    fn readings(&self, shown: &ScanMethod) -> Option<Vec<CodeHash>> {
+    /// The scanned text; `None` if nothing can be imported yet.
+    fn old_text(&self, shown: &ScanMethod) -> Option<String> {
         let ScanMethod::Code(text) = shown else { return None };
-        let text = text.trim_matches(|one: char| one.is_control() || one == '\u{FEFF}');
-        // Some scanners send the type of the symbol first, such as `]Q3`.
-        let bare = text.strip_prefix(']').and_then(|rest| rest.get(2..));
-        let codes = [text].into_iter().chain(bare).map(CodeHash::of).collect();
-        (self.cluster_level() >= FeatureLevel::THIRD).then_some(codes)
+        (self.cluster_level() >= FeatureLevel::THIRD).then(|| text.clone())
     }
 }
 

@@ -12,8 +12,9 @@ use boxoffice_api::wire::{Named, Text};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::SeriesDate;
 use boxoffice_ledger::command::SeatCommand;
-use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, Hex, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::gates::{DateGate, GateAccess, GateChange};
+use boxoffice_ledger::model::orders::OldKey;
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{
     Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome, TicketRecord,
@@ -26,7 +27,7 @@ use super::gates::{DoorEvent, in_a_hurry};
 use crate::service::Service;
 use crate::service::base::input::{invalid, part_of};
 use crate::service::base::replies::TypedTicket;
-use crate::tickets::keys::from_keyboard_input;
+use crate::tickets::keys::{from_keyboard_input, id_of};
 use crate::tickets::pass::places_by_section;
 
 #[async_trait]
@@ -213,6 +214,12 @@ impl Gates for Service {
             gates: DateGate::all(sale.gates(), &series_gates),
             sections: places_by_section(sale.plan_index()),
             has_old_codes: sale.has_old_codes(),
+            old_keys: Vec::from_iter(
+                sale.old_keys().map(|OldKey(public)| TicketKey {
+                    id: Hex(&id_of(&public)).to_string(),
+                    public,
+                }),
+            ),
         }))
     }
 

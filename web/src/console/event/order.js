@@ -384,10 +384,8 @@ function RefundTickets({ order, tickets, options, count, done }) {
 function RefundAmount({ order }) {
   const options = useRead(order.in_person ? null : `/order/${order.id}/options`);
   const { id, state, total, in_person: tender, disputes = [] } = order;
-  const left = {
-    ...total,
-    amount: total.amount - returned(order) - (order.charged_back?.amount ?? 0),
-  };
+  const gone = (order.charged_back?.amount ?? 0) + (order.voided_by_import?.amount ?? 0);
+  const left = { ...total, amount: total.amount - returned(order) - gone };
   const isPaid = order.receipt && state !== "capture_failed";
   if (!isPaid || left.amount <= 0 || disputes.some((one) => one.state === "open")) return null;
   const refund = (/** @type {Record<string, string>} */ values) => {

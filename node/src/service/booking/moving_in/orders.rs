@@ -10,7 +10,7 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{EventStatus, ImportAction, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::model::orders::{ImportResult, ListedOrder};
+use boxoffice_ledger::model::orders::{ImportResult, ListedOrder, OldKey};
 use boxoffice_ledger::model::questions::QuestionId;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
@@ -30,7 +30,7 @@ impl Service {
         &self,
         write: WriteContext,
         event: EventId,
-        OrderImport { orders: file, is_dry_run, void_missing }: OrderImport,
+        OrderImport { orders: file, keys, is_dry_run, void_missing }: OrderImport,
     ) -> BackendResult<Read<OrderImportReport>> {
         let cx = write.cx;
         let known = self.event_to_manage(cx, write.caller, event).await?;
@@ -41,6 +41,7 @@ impl Service {
         }
         let Read { value: sale, mut revision, age_ms } = self.frozen_sale(cx, event).await?;
         sale.check_takes_import().map_err(|refusal| Failure::Rejected(refusal, revision))?;
+        let keys = sale.new_old_keys(&keys).map_err(|why| Failure::Rejected(why, revision))?;
 
         let before = Arc::new(Comparison { sale, file });
         let (mut report, renamed) =
@@ -63,6 +64,7 @@ impl Service {
                 self.scan_sale(cx.renewed(), move || sale.try_import(&batches, now)).await?;
             tried.map_err(|refusal| Failure::Rejected(refusal, revision))?
         } else {
+            self.write_keys(cx.renewed(), event, Vec::from_iter(keys)).await?;
             let results = self.write_batches(write, event, &batches, &mut revision).await?;
             if let Some(question) = known.name_question() {
                 let sale = self.frozen_sale(cx.renewed(), event).await?.value;
@@ -123,6 +125,23 @@ impl Service {
         let guests = if is_dry_run { BTreeMap::new() } else { self.open_guests(cx, new).await? };
         let guest = |key| guests.get(&key).copied().unwrap_or(key);
         Ok(buyers.into_iter().map(|known| known.unwrap_or_else(guest)).collect())
+    }
+
+    async fn write_keys(
+        &self,
+        cx: Context,
+        event: EventId,
+        keys: Vec<OldKey>,
+    ) -> BackendResult<()> {
+        if keys.is_empty() {
+            return Ok(());
+        }
+        let command = SeatCommand::Import { event, action: ImportAction::Keys(keys) };
+        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        match applied.outcome {
+            SeatOutcome::Done => Ok(()),
+            _ => Err(applied.failure()),
+        }
     }
 
     async fn write_batches(
