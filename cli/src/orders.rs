@@ -109,9 +109,10 @@ pub fn remarks(report: &Value) -> String {
     {
         for entry in items(&report[list]) {
             let order = entry["order"].as_str().filter(|order| !order.is_empty());
-            let order = order.map(|order| format!(", order {order}")).unwrap_or_default();
-            let (pointer, detail) = (cell(&entry["pointer"]), cell(&entry["detail"]));
-            text.push_str(&format!("{label}: {pointer}{order}: {detail}\n"));
+            let pointer = Some(cell(&entry["pointer"])).filter(|pointer| !pointer.is_empty());
+            let place = pointer.into_iter().chain(order.map(|order| format!("order {order}")));
+            let (place, detail) = (Vec::from_iter(place).join(", "), cell(&entry["detail"]));
+            text.push_str(&format!("{label}: {place}: {detail}\n"));
         }
         text.push_str(&unlisted(report, list, total, label));
     }

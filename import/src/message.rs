@@ -235,7 +235,10 @@ pub enum Reason {
     CodesCut,
     #[strum(message = "the ticket was checked in before the move, and will admit again")]
     CheckedIn,
-    #[strum(message = "the ticket for {value} is voided, although it was used or transferred here")]
+    #[strum(message = "the ticket was offered to a friend, and stays with its holder, who has no \
+                       code for it: mail them their tickets")]
+    Offered,
+    #[strum(message = "the ticket for {value} is voided, although it was used or changed here")]
     VoidedThoughChanged,
     #[strum(message = "the ticket for {value} is voided, because its row is not paid, or missing")]
     Voided,

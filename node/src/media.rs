@@ -319,7 +319,8 @@ impl Library {
     /// nodes respond to tell, or a shared store does not.
     async fn fetch_from_anyone(&self, hash: MediaHash) -> BackendResult<Option<Bytes>> {
         let Some(peers) = &self.peers else {
-            let is_missing = self.store.is_missing(Name { hash, width: None }).await;
+            let is_damaged = self.damaged.lock().get(&hash) == Some(&false);
+            let is_missing = is_damaged || self.store.is_missing(Name { hash, width: None }).await;
             return if is_missing { Ok(None) } else { Err(Failure::Overloaded(5_000)) };
         };
         match from_any(&peers.others(), |peer| self.fetch(peers, peer, hash)).await {

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::workers::count_down;
 use super::{House, SAMPLES, for_each, post, text};
+use crate::purchase::PRICE;
 use crate::setup;
 
 pub(super) async fn time(house: &House<'_>) -> anyhow::Result<()> {
@@ -55,17 +56,15 @@ async fn with_tickets(house: &House<'_>) -> anyhow::Result<()> {
     house.sample("an exchange, until it is paid", exchange).await
 }
 
-/// An account with a proved address, under which many guests buy.
+/// An account with a proved address, under which many guests buy at the counter.
 async fn with_guests(house: &House<'_>) -> anyhow::Result<()> {
     const EMAIL: &str = "regular@example.net";
     let visitor = setup::client(&house.cluster.endpoints[0], None)?;
-    let session = async |path: &str, body: Value| {
-        anyhow::Ok(visitor.with_token(text(&post(&visitor, path, body).await?["access_token"])?))
-    };
     let log_in = json!({"email": EMAIL, "password": "a password for the benchmark"});
     let account = json!({"email": EMAIL, "password": log_in["password"], "name": "Ada"});
     post(&visitor, "/user", account).await?;
-    let fan = session("/session", log_in.clone()).await?;
+    let session = post(&visitor, "/session", log_in.clone()).await?;
+    let fan = visitor.with_token(text(&session["access_token"])?);
     let proof = house.mail.next_to(EMAIL);
     post(&fan, "/user/email", log_in).await?;
     let proof = String::from_utf8(proof.await?)?;
@@ -73,11 +72,11 @@ async fn with_guests(house: &House<'_>) -> anyhow::Result<()> {
     post(&fan, "/user/email/confirm", json!({"token": token})).await?;
 
     let guests = house.orders.div_ceil(20);
-    let holds = format!("/event/{}/hold", setup::put_on_sale(&house.admin, guests, 0).await?);
+    let holds = format!("/event/{}/hold", setup::put_on_sale(&house.admin, guests, PRICE).await?);
     let buy = async |seat: u32| {
-        let guest = session("/user/guest", json!({"email": EMAIL})).await?;
-        let hold = post(&guest, &holds, json!({"seats": [seat]})).await?;
-        post(&guest, &format!("{holds}/{}/pay", text(&hold["id"])?), json!({})).await
+        let hold = post(&house.admin, &holds, json!({"seats": [seat], "in_person": true})).await?;
+        let payment = json!({"in_person": "cash", "email": EMAIL});
+        post(&house.admin, &format!("{holds}/{}/pay", text(&hold["id"])?), payment).await
     };
     for_each(guests, buy).await?;
     let list = async || anyhow::Ok(fan.get("/user/ticket?limit=100&expand=event").await?);

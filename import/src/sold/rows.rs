@@ -20,8 +20,9 @@ const CHECK_IN_NAMES: &str = "checkinlists checkinlisten";
 const KEY_NAMES: &str = "codekeys";
 
 /// The words for each status, in lower case and without spaces.
-const STATUSES: [(Status, &str); 4] = [
-    (Status::Paid, "paid bezahlt issued offered valid gültig"),
+const STATUSES: [(Status, &str); 5] = [
+    (Status::Paid, "paid bezahlt issued valid gültig"),
+    (Status::Offered, "offered"),
     (Status::CheckedIn, "checkedin checkedout"),
     (
         Status::Pending,
@@ -41,6 +42,8 @@ const NEGATIONS: [&str; 7] = ["", "-", "0", "no", "nein", "false", "falsch"];
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Status {
     Paid,
+    /// Paid, and on its way to a friend. Neither of them has its code.
+    Offered,
     /// Paid, and used in the old system.
     CheckedIn,
     Pending,
@@ -113,6 +116,9 @@ impl<'a> Reader<'a> {
         let mut warnings = Vec::new();
         if status == Status::CheckedIn || !table::text(row, self.check_in_column).is_empty() {
             warnings.push(Message::new(Reason::CheckedIn).at(row.line));
+        }
+        if status == Status::Offered {
+            warnings.push(Message::new(Reason::Offered).at(row.line));
         }
         let person = if table.has(Field::Holder) { Field::Holder } else { Field::Buyer };
         let fields = [Field::Email, Field::Language];

@@ -2,6 +2,7 @@
 //! the refund of a date's order.
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::dates::dated;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, eventually, id};
@@ -223,13 +224,16 @@ async fn the_takings_of_a_series_have_its_bundles_on_lines_of_their_own() {
     assert_eq!(lines, [(Some(4_000), false), (Some(10_000), true)], "{takings}");
 }
 
+/// It has its own cluster, because a debt is a problem of the whole cluster.
 #[tokio::test]
+#[ignore = "campaign"]
 async fn a_cancelled_date_repeats_the_refunds_of_its_subscribers_and_lists_those_that_fail_again() {
-    let staff = coordinator();
+    let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("it starts");
+    let staff = cluster.client(1, Role::Coordinator);
     let season = Season::on_sale(&staff).await;
     let mut orders = Vec::new();
     for (seat, method) in [(0, "pm_test_refund_fails"), (1, "pm_test_refund_fails_later")] {
-        let fan = buyer(1);
+        let fan = cluster.client(1, Role::Customer);
         let held = shop::hold(&fan, &season.bundle, &[seat]).await.expect(201);
         let path = format!("/event/{}/hold/{}", season.bundle, id(&held));
         let order = shop::pay_with(&fan, &path, method).await.expect(200);

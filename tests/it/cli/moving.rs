@@ -79,9 +79,17 @@ async fn a_second_cluster_imports_the_export_and_admits_its_tickets_once() {
     assert_eq!([&shown["sale"]["sold"], &shown["sale"]["capacity"]], [2, 12], "{shown}");
 
     shop::change(&staff, &hall, &json!({"name": "Renamed"})).await.expect(200);
+    for exported in std::fs::read_dir(folder.join("events")).expect("a folder").flatten() {
+        let file = exported.path().join("event.json");
+        let text = std::fs::read(&file).expect("a file");
+        let mut event: Value = serde_json::from_slice(&text).expect("an event");
+        event["date_unknown"] = (event["id"] == house.club).into();
+        std::fs::write(file, event.to_string()).expect("the file is written");
+    }
     let again = admin.json(&["import", "house", "--yes", &dir]);
     let row = row_of(&again, &house.hall);
     assert_eq!((id(row), &row["added"]), (hall.clone(), &json!(0)), "a repeat adds nothing");
+    assert_eq!(id(row_of(&again, &house.club)), club, "it also reaches an event without a date");
 
     for code in &house.ended {
         assert_eq!(scan(&staff, &hall, code).await, "bad_code");

@@ -55,6 +55,8 @@ struct Exported {
     folder: PathBuf,
     /// As the old cluster has shown it.
     event: Value,
+    /// Without a coming date, it cannot be created, but an earlier copy still gets its tickets.
+    has_coming_date: bool,
 }
 
 /// The cluster that takes the house.
@@ -93,10 +95,12 @@ pub async fn import(args: &HouseArgs) -> anyhow::Result<ExitCode> {
     let venues = import_venues(&client, dir, &venues).await?;
     let mut destination = Destination { client, venues, events };
     let mut rows = Vec::new();
+    let mut refused = 0;
     for exported in &coming {
         match destination.import_event(exported).await {
-            Ok(row) => rows.push(row),
+            Ok(row) => rows.extend(row),
             Err(error) if is_about_event(&error) => {
+                refused += 1;
                 eprintln!("{}: {error:#}", exported.folder.display());
             }
             Err(error) => {
@@ -105,14 +109,13 @@ pub async fn import(args: &HouseArgs) -> anyhow::Result<ExitCode> {
         }
     }
 
-    let refused = coming.len() - rows.len();
     print_list(args.output, &json!({"object": "list", "data": rows}), COLUMNS);
     anyhow::ensure!(refused == 0, "the cluster refused {refused} of {} events", coming.len());
     eprintln!("next: check prices and blocked seats in the console, and open each sale");
     Ok(ExitCode::SUCCESS)
 }
 
-/// The events that can be created, by start. Prints why others that are not over are left out.
+/// The events that are not over, by start. Prints why some of them are left out.
 fn coming_events(dir: &Path) -> anyhow::Result<Vec<Exported>> {
     let parent = dir.join(EVENTS);
     let mut folders = Vec::new();
@@ -139,10 +142,8 @@ fn coming_events(dir: &Path) -> anyhow::Result<Vec<Exported>> {
             "it is cancelled; if an earlier import has created it here, cancel it here too"
         } else if !event["bundle"].is_null() {
             "it is a bundle; the tickets of its subscribers come with each date"
-        } else if is_undated || has_started {
-            "it has started, or has no date; use `event create --file` with --starts-at"
         } else {
-            coming.push(Exported { folder, event });
+            coming.push(Exported { folder, event, has_coming_date: !is_undated && !has_started });
             continue;
         };
         eprintln!("{}: left out: {reason}", folder.display());
@@ -176,9 +177,9 @@ async fn import_venues(
 }
 
 impl Destination {
-    /// Returns the event's row of the report.
-    async fn import_event(&mut self, exported: &Exported) -> anyhow::Result<Value> {
-        let Exported { folder, event } = exported;
+    /// Returns the event's row of the report; `None` if it is left out.
+    async fn import_event(&mut self, exported: &Exported) -> anyhow::Result<Option<Value>> {
+        let Exported { folder, event, has_coming_date } = exported;
         let venue = self.venues.get(&text_of(&event["venue"], "id")?).cloned();
         let venue = venue.with_context(|| format!("{VENUES} lacks its venue"))?;
         let tickets = folder.join(TICKETS);
@@ -189,12 +190,25 @@ impl Destination {
             known = self.event_with_tickets(&wanted, &file).await?;
             if let Some((id, _)) = known.map(|index| &self.events[index]) {
                 let folder = folder.display();
-                eprintln!("{folder}: warning: {id} has its tickets, but another name or start");
+                eprintln!(
+                    "{folder}: warning: {id} has its tickets, but another name or start; rename \
+                     or postpone it yourself"
+                );
             }
+        } else if event["date_unknown"] == true {
+            eprintln!("{}: warning: it has no date; postpone it here too", folder.display());
         }
         let id = match known {
             Some(index) => self.events.remove(index).0,
-            None => self.create_event(folder, venue).await?,
+            None if *has_coming_date => self.create_event(folder, venue).await?,
+            None => {
+                eprintln!(
+                    "{}: left out: it has started, or has no date; use `event create --file` with \
+                     --starts-at",
+                    folder.display()
+                );
+                return Ok(None);
+            }
         };
 
         let mut report = Value::Null;
@@ -217,7 +231,7 @@ impl Destination {
         for name in ["added", "changed", "voided", "skipped_count"] {
             row[name] = json!(count(&report, name));
         }
-        Ok(row)
+        Ok(Some(row))
     }
 
     /// Finds an event that was postponed or renamed since an earlier import, by its first order. It

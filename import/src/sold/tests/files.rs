@@ -105,7 +105,7 @@ fn our_own_export_is_read_again() {
     let found = orders(&format!(
         "event,order,position,ticket,status,holder,email,language,name,section,row,seat,\
          ticket_type,price,price_less_refunds,currency,code,old_code_hash,old_order\n\
-         Gala,R-1,1,tkt_1,issued,Ann,ann@example.org,en,Ivy,Floor,,,Reduced,20,15,EUR,X1,{old},Z\n\
+         Gala,R-1,1,tkt_1,offered,Ann,ann@example.org,en,Ivy,Floor,,,Reduced,20,15,EUR,X1,{old},Z\n\
          Gala,R-1,2,tkt_2,checked_out,,,,Max,Circle,7,4,Child,20,20,EUR,X2,,Z\n\
          Gala,R-1,3,tkt_3,void,Ann,ann@example.org,en,,Floor,,,,20,0,EUR,,,Z"
     ));
@@ -115,7 +115,10 @@ fn our_own_export_is_read_again() {
     assert_eq!(first.buyer.name, "Ann");
     assert_eq!(second.buyer, Buyer { name: "Max".into(), ..Buyer::default() });
     assert_eq!(found.orders[0].unpaid, [3]);
-    assert_eq!(found.warns(), [(3, Reason::CheckedIn), (3, Reason::UnknownTicketType)]);
+    assert_eq!(
+        found.warns(),
+        [(2, Reason::Offered), (3, Reason::CheckedIn), (3, Reason::UnknownTicketType)]
+    );
 }
 
 #[test]

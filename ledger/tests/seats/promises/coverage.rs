@@ -22,13 +22,14 @@ use super::checks::Step;
 pub type Coverage = BTreeSet<String>;
 
 /// An enum, its variants that are never played, and the reason.
-const LEFT_OUT: [(&str, &str, &str); 3] = [
+const LEFT_OUT: [(&str, &str, &str); 4] = [
     (
         "QueueCommand",
         "Join Close Draw Enter Admit Restored Watch Void",
         "a queue decides only who may hold: see queue_random.rs",
     ),
     ("TicketAction", "Decline EraseReasons", "only the erasure of an account sends it"),
+    ("ImportAction", "Keys", "no rule reads them: the node checks the signatures"),
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 

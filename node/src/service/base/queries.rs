@@ -222,8 +222,8 @@ queries! {
     44 fn hold(event: EventId, hold: HoldId) -> Read<Option<HoldInfo>>;
     /// A ticket of an event in memory, with its type. A quorum confirms that there is none.
     45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<TypedTicket>>;
-    /// The tickets that have a scanned text as their old code, at one event or at all in memory. At one that
-    /// has old codes, a quorum confirms that there is none. It needs feature level 3.
+    /// The tickets that have a scanned text as their old code, at one event or at all in memory.
+    /// At one that has old codes, a quorum confirms that there is none. It needs feature level 3.
     200 fn old_claims(text: String, event: Option<EventId>) -> Read<Vec<OldClaim>>;
     /// The gates of an event in memory. Fails if it is archived or unknown.
     46 fn gates(event: EventId) -> Read<Vec<Gate>>;

@@ -126,9 +126,10 @@ c-file-not_email = „{ $value }“ ist keine E-Mail-Adresse. Diese Person bekom
 c-file-unknown_ticket_type = Die Veranstaltung hat keine Ticketart „{ $value }“. Das Ticket bleibt ohne Ticketart, und behält seinen Preis.
 c-file-no_codes = Tickets ohne Code: { $other }. Für den Einlass werden dafür neue Tickets gebraucht.
 c-file-codes_cut = Nur { $other } der alten Codes des Tickets wurden übernommen.
+c-file-offered = Das Ticket wurde jemandem angeboten und bleibt bei der bisherigen Person, die keinen Code dafür hat. Schick ihr die Tickets.
 c-file-checked_in = Das Ticket wurde vor dem Umzug schon eingelöst, und gewährt erneut Einlass.
 c-file-voided = Das Ticket für „{ $value }“ wird ungültig, weil seine Zeile nicht bezahlt ist oder fehlt.
-c-file-voided_though_changed = Das Ticket für „{ $value }“ wird ungültig, obwohl es hier benutzt oder weitergegeben wurde.
+c-file-voided_though_changed = Das Ticket für „{ $value }“ wird ungültig, obwohl es hier benutzt oder geändert wurde.
 c-file-price_differs = Die Datei nennt den Preis „{ $value }“, aber das Ticket behält den importierten Preis von { $other }.
 c-file-buyer_differs = Die Datei nennt die Adresse „{ $value }“, aber das Ticket bleibt bei der bisherigen Person.
 

@@ -126,9 +126,10 @@ c-file-not_email = “{ $value }” is not an e-mail address, so this person get
 c-file-unknown_ticket_type = The event has no ticket type “{ $value }”, so the ticket has none. It keeps its price.
 c-file-no_codes = Tickets without a code: { $other }. Their buyers need new tickets to get in.
 c-file-codes_cut = Only { $other } of the ticket’s old codes were kept.
+c-file-offered = The ticket was offered to a friend, and stays with its holder, who has no code for it. Send them their tickets.
 c-file-checked_in = The ticket was checked in before the move, and will admit again.
 c-file-voided = The ticket for “{ $value }” is voided, because its row is not paid, or missing.
-c-file-voided_though_changed = The ticket for “{ $value }” is voided, although it was used or transferred here.
+c-file-voided_though_changed = The ticket for “{ $value }” is voided, although it was used or changed here.
 c-file-price_differs = The file has the price “{ $value }”, but the ticket keeps its imported price of { $other }.
 c-file-buyer_differs = The file has the address “{ $value }”, but the ticket stays with its buyer.
 
