@@ -58,16 +58,20 @@ scenario("a total that another window has raised is shown, and not charged", asy
   await page.selectOption("#type-1", "Child");
   await sees(page, "Pay €44.85");
   await call("PATCH", path, { body: { ticket_types: [null, null] }, ...fan });
-  // The second tap of a double tap lands as soon as the button has the new total.
+  // The second tap of a double tap lands as the button gets the new total, or a moment later.
   await page.locator(PAY).evaluate((button) => {
     const second = new MutationObserver(() => {
       if (!button.textContent.includes("59.80")) return;
       second.disconnect();
-      button.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
+      const tap = () =>
+        button.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true }));
+      tap();
+      setTimeout(() => (tap(), (button.dataset.tapped = "")), 400);
     });
     second.observe(button, { characterData: true, childList: true, subtree: true });
   });
   await page.tap(PAY);
+  await page.locator(`${PAY}[data-tapped][aria-disabled=false]`).waitFor();
   await page.getByText("The total is now €59.80").waitFor();
   await sees(page, "Pay €59.80");
   assert.equal((await call("GET", path, fan)).order, undefined);

@@ -448,11 +448,16 @@ scenario("a ticket that is only on the device follows its event", async (device)
   await page.getByText("Some tickets are only on this device").waitFor();
   const later = new Date(Date.parse(event.starts_at) + 40 * 86_400_000);
   await asStaff("POST", `/event/${event.id}/postpone`, { starts_at: later });
-  await page.reload();
-  await page.locator(".stub").getByText("rescheduled").waitFor();
+  // The browser caches an event for a few seconds.
+  const shows = (text) =>
+    eventually(text, async () => {
+      await page.reload();
+      const found = page.locator(".stub").getByText(text).first().waitFor({ timeout: 2000 });
+      return found.then(() => true).catch(() => false);
+    });
+  await shows("rescheduled");
   await asStaff("POST", `/event/${event.id}/cancel`, {});
-  await page.reload();
-  await page.locator(".stub").getByText("Cancelled").first().waitFor();
+  await shows("Cancelled");
 });
 
 scenario("a fan who asks for her tickets gets them, and no new password", async (device) => {

@@ -117,6 +117,9 @@ export function useAction() {
   return { ...state, run };
 }
 
+/** The longest time between the two taps of a double tap, in milliseconds. */
+export const DOUBLE_TAP_MS = 700;
+
 /** After this time, a form says that it is still trying, in milliseconds. */
 const SLOW_MS = 4000;
 

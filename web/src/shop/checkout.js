@@ -37,6 +37,7 @@ import {
 import { deviceStore, selectionPlace, tabStore } from "../shared/storage.js";
 import { t } from "../shared/texts.js";
 import {
+  DOUBLE_TAP_MS,
   announce,
   bottomBar,
   Dialog,
@@ -62,9 +63,6 @@ export const isBare = () => true;
  * then, its page is not offered again.
  */
 const BANK_ANSWER_MS = 6000;
-
-/** The longest time between the two taps of a double tap, in milliseconds. */
-const DOUBLE_TAP_MS = 700;
 
 /** The ends of a hold after which its places cannot simply be held again. */
 const FINAL_ENDS = [
@@ -268,12 +266,13 @@ function useBank(checkout) {
  * @param {Hold} hold
  */
 function useIsNewOffer(checkout, hold) {
-  const offer = useRef("");
-  if (checkout.isRaised() || !offer.current.startsWith(hold.id))
-    offer.current = `${hold.id} ${hold.total.amount}`;
-  const [seen, setSeen] = useState(offer.current);
-  const isNew = seen !== offer.current;
-  useInterval(() => setSeen(offer.current), isNew ? DOUBLE_TAP_MS : null);
+  // Each rise has its own notice, also one back to a total that the button had before.
+  const rise = useRef(/** @type {unknown} */ (null));
+  if (checkout.isRaised()) rise.current = checkout.notice;
+  const offer = { hold: hold.id, rise: rise.current };
+  const [seen, setSeen] = useState(offer);
+  const isNew = seen.hold !== offer.hold || seen.rise !== offer.rise;
+  useInterval(() => setSeen(offer), isNew ? DOUBLE_TAP_MS : null);
   return isNew;
 }
 

@@ -6,7 +6,7 @@ import { countdown, dateLabel, includedTexts, money } from "../../shared/format.
 import { session, useNow } from "../../shared/shop.js";
 import { tabStore } from "../../shared/storage.js";
 import { t } from "../../shared/texts.js";
-import { Failure } from "../../shared/ui.js";
+import { DOUBLE_TAP_MS, Failure } from "../../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { endNotice } from "../../shared/sale/checkout.js";
 import { CodeEntry, useCode } from "../../shared/sale/code-entry.js";
@@ -351,6 +351,8 @@ function Payment({ event, hold, setHold, paid, cancel, reserved, caller, exchang
     if (now.state !== "active") throw new Error(t(endNotice(now).id));
     setHold(now);
     setNames(typesOf(now));
+    // The form stays busy, so that the second half of a double click does not accept the total.
+    await new Promise((resolve) => setTimeout(resolve, DOUBLE_TAP_MS));
     throw new Error(t("c-total-raised", { total: money(now.total, { exact: true }) }));
   };
   const options = [
