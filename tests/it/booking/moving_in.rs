@@ -235,7 +235,7 @@ async fn a_killed_leader_loses_and_doubles_nothing() {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_large_file_and_an_old_code_reach_the_shard_of_their_event() {
     let groups = GroupCounts { events: 2, users: 1 };
     let cluster = Cluster::start(Options { groups, shards: 3, ..Options::default() })
