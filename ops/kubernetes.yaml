@@ -43,7 +43,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: boxoffice}
       containers:
         - name: boxoffice
-          image: registry.example.net/boxoffice:0.2.0-rc.2
+          image: registry.example.net/boxoffice:0.2.0
           # A pod whose node was replaced finds its new number in the Secret, and there `serve` finds its invitation.
           command:
             - sh

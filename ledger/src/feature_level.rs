@@ -10,9 +10,10 @@
 //!   the ledger's modules `first_level` and `second_level`. The same holds for new replies, new
 //!   records and new fields of records, unless only a new command leads to them.
 //!
-//! Such a change gets a line in [`HISTORY`]. Level 2 adds presales, exchanges, changes of seats,
-//! PayPal, prices by scarcity and tiers with names and times. It corrects what refunds pay and
-//! void, and which tickets use up a tier. Levels 1 and 2 are frozen.
+//! Every level in [`HISTORY`] is released and frozen, so such a change adds a line to it.
+//!
+//! Level 2 adds presales, exchanges, changes of seats, PayPal, prices by scarcity and tiers with
+//! names and times. It corrects what refunds pay and void, and which tickets use up a tier.
 //!
 //! Level 3 replaces the price policy `demand`: see `seats/booking/demand.rs`. Its payments name
 //! the total that was shown, its holds why they ended, and its notices the refund that they report.
@@ -36,7 +37,7 @@ pub struct FeatureLevel(#[n(0)] pub u32);
 
 /// The first version that supports each level, starting with level 1. Adding a line creates a new
 /// level.
-pub const HISTORY: &[&str] = &["0.1.0", "0.2.0-rc.1", "0.2.0-rc.2"];
+pub const HISTORY: &[&str] = &["0.1.0", "0.2.0-rc.1", "0.2.0"];
 
 /// Digest tag, unique within each machine.
 const TAG: u32 = 14;
@@ -48,7 +49,7 @@ impl FeatureLevel {
     /// The level of presales, exchanges and PayPal.
     pub const SECOND: Self = Self(2);
 
-    /// The open level: every new field or rule belongs to it.
+    /// The level of booking fees, imported orders, and guests who join accounts.
     pub const THIRD: Self = Self(3);
 
     /// The oldest level at which this build sells, and that the builds of its peers must support.

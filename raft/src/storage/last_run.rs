@@ -1,7 +1,7 @@
 //! The file `last-run`: which build has run on a data directory, and the digests that its groups
 //! had reached. Another build must reach the same digests when it replays the log.
 //!
-//! Builds before 0.2.0-rc.2 neither write nor delete this file. So it names the start that wrote
+//! Builds before 0.2.0 neither write nor delete this file. So it names the start that wrote
 //! it, and [`LastRun::is_latest`] says whether another one has followed.
 
 use std::io;

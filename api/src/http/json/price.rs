@@ -13,7 +13,7 @@ use super::{Named, Rfc3339, Text};
 use crate::wire::CurrencyCode;
 use crate::wire::decimals;
 
-/// The price policy of a level. The type `demand` occurs only in what was set before 0.2.0-rc.2.
+/// The price policy of a level. The type `demand` occurs only in what was set before 0.2.0.
 #[derive(Default, Serialize, JsonSchema)]
 pub struct PricePolicyOut {
     #[serde(rename = "type")]

@@ -449,7 +449,7 @@ pub struct HoldOut<'a> {
     id: Text<HoldId>,
     user: Text<UserId>,
     state: Named<HoldState>,
-    /// Why it ended without a sale. Absent if it ended before the upgrade to 0.2.0-rc.2.
+    /// Why it ended without a sale. Absent if it ended before the upgrade to 0.2.0.
     #[serde(skip_serializing_if = "Option::is_none")]
     end_reason: Option<Named<HoldEnd>>,
     seats: Vec<SeatOut<'a>>,
