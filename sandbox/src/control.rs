@@ -1,5 +1,23 @@
-//! Operations that only the sandbox has: setting faults and balances, simulating an outage,
-//! deciding disputes and refunds, and reading its ledger.
+//! Operations that only the sandbox has. Each needs `Authorization: Bearer KEY`.
+//!
+//! - `GET /sandbox/ledger` returns one JSON line per intent: its `id`, the amounts `reserved`,
+//!   `captured`, `refunded`, `refund_pending` and `charged_back`, its `refunds` and its `dispute`.
+//! - `GET /sandbox/counts` counts all requests, the nodes' probes, and those that got a 429 or a
+//!   500, or came with a forgotten key, since the start.
+//! - `POST /sandbox/down {"seconds": 5}` drops every connection for this time.
+//! - `POST /sandbox/faults {"seed": 7, "slow": 0.1, "slow_ms": 2000}` enables random faults at
+//!   these rates, and resets all other faults and settings.
+//! - `POST /sandbox/dispute {"payment_intent": ID, "status": "lost"}` opens a dispute of the whole
+//!   amount if there is none, and moves it to `needs_response`, `won` or `lost`, or to `prevented`
+//!   with the `case_type` `resolution` or `block`. While it has the money, pending refunds fail and
+//!   new ones are refused.
+//! - `POST /sandbox/balance {"currency": "eur", "amount": 0}` sets the available balance, and pays
+//!   the held refunds that it covers. From then on, refunds lower it, and payments do not raise it.
+//!   Until then, it covers every refund.
+//! - `POST /sandbox/refund {"refund": ID, "status": "failed"}` moves a pending refund to
+//!   `succeeded` or `failed`, or fails one that has succeeded.
+//! - `POST /v1/refunds` with `payment_intent=ID&amount=500` refunds without boxoffice, as Stripe's
+//!   dashboard does.
 
 use std::time::Duration;
 

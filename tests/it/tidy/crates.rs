@@ -115,10 +115,10 @@ fn versions_are_written_in_one_place() {
 
 #[test]
 fn every_dependency_is_used_and_explained() {
-    let page = super::source::read(&root().join("docs/dependencies.md"));
-    let explained: BTreeSet<&str> = page
-        .lines()
-        .filter_map(|line| line.strip_prefix("| `")?.split_once('`').map(|(name, _)| name))
+    let manifest = super::source::read(&root().join("Cargo.toml"));
+    let explained: BTreeSet<&str> = (manifest.lines().zip(manifest.lines().skip(1)))
+        .filter(|(before, _)| before.starts_with("# "))
+        .filter_map(|(_, line)| Some(line.split_once(" = ")?.0))
         .collect();
     let used: BTreeSet<String> =
         members().iter().flat_map(|member| dependencies(member)).map(|(_, name, _)| name).collect();
@@ -126,15 +126,11 @@ fn every_dependency_is_used_and_explained() {
     let listed = workspace_dependencies();
     for name in listed.keys().filter(|name| folder_of(name).is_none()) {
         if !explained.contains(name.as_str()) {
-            complaints.push(format!("{name}: has no line in docs/dependencies.md"));
+            complaints.push(format!("{name}: has no comment with its purpose in Cargo.toml"));
         }
         if !used.contains(name) {
             complaints.push(format!("{name}: no crate uses it"));
         }
-    }
-
-    for name in explained.iter().filter(|&&name| !listed.contains_key(name)) {
-        complaints.push(format!("{name}: explained in docs/dependencies.md, but not a dependency"));
     }
     none(&complaints);
 }
