@@ -3,6 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
+use std::path::Path;
+use std::process::Command;
 
 use super::source::{files, none, read, root};
 
@@ -14,11 +16,28 @@ const IMAGES: &str = "docs/images";
 
 #[test]
 fn every_link_resolves() {
-    let pages = pages();
+    check_links(&root(), &pages());
+}
+
+#[test]
+#[ignore = "campaign"]
+fn every_link_in_the_archive_of_a_release_resolves() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let script = r#""$0"/scripts/archive all.tar.gz "$0"/LICENSE && tar -xzf all.tar.gz"#;
+    let status = Command::new("sh").args(["-c", script]).arg(root()).current_dir(&folder).status();
+    assert!(status.expect("the shell runs").success());
+    let packed =
+        |path: String| Some((path.clone(), fs::read_to_string(folder.path().join(path)).ok()?));
+    let pages = BTreeMap::from_iter(pages().into_keys().filter_map(packed));
+    assert!(pages[START].contains("](first-steps.md)"), "links within the archive stay");
+    check_links(folder.path(), &pages);
+}
+
+fn check_links(folder: &Path, pages: &BTreeMap<String, String>) {
     let mut complaints = Vec::new();
-    for (path, text) in &pages {
+    for (path, text) in pages {
         for (target, anchor) in links(path, text) {
-            if !root().join(&target).exists() {
+            if !folder.join(&target).exists() {
                 complaints.push(format!("{path}: {target} does not exist"));
             } else if let Some(anchor) = anchor
                 .filter(|anchor| !pages.get(&target).is_some_and(|page| has_anchor(page, anchor)))
