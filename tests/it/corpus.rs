@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use crate::archive::{self, move_start};
 use crate::backup::{configs, json_of, reopened, shipped};
-use crate::booking::{prices, reservation_links};
+use crate::booking::{moving_in, prices, reservation_links};
 use crate::bundles::{self, Season};
 use crate::payments::{exchange, questions};
 use crate::tickets::scan::SOON;
@@ -119,6 +119,43 @@ async fn sell_with_every_feature(staff: &Client, buyer: &Client) -> (Vec<Value>,
     (vec![pass, old, new, early], paths)
 }
 
+/// The code that an imported ticket had in the old system.
+const OLD_CODE: &str = "old-Code-7";
+
+/// Imports an order of `event` for this address, and sells tickets with a booking fee to a guest
+/// with it. Both guests join the account, which has proved the address.
+/// Returns their orders, and the paths at which staff see the fee.
+async fn sell_to_guests(
+    cluster: &Cluster,
+    staff: &Client,
+    event: &str,
+    email: &str,
+) -> (Vec<Value>, Vec<String>) {
+    let list = format!("order,email,row,seat,price,code\nA1,{email},1,8,39,{OLD_CODE}\n");
+    let path = format!("/event/{event}/order/import?dry_run=false");
+    let _ = moving_in::send_list(staff, &path, &list).await.expect("a response").expect(200);
+    let imported = staff.get(&format!("/event/{event}/order?q=A1")).await.expect(200);
+    assert_eq!(imported["data"][0]["in_person"], "imported");
+
+    let more = json!({
+        "starts_at": format!("{}-07-01T19:30:00Z", year() + 70),
+        "tax_ppm": 70_000,
+        "booking_fee": {"fixed": 400, "tax_ppm": 190_000},
+    });
+    let with_fee = shop::put_on_sale(staff, &Terms { more, ..Terms::free(4).priced(4_400) }).await;
+    let guest = people::guest(&cluster.anonymous_client(1), email).await;
+    let order = exchange::buy(&guest, &with_fee, &json!({"seats": [0, 1]})).await;
+    let returned = json!({"tickets": [order["tickets"][0]]});
+    let _ = staff.post(&format!("/order/{}/refund", id(&order)), &returned).await.expect(201);
+    exchange::reaches(&guest, &order["id"], "/refunds/0/state", "done").await;
+    let report = format!("/event/{with_fee}/report");
+    assert_eq!(read(staff, &report).await["total"]["booking_fee"], 400);
+
+    let mut paths = Vec::from(paths_of(&with_fee));
+    paths.extend([report, format!("/event/{event}/report")]);
+    (vec![imported["data"][0].clone(), order], paths)
+}
+
 fn paths_of(event: &str) -> [String; 3] {
     ["", "/ticket", "/order"].map(|part| format!("/event/{event}{part}"))
 }
@@ -153,7 +190,20 @@ async fn freeze(corpus: &Path, parent: &Path) {
         shop::buy(&buyer, &event, 1).await,
         shop::buy(&buyer, &past, 0).await,
     ];
-    let (more_orders, mut of_staff) = sell_with_every_feature(&staff, &buyer).await;
+    let (mut more_orders, mut of_staff) = sell_with_every_feature(&staff, &buyer).await;
+    people::confirm(&cluster, &buyer, &ada.email).await;
+    let (of_guests, fee_paths) = sell_to_guests(&cluster, &staff, &event, &ada.email).await;
+    eventually("the guests' tickets in the account", TIMEOUT, async || {
+        let listed = Vec::from_iter(shop::tickets(&buyer).await.0.iter().map(id));
+        let last = |order: &Value| order["tickets"].as_array()?.last()?.as_str().map(String::from);
+        of_guests
+            .iter()
+            .all(|order| last(order).is_some_and(|one| listed.contains(&one)))
+            .then_some(())
+    })
+    .await;
+    more_orders.extend(of_guests);
+    of_staff.extend(fee_paths);
     move_start(&staff, &past, 2).await;
     archive::archive(&cluster, &past).await;
     json_of(&[
@@ -167,7 +217,7 @@ async fn freeze(corpus: &Path, parent: &Path) {
     // The backup made every group take a snapshot. The rest is only in the log, and in the rounds
     // of the backup.
     orders.push(shop::buy(&buyer, &event, 2).await);
-    let mut scans = Vec::new();
+    let mut scans = vec![json!({"code": OLD_CODE, "status": 200})];
     let ticket = |order: &Value| format!("/user/ticket/{}", text(&order["tickets"][0]));
     for (order, status, reason) in [(0, 200, None), (1, 409, Some("void")), (3, 200, None)] {
         scans.push(json!({
