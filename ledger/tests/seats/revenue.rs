@@ -81,21 +81,8 @@ struct Sale {
 
 #[test]
 fn the_default_policy_earns_more_than_a_fixed_price() {
-    let spread = [400, 850, POPULAR].into_iter().flat_map(|count| {
-        [
-            Arrival::Even,
-            Arrival::Late,
-            Arrival::BothEnds,
-            Arrival::WithPresale,
-            Arrival::AfterPostponement,
-        ]
-        .map(|arrival| (count, arrival))
-    });
-    let mut table = String::from(
-        "| visitors | they come | fixed at €40 | by scarcity | ratio |\n|---|---|---|---|---|\n",
-    );
     let mut missed = Vec::new();
-    for (count, arrival) in spread.chain([(4000, Arrival::Rush), (20_000, Arrival::Rush)]) {
+    let mut ratio = |count: usize, arrival: Arrival| {
         let crowds: Vec<_> = (0..SEEDS).map(|seed| visitors(count, arrival, seed)).collect();
         let fixed: u64 = crowds.iter().map(|crowd| fixed_revenue(crowd)).sum();
         let earned: u64 = std::thread::scope(|scope| {
@@ -115,11 +102,21 @@ fn the_default_policy_earns_more_than_a_fixed_price() {
         if ratio < ratio_min {
             missed.push((count, arrival.label()));
         }
-        let [count, fixed, earned] =
-            [count as u64, fixed / SEEDS / 100, earned / SEEDS / 100].map(grouped);
-        writeln!(table, "| {count} | {} | €{fixed} | €{earned} | {ratio:.2} |", arrival.label())
-            .unwrap();
+        ratio
+    };
+    let mut table = String::from("| they come | 400 visitors | 850 | 2,500 |\n|---|---|---|---|\n");
+    for arrival in [
+        Arrival::Even,
+        Arrival::Late,
+        Arrival::BothEnds,
+        Arrival::WithPresale,
+        Arrival::AfterPostponement,
+    ] {
+        let [few, some, many] = [400, 850, POPULAR].map(|count| ratio(count, arrival));
+        writeln!(table, "| {} | {few:.2} | {some:.2} | {many:.2} |", arrival.label()).unwrap();
     }
+    let [few, many] = [4000, 20_000].map(|count| ratio(count, Arrival::Rush));
+    writeln!(table, "\nA rush of 4,000 gives {few:.2}, and one of 20,000 {many:.2}.").unwrap();
 
     println!("{table}");
     assert!(missed.is_empty(), "{missed:?} earn too little");
@@ -176,14 +173,6 @@ fn revenue(policy: &str, arrival: Arrival, visitors: &[Visitor]) -> u64 {
     }
     sale.wait_until(sale.second + CHECKOUT_S);
     sale.event().revenue().try_into().unwrap()
-}
-
-/// For numbers below a million.
-fn grouped(number: u64) -> String {
-    match number / 1000 {
-        0 => number.to_string(),
-        thousands => format!("{thousands},{:03}", number % 1000),
-    }
 }
 
 fn time(second: u64) -> Timestamp {
