@@ -64,11 +64,6 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
     assert!(
         bob.post(&format!("{offered}/transfer"), &json!({"to": person.email})).await.status < 300
     );
-    shop::eventually("the refund in the export", TIMEOUT, async || {
-        let orders = ada.get("/user/order").await.expect(200);
-        (orders["data"][0]["state"] == "refunded").then_some(())
-    })
-    .await;
     let export = ada.get("/user/export").await.expect(200);
     assert_eq!(
         (&export["user"]["email"], &export["refunds"][0]["reason"]),

@@ -107,6 +107,10 @@ async fn an_account_does_what_its_guests_could() {
     wait_for_tickets(&kay, 7).await;
 
     // Reading ends nothing. Pages continue from one shard's guests to the other's.
+    eventually("the guests' orders in the account", TIMEOUT, async || {
+        (kay.get("/user/order").await.body["data"].as_array()?.len() == 7).then_some(())
+    })
+    .await;
     let page = kay.get("/user/order?limit=4").await.expect(200);
     let next = format!("/user/order?cursor={}", page["next_cursor"].as_str().expect("a cursor"));
     assert_eq!(kay.get(&next).await.expect(200)["data"].as_array().map(Vec::len), Some(3));

@@ -94,11 +94,7 @@ async fn a_buyer_has_one_order_and_gives_one_date_to_a_friend() {
     }
     assert_eq!(pdf_pages(&ada, &order).await, 2);
 
-    let export = eventually("the deliveries", TIMEOUT, async || {
-        let export = ada.get("/user/export").await.expect(200);
-        export["tickets"].as_array()?.iter().all(|one| one["pending"] == false).then_some(export)
-    })
-    .await;
+    let export = ada.get("/user/export").await.expect(200);
     let listed = ada.get("/user/order").await.expect(200);
     let lists = [&listed["data"], &export["orders"], &export["tickets"]];
     assert_eq!(lists.map(|list| list.as_array().map_or(0, Vec::len)), [1, 1, 4]);

@@ -12,6 +12,7 @@ use boxoffice_ledger::command::AccountCommand;
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::model::questions::{AnswerSet, Occasion};
 use boxoffice_macros::async_trait;
+use futures::future::try_join_all;
 
 use crate::mail::Compose;
 use crate::service::Service;
@@ -39,6 +40,9 @@ impl PersonalData for Service {
 
     async fn export(&self, cx: Context, caller: Caller) -> BackendResult<Read<Export>> {
         let user = caller.user;
+        // The account's copies of its orders lag behind the event groups.
+        let deliveries = |group| self.ask(linearizable(cx), group).await_deliveries();
+        try_join_all(self.counts.event_groups().map(deliveries)).await?;
         let Read { value: tickets, revision, age_ms } =
             Tickets::tickets(self, cx, caller, TicketFilter::default(), ALL, None).await?;
         if !tickets.complete {
