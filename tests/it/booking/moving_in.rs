@@ -5,6 +5,7 @@ use std::fmt::Write;
 
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people::{self, new_email};
@@ -237,6 +238,7 @@ async fn a_killed_leader_loses_and_doubles_nothing() {
 #[tokio::test]
 #[ignore = "long campaign"]
 async fn a_large_file_and_an_old_code_reach_the_shard_of_their_event() {
+    let _permit = permit(Load::Heavy);
     let groups = GroupCounts { events: 2, users: 1 };
     let cluster = Cluster::start(Options { groups, shards: 3, ..Options::default() })
         .expect("the cluster starts");
