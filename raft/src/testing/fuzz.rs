@@ -227,7 +227,9 @@ fn asked() -> proto::Request {
 
 fn snapshot_seed(membership: proto::Membership, last: proto::LogId) -> Vec<u8> {
     let disk = crate::disk::RealDisk;
-    let dir = std::env::temp_dir().join(format!("boxoffice-fuzz-{}", std::process::id()));
+    // Tests of one process call this at the same time.
+    let name = format!("boxoffice-fuzz-{}-{:?}", std::process::id(), std::thread::current().id());
+    let dir = std::env::temp_dir().join(name);
     let written = write_snapshot(&disk, &dir, membership, last)
         .expect("the folder of temporary files can be written");
     let _ = std::fs::remove_dir_all(&dir);
