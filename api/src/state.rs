@@ -37,6 +37,7 @@ const REQUEST_ID_BYTES_MAX: usize = 64;
 /// The state of the router, which handlers extract as `State<App>`.
 pub type App = Arc<AppState>;
 
+#[boxoffice_macros::send_sync]
 pub struct AppState {
     pub backend: Arc<dyn Backend>,
     pub config: ApiConfig,

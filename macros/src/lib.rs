@@ -1,15 +1,11 @@
-//! `#[async_trait]`, in a form that compiles quickly.
-//!
-//! The crate `async-trait` gives each method lifetime bounds. With those, rustc proves `Send` and
-//! `Sync` for the implementing type again in every method (rust-lang/rust#157595), which more than
-//! doubles the time to check `node`. Use that crate again once rustc has a fix.
+//! Two attributes that save rustc from proving again and again that a future is `Send`.
 
 use proc_macro::TokenStream;
 use quote::{ToTokens, quote};
 use syn::visit_mut::{self, VisitMut};
 use syn::{
-    Block, FnArg, ImplItem, Item, Lifetime, Pat, ReceiverKind, ReturnType, Signature, TraitItem,
-    TypeReference, parse_macro_input, parse_quote,
+    Block, FnArg, ImplItem, Item, ItemStruct, Lifetime, Pat, ReceiverKind, ReturnType, Signature,
+    TraitItem, TypeReference, parse_macro_input, parse_quote,
 };
 
 /// Lets a `dyn` trait have `async` methods. Put it on the trait and on each implementation.
@@ -21,6 +17,10 @@ use syn::{
 /// ```
 ///
 /// The future owns all named arguments. Methods cannot have type parameters.
+///
+/// The crate `async-trait` gives each method lifetime bounds. With those, rustc proves `Send` and
+/// `Sync` for the implementing type again in every method (rust-lang/rust#157595), which more than
+/// doubles the time to check `node`. Use that crate again once rustc has a fix.
 #[proc_macro_attribute]
 pub fn async_trait(_arguments: TokenStream, item: TokenStream) -> TokenStream {
     let mut item = parse_macro_input!(item as Item);
@@ -42,6 +42,33 @@ pub fn async_trait(_arguments: TokenStream, item: TokenStream) -> TokenStream {
         _ => return quote!(compile_error!("expected a trait or its implementation");).into(),
     }
     item.into_token_stream().into()
+}
+
+/// Declares that a large struct is `Send` and `Sync`, so that a debug build does not go through its
+/// fields for every future that borrows it. That would take a third of the time to compile `node`.
+///
+/// Clippy and optimised builds have no such declaration, and fail if it would be false.
+#[proc_macro_attribute]
+pub fn send_sync(_arguments: TokenStream, item: TokenStream) -> TokenStream {
+    let item = parse_macro_input!(item as ItemStruct);
+    let name = &item.ident;
+    quote! {
+        #item
+
+        #[cfg(all(debug_assertions, not(clippy)))]
+        #[allow(unsafe_code)]
+        const _: () = {
+            // SAFETY: the other builds prove both for the same fields.
+            unsafe impl Send for #name {}
+            unsafe impl Sync for #name {}
+        };
+
+        const _: () = {
+            const fn is_send_and_sync<T: Send + Sync>() {}
+            is_send_and_sync::<#name>();
+        };
+    }
+    .into()
 }
 
 /// Rewrites a method if it is `async`.

@@ -41,6 +41,7 @@ use base::items::Items;
 use base::links::LinkQueue;
 
 /// Everything that a request may need.
+#[boxoffice_macros::send_sync]
 pub struct Service {
     /// For work that outlives its request.
     pub this: Weak<Self>,

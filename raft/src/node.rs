@@ -73,6 +73,7 @@ pub struct RaftNode {
     runtime: Mutex<Option<Runtime>>,
 }
 
+#[boxoffice_macros::send_sync]
 struct Inner {
     node: NodeId,
     groups: BTreeMap<GroupId, Arc<GroupCore>>,

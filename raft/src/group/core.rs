@@ -52,6 +52,7 @@ pub struct Leadership {
 }
 
 /// One group on this node. It outlives its openraft core, which may be reopened.
+#[boxoffice_macros::send_sync]
 pub struct GroupCore {
     pub id: GroupId,
     pub node: NodeId,
