@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 // Cargo warns of a dependency that no code names. See `Cargo.toml`.
-use regex_automata as _;
+use memchr as _;
 
 fn main() {
     println!("cargo::rerun-if-env-changed=BOXOFFICE_COMMIT");

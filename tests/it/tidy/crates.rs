@@ -140,7 +140,7 @@ fn a_crate_lists_only_what_its_code_names() {
     // Used only by generated code or for feature selection, or listed to pin a version. No source
     // line names them.
     let silent = ["tonic-prost", "prost", "idna_adapter"];
-    let for_features = ["aho-corasick", "memchr", "num-traits", "regex", "regex-automata", "sha1"];
+    let for_features = ["memchr", "num-traits", "regex", "regex-automata", "sha1"];
     let mut complaints = Vec::new();
     for member in members() {
         let text: String =
