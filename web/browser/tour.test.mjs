@@ -86,7 +86,11 @@ tour(
       async () => !(result = await check(page)).includes("is incomplete"),
     );
     assert.match(result, /^All good[^]*twice in \d\d+ purchases/);
-    await page.locator("#inbox summary", { hasText: "Your ticket" }).first().click();
+    // New e-mails can replace the list between the press and the release of a click.
+    await eventually("an open e-mail", async () => {
+      await page.locator("#inbox summary", { hasText: "Your ticket" }).first().click();
+      return page.locator("#inbox [open]").count();
+    });
     await page.locator("#inbox [open]").getByText("Raft Hall, Berlin").waitFor();
     await assertAccessible(page);
   },

@@ -23,8 +23,13 @@ export function Inbox() {
     ${mails.map((mail) => {
       const { to, subject, text } = parse(mail.source);
       const parts = text.split(/(https?:\/\/\S+)/).map((part, at) => at % 2 ? html`<a class="link" href=${part} target="_blank">${part}</a>` : part);
-      return html`<details key=${mail.id}>
-        <summary onClick=${() => setOpen(open?.id === mail.id ? null : mail)}><b>${subject}</b> <span class="soft">${to}</span></summary>
+      const isOpen = open?.id === mail.id;
+      const toggle = (/** @type {Event} */ click) => {
+        click.preventDefault();
+        setOpen(isOpen ? null : mail);
+      };
+      return html`<details key=${mail.id} open=${isOpen}>
+        <summary onClick=${toggle}><b>${subject}</b> <span class="soft">${to}</span></summary>
         <p>${parts}</p>
       </details>`;
     })}
