@@ -88,6 +88,7 @@ pub async fn ping(service: Arc<Service>) {
             service.cluster_id().is_some()
                 && !standby.is_on()
                 && service.ready().is_ok()
+                && service.has_watched_outcomes()
                 && !service.problem_views().iter().any(stops_ping)
         };
         let is_due = now < pinged_at || now >= pinged_at.plus(PING_EVERY);

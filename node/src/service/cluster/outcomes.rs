@@ -69,6 +69,11 @@ impl Service {
         }
     }
 
+    /// Until this is true, a crash loop or the panic of the last run is not among the problems.
+    pub(super) fn has_watched_outcomes(&self) -> bool {
+        self.cluster.outcomes.seen.lock().at.is_some()
+    }
+
     /// As of the last call of [`Self::watch_outcomes`].
     pub(super) fn outcome_problems(&self) -> Vec<Problem> {
         self.cluster.outcomes.seen.lock().problems.clone()
