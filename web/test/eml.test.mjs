@@ -15,12 +15,12 @@ test("the tour's inbox reads each encoding of a subject and a text", () => {
       "Subject: Tickets =?utf-8?b?ZsO8?=",
       " =?utf-8?b?cg==?= Faust",
       "",
-      "--x1",
+      "--x_1-",
       "Content-Type: text/plain; charset=utf-8",
       `Content-Transfer-Encoding: ${encoding}`,
       "",
       body,
-      "--x1--",
+      "--x_1---",
     ];
     assert.deepEqual(parse(lines.join("\r\n")), {
       to: "ada@example.com",

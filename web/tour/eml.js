@@ -10,7 +10,7 @@ export function parse(source) {
     (new RegExp(`^${name}: (.*)`, "m").exec(head)?.[1] ?? "")
       .replace(/\?=\s+=\?/g, "?==?")
       .replace(/=\?utf-8\?b\?(.*?)\?=/gi, (_, word) => utf8(atob(word)));
-  const part = /\n--(\w+)\r\nContent-Type: text\/plain.*\r\n.*: (\S+)\r\n\r\n([^]*?)(?:\r\n--\1|$)/;
+  const part = /\n--(\S+)\r\nContent-Type: text\/plain.*\r\n.*: (\S+)\r\n\r\n([^]*?)(?:\r\n--\1|$)/;
   let [, , encoding, text = ""] = part.exec(source) ?? [];
   if (encoding === "base64") text = utf8(atob(text.replace(/\s/g, "").match(/(.{4})*/)?.[0] ?? ""));
   if (encoding === "quoted-printable")
