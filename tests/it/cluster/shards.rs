@@ -3,6 +3,7 @@
 
 use std::time::Instant;
 
+use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::TicketId;
 use boxoffice_ledger::model::orders::order_of;
@@ -303,4 +304,33 @@ async fn the_users_of_a_shard_without_a_quorum_book_in_the_other() {
         shop::post_until_definite(&ada, &[cluster.url(6)], &format!("/event/{even}/hold"), &body)
             .await
             .expect(201);
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn an_export_does_not_wait_for_the_accounts_of_a_shard_that_is_down() {
+    // The second user group is on the catalog's node.
+    let groups = GroupCounts { events: 1, users: 2 };
+    let cluster = Cluster::start(Options { groups, ..Options::with_catalog_apart() })
+        .expect("the cluster starts");
+    let admin = cluster.client(CATALOG, Role::Admin);
+    let event = shop::put_on_sale(&admin, &Terms::free(5).priced(2500)).await;
+    let mut buyers = Vec::new();
+    for (seat, group) in [(0, 2), (1, 3)] {
+        let new_fan = async || {
+            Some(fan(&cluster, CATALOG).await).filter(|(_, id)| cluster.group_of_user(id) == group)
+        };
+        let (buyer, _) = eventually("an account in the group", TIMEOUT, new_fan).await;
+        let order = shop::buy(&buyer, &event, seat).await;
+        shop::await_capture(&buyer, &order).await;
+        buyers.push((buyer, shop::id(&order)));
+    }
+
+    cluster.kill(USERS);
+    for (_, order) in &buyers {
+        let _ = admin.post(&format!("/order/{order}/refund"), &json!({})).await.expect(201);
+    }
+    let (ada, order) = &buyers[1];
+    let export = ada.try_get("/user/export").await.expect("a response").expect(200);
+    assert_eq!(export["refunds"][0]["order"], json!(order), "{export}");
 }

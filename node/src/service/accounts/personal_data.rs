@@ -9,6 +9,7 @@ use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::model::questions::{AnswerSet, Occasion};
 use boxoffice_macros::async_trait;
@@ -40,9 +41,10 @@ impl PersonalData for Service {
 
     async fn export(&self, cx: Context, caller: Caller) -> BackendResult<Read<Export>> {
         let user = caller.user;
-        // The account's copies of its orders lag behind the event groups.
-        let deliveries = |group| self.ask(linearizable(cx), group).await_deliveries();
-        try_join_all(self.counts.event_groups().map(deliveries)).await?;
+        let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
+        let guests = self.guests_of(cx, &account).await?;
+        self.await_records_of(cx, guests.iter().map(|guest| guest.id).chain([user]).collect())
+            .await?;
         let Read { value: tickets, revision, age_ms } =
             Tickets::tickets(self, cx, caller, TicketFilter::default(), ALL, None).await?;
         if !tickets.complete {
@@ -51,15 +53,9 @@ impl PersonalData for Service {
 
         // That has brought the account's group and all event groups up to date.
         let cx = Context { freshness: Freshness::Local, ..cx };
-        let (account, audit) = {
-            let accounts = self.account_ledger(self.user_group(user))?.read();
-            (
-                accounts.user(user).cloned().ok_or(Failure::NotFound("user"))?,
-                audit_of(&accounts, user),
-            )
-        };
+        let audit = audit_of(&self.account_ledger(self.user_group(user))?.read(), user);
         let orders = Tickets::orders(self, linearizable(cx), caller, ALL, None).await?.value.items;
-        let guests = self.guests_of(cx, &account).await?.into_iter().map(|guest| ExportedGuest {
+        let guests = guests.into_iter().map(|guest| ExportedGuest {
             id: Text(guest.id),
             email: guest.email.to_string(),
             name: guest.name,
@@ -131,6 +127,20 @@ impl PersonalData for Service {
 }
 
 impl Service {
+    /// Waits for these users' copies of their orders, which lag behind the event groups. Below
+    /// feature level 3, a node may only be able to wait for those of all users.
+    async fn await_records_of(&self, cx: Context, users: Vec<UserId>) -> BackendResult<()> {
+        let deliveries = self.counts.event_groups().map(async |group| {
+            let ask = self.ask(linearizable(cx), group);
+            if self.cluster_level() >= FeatureLevel::THIRD {
+                ask.await_deliveries_to(users.clone()).await
+            } else {
+                ask.await_deliveries().await
+            }
+        });
+        try_join_all(deliveries).await.map(drop)
+    }
+
     /// All stored answers of an account and its guests, also those for transferred tickets and
     /// unpaid holds.
     async fn answer_sets_of(

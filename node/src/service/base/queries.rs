@@ -262,6 +262,8 @@ queries! {
     59 fn recall(event: EventId) -> Read<()>;
     /// Waits until everything that is in the outbox now has been delivered.
     60 fn await_deliveries() -> Read<()>;
+    /// The same, only for the slots of these users. It needs feature level 3.
+    231 fn await_deliveries_to(users: Vec<UserId>) -> Read<()>;
     /// Runs the next step of an attempt, if it is open.
     61 fn reconcile(event: EventId, order: OrderId, attempt: AttemptId) -> Read<StepOutcome>;
     /// Runs a step of every open attempt, if there is a provider. Returns their number.

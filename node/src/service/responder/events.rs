@@ -1,5 +1,6 @@
 //! The responses to the queries for event groups.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -18,6 +19,7 @@ use boxoffice_ledger::model::orders::{
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::queue::pack;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
+use boxoffice_ledger::outbox::target_of;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::{
     Counts, EventSale, ListedFile, QueueState, Reservation, SeatLedger, Stub,
@@ -514,8 +516,19 @@ impl Local<'_> {
     }
 
     pub async fn await_deliveries(self) -> BackendResult<Read<()>> {
-        let Read { value: sent, revision, age_ms } =
+        self.await_targets(|_| true).await
+    }
+
+    pub async fn await_deliveries_to(self, users: Vec<UserId>) -> BackendResult<Read<()>> {
+        let targets: BTreeSet<u32> = users.into_iter().map(target_of).collect();
+        self.await_targets(|target| targets.contains(&target)).await
+    }
+
+    /// Waits until these targets have acknowledged what is in the outbox for them now.
+    async fn await_targets(self, is_awaited: impl Fn(u32) -> bool) -> BackendResult<Read<()>> {
+        let Read { value: mut sent, revision, age_ms } =
             self.seats(|ledger| ledger.outbox().cursors().collect::<Vec<_>>()).await?;
+        sent.retain(|cursor| is_awaited(cursor.target));
         let are_there = |ledger: &SeatLedger| {
             sent.iter().all(|cursor| ledger.outbox().acknowledged(cursor.target) >= cursor.last)
         };
