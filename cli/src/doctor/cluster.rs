@@ -23,6 +23,8 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// The 99th percentile of the time to sync the log, in seconds.
 const SYNC_WARN_S: f64 = 0.02;
 const SYNC_FAIL_S: f64 = 0.2;
+/// With fewer syncs the median is judged, because a few slow ones would decide the p99.
+const SYNCS_FOR_P99: f64 = 1000.0;
 /// The largest offset of a node's clock from the cluster's time, in seconds.
 const SKEW_WARN_S: f64 = 0.5;
 const SKEW_FAIL_S: f64 = 10.0;
@@ -177,10 +179,12 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
             "upgrade it, or run `boxoffice cluster replace`",
         ));
     }
-    if let Some(slow) = percentile(&sample.steps("log_fsync_seconds"), 0.99) {
+    let syncs = sample.steps("log_fsync_seconds");
+    let rank = if syncs.last().is_some_and(|(_, all)| *all >= SYNCS_FOR_P99) { 99.0 } else { 50.0 };
+    if let Some(slow) = percentile(&syncs, rank / 100.0) {
         let detail = match slow.is_finite() {
-            true => format!("p99 within {:.0} ms", slow * 1000.0),
-            false => "p99 above the measured range".to_owned(),
+            true => format!("p{rank} within {:.0} ms", slow * 1000.0),
+            false => format!("p{rank} above the measured range"),
         };
         let verdict = Verdict::above(slow, SYNC_WARN_S, SYNC_FAIL_S);
         findings.push(Finding::new(
@@ -443,8 +447,8 @@ mod tests {
     #[test]
     fn metrics_of_a_node_become_findings() {
         let metrics = "boxoffice_log_fsync_seconds_bucket{le=\"0.01\"} 10\n\
-                       boxoffice_log_fsync_seconds_bucket{le=\"0.05\"} 100\n\
-                       boxoffice_log_fsync_seconds_bucket{le=\"+Inf\"} 100\n\
+                       boxoffice_log_fsync_seconds_bucket{le=\"0.05\"} 1000\n\
+                       boxoffice_log_fsync_seconds_bucket{le=\"+Inf\"} 1000\n\
                        boxoffice_search_lag_seconds 45\n\
                        boxoffice_setting_mismatches{setting=\"tickets\"} 2\n\
                        boxoffice_setting_mismatches{setting=\"groups\"} 0\n";
@@ -461,6 +465,22 @@ mod tests {
         assert!(
             found.iter().all(|found| (found.verdict == Verdict::Ok) == found.advice.is_empty())
         );
+    }
+
+    #[test]
+    fn a_few_slow_syncs_of_a_new_node_are_no_slow_disk() {
+        for (fast, all, expected) in [
+            (38, 40, "ok log sync p50 within 10 ms"),
+            (2, 40, "fail log sync p50 within 250 ms"),
+            (950, 1000, "fail log sync p99 within 250 ms"),
+        ] {
+            let metrics = format!(
+                "boxoffice_log_fsync_seconds_bucket{{le=\"0.01\"}} {fast}\n\
+                 boxoffice_log_fsync_seconds_bucket{{le=\"0.25\"}} {all}\n"
+            );
+            let found = words(&check_node("n1", &node_responses(None, json!({}), &metrics)));
+            assert_eq!(found[1], expected);
+        }
     }
 
     #[test]
