@@ -104,12 +104,14 @@ impl Policy {
     fn exceeded(&self, wait: Duration) -> HttpProblem {
         let Self { name, count, seconds } = self;
         let policy = format!("\"{name}\";q={count};w={seconds}");
-        let state = format!("\"{name}\";r=0;t={}", wait.as_secs().max(1));
+        let wait_ms = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX).max(1);
+        let wait_s = wait_ms.div_ceil(1000);
+        let state = format!("\"{name}\";r=0;t={wait_s}");
         let mut problem = HttpProblem::new(
             Code::RateLimited,
-            format!("Too many requests (rate limit {name}). Retry in {} s.", wait.as_secs().max(1)),
+            format!("Too many requests (rate limit {name}). Retry in {wait_s} s."),
         )
-        .after_ms(u64::try_from(wait.as_millis()).unwrap_or(u64::MAX));
+        .after_ms(wait_ms);
         for (header, value) in [("ratelimit-policy", policy), ("ratelimit", state)] {
             if let Ok(value) = HeaderValue::try_from(value) {
                 problem = problem.header(HeaderName::from_static(header), value);
@@ -412,5 +414,17 @@ mod tests {
         let home: IpAddr = "192.0.2.1".parse().unwrap();
         assert_eq!((0..9).filter(|_| limits.login_account("ada@b", None, home).is_ok()).count(), 2);
         limits.login_account("ada@b", Some(UserId(7)), home).unwrap();
+    }
+
+    #[test]
+    fn a_refusal_rounds_every_wait_up() {
+        let policy = Policy { name: "mail", count: 3, seconds: 60 };
+        for (ms, seconds) in [(0, 1), (10_000, 10), (10_001, 11)] {
+            let problem = policy.exceeded(Duration::from_millis(ms));
+            let (_, state) = problem.more.headers.iter().find(|(n, _)| n == "ratelimit").unwrap();
+            assert_eq!(*state, format!("\"mail\";r=0;t={seconds}"));
+            assert_eq!(problem.more.retry_after_ms.unwrap().div_ceil(1000), seconds);
+            assert!(problem.detail.ends_with(&format!("Retry in {seconds} s.")));
+        }
     }
 }

@@ -38,9 +38,9 @@ pub fn routes(routes: &mut Routes) {
         .get("/user/export", GUEST, NO_SCOPE, export)
         .summary("exportUser", "Export the caller's data")
         .description(
-            "Everything in one response, without pages. It gets 503 while a part of the cluster \
-             that may have some of the data is down. An account can request only a few exports in \
-             a row.",
+            "Everything in one response, without pages. It gets 503 while any shard is down, \
+             since each may have some of the data. An account can request only a few exports in a \
+             row.",
         )
         .response(200, "The data.")
         .read()
