@@ -284,6 +284,12 @@ impl Fake {
         Ok(Read { value, revision: self.revision(), age_ms: 12 })
     }
 
+    /// A seat map and its revision, with no entry applied between the two, as a node reads them.
+    fn read_map(&self, cx: Context, event: EventId) -> BackendResult<Read<SeatMap>> {
+        let _turn = self.applying.lock();
+        self.read(cx, self.map(event))
+    }
+
     fn written<T>(&self, value: T) -> BackendResult<Written<T>> {
         self.inner.lock().index += 1;
         Ok(Written { value, revision: self.revision(), replayed: false })

@@ -44,7 +44,7 @@ impl Catalog for Fake {
     async fn seat_map(&self, cx: Context, event: EventId) -> BackendResult<Read<SeatMap>> {
         self.enter("seat_map")?;
         self.known(event)?;
-        self.read(cx, self.map(event))
+        self.read_map(cx, event)
     }
 
     async fn layout(&self, _: Context, hash: PlanHash) -> BackendResult<Arc<PlanIndex>> {

@@ -49,7 +49,7 @@ impl Reads for Fake {
     ) -> BackendResult<Read<SeatMap>> {
         self.enter("seat_map_as_of")?;
         self.known(event)?;
-        Ok(Read { revision, ..self.read(cx, self.map(event))? })
+        Ok(Read { revision, ..self.read_map(cx, event)? })
     }
 
     async fn newer_seat_map(
@@ -58,7 +58,7 @@ impl Reads for Fake {
         event: EventId,
         after: u64,
     ) -> BackendResult<Option<Read<SeatMap>>> {
-        Ok(Some(self.read(cx, self.map(event))?).filter(|map| map.revision.index > after))
+        Ok(Some(self.read_map(cx, event)?).filter(|map| map.revision.index > after))
     }
 
     async fn availability(
