@@ -37,9 +37,3 @@ release_tier() {
   phase tests/deploy/kubernetes target/debug/boxoffice
   phase scripts/ten-years-ahead
 }
-
-phase() {
-  local since=$SECONDS && echo "+ $*"
-  "$@"
-  printf '%6d %s\n' $((SECONDS - since)) "$*" >>target/phase-times
-}

@@ -266,7 +266,8 @@ static TABLE: &[Entry] = &[
          you repeat it."),
     entry(Code::NoQuorum, "no_quorum", 503, "No quorum", true,
         "The node cannot reach a majority of the cluster, or of a shard that the request needs. \
-         Events and search still work. Try again after the time in Retry-After, or at another node."),
+         Events and search still work. Try again after the time in Retry-After, or at another \
+         node."),
     entry(Code::Overloaded, "overloaded", 503, "Overloaded", true,
         "Try again after the time in Retry-After, or at another node."),
     entry(Code::NotReady, "not_ready", 503, "Node not ready", true,
