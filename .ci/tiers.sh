@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # What each tier of .ci/run checks.
 
-# The areas with most light campaigns. They run in the second tier, so that the first ends within 30 minutes.
-large_areas=(accounts:: backup:: cluster:: http:: payments:: queue::)
+# The light campaigns of the first tier. The second runs the others, so that the first ends within 30 minutes.
+first_areas=(browser:: corpus:: houses:: jepsen:: simulate::)
 
 # Everything here uses the build of the README's commands.
 light_tier() {
@@ -13,12 +13,12 @@ light_tier() {
   phase build default test --workspace --no-run
   phase sh -c "$(grep -m1 -x 'cargo test --workspace' README.md || echo false)" # What a reader runs.
   phase .ci/budgets
-  phase scripts/campaigns --tier light "${large_areas[@]/#/--skip=}"
+  phase scripts/campaigns --tier light "${first_areas[@]}"
 }
 
 long_tier() {
   phase build default test --workspace --no-run
-  phase scripts/campaigns --tier light "${large_areas[@]}"
+  phase scripts/campaigns --tier light "${first_areas[@]/#/--skip=}"
   phase build campaign build --workspace --features campaign --config .cargo/campaigns.toml --bin boxoffice --test it --test nodes
   phase .ci/check-rest
   phase scripts/previous-release
