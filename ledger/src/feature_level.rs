@@ -7,10 +7,10 @@
 //!   or of an old one with a new field set. Until the catalog has reached it, nodes refuse the
 //!   command, so that no build meets one that it cannot decode.
 //! - **Which rules apply.** A changed rule keeps its old behaviour below the new level, in
-//!   the ledger's modules `first_level` and `second_level`. The same holds for new replies, new
-//!   records and new fields of records, unless only a new command leads to them.
+//!   the ledger's modules `first_level`, `second_level` and `third_level`. The same holds for new
+//!   replies, new records and new fields of records, unless only a new command leads to them.
 //!
-//! Every level in [`HISTORY`] is released and frozen, so such a change adds a line to it.
+//! Levels 1 to 3 are released and frozen, so such a change belongs to level 4.
 //!
 //! Level 2 adds presales, exchanges, changes of seats, PayPal, prices by scarcity and tiers with
 //! names and times. It corrects what refunds pay and void, and which tickets use up a tier.
@@ -37,7 +37,7 @@ pub struct FeatureLevel(#[n(0)] pub u32);
 
 /// The first version that supports each level, starting with level 1. Adding a line creates a new
 /// level.
-pub const HISTORY: &[&str] = &["0.1.0", "0.2.0-rc.1", "0.2.0"];
+pub const HISTORY: &[&str] = &["0.1.0", "0.2.0-rc.1", "0.2.0", "0.3.0"];
 
 /// Digest tag, unique within each machine.
 const TAG: u32 = 14;
@@ -51,6 +51,9 @@ impl FeatureLevel {
 
     /// The level of booking fees, imported orders, and guests who join accounts.
     pub const THIRD: Self = Self(3);
+
+    /// The level of version 0.3.0.
+    pub const FOURTH: Self = Self(4);
 
     /// The oldest level at which this build sells, and that the builds of its peers must support.
     /// It reads and replays the data of all levels.

@@ -27,8 +27,11 @@ use crate::script::Script;
 use crate::terms;
 
 /// The terms that let a case begin at an older feature level. Only the table of that name has them.
-const OLDER_LEVELS: [(&str, FeatureLevel); 2] =
-    [("first_level", FeatureLevel::FIRST), ("second_level", FeatureLevel::SECOND)];
+const OLDER_LEVELS: [(&str, FeatureLevel); 3] = [
+    ("first_level", FeatureLevel::FIRST),
+    ("second_level", FeatureLevel::SECOND),
+    ("third_level", FeatureLevel::THIRD),
+];
 
 pub fn begin(plan: &str, words: &str) -> Dates {
     let level_of = |word: &str| OLDER_LEVELS.into_iter().find(|(name, _)| *name == word);

@@ -173,8 +173,8 @@ fn libraries_stay_in_their_crates() {
 fn only_the_modules_of_old_rules_compare_feature_levels() {
     let compares =
         |line: &str| ["< FeatureLevel::", ">= FeatureLevel::"].iter().any(|one| line.contains(one));
-    let has_old_rules =
-        |path: &str| ["/first_level.rs", "/second_level.rs"].iter().any(|end| path.ends_with(end));
+    let old_rules = ["/first_level.rs", "/second_level.rs", "/third_level.rs"];
+    let has_old_rules = |path: &str| old_rules.iter().any(|end| path.ends_with(end));
     let complaints: Vec<_> = rust_files()
         .iter()
         .filter(|(path, _)| path.starts_with("ledger/src") && !has_old_rules(path))
