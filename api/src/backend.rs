@@ -13,6 +13,7 @@ mod bundles;
 mod catalog;
 mod changes;
 mod cluster;
+mod mail;
 mod media;
 mod payments;
 mod queue;
@@ -48,6 +49,7 @@ pub use cluster::inspection::*;
 pub use cluster::members::*;
 pub use cluster::metrics::*;
 pub use cluster::status::*;
+pub use mail::*;
 pub use media::*;
 pub use payments::house_export::*;
 pub use payments::orders::*;
@@ -99,6 +101,7 @@ pub trait Backend:
     + Reads
     + Search
     + Imports
+    + Emails
     + MediaLibrary
     + Branding
     + ChangeFeed

@@ -10,6 +10,7 @@ mod bundles;
 pub mod catalog;
 mod changes;
 mod cluster;
+mod mail;
 pub mod media;
 mod payments;
 pub mod queue;
@@ -151,6 +152,7 @@ fn collect() -> Routes {
         &[accounts::guests::routes],
     );
     routes.tag("Sessions", "Log-in, refresh and log-out.", &[accounts::sessions::routes]);
+    routes.tag("E-mails", "E-mails that were given up, and their repeat.", &[mail::routes]);
     routes.tag(
         "Changes",
         "The change feed, and webhooks.",

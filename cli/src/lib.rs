@@ -16,6 +16,7 @@ mod dev;
 mod doctor;
 mod export;
 pub mod launcher;
+mod mail;
 mod orders;
 mod queue;
 mod serve;
@@ -108,6 +109,9 @@ enum Command {
     /// Inspect and repair the archive of past events.
     #[command(subcommand)]
     Archive(archive::ArchiveCommand),
+    /// Count and repeat the e-mails that were given up.
+    #[command(subcommand)]
+    Email(mail::EmailCommand),
     /// Manage events.
     #[command(subcommand)]
     Event(catalog::event::EventCommand),
@@ -182,6 +186,7 @@ pub fn main() -> ExitCode {
         Command::Backup(command) => backup::run(command),
         Command::Convert(command) => convert::run(command),
         Command::Archive(command) => archive::run(command),
+        Command::Email(command) => mail::run(command),
         Command::Event(command) => catalog::event::run(command),
         Command::Venue(command) => catalog::venue::run(command),
         Command::User(command) => accounts::user::run(command),

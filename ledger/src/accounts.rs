@@ -10,6 +10,7 @@ mod emails;
 mod erasure;
 mod first_level;
 mod forgetting;
+mod given_up;
 mod guests;
 mod holdings;
 mod joining;
@@ -58,6 +59,7 @@ pub use cluster::ClusterIdentity;
 pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
 pub use erasure::Erasure;
 pub use forgetting::{Idle, REVIEWS_MAX};
+pub use given_up::{GIVEN_UP_KEPT_FOR, GivenUp, GivenUpNotices};
 pub use guests::GUEST_LINK_TTL;
 use holdings::Holdings;
 pub use joining::Joined;
@@ -86,6 +88,8 @@ const NOTICES: u8 = 25;
 const NOTICE: u8 = 26;
 const TILL_NAME: u8 = 27;
 const ANSWERS: u8 = 28;
+const UNCONFIRMED: u8 = 40;
+const GIVEN_UP: u8 = 41;
 const CLOCK: u32 = 15;
 
 /// The account that has, had or is about to get an e-mail address, unless the account still has its
@@ -139,6 +143,7 @@ pub struct AccountLedger {
     guesses: GuessLog,
     /// Pending e-mails.
     notices: Notices,
+    given_up: GivenUpNotices,
     requests: Requests,
     /// Covers accounts, erased ids, pointers, the cluster's identity, purchases and answers. The
     /// other fields have their own digests.
@@ -311,8 +316,12 @@ impl AccountLedger {
     }
 
     /// Audits the commands that do not name their sender, because customers send them too.
-    fn audit_staff(&mut self, asked: &Audited<AccountCommand>) {
+    fn audit_staff(&mut self, asked: &Audited<AccountCommand>, outcome: &AccountOutcome) {
         let (trail, action, object, detail) = match &*asked.command {
+            _ if let AccountOutcome::EmailsRepeated { count: count @ 1.. } = outcome => {
+                (Trail::Staff, AuditAction::EmailsRepeated, format!("{count} e-mails"), "")
+            }
+            _ if *outcome != AccountOutcome::Done => return,
             AccountCommand::Erasure { user, .. } => {
                 (Trail::Done, AuditAction::AccountErased, format!("{user}"), "started by an admin")
             }
@@ -426,6 +435,8 @@ impl AccountLedger {
                 self.notices.remove(numbers);
                 reply_of(Ok(AccountOutcome::Done))
             }
+            AccountCommand::MailFailed { failures } => reply_of(Ok(self.mail_failed(failures))),
+            AccountCommand::RepeatEmails { request } => self.repeat_emails(*request),
             AccountCommand::Session { user, command } => self.session(*user, command, changes),
             AccountCommand::Password { user, command } => self.password(*user, command, changes),
             AccountCommand::Email { user, command } => self.email(*user, command, changes),
@@ -464,6 +475,7 @@ impl Machine for AccountLedger {
     ) -> Reply<AccountOutcome> {
         self.advance(now.into());
         self.requests.prune(self.now.steady);
+        self.given_up.prune(self.now.steady);
         match command {
             AccountCommand::Audited(asked) => {
                 let is_over = |account: &Account| {
@@ -477,8 +489,8 @@ impl Machine for AccountLedger {
                 self.asked_from.clone_from(&asked.address);
                 let reply = self.execute(&asked.command, changes);
                 self.asked_from.clear();
-                if !reply.replayed && matches!(reply.outcome, AccountOutcome::Done) {
-                    self.audit_staff(asked);
+                if !reply.replayed {
+                    self.audit_staff(asked, &reply.outcome);
                 }
                 reply
             }
@@ -516,6 +528,7 @@ impl Machine for AccountLedger {
         digest.merge(self.audit.accumulator());
         digest.merge(self.guesses.accumulator());
         digest.merge(self.notices.accumulator());
+        digest.merge(self.given_up.accumulator());
         digest.add(self.level.hash());
         digest.add(RecordHasher::new(CLOCK).now(self.now).u64(self.requests.limit()).finish());
         digest.digest()
@@ -526,6 +539,7 @@ impl Machine for AccountLedger {
         self.audit.check()?;
         self.guesses.check()?;
         self.notices.check()?;
+        self.given_up.check()?;
         let mut digest = self.check_accounts()?;
         self.check_purchases(&mut digest)?;
         self.check_answers(&mut digest)?;
@@ -562,6 +576,8 @@ impl Machine for AccountLedger {
         self.guesses.records().for_each(|record| writer.record(GUESSES, &record));
         writer.record(NOTICES, &self.notices.next_number());
         self.notices.all().for_each(|queued| writer.record(NOTICE, queued));
+        self.notices.all_unconfirmed().for_each(|tries| writer.record(UNCONFIRMED, &tries));
+        self.given_up.all().for_each(|given_up| writer.record(GIVEN_UP, given_up));
         self.requests.write_snapshot(&mut writer);
         writer.finish(self.digest());
     }

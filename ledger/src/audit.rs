@@ -156,6 +156,9 @@ pub enum AuditAction {
     /// Staff imported orders of another ticket system.
     #[n(72)]
     OrdersImported,
+    /// Staff had the e-mails that were given up sent again.
+    #[n(80)]
+    EmailsRepeated,
 }
 
 /// A group has several trails, so that what is easy to repeat displaces no decisions, and customers

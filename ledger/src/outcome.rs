@@ -600,6 +600,12 @@ pub enum AccountOutcome {
         #[n(0)]
         key: KeyId,
     },
+    /// This many e-mails are due again.
+    #[n(10)]
+    EmailsRepeated {
+        #[n(0)]
+        count: u64,
+    },
     /// Refused: nothing changed.
     #[n(6)]
     Rejected(#[n(0)] Rejection),

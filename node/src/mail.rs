@@ -15,6 +15,7 @@ mod refusals;
 mod smtp;
 mod stats;
 pub mod strangers;
+pub mod unconfirmed;
 
 use std::sync::Arc;
 
@@ -23,12 +24,14 @@ use boxoffice_api::backend::Failure;
 use boxoffice_api::pages::palette::Colors;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::language::Language;
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
 use fluent_bundle::{FluentArgs, FluentValue};
 use minicbor::bytes::ByteVec;
 use minicbor::{Decode, Encode};
 
 use crate::brand::PaperLogo;
+use crate::new_id;
 use crate::texts::Texts;
 use files::FileMailer;
 use message::Sender;
@@ -39,6 +42,8 @@ pub use stats::MailStats;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Email {
+    /// The same in all tries of this e-mail, and in no other. The `Message-ID` is derived from it.
+    pub id: u128,
     /// The recipient's normalised address.
     pub to: String,
     /// The language of its text, which the footer and the attachments follow; `None` = the house's.
@@ -53,6 +58,8 @@ pub struct Email {
     pub letterhead: Letterhead,
     /// Somebody waits for it, so it may use the connection that the others leave free.
     pub is_urgent: bool,
+    /// From this time on it is not sent, because its link expires.
+    pub send_before: Option<Timestamp>,
 }
 
 /// The brand in an e-mail: in its HTML form, and as the name of its sender.
@@ -88,6 +95,7 @@ pub struct MailedTicket {
 impl Email {
     pub fn new(to: String, subject: impl Into<String>, text: String) -> Self {
         Self {
+            id: new_id::entropy(),
             to,
             language: None,
             subject: subject.into(),
@@ -96,6 +104,7 @@ impl Email {
             tickets: Vec::new(),
             letterhead: Letterhead::default(),
             is_urgent: false,
+            send_before: None,
         }
     }
 
@@ -117,6 +126,9 @@ pub struct RenderedEmail {
     /// See [`Email::is_urgent`].
     #[n(2)]
     is_urgent: Option<bool>,
+    /// See [`Email::send_before`].
+    #[n(3)]
+    pub send_before: Option<Timestamp>,
 }
 
 /// Makes e-mails from texts.
@@ -208,8 +220,12 @@ pub trait Mailer: Send + Sync {
     /// Prepares an e-mail for [`Self::send_rendered`], on any node.
     fn render(&self, email: &Email) -> Result<RenderedEmail, SendError>;
 
-    /// Like [`Self::send`].
-    async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError>;
+    /// Like [`Self::send_if`].
+    async fn send_rendered(
+        &self,
+        email: RenderedEmail,
+        is_current: IsCurrent<'_>,
+    ) -> Result<bool, SendError>;
 
     /// Connects and logs in. A server that replies "try again later" passes, because quotas do so.
     async fn check_connection(&self) -> Result<(), SendError> {

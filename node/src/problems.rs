@@ -105,12 +105,13 @@ impl Kind {
                  Buyers can pay by card meanwhile."
             }
             Self::EmailFailing => {
-                "Check the mail server, its quota and the section [mail]. The e-mails are retried; \
-                 refused ones for three days."
+                "Check the mail server, its quota and the section [mail]. The e-mails are retried \
+                 for at least three days."
             }
             Self::EmailGivenUp => {
-                "Repair the mail server. Buyers still find their tickets in the shop, and the \
-                 console can send an order again."
+                "Repair the mail server, and run `boxoffice email repeat` within 30 days. If an \
+                 upgrade is not finalized, run `boxoffice cluster finalize` first. Buyers still \
+                 find their tickets in the shop."
             }
             Self::StartShifted => {
                 "This version has newer rules for the venue's time zone. Open each event in the \

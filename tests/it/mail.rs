@@ -2,7 +2,9 @@
 //! dates, cancellations, refunds, offers, new passwords. No e-mail is lost when a leader crashes or
 //! the mail server refuses e-mails temporarily.
 
+mod house;
 mod outdated;
+mod retries;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -33,6 +35,14 @@ pub fn says(message: &str, words: &[&str]) {
     for word in words {
         assert!(message.contains(word), "{word:?} is missing in {message}");
     }
+}
+
+/// The distinct values of the header `Message-ID`.
+pub fn message_ids(messages: &[String]) -> BTreeSet<&str> {
+    let ids = messages.iter().map(|message| {
+        message.lines().find_map(|line| line.strip_prefix("Message-ID: ")).expect("an id")
+    });
+    ids.collect()
 }
 
 #[tokio::test]

@@ -321,7 +321,7 @@ impl Cluster {
     }
 
     /// A command that runs with the clock of a node.
-    fn command_with_clock(&self, node: u64, program: &Path) -> Command {
+    pub fn command_with_clock(&self, node: u64, program: &Path) -> Command {
         let mut command = Program::at(program.into()).command();
         if self.clock_file(node).exists() {
             faketime::with_offset(&mut command, &self.clock_file(node));

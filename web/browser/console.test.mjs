@@ -593,6 +593,21 @@ scenario("a banner tells admins of a failed refund", async (device) => {
   await assertAccessible(page);
 });
 
+scenario("a banner sends the e-mails again that were given up", async (device) => {
+  for (const size of [DESKTOP, PHONE]) {
+    const page = await device(size);
+    // Giving up takes three days, so only the repeat is real.
+    const json = { object: "given_up_emails", lost: 30, bounced: 0 };
+    await page.route("**/email/given-up", (route) => route.fulfill({ json }));
+    await logIn(page, ADMIN, "/console/venues");
+    await see(page, "30 e-mails were given up");
+    await assertAccessible(page);
+    await press(page, "Send all again");
+    await see(page, "No e-mail was left to send again.");
+    await assertAccessible(page);
+  }
+});
+
 scenario(
   "with two of three nodes stopped, Cluster opens on the third and says so",
   async (device) => {

@@ -17,6 +17,7 @@ mod house_export;
 pub mod identity;
 mod import;
 mod inspection;
+mod mail;
 mod media;
 mod members;
 mod moving_in;

@@ -150,7 +150,7 @@ impl AccountLedger {
         }
         self.remove_account(user);
         self.remove_purchases(user);
-        self.notices.remove_where(|notice| notice.user == user);
+        self.remove_notices(|notice| notice.user == user);
         self.mark_erased(user);
         changes.push(Change::Account { user });
         Ok(AccountOutcome::Done)
@@ -166,12 +166,17 @@ impl AccountLedger {
     /// them. Senders of offers that have not expired are notified. The event's group then gives
     /// their tickets new codes.
     fn forget_offers_to(&mut self, email: &str, changes: &mut Vec<Change>) {
-        self.notices.remove_where(|notice| match &notice.news {
+        self.remove_notices(|notice| match &notice.news {
             NoticeKind::OfferMade { receiver } => receiver == email,
             NoticeKind::Offered(_)
             | NoticeKind::OfferWithdrawn(_)
             | NoticeKind::OfferExpired(_) => notice.to.as_deref() == Some(email),
             _ => false,
+        });
+        // These have the address of somebody who is not their user, too.
+        self.given_up.remove_where(|notice| {
+            matches!(notice.news, NoticeKind::AllDates(..) | NoticeKind::OrderLost(_))
+                && notice.to.as_deref() == Some(email)
         });
         let hash = email.hash64();
         let keys: Vec<_> =

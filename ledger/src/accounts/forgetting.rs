@@ -122,7 +122,7 @@ impl AccountLedger {
                 }
             }
         }
-        self.notices.remove_where(|notice| forgotten.contains(&notice.user));
+        self.remove_notices(|notice| forgotten.contains(&notice.user));
         Ok(AccountOutcome::Done)
     }
 

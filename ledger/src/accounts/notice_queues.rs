@@ -6,7 +6,8 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{NOTICE, NOTICES, Notice, hash_record};
+use super::{NOTICE, NOTICES, Notice, UNCONFIRMED, hash_record};
+use crate::command::Unconfirmed;
 use crate::digest::Accumulator;
 use crate::ids::EventId;
 use crate::time::Steady;
@@ -46,6 +47,8 @@ pub struct Notices {
     queues: [BTreeMap<u64, Arc<QueuedNotice>>; 3],
     /// The bulk queue again, by event. None is empty.
     bulk: BTreeMap<Option<EventId>, BTreeMap<u64, Arc<QueuedNotice>>>,
+    /// The notices in the queues that had tries with an unknown outcome. From feature level 4 on.
+    unconfirmed: BTreeMap<u64, Unconfirmed>,
     next_number: u64,
     digest: Accumulator,
 }
@@ -76,8 +79,33 @@ impl Notices {
         })
     }
 
-    pub fn get(&self, number: u64) -> Option<&Notice> {
-        self.queues.iter().find_map(|queue| Some(&queue.get(&number)?.notice))
+    pub fn get(&self, number: u64) -> Option<&QueuedNotice> {
+        self.queues.iter().find_map(|queue| Some(&**queue.get(&number)?))
+    }
+
+    pub fn unconfirmed(&self, number: u64) -> Option<Unconfirmed> {
+        self.unconfirmed.get(&number).copied()
+    }
+
+    pub fn all_unconfirmed(&self) -> impl Iterator<Item = (u64, Unconfirmed)> {
+        self.unconfirmed.iter().map(|(number, tries)| (*number, *tries))
+    }
+
+    /// Returns false, and changes nothing, if the notice is gone or these tries are known.
+    pub(super) fn set_unconfirmed(&mut self, number: u64, tries: Unconfirmed) -> bool {
+        if self.get(number).is_none() || self.unconfirmed(number) >= Some(tries) {
+            return false;
+        }
+        self.forget_unconfirmed(number);
+        self.digest.add(hash_record(UNCONFIRMED, &(number, tries)));
+        self.unconfirmed.insert(number, tries);
+        true
+    }
+
+    pub(super) fn forget_unconfirmed(&mut self, number: u64) {
+        if let Some(tries) = self.unconfirmed.remove(&number) {
+            self.digest.remove(hash_record(UNCONFIRMED, &(number, tries)));
+        }
     }
 
     pub(super) fn push(&mut self, notice: Notice, queued_at: Steady) {
@@ -101,6 +129,7 @@ impl Notices {
         for number in numbers {
             if let Some(queued) = self.queues.iter_mut().find_map(|queue| queue.remove(number)) {
                 self.digest.remove(hash_record(NOTICE, &*queued));
+                self.forget_unconfirmed(*number);
                 let event = queued.notice.event;
                 let line = self.bulk.get_mut(&event);
                 if line.is_some_and(|line| line.remove(number).is_some() && line.is_empty()) {
@@ -138,6 +167,7 @@ impl Notices {
     pub(super) fn check(&self) -> Result<(), String> {
         let mut digest = Accumulator::default();
         self.all().for_each(|queued| digest.add(hash_record(NOTICE, queued)));
+        self.all_unconfirmed().for_each(|tries| digest.add(hash_record(UNCONFIRMED, &tries)));
         if self.all().any(|queued| queued.number >= self.next_number) {
             return Err(String::from("a notice has a number that was not assigned"));
         }

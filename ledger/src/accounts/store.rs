@@ -10,9 +10,9 @@ use super::erasure::hash_erased;
 use super::notices::offer_key;
 use super::{
     ACCOUNT, ANSWERS, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity,
-    ERASED, EmailStep, FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE,
-    Pointer, RESETS_MAX, SESSIONS_MAX, TILL_NAME, hash_account, hash_identity, hash_pointer,
-    hash_record, not_found,
+    ERASED, EmailStep, FORMER_ADDRESSES_MAX, GIVEN_UP, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER,
+    PURCHASE, Pointer, RESETS_MAX, SESSIONS_MAX, TILL_NAME, UNCONFIRMED, hash_account,
+    hash_identity, hash_pointer, hash_record, not_found,
 };
 use crate::audit::{AuditAction, Trail};
 use crate::codec::{self, CodecError};
@@ -237,6 +237,11 @@ impl AccountLedger {
                 true
             }
             NOTICE => self.notices.insert(codec::read_record(bytes)?),
+            UNCONFIRMED => {
+                let (number, tries) = codec::read_record(bytes)?;
+                self.notices.set_unconfirmed(number, tries)
+            }
+            GIVEN_UP => self.given_up.insert(codec::read_record(bytes)?),
             POINTER => {
                 let (email, pointer): (String, Pointer) = codec::read_record(bytes)?;
                 let new = !self.pointers.contains(&*email);

@@ -5,6 +5,7 @@ mod audited;
 mod erasure;
 mod first_level;
 mod forgetting;
+mod given_up;
 mod guests;
 mod identity;
 mod joining;
@@ -138,6 +139,7 @@ fn words(reply: &Reply<AccountOutcome>) -> String {
         AccountOutcome::SessionEnded => "session ended".to_string(),
         AccountOutcome::VersionRaised { version } => format!("version {version}"),
         AccountOutcome::KeyCreated { key } => format!("key {}", key.0),
+        AccountOutcome::EmailsRepeated { count } => format!("repeated {count}"),
         AccountOutcome::Rejected(rejection) => tables::refusal(rejection),
     };
     format!("{again}{outcome}")

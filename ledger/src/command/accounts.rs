@@ -142,11 +142,24 @@ pub enum AccountCommand {
         #[n(5)]
         topics: super::Topics,
     },
-    /// The e-mails of the notices with these numbers were sent or given up.
+    /// The e-mails of the notices with these numbers were sent, or are not needed any more.
     #[n(13)]
     Mailed {
         #[n(0)]
         numbers: Vec<u64>,
+    },
+    /// The e-mails of the notices with these numbers have failed.
+    #[n(50)]
+    MailFailed {
+        #[n(0)]
+        failures: Vec<(u64, MailFailure)>,
+    },
+    /// Queue the e-mails that were given up again, as new notices. Those that wait after an unknown
+    /// outcome are due at once.
+    #[n(51)]
+    RepeatEmails {
+        #[n(0)]
+        request: Request,
     },
     /// Mail an account the tickets of an order again. Without an order, mail a guest the link to
     /// all of theirs.
@@ -293,6 +306,8 @@ impl AccountCommand {
             | Self::EventChanged { .. }
             | Self::OrderLost { .. }
             | Self::Mailed { .. }
+            | Self::MailFailed { .. }
+            | Self::RepeatEmails { .. }
             | Self::Audited(_)
             | Self::Denied { .. }
             | Self::WebhookDisabled { .. }
@@ -302,6 +317,32 @@ impl AccountCommand {
             | Self::Forget { .. } => None,
         }
     }
+}
+
+/// A failure of an e-mail that a restarted node or a new leader must know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum MailFailure {
+    /// The e-mail stays in its queue.
+    #[n(0)]
+    Unconfirmed(#[n(0)] Unconfirmed),
+    /// The e-mail is given up, because the mail server kept failing.
+    #[n(1)]
+    Lost,
+    /// The e-mail is given up because of its recipient, such as a mistyped address.
+    #[n(2)]
+    Bounced,
+}
+
+/// The tries of an e-mail with an unknown outcome. Each may have reached the recipient.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+pub struct Unconfirmed {
+    #[n(0)]
+    pub tries: u32,
+    /// The end of the last try. It is wall time, because a restart of an idle group loses steady
+    /// time.
+    #[n(1)]
+    pub at: Timestamp,
 }
 
 /// Commands for a guest's account: a buyer with an e-mail address and no password. Guest accounts

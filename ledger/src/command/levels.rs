@@ -78,6 +78,7 @@ levels!(AccountCommand {
     2: Register SetRole EventChanged Mailed MailTickets WebhookDisabled Rename OrderLost Forget
        SetAnswers ReviewAnswers SetLanguage;
     3: Import;
+    4: MailFailed RepeatEmails;
 } else {
     Self::Deliver { records, .. } => {
         records.iter().map(Delivery::feature_level).fold(FeatureLevel::SECOND, FeatureLevel::max)

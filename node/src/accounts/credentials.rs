@@ -158,7 +158,7 @@ impl Credentials {
     /// A credential to mail to an address: it proves access to that mailbox until this time, in
     /// milliseconds since the Unix epoch.
     pub fn of_address(&self, email: &str, until_ms: u64) -> String {
-        self.draw(Kind::Address, Named { user: self.address(email), object: until_ms.into() })
+        self.stable(Kind::Address, Named { user: self.address(email), object: until_ms.into() })
     }
 
     /// Whether a credential proves access to the mailbox of this address.

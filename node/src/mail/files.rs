@@ -9,7 +9,7 @@ use boxoffice_api::bugs;
 use boxoffice_macros::async_trait;
 
 use super::message::{Sender, recipient};
-use super::{Email, Mailer, RenderedEmail, SendError};
+use super::{Email, IsCurrent, Mailer, RenderedEmail, SendError};
 use crate::new_id;
 use crate::process::blocking::task_error;
 
@@ -45,8 +45,12 @@ impl Mailer for FileMailer {
         self.sender.render(email)
     }
 
-    async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError> {
-        self.store(email.message.into()).await
+    async fn send_rendered(
+        &self,
+        email: RenderedEmail,
+        _: IsCurrent<'_>,
+    ) -> Result<bool, SendError> {
+        self.store(email.message.into()).await.map(|()| true)
     }
 
     async fn probe(&self) -> Result<String, SendError> {

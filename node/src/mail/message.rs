@@ -40,7 +40,12 @@ impl Sender {
     pub fn render(&self, email: &Email) -> Result<RenderedEmail, SendError> {
         let to = recipient(email)?;
         let message = self.message(&to, email, false)?.into();
-        Ok(RenderedEmail { to: to.to_string(), message, is_urgent: Some(email.is_urgent) })
+        Ok(RenderedEmail {
+            to: to.to_string(),
+            message,
+            is_urgent: Some(email.is_urgent),
+            send_before: email.send_before,
+        })
     }
 
     /// The complete message. `allows_8bit` says whether its text may have bytes that are not ASCII.
@@ -58,7 +63,11 @@ impl Sender {
             .from(self.named_for(email))
             .to(to.clone().into())
             .subject(header_text(&email.subject))
-            .message_id(Some(format!("<{:032x}@{}>", new_id::entropy(), self.address().domain())))
+            .message_id(Some(format!(
+                "<{}@{}>",
+                &fingerprint(email).to_hex()[..32],
+                self.address().domain()
+            )))
             .raw_header(HeaderValue::new(
                 HeaderName::new_from_ascii_str("Auto-Submitted"),
                 "auto-generated".into(),
@@ -129,6 +138,23 @@ impl Sender {
         }
         Ok(parts)
     }
+}
+
+/// The unique part of the `Message-ID`. Receivers drop a message whose id they know, so a retry
+/// that says something else needs another one (RFC 5322, 3.6.4). The letterhead does not count.
+fn fingerprint(email: &Email) -> blake3::Hash {
+    let tickets = email.tickets.iter().flat_map(|ticket| {
+        let name = ticket.name.as_deref().unwrap_or_default();
+        [ticket.when_and_where.as_bytes(), ticket.place.as_bytes(), name.as_bytes(), &ticket.png]
+    });
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(&email.id.to_le_bytes());
+    for part in
+        [&email.to, &email.subject, &email.text].map(String::as_bytes).into_iter().chain(tickets)
+    {
+        hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
+    }
+    hasher.finalize()
 }
 
 /// Attaches the pages of an e-mail's tickets. Each is a file, so that buyers can pass them on one
@@ -244,6 +270,27 @@ mod tests {
                 assert!(form.contains(seller) && form.contains("https://x/legal"), "{form}");
                 assert!(form.contains("Exempt from VAT."), "{form}");
             }
+        }
+    }
+
+    #[test]
+    fn only_a_retry_with_the_same_content_has_the_same_message_id() {
+        let sender = Sender::new(&Mail::default(), &Site::default()).unwrap();
+        let id_of = |email: &Email| {
+            let message = sender.message(&recipient(email).unwrap(), email, false).unwrap();
+            let message = String::from_utf8(message).unwrap();
+            message.lines().find(|line| line.starts_with("Message-ID: <")).unwrap().to_owned()
+        };
+        let new = || Email::new("a@b".into(), "x", "Seat 1".into());
+        let email = new();
+        assert_eq!(id_of(&email), id_of(&email.clone()));
+        for other in [
+            new(),
+            Email { to: "c@b".into(), ..email.clone() },
+            Email { subject: "y".into(), ..email.clone() },
+            Email { text: "Seat 2".into(), ..email.clone() },
+        ] {
+            assert_ne!(id_of(&email), id_of(&other), "{other:?}");
         }
     }
 

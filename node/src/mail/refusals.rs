@@ -1,4 +1,4 @@
-//! When to give up an e-mail that the mail server refuses, or does not confirm.
+//! When to give up an e-mail that the mail server refuses.
 
 use std::time::Duration;
 
@@ -8,8 +8,6 @@ use super::{Refusal, SendError};
 
 /// A quota or a wrong setting can be corrected within this time, even over a weekend.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(3 * 24 * 3600);
-/// Each of these tries may have reached the recipient.
-const UNCONFIRMED_MAX: u32 = 3;
 
 /// The failed tries of one e-mail on this node. A restart forgets them, which only adds tries.
 #[derive(Debug, Default)]
@@ -18,17 +16,12 @@ pub struct Refusals {
     refused_for: Duration,
     /// The last try, if it was refused.
     last: Option<(Instant, Refusal)>,
-    unconfirmed: u32,
 }
 
 impl Refusals {
     /// Records a failed try. Returns whether the e-mail is given up.
     pub fn record(&mut self, error: &SendError) -> bool {
         let before = self.last.take();
-        if matches!(error, SendError::Unconfirmed(_)) {
-            self.unconfirmed += 1;
-            return self.unconfirmed >= UNCONFIRMED_MAX;
-        }
         let SendError::Refused(_, refusal) = error else { return false };
         self.refused_for += before.map_or(Duration::ZERO, |(at, _)| at.elapsed());
         self.last = Some((Instant::now(), *refusal));
@@ -43,16 +36,6 @@ impl Refusals {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn an_email_is_given_up_after_three_unknown_outcomes() {
-        let mut tries = Refusals::default();
-        let given_up = [true, false, true, false, true].map(|is_unknown| {
-            let error = if is_unknown { SendError::Unconfirmed } else { SendError::Unavailable };
-            tries.record(&error(String::new()))
-        });
-        assert_eq!(given_up, [false, false, false, false, true]);
-    }
 
     #[tokio::test(start_paused = true)]
     async fn an_email_is_given_up_after_three_days_of_refusals_but_never_for_an_outage() {

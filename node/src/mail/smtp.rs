@@ -250,10 +250,14 @@ impl Mailer for SmtpMailer {
         self.sender.render(email)
     }
 
-    async fn send_rendered(&self, email: RenderedEmail) -> Result<(), SendError> {
+    async fn send_rendered(
+        &self,
+        email: RenderedEmail,
+        is_current: IsCurrent<'_>,
+    ) -> Result<bool, SendError> {
         let to = email.to.parse().map_err(undeliverable)?;
         let message = |_| Ok(email.message.to_vec());
-        self.deliver(&to, email.is_urgent == Some(true), message, &|| true).await.map(drop)
+        self.deliver(&to, email.is_urgent == Some(true), message, is_current).await
     }
 
     async fn check_connection(&self) -> Result<(), SendError> {

@@ -93,9 +93,13 @@ async fn tickets_links_and_alerts_arrive_although_one_node_cannot_mail() {
     let bob = people::register(&visitor, "bob").await.email;
     server.set(Behaviour { hangs_up: true, ..Behaviour::default() });
     let _ = visitor.post("/user/password/reset", &json!({"email": bob})).await.expect(202);
-    let is_given_up = async || cluster.log(1).contains("gave up an e-mail").then_some(());
-    eventually("the last try", TIMEOUT, is_given_up).await;
-    assert_eq!(server.messages().iter().filter(|email| email.contains(&bob)).count(), 3);
+    let copies = eventually("the second try", TIMEOUT, async || {
+        let copies = server.messages().into_iter().filter(|email| email.contains(&bob));
+        Some(Vec::from_iter(copies)).filter(|copies| copies.len() > 1)
+    })
+    .await;
+    assert!(cluster.log(1).contains("an e-mail was not confirmed"));
+    assert_eq!(crate::mail::message_ids(&copies).len(), 1);
     drop(silent);
     let _opened = MailServer::listen(&blocked, Behaviour::default()).await.expect("the port");
     await_repair(&cluster, "can_mail").await;

@@ -153,6 +153,8 @@ impl Script<'_, '_> {
         self.call(&staff, "getSale", &path, Value::Null).await;
         self.call(&staff, "cancelEvent", &path, json!({"reason": "The singer is ill."})).await;
         self.call(&staff, "repeatRefunds", &path, Value::Null).await;
+        self.call(&staff, "getGivenUpEmails", &[], Value::Null).await;
+        self.call(&staff, "repeatEmails", &[], Value::Null).await;
         self.call(&staff, "getBalance", &[], Value::Null).await;
         self.call(&staff, "getSale", &path, Value::Null).await;
         let operator = self.cluster.client(1, boxoffice_ledger::command::Role::Operator);

@@ -13,6 +13,7 @@ import { Cluster } from "./cluster.js";
 import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
 import { Events } from "./events.js";
+import { LostEmailsBanner } from "./lost-emails.js";
 import { OrderSearch } from "./order-search.js";
 import { ScheduleQuestion } from "./schedule.js";
 import { Head, Section } from "./parts.js";
@@ -103,7 +104,11 @@ export default function Console({ params }) {
         </div>
       </header>
       ${allowed.includes("cluster") && page !== "cluster" && html`<${ProblemsBanner} />`}
-      <main id="main" tabindex="-1" key=${user?.id}><${WarningsBanner} />${content()}</main>
+      <main id="main" tabindex="-1" key=${user?.id}>
+        <${WarningsBanner} />
+        ${!needsFactor && session.hasRole("coordinator") && html`<${LostEmailsBanner} />`}
+        ${content()}
+      </main>
       <${ScheduleQuestion} />
     </div>
   `;

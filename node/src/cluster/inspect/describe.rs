@@ -397,6 +397,9 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
             command,
             vec![("user", actor.to_string()), ("what", what.clone()), ("times", times.to_string())],
         ),
+        AccountCommand::MailFailed { failures } => {
+            named(command, vec![("emails", failures.len().to_string())])
+        }
         AccountCommand::WebhookDisabled { user, webhook, .. } => {
             named(command, vec![("user", user.to_string()), ("webhook", webhook.to_string())])
         }

@@ -17,6 +17,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use crate::mail::Email;
+use crate::new_id;
 use crate::service::Service;
 
 /// The most requests that a node keeps.
@@ -39,8 +40,19 @@ pub enum LinkRequest {
     Written(Box<Email>),
 }
 
+/// What all tries of a request share.
+#[derive(Clone)]
+pub struct Draft {
+    pub request: LinkRequest,
+    /// See [`Email::id`].
+    pub id: u128,
+    /// The e-mail of an earlier try of a recovery, if it has a short-lived link. Writing it again
+    /// would make another link, and so another e-mail.
+    pub earlier: Option<Box<Email>>,
+}
+
 struct Link {
-    request: LinkRequest,
+    draft: Draft,
     since: Instant,
     delay_ms: u64,
     /// The client whose share it uses, until its first try.
@@ -111,14 +123,22 @@ impl Links {
             *self.shares.entry(block).or_default() += 1;
         }
         let unchecked = claim.map(|claim| claim.keys);
+        let draft = Draft { request, id: new_id::entropy(), earlier: None };
         self.last += 1;
         self.waiting
-            .insert(self.last, Link { request, since: Instant::now(), delay_ms, from, unchecked });
+            .insert(self.last, Link { draft, since: Instant::now(), delay_ms, from, unchecked });
         Ok(())
     }
 
-    pub fn get(&self, number: u64) -> Option<&LinkRequest> {
-        self.waiting.get(&number).map(|link| &link.request)
+    pub fn get(&self, number: u64) -> Option<&Draft> {
+        self.waiting.get(&number).map(|link| &link.draft)
+    }
+
+    /// Sets [`Draft::earlier`].
+    pub fn keep(&mut self, number: u64, email: &Email) {
+        if let Some(link) = self.waiting.get_mut(&number) {
+            link.draft.earlier = Some(Box::new(email.clone()));
+        }
     }
 
     /// Each number with the age of its request, oldest first.

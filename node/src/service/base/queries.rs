@@ -201,6 +201,8 @@ queries! {
     101 fn stored_answers(keys: Vec<AnswersKey>) -> Read<Vec<AnswerSet>>;
     /// The set of a transfer, or else the buyer's set if it is known to belong to this order.
     102 fn answers_of_ticket(transfer: AnswersKey, order: OrderId) -> Read<Option<AnswerSet>>;
+    /// How many e-mails were given up as lost, and as bounced. It needs feature level 4.
+    240 fn given_up() -> Read<(usize, usize)>;
     103 fn account_is_erased(user: UserId) -> Read<bool>;
     /// The guests who have joined an account. This and the next four need feature level 3.
     176 fn joined_guests(account: UserId) -> Read<Vec<Account>>;

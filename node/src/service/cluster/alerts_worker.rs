@@ -7,11 +7,13 @@ use std::time::Duration;
 
 use boxoffice_api::backend::ProblemView;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_ledger::command::Unconfirmed;
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::alerts;
 use crate::alerts::mailed::{Alert, Mailed};
-use crate::mail::{Email, SendError};
+use crate::mail::{Email, SendError, unconfirmed};
+use crate::new_id;
 use crate::problems::Kind;
 use crate::process::blocking::blocking;
 use crate::service::Service;
@@ -51,7 +53,13 @@ pub async fn watch(service: Arc<Service>) {
     }
 }
 
+/// The last alert, while the mail server has not confirmed it. The next alert takes its place.
+type Pending = Option<(Email, Unconfirmed)>;
+
 pub async fn run(service: Arc<Service>) {
+    let mut pending: Pending = None;
+    // All tries of one alert share it.
+    let mut id = new_id::entropy();
     let file = service.cluster.alerts.file.clone();
     let now = service.clock();
     let mut mailed = blocking(move || Ok(Mailed::read(file, now))).await.unwrap_or_default();
@@ -64,9 +72,12 @@ pub async fn run(service: Arc<Service>) {
         let is_ready = service.ready().is_ok();
         let now = service.clock();
         let problems = service.problem_views();
-        if let Some(alert) = mailed.observe(&problems, is_ready, now)
-            && tell(&service, &alert, &problems).await
-        {
+        let Some(alert) = mailed.observe(&problems, is_ready, now) else {
+            retry(&service, &mut pending).await;
+            continue;
+        };
+        if tell(&service, &alert, &problems, id, &mut pending).await {
+            id = new_id::entropy();
             mailed.record(&alert, now);
             let copy = mailed.clone();
             if let Err(error) = blocking(move || copy.write()).await {
@@ -106,19 +117,18 @@ pub async fn ping(service: Arc<Service>) {
 }
 
 /// Mails and logs an alert. Returns whether that is done.
-async fn tell(service: &Service, alert: &Alert, current: &[ProblemView]) -> bool {
+async fn tell(
+    service: &Service,
+    alert: &Alert,
+    current: &[ProblemView],
+    id: u128,
+    pending: &mut Pending,
+) -> bool {
     let work = async {
         if let Some(to) = service.cluster.alerts.email.clone() {
             let place = format!("{} of {}", service.node, service.cluster_name.0);
-            let email = Email { is_urgent: true, ..alerts::email(to, &place, alert, current) };
-            let failed = match service.send_email(email).await {
-                // A problem that lasts is mailed again the next day.
-                Ok(()) | Err(SendError::Unconfirmed(_)) => Ok(()),
-                // An outage is retried soon, because another node may send it by then.
-                Err(error @ SendError::Unavailable(_)) => Err(Failed::outage(error)),
-                Err(error) => Err(Failed::fault(error)),
-            };
-            failed.map_err(|failed| failed.reported_as(None))?;
+            let email = Email { id, is_urgent: true, ..alerts::email(to, &place, alert, current) };
+            *pending = send(service, email, None).await?;
         }
         match alert {
             Alert::Problems(due) => {
@@ -131,4 +141,31 @@ async fn tell(service: &Service, alert: &Alert, current: &[ProblemView]) -> bool
         Ok(())
     };
     service.run_item(Worker::Alerts, "the e-mail", work).await.is_ok()
+}
+
+async fn retry(service: &Service, pending: &mut Pending) {
+    let due = pending.as_ref().filter(|(_, tries)| unconfirmed::is_due(*tries, service.clock()));
+    let Some((email, tries)) = due.cloned() else { return };
+    let work = send(service, email, Some(tries));
+    if let Ok(next) = service.run_item(Worker::Alerts, "the e-mail", work).await {
+        *pending = next;
+    }
+}
+
+/// `before` has the e-mail's earlier tries with an unknown outcome.
+async fn send(
+    service: &Service,
+    email: Email,
+    before: Option<Unconfirmed>,
+) -> Result<Pending, Failed> {
+    let failed = match service.send_email(email.clone()).await {
+        Ok(()) => return Ok(None),
+        Err(SendError::Unconfirmed(_)) => {
+            return Ok(unconfirmed::count(before, service.clock()).map(|tries| (email, tries)));
+        }
+        // An outage is retried soon, because another node may send it by then.
+        Err(error @ SendError::Unavailable(_)) => Failed::outage(error),
+        Err(error) => Failed::fault(error),
+    };
+    Err(failed.reported_as(None))
 }

@@ -35,6 +35,7 @@ impl Service {
         problems.extend(self.failing_backups());
         problems.extend(self.backup_damage());
         problems.extend(self.payment_problems());
+        problems.extend(self.mail_problems());
         problems.extend(self.outcome_problems());
         problems.extend(self.machine_problems());
         problems.extend(self.shop_certificate_problem());

@@ -73,9 +73,9 @@ impl Service {
 
         let (text, mut args) = match step {
             TransferStep::Offered
-                if offer.is_some_and(|offer| offer.to == to && offer.until > now) =>
+                if let Some(offer) = offer.filter(|offer| offer.to == to && offer.until > now) =>
             {
-                let link = self.offer_link(&to, bundle.event.id);
+                let link = self.offer_link(offer, bundle.event.id);
                 ("all-offered", args!(link, sender = self.sender_of(texts, account, &ticket)?))
             }
             TransferStep::Offered => return Ok(None),
@@ -95,6 +95,8 @@ impl Service {
         if notice.to.is_none() {
             args.set("link", self.tickets_link(cx, account).await?);
         }
-        Ok(Some(bundles::all_dates(texts, to, &bundle, &ticket, text, args)))
+        let send_before = offer.filter(|_| step == TransferStep::Offered).map(|offer| offer.until);
+        let email = bundles::all_dates(texts, to, &bundle, &ticket, text, args);
+        Ok(Some(Email { send_before, ..email }))
     }
 }

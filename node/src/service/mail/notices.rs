@@ -16,6 +16,7 @@ use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::states::HoldState;
 use fluent_bundle::FluentArgs;
 
+use super::email_id;
 use crate::mail::outdated::{Holdings, is_settled};
 use crate::mail::{
     Compose, Email, MailedTicket, SendError, bundles, exchanges, incidents, notices, strangers,
@@ -38,9 +39,11 @@ impl Service {
         kind: Mail,
     ) -> Result<bool, SendError> {
         let accounts = self.account_ledger(group)?;
-        let Some(notice) = accounts.read().notices().get(number).cloned() else {
+        let Some(queued) = accounts.read().notices().get(number).cloned() else {
             return Ok(false);
         };
+        let id = email_id(group, &queued);
+        let notice = queued.notice;
         let basis = || {
             let holdings = Holdings::of(&notice, &accounts.read());
             let catalog = self.replicas.catalog.read();
@@ -51,7 +54,8 @@ impl Service {
         loop {
             let before = basis();
             let Some(email) = self.render(group, &notice).await? else { return Ok(false) };
-            if self.send_with_letterhead(email, kind, &|| basis() == before).await? {
+            if self.send_with_letterhead(Email { id, ..email }, kind, &|| basis() == before).await?
+            {
                 return Ok(true);
             }
         }
@@ -217,13 +221,12 @@ impl Service {
             NoticeKind::Offered(ticket) => {
                 let ticket = accounts.read().ticket(notice.user, ticket);
                 let stands = |offer: &TicketOffer| offer.to == to && offer.until > self.clock();
-                let Some(ticket) = ticket.filter(|one| one.offer.as_ref().is_some_and(stands))
-                else {
-                    return Ok(None);
-                };
-                let link = self.offer_link(&to, event.event.id);
+                let offer = ticket.as_ref().and_then(|one| one.offer.clone()).filter(stands);
+                let Some((ticket, offer)) = ticket.zip(offer) else { return Ok(None) };
+                let link = self.offer_link(&offer, event.event.id);
                 let args = args!(sender = self.sender_of(texts, account, &ticket)?, link);
-                Ok(Some(notices::about_event(texts, to, event, "offered", args)))
+                let email = notices::about_event(texts, to, event, "offered", args);
+                Ok(Some(Email { send_before: Some(offer.until), ..email }))
             }
             NoticeKind::AllDates(ticket, step) => {
                 Box::pin(self.all_dates_email(cx, texts, notice, account, (ticket, step))).await
@@ -307,9 +310,12 @@ impl Service {
         Ok(entries.iter().all(|entry| entry.event != event))
     }
 
-    /// With the event's id, the page can show the event before the recipient logs in.
-    pub(super) fn offer_link(&self, to: &str, event: EventId) -> String {
-        format!("{}/#/tickets/{}/{event}", self.base_url, self.address_token(to))
+    /// With the event's id, the page can show the event before the recipient logs in. The link
+    /// expires with the offer, so it is the same in each try. It confirms the address, but may have
+    /// been forwarded, so it is no proof.
+    pub(super) fn offer_link(&self, offer: &TicketOffer, event: EventId) -> String {
+        let token = self.credentials.of_address(&offer.to, offer.until.as_millis());
+        format!("{}/#/tickets/{token}/{event}", self.base_url)
     }
 
     /// The name of the account that offers a ticket, if it may be quoted.

@@ -4,6 +4,9 @@
 //! A notice leaves its queue shortly after the mail server has accepted its e-mail. So a crash
 //! loses none, but may send some twice. An e-mail that the server refuses is tried again later,
 //! behind new ones.
+//!
+//! Unknown outcomes and giving up are written to the ledger, so that a restart or a new leader
+//! sends no more copies. Below feature level 4, a lost notice waits in its queue until it can be.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -12,26 +15,27 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::Context;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{AccountLedger, Mail, NoticeKind};
-use boxoffice_ledger::command::AccountCommand;
+use boxoffice_ledger::accounts::{AccountLedger, Mail};
+use boxoffice_ledger::command::{AccountCommand, MailFailure, Unconfirmed};
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 use tokio::time::{Instant, sleep_until};
 
-use crate::mail::{Refusal, Refusals, SendError};
+use super::given_up::{Unrecorded, subject_of};
+use crate::mail::{Refusal, Refusals, SendError, unconfirmed};
 use crate::problems::Kind;
 use crate::service::Service;
 use crate::service::base::items::Failed;
-use crate::service::base::links::LinkRequest;
 use crate::service::base::workers::{Worker, context, leads, write};
 
 /// How often the queues are read, and sent notices are removed with one entry for each group.
 const ROUND: Duration = Duration::from_millis(250);
 /// The most notices of one group and kind that a round sends.
 const ROUND_MAX: usize = 512;
+/// The most notices in one command.
+const COMMAND_MAX: usize = 4 * ROUND_MAX;
 /// After this many tries in a row that found the mail server unavailable, the sender pauses.
 /// Servers block clients that keep failing.
 const OUTAGE: (u32, Duration) = (3, Duration::from_secs(3));
@@ -63,8 +67,16 @@ struct Tried {
     /// Whether there was something to send. `None` after a panic.
     sent: Option<Result<bool, SendError>>,
     refusals: Refusals,
-    /// `None` if it is sent or given up.
-    retry_at: Option<Instant>,
+    next: Next,
+}
+
+/// What follows a try.
+#[derive(Clone, Copy)]
+enum Next {
+    /// The e-mail is sent, or not needed.
+    Done,
+    RetryAt(Instant),
+    Failed(MailFailure),
 }
 
 /// The e-mails to send next, by their [`Mail`] and [`Rank`].
@@ -98,6 +110,9 @@ struct Sender<'a> {
     lines: Lines,
     /// The e-mails that wait for another try, and when that is due.
     failed: BTreeMap<Key, (Instant, Refusals)>,
+    /// The failures that no ledger has: those of links, and those of notices until they are
+    /// written.
+    unrecorded: BTreeMap<Key, MailFailure>,
     /// Whether the server refuses too many recipients for mistyped addresses.
     refuses_many: bool,
     sending: FuturesUnordered<BoxFuture<'a, Tried>>,
@@ -113,11 +128,12 @@ struct Sender<'a> {
 
 pub async fn run(service: Arc<Service>) {
     let service = &*service;
-    let (lines, failed, sending, taken) = Default::default();
+    let (lines, failed, unrecorded, sending, taken) = Default::default();
     let mut sender = Sender {
         service,
         lines,
         failed,
+        unrecorded,
         refuses_many: false,
         sending,
         sending_urgent: 0,
@@ -126,8 +142,8 @@ pub async fn run(service: Arc<Service>) {
         failures_in_a_row: 0,
     };
     let mut round = pin!(sleep_until(Instant::now()));
-    let mut removals = FuturesUnordered::new();
-    let mut removing = BTreeSet::new();
+    let mut reports = FuturesUnordered::new();
+    let mut reporting = BTreeSet::new();
     loop {
         let is_paused = sender.start_due();
         tokio::select! {
@@ -136,17 +152,17 @@ pub async fn run(service: Arc<Service>) {
                 round.as_mut().reset(Instant::now() + ROUND);
                 service.mail.mailer.close_idle();
                 sender.review_failed();
-                let done = sender.done().into_iter();
-                for (group, numbers) in done.filter(|(group, _)| removing.insert(*group)) {
-                    // After a failure, the next round tries again.
-                    let command = AccountCommand::Mailed { numbers };
-                    removals.push(async move {
-                        write::<AccountLedger>(service, group, &command).map(|_| group).await
-                    });
+                sender.forget_finished();
+                sender.count_unrecorded();
+                for &group in service.replicas.users.keys() {
+                    let commands = sender.report(group);
+                    if !commands.is_empty() && reporting.insert(group) {
+                        reports.push(write_report(service, group, commands));
+                    }
                 }
                 Mail::ALL.into_iter().for_each(|mail| sender.read(mail));
             }
-            Some(group) = removals.next() => drop(removing.remove(&group)),
+            Some(group) = reports.next() => drop(reporting.remove(&group)),
             () = service.links.ready.notified(),
                 if sender.lines.waiting[Mail::Urgent as usize].is_empty() =>
             {
@@ -163,43 +179,50 @@ impl Sender<'_> {
     fn read(&mut self, mail: Mail) {
         let service = self.service;
         let mut found = Vec::new();
-        let is_due = |(_, key): &(Rank, Key)| {
-            !self.taken.contains_key(key)
-                && self.failed.get(key).is_none_or(|(at, _)| *at <= Instant::now())
+        let clock = service.clock();
+        // `None` unless the e-mail is due. Otherwise, whether it is a retry.
+        let is_retry = |key: &Key, recorded: Option<Unconfirmed>| {
+            let unconfirmed = match self.unrecorded.get(key) {
+                Some(MailFailure::Lost | MailFailure::Bounced) => return None,
+                Some(MailFailure::Unconfirmed(tries)) => recorded.max(Some(*tries)),
+                None => recorded,
+            };
+            let retry_at = self.failed.get(key).map(|(at, _)| *at);
+            let is_due = !self.taken.contains_key(key)
+                && retry_at.is_none_or(|at| at <= Instant::now())
+                && unconfirmed.is_none_or(|tries| unconfirmed::is_due(tries, clock));
+            is_due.then_some(retry_at.is_some() || unconfirmed.is_some())
         };
-        let is_new = |(_, key): &(Rank, Key)| !self.failed.contains_key(key);
         for (&group, replica) in
             service.replicas.users.iter().filter(|(group, _)| leads(service, **group))
         {
             let now = service.steady(group);
             let accounts = replica.read();
-            let waiting = accounts.notices().in_turns(mail).map(|(turn, queued)| {
-                let age_ms = Reverse(now.since(queued.queued_at).0);
-                ((turn, age_ms), Key::Notice(group, queued.number))
+            let notices = accounts.notices();
+            let due = notices.in_turns(mail).filter_map(|(turn, queued)| {
+                let key = Key::Notice(group, queued.number);
+                let rank = (turn, Reverse(now.since(queued.queued_at).0));
+                Some((is_retry(&key, notices.unconfirmed(queued.number))?, rank, key))
             });
             let mut retries = Vec::new();
-            let sort_out = |one: &(Rank, Key)| {
-                if !is_new(one) && retries.len() < ROUND_MAX {
+            let sort_out = |one: &(bool, Rank, Key)| {
+                let &(is_retry, ..) = one;
+                if is_retry && retries.len() < ROUND_MAX {
                     retries.push(*one);
                 }
-                is_new(one)
+                !is_retry
             };
-            found.extend(waiting.filter(is_due).filter(sort_out).take(ROUND_MAX));
+            found.extend(due.filter(sort_out).take(ROUND_MAX));
             found.append(&mut retries);
         }
         if mail == Mail::Urgent {
-            found.extend(
-                service
-                    .links
-                    .requests
-                    .lock()
-                    .ready()
-                    .map(|(number, age_ms)| ((0, Reverse(age_ms)), Key::Link(number)))
-                    .filter(is_due),
-            );
+            found.extend(service.links.requests.lock().ready().filter_map(|(number, age_ms)| {
+                let key = Key::Link(number);
+                Some((is_retry(&key, None)?, (0, Reverse(age_ms)), key))
+            }));
         }
-        found.sort_by_key(|one| (!is_new(one), one.0));
-        self.lines.waiting[mail as usize] = found.into_iter().map(|(_, key)| key).collect();
+        found.sort_by_key(|&(is_retry, rank, _)| (is_retry, rank));
+        self.lines.waiting[mail as usize] = found.into_iter().map(|(.., key)| key).collect();
     }
 
     /// Starts e-mails while there are connections for them. Returns whether the next one must wait
@@ -229,15 +252,26 @@ impl Sender<'_> {
             self.taken.insert(key, false);
             let refusals = self.failed.remove(&key).map(|failed| failed.1).unwrap_or_default();
             self.sending_urgent += usize::from(kind == Mail::Urgent);
-            self.sending.push(send(service, key, kind, refusals, self.refuses_many).boxed());
+            let before = self.unconfirmed(key);
+            self.sending
+                .push(send(service, key, kind, refusals, before, self.refuses_many).boxed());
         }
         false
     }
 
-    fn record(&mut self, Tried { key, kind, sent, refusals, retry_at }: Tried) {
+    /// The earlier tries of an e-mail with an unknown outcome, on any node.
+    fn unconfirmed(&self, key: Key) -> Option<Unconfirmed> {
+        let own = match self.unrecorded.get(&key) {
+            Some(MailFailure::Unconfirmed(tries)) => Some(*tries),
+            _ => None,
+        };
+        own.max(self.service.recorded_tries(key))
+    }
+
+    fn record(&mut self, Tried { key, kind, sent, refusals, next }: Tried) {
         self.sending_urgent -= usize::from(kind == Mail::Urgent);
         let mail = &self.service.mail;
-        let is_over = retry_at.is_none();
+        let is_over = !matches!(next, Next::RetryAt(_) | Next::Failed(MailFailure::Unconfirmed(_)));
         match &sent {
             // There was nothing to send, which does not count towards the rate.
             Some(Ok(false)) => self.next_at -= mail.interval,
@@ -248,14 +282,23 @@ impl Sender<'_> {
             _ => self.failures_in_a_row = 0,
         }
         sent.inspect(|sent| mail.stats.count(sent, is_over));
-        self.failed.extend(retry_at.map(|at| (key, (at, refusals))));
         if let Key::Link(number) = key {
             self.service.links.requests.lock().record_try(number, is_over);
         }
-        match key {
-            Key::Notice(..) if is_over => self.taken.insert(key, true),
-            _ => self.taken.remove(&key),
-        };
+
+        self.taken.remove(&key);
+        match next {
+            Next::RetryAt(at) => self.failed.extend([(key, (at, refusals))]),
+            Next::Failed(failure)
+                if failure != MailFailure::Bounced || self.service.records_mail_failures() =>
+            {
+                self.unrecorded.insert(key, failure);
+            }
+            Next::Done | Next::Failed(_) => {
+                self.unrecorded.remove(&key);
+                self.taken.insert(key, true);
+            }
+        }
     }
 
     /// Finds the notices whose refusal is not the operator's problem.
@@ -274,27 +317,75 @@ impl Sender<'_> {
         self.refuses_many = refuses_many;
     }
 
-    /// Forgets the e-mails that have left their queues. Returns the notices that are done, and have
-    /// not left yet.
-    fn done(&mut self) -> BTreeMap<GroupId, Vec<u64>> {
+    /// Forgets the e-mails that have left their queues, and the failures that the ledgers have.
+    fn forget_finished(&mut self) {
         let service = self.service;
         let exists = |key: &Key| match *key {
             Key::Link(number) => service.links.requests.lock().get(number).is_some(),
-            Key::Notice(group, number) => service
-                .account_ledger(group)
-                .is_ok_and(|accounts| accounts.read().notices().get(number).is_some()),
+            Key::Notice(..) => service
+                .read_notice(*key, |accounts, number| accounts.notices().get(number).map(drop))
+                .is_some(),
         };
         self.failed.retain(|key, (at, _)| *at > Instant::now() || exists(key));
         self.taken.retain(|key, _| exists(key));
-        let mut done = BTreeMap::<GroupId, Vec<u64>>::new();
-        for (key, is_done) in &self.taken {
-            if let (Key::Notice(group, number), true) = (key, is_done) {
-                done.entry(*group).or_default().push(*number);
+        self.unrecorded.retain(|key, failure| match *failure {
+            MailFailure::Unconfirmed(tries) if service.recorded_tries(*key) >= Some(tries) => false,
+            _ => exists(key),
+        });
+    }
+
+    fn count_unrecorded(&self) {
+        let mut counts = Unrecorded::default();
+        for (key, failure) in &self.unrecorded {
+            match *failure {
+                _ if matches!(*key, Key::Notice(group, _) if !leads(self.service, group)) => {}
+                MailFailure::Unconfirmed(tries) => {
+                    counts.unconfirmed += usize::from(unconfirmed::is_lasting(tries));
+                }
+                MailFailure::Lost => counts.lost += 1,
+                MailFailure::Bounced => {}
             }
         }
-        done.values_mut().for_each(|numbers| numbers.truncate(4 * ROUND_MAX));
-        done
+        *self.service.mail.unrecorded.lock() = counts;
     }
+
+    /// The commands with what a group does not know yet.
+    fn report(&self, group: GroupId) -> Vec<AccountCommand> {
+        let service = self.service;
+        let mut commands = Vec::new();
+        let done = of_group(&self.taken, group).filter(|(_, is_done)| *is_done);
+        let numbers: Vec<u64> = done.map(|(number, _)| number).take(COMMAND_MAX).collect();
+        if !numbers.is_empty() {
+            commands.push(AccountCommand::Mailed { numbers });
+        }
+        let failures: Vec<_> = of_group(&self.unrecorded, group).take(COMMAND_MAX).collect();
+        if !failures.is_empty() && service.records_mail_failures() {
+            commands.push(AccountCommand::MailFailed { failures });
+        }
+
+        // An idle group has no entry that would delete what was given up long ago.
+        let now = service.steady(group);
+        let accounts = service.account_ledger(group);
+        if leads(service, group) && accounts.is_ok_and(|all| all.read().given_up().has_expired(now))
+        {
+            commands.push(AccountCommand::Pulse);
+        }
+        commands
+    }
+}
+
+/// The values of a group's notices, by number.
+fn of_group<T: Copy>(all: &BTreeMap<Key, T>, group: GroupId) -> impl Iterator<Item = (u64, T)> {
+    let notices = all.range(Key::Notice(group, 0)..=Key::Notice(group, u64::MAX));
+    notices.map(|(&(Key::Link(number) | Key::Notice(_, number)), value)| (number, *value))
+}
+
+/// Returns the group. After a failure, the next round tries again.
+async fn write_report(service: &Service, group: GroupId, commands: Vec<AccountCommand>) -> GroupId {
+    for command in commands {
+        let _ = write::<AccountLedger>(service, group, &command).await;
+    }
+    group
 }
 
 async fn send(
@@ -302,6 +393,7 @@ async fn send(
     key: Key,
     kind: Mail,
     mut refusals: Refusals,
+    before: Option<Unconfirmed>,
     refuses_many: bool,
 ) -> Tried {
     let mut sent = None;
@@ -310,11 +402,18 @@ async fn send(
             Key::Link(number) => service.mail_link(context(), number).await,
             Key::Notice(group, number) => service.mail_notice(group, number, kind).await,
         };
-        let Err(error) = sent.insert(result) else { return Ok(()) };
+        let Err(error) = sent.insert(result) else { return Ok(Next::Done) };
         let failed = match &*error {
             SendError::Unavailable(why) => Failed::outage(why),
-            SendError::Refused(why, _) | SendError::Unconfirmed(why) => Failed::fault(why),
+            SendError::Refused(why, _) => Failed::fault(why),
             SendError::Unwritten(failure) => failure.clone().into(),
+            SendError::Unconfirmed(_) => {
+                let Some(tries) = unconfirmed::count(before, service.clock()) else {
+                    return Ok(service.give_up(key, error, MailFailure::Lost));
+                };
+                tracing::warn!(%error, %key, tries = tries.tries, "an e-mail was not confirmed");
+                return Ok(Next::Failed(MailFailure::Unconfirmed(tries)));
+            }
         };
         let is_given_up = refusals.record(error);
         let is_ours = match refusals.last() {
@@ -325,44 +424,36 @@ async fn send(
         if !is_given_up {
             return Err(failed.reported_as(is_ours.then_some(Kind::EmailFailing)));
         }
-        let about = service.subject_of(key).unwrap_or_else(|| key.to_string());
-        tracing::warn!(%error, %key, about, "gave up an e-mail");
-        if is_ours {
-            service.note_failure(Kind::EmailGivenUp.because(format!("{about}: {error}")));
-        }
-        Ok(())
+        let failure = if is_ours { MailFailure::Lost } else { MailFailure::Bounced };
+        Ok(service.give_up(key, error, failure))
     };
-    let retry_at = service.run_item(Worker::Mail, key, work).await.err().map(|retry| retry.at);
-    Tried { key, kind, sent, refusals, retry_at }
+    let result = service.run_item(Worker::Mail, key, work).await;
+    let next = result.unwrap_or_else(|retry| Next::RetryAt(retry.at));
+    Tried { key, kind, sent, refusals, next }
 }
 
 impl Service {
-    /// Names an e-mail by its order, or else its account, so that staff can find the recipient.
-    fn subject_of(&self, key: Key) -> Option<String> {
-        let Key::Notice(group, number) = key else { return None };
-        let ledger = self.account_ledger(group).ok()?.read();
-        let notice = ledger.notices().get(number)?;
-        Some(match notice.news {
-            NoticeKind::Ordered(order)
-            | NoticeKind::Refunded { order, .. }
-            | NoticeKind::RefundFailed { order, .. } => format!("an e-mail about {order}"),
-            _ => format!("an e-mail to {}", notice.user),
-        })
+    fn give_up(&self, key: Key, error: &SendError, failure: MailFailure) -> Next {
+        let subject = self.read_notice(key, |accounts, number| {
+            Some(subject_of(&accounts.notices().get(number)?.notice))
+        });
+        let about = subject.unwrap_or_else(|| key.to_string());
+        tracing::warn!(%error, %key, about, "gave up an e-mail");
+        Next::Failed(failure)
     }
 
-    /// Handles a request, and returns whether it has sent an e-mail. Runs in the sender, so that
-    /// the client cannot time it.
-    async fn mail_link(&self, cx: Context, number: u64) -> Result<bool, SendError> {
-        let link = self.links.requests.lock().get(number).cloned();
-        let message = match link {
-            Some(LinkRequest::Recovery(email, purpose)) => {
-                self.recovery_email(cx, &email, purpose).await?
-            }
-            Some(LinkRequest::Written(message)) => Some(*message),
-            None => None,
-        };
-        let Some(message) = message else { return Ok(false) };
-        self.send_with_letterhead(message, Mail::Urgent, &|| true).await
+    fn recorded_tries(&self, key: Key) -> Option<Unconfirmed> {
+        self.read_notice(key, |accounts, number| accounts.notices().unconfirmed(number))
+    }
+
+    /// Reads the ledger of a notice, with its number; `None` for a link.
+    fn read_notice<T>(
+        &self,
+        key: Key,
+        read: impl FnOnce(&AccountLedger, u64) -> Option<T>,
+    ) -> Option<T> {
+        let Key::Notice(group, number) = key else { return None };
+        read(&self.account_ledger(group).ok()?.read(), number)
     }
 }
 

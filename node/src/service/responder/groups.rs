@@ -225,7 +225,7 @@ impl Local<'_> {
         self,
         email: RenderedEmail,
     ) -> BackendResult<Read<Result<(), (String, Option<Refusal>)>>> {
-        let sent = match self.service.mail.send_for_peer(email).await {
+        let sent = match self.service.send_for_peer(email).await {
             Ok(()) => Ok(()),
             Err(SendError::Unconfirmed(_)) => return Err(Failure::Unknown),
             Err(SendError::Refused(why, refusal)) => Err((why, Some(refusal))),

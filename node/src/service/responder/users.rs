@@ -57,6 +57,10 @@ impl Local<'_> {
         .await
     }
 
+    pub async fn given_up(self) -> BackendResult<Read<(usize, usize)>> {
+        self.accounts(|ledger| (ledger.given_up().lost(), ledger.given_up().bounced())).await
+    }
+
     pub async fn demoted_since(self, user: UserId, at: Timestamp) -> BackendResult<Read<bool>> {
         let is_demoted = |account: &Account| {
             account.demoted_at > at || account.is_suspended || account.role < Role::Coordinator

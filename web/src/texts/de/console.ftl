@@ -16,6 +16,16 @@ c-problems = { $count ->
     [one] Ein Problem muss behoben werden
    *[other] { $count } Probleme müssen behoben werden
 }
+c-emails-lost = { $count ->
+    [one] Eine E-Mail wurde
+   *[other] { $count } E-Mails wurden
+} aufgegeben, weil der Mailserver drei Tage lang gestört war. Sende sie innerhalb von 30 Tagen erneut, sobald er wieder funktioniert.
+c-emails-repeat = Alle erneut senden
+c-emails-repeated = { $count ->
+    [0] Es gab keine E-Mail mehr, die erneut zu senden war.
+    [one] Eine E-Mail wird erneut gesendet.
+   *[other] { $count } E-Mails werden erneut gesendet.
+}
 c-actions = Aktionen
 c-save = Speichern
 c-saved = Gespeichert.

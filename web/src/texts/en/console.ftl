@@ -16,6 +16,16 @@ c-problems = { $count ->
     [one] One problem needs your attention
    *[other] { $count } problems need your attention
 }
+c-emails-lost = { $count ->
+    [one] One e-mail was
+   *[other] { $count } e-mails were
+} given up, because the mail server failed for three days. You have 30 days to send such e-mails again, once it works.
+c-emails-repeat = Send all again
+c-emails-repeated = { $count ->
+    [0] No e-mail was left to send again.
+    [one] One e-mail is being sent again.
+   *[other] { $count } e-mails are being sent again.
+}
 c-actions = Actions
 c-save = Save
 c-saved = Saved.
