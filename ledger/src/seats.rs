@@ -37,6 +37,7 @@ mod schedule;
 mod seat_records;
 mod second_level;
 mod snapshot;
+mod third_level;
 mod tickets;
 mod transaction;
 mod validate;

@@ -194,6 +194,13 @@ pub enum IncidentKind {
     Dispute(#[n(0)] DisputeState),
     #[n(2)]
     ExchangeRefused,
+    /// A refund in the provider's dashboard has paid one that waited for the balance.
+    #[n(3)]
+    RefundSettled,
+    /// The provider has both a refund that waited for the balance, and an equal one from its
+    /// dashboard.
+    #[n(4)]
+    RefundDoubled,
 }
 
 impl Delivery {

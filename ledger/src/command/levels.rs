@@ -15,7 +15,7 @@ use crate::limits::BLOCK_SEATS_MAX;
 use crate::model::backup::BackupCommand;
 use crate::model::bundles::BundleTerms;
 use crate::model::members::MemberCommand;
-use crate::model::orders::Tender;
+use crate::model::orders::{Tender, failure};
 use crate::model::promos::PromoAction;
 use crate::model::questions::Question;
 use crate::model::queue::QueueAction;
@@ -52,6 +52,7 @@ levels!(SeatCommand {
     3: Import;
 } else {
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
+    Self::PayFail { code, .. } if code == failure::METHODS_CHANGED => FeatureLevel::FOURTH,
     Self::Confirm { tender: Some(Tender::Imported), .. } => FeatureLevel::THIRD,
     Self::SetTerms { terms, .. } if terms.entry.kept_at.is_some() => FeatureLevel::THIRD,
     Self::CreateEvent { terms, .. } if terms.bundle.as_deref().is_some_and(is_large) => {
@@ -192,4 +193,4 @@ levels!(Delivery {
     Self::Order(OrderRecord { fee: Some(_), .. }) => FeatureLevel::THIRD,
     Self::Incident { incident, .. } => incident.kind.feature_level(),
 });
-levels!(IncidentKind { 2: RefundFailed Dispute ExchangeRefused; });
+levels!(IncidentKind { 2: RefundFailed Dispute ExchangeRefused; 4: RefundSettled RefundDoubled; });

@@ -19,6 +19,7 @@
 //! failed attempt.
 
 mod causes;
+mod dashboard;
 mod dispute;
 mod earned;
 mod exchange;
@@ -37,6 +38,8 @@ use alloc::vec::Vec;
 
 pub use causes::Cause;
 pub(crate) use causes::Earlier;
+pub use dashboard::DashboardMatch;
+pub(crate) use dispute::is_rate_difference;
 pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
 pub use earned::EarnedShare;
 pub use exchange::{
@@ -93,6 +96,8 @@ pub mod failure {
     /// The provider does not know the token of the payment method. The checkout page or its key is
     /// wrong, not the card.
     pub const UNKNOWN_METHOD: &str = "unknown_payment_method";
+    /// The buyer's form lists a kind of payment that is no longer offered. From feature level 4 on.
+    pub const METHODS_CHANGED: &str = "payment_methods_changed";
     /// The buyer did not confirm the payment at their bank in time.
     pub const TIMED_OUT: &str = "timed_out";
     /// The buyer paid in another way or released the hold, or the payment was cancelled at the
@@ -413,7 +418,10 @@ impl Attempt {
 
     /// Whether it failed for a reason that is not the buyer's.
     pub fn is_our_failure(&self) -> bool {
-        matches!(&*self.code, failure::PROVIDER_ERROR | failure::UNKNOWN_METHOD)
+        matches!(
+            &*self.code,
+            failure::PROVIDER_ERROR | failure::UNKNOWN_METHOD | failure::METHODS_CHANGED
+        )
     }
 
     /// The effect of a message that the attempt has reached `state`.

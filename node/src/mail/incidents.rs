@@ -1,4 +1,4 @@
-//! E-mails to the house about a failed refund or exchange, or a dispute.
+//! E-mails to the house about a refund, a failed exchange or a dispute.
 
 use boxoffice_api::backend::EventView;
 use boxoffice_ledger::command::{Incident, IncidentKind};
@@ -21,6 +21,8 @@ pub fn render(
     let id = match incident.kind {
         IncidentKind::RefundFailed if is_disputed => "incident-refund-disputed",
         IncidentKind::RefundFailed => "incident-refund",
+        IncidentKind::RefundSettled => "incident-refund-settled",
+        IncidentKind::RefundDoubled => "incident-refund-doubled",
         IncidentKind::ExchangeRefused => "incident-exchange",
         IncidentKind::Dispute(DisputeState::Inquiry) => "incident-inquiry",
         IncidentKind::Dispute(DisputeState::Closed) => "incident-closed",

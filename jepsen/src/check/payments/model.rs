@@ -3,7 +3,7 @@
 //!
 //! - A ticket is void once a refund that named it was acknowledged, even if that refund fails.
 //! - All tickets are void once a dispute is lost, or once a refund that was made at the provider
-//!   itself leaves nothing of the payment, unless it only pays a debt.
+//!   itself leaves nothing of the payment, unless it only pays a debt or a refund that waited.
 //! - Nothing else voids a ticket.
 //! - The buyer gets the price of each returned ticket once, or the order shows it as owed.
 //!   Its share of earlier goodwill counts towards that price.
@@ -32,10 +32,17 @@ pub(super) fn findings(case: &Case<'_>) -> Vec<Finding> {
 fn check_tickets(case: &Case<'_>, returned: &BTreeSet<&str>) -> Vec<Finding> {
     // The provider has no record of the refunds that it refused.
     let debt_max: u64 = failed_amounts(case).sum();
+    let settles_ours = |made_there: &Refund| {
+        let mut shown = items(&case.order["refunds"]);
+        shown.find(|one| one["provider_id"] == made_there.id).is_some_and(|one| {
+            case.ops.iter().any(|op| op.got["refund"].is_string() && op.got["refund"] == one["id"])
+        })
+    };
     let is_reversed = |intent: &&Intent| {
         let alive = intent.refunds.iter().filter(|refund| !refund.has_failed());
         intent.charged_back > 0
-            || taker_of_the_rest(intent, alive).is_some_and(|last| last.amount > debt_max)
+            || taker_of_the_rest(intent, alive)
+                .is_some_and(|last| last.amount > debt_max && !settles_ours(last))
     };
     let are_all_void = !case.is_captured() || case.intents.iter().any(is_reversed);
 

@@ -103,6 +103,13 @@ impl Sale {
             .void(&[0])
     }
 
+    /// Staff grant goodwill, which waits until they refund it at the provider.
+    fn settled(self) -> Self {
+        self.op("refund", json!({"order": "o", "goodwill": PRICE}), json!({"refund": "g"}))
+            .paid(None, PRICE)
+            .with(|order, intent| order["refunds"][intent.refunds.len() - 1]["id"] = "g".into())
+    }
+
     fn retried(self, id: &str) -> Self {
         self.op("refund", json!({"order": "o", "retry": PRICE}), json!({"refund": id}))
             .paid(Some(id), PRICE)
@@ -257,6 +264,7 @@ fn a_refund_may_stay_unsent_only_during_a_dispute() {
 #[test]
 fn only_a_full_refund_at_the_provider_voids_tickets() {
     Sale::new().paid(None, PRICE).has(&[]);
+    Sale::new().returned().settled().has(&[]);
     Sale::new().paid(None, PRICE).void(&[0]).has(&["ticket_void_without_reason"]);
     for full in [Sale::new().paid(None, 2 * PRICE), Sale::new().returned().paid(None, PRICE)] {
         full.has(&["ticket_without_money"]);

@@ -11,6 +11,15 @@ use crate::time::Timestamp;
 /// The most disputes that an order keeps. A new one replaces the oldest.
 pub const DISPUTES_MAX: usize = 8;
 
+/// A bank disputes in the buyer's currency. So a dispute that repays the buyer in full can fall
+/// short of the house's amount by this share, if the exchange rate has moved.
+const RATE_DIFFERENCE_PERCENT: u128 = 2;
+
+/// Whether an exchange rate explains that a dispute about `amount` takes only `taken`.
+pub(crate) fn is_rate_difference(amount: u64, taken: u64) -> bool {
+    u128::from(amount.saturating_sub(taken)) * 100 <= u128::from(amount) * RATE_DIFFERENCE_PERCENT
+}
+
 /// The state of a dispute. It only moves to later variants, so reports may arrive in any order.
 #[derive(
     Clone,
@@ -59,6 +68,10 @@ pub struct Dispute {
     pub amount: u64,
     #[n(3)]
     pub opened_at: Timestamp,
+    /// Whether it also covers a rest that an exchange rate explains; `None` = it was last reported
+    /// below feature level 4.
+    #[n(4)]
+    pub covers_rate_difference: Option<bool>,
 }
 
 impl Order {
@@ -68,6 +81,12 @@ impl Order {
             .iter()
             .filter(|dispute| dispute.state == state)
             .fold(0, |sum, dispute| sum.saturating_add(dispute.amount))
+    }
+
+    /// Whether its disputes in this state take all of `amount`, but for an exchange rate.
+    pub(super) fn is_covered_by(&self, state: DisputeState, amount: u64) -> bool {
+        let covers = |one: &Dispute| one.state == state && one.covers_rate_difference == Some(true);
+        self.disputes.iter().any(covers) && is_rate_difference(amount, self.disputed(state))
     }
 
     /// Whether a dispute waits for a response from staff, or for the bank's decision.

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{DisputeState, Order, Return, signed};
+use super::{DashboardMatch, DisputeState, Order, Return, signed};
 use crate::digest::RecordHasher;
 use crate::ids::{AttemptId, EventId, OrderId, RefundId, UserId};
 use crate::model::bundles::DateSet;
@@ -83,6 +83,9 @@ pub struct Refund {
     /// How many tries the house's balance did not cover; `None` = none.
     #[n(14)]
     pub try_number: Option<u32>,
+    /// Set if staff have refunded in the provider's dashboard what was requested here already.
+    #[n(15)]
+    pub dashboard: Option<DashboardMatch>,
 }
 
 /// A refund as the provider reports it.
@@ -147,6 +150,7 @@ impl Refund {
             replaced_by: None,
             returned: None,
             try_number: None,
+            dashboard: None,
         }
     }
 
@@ -242,11 +246,18 @@ impl Order {
 
     /// What the buyer lacks because refunds failed, or wait at the box office, in minor units.
     pub fn owed(&self) -> u64 {
+        let before_disputes = self.refundable().saturating_add(self.disputed(DisputeState::Lost));
+        if self.is_covered_by(DisputeState::Lost, before_disputes) {
+            return 0;
+        }
         self.unpaid_refunds().min(self.refundable())
     }
 
     /// The part of [`Self::owed`] that the buyer may still get from their bank, in minor units.
     pub fn withheld(&self) -> u64 {
+        if self.is_covered_by(DisputeState::Open, self.refundable()) {
+            return self.owed();
+        }
         self.owed().min(self.disputed(DisputeState::Open))
     }
 

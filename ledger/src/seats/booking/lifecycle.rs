@@ -114,8 +114,10 @@ impl Transaction<'_> {
 /// Whether the provider has refused to create each payment of a failed order. A missing reference
 /// alone does not prove that: the response may have been lost.
 fn is_unknown_to_provider(order: &Order) -> bool {
-    let is_refused =
-        |one: &Attempt| one.reference.is_empty() && *one.code == *failure::UNKNOWN_METHOD;
+    let is_refused = |one: &Attempt| {
+        one.reference.is_empty()
+            && matches!(&*one.code, failure::UNKNOWN_METHOD | failure::METHODS_CHANGED)
+    };
     order.state == OrderState::Failed && order.attempts.iter().all(is_refused)
 }
 

@@ -14,14 +14,14 @@ use crate::digest::RecordHasher;
 use crate::ids::{EventId, OrderId, RefundId, TicketId};
 use crate::model::change::Change;
 use crate::model::orders::{
-    Actor, DISPUTES_MAX, Dispute, DisputeState, INSUFFICIENT_FUNDS, Order, Refund, RefundReport,
-    push_exact,
+    Actor, DISPUTES_MAX, DashboardMatch, Dispute, DisputeState, INSUFFICIENT_FUNDS, Order, Refund,
+    RefundReport, is_rate_difference, push_exact,
 };
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::event::EventSale;
-use crate::seats::first_level;
 use crate::seats::transaction::Transaction;
+use crate::seats::{first_level, third_level};
 use crate::states::RefundState;
 use crate::time::Timestamp;
 
@@ -34,9 +34,10 @@ impl Transaction<'_> {
         let mut void = Vec::new();
         let mut may_void_all = Vec::new();
         for report in reports {
+            reopen_settled(&mut order, report, self.now.at);
             let known = order.refunds.len();
             let owed = order.unpaid_refunds();
-            merge(self.sale, &mut order, report, self.now.at, &mut void);
+            self.merge_or_settle(&mut order, report, &mut void);
             let added = order.refunds.get(known);
             // A return proves that parts of a bundle outlived the earlier refunds.
             if added.is_some_and(|added| added.returned.is_some()) {
@@ -72,6 +73,28 @@ impl Transaction<'_> {
         }
         void.sort_unstable();
         self.store(order, &void)
+    }
+
+    /// Like [`merge`], but a refund from the dashboard may be the one that an open refund owes.
+    fn merge_or_settle(&self, order: &mut Order, report: &RefundReport, void: &mut Vec<u16>) {
+        let may_repeat = !third_level::adds_to_waiting_refunds(self.feature_level)
+            && order.refunds.iter().all(|known| *known.reference != report.reference);
+        match order.repeated_by(report).filter(|_| may_repeat) {
+            Some(position) if order.refunds[position].needs_another_try() => {
+                let reference = report.reference.as_str().into();
+                order.refunds[position].settle(reference, report.amount, report.state);
+            }
+            Some(position) => {
+                let theirs = Refund {
+                    state: report.state,
+                    dashboard: Some(DashboardMatch::Repeats(position as u32)),
+                    ..made_at_provider(order, &report.reference, report.amount, self.now.at)
+                };
+                push_exact(&mut order.refunds, theirs);
+            }
+            None => merge(self.sale, order, report, self.now.at, void),
+        }
+        order.resolve_repeats();
     }
 
     /// Records that the provider refused to create a refund of this amount.
@@ -111,6 +134,8 @@ impl Transaction<'_> {
     ) -> Decision {
         let mut order = self.captured_order(id)?;
         let lost_before = order.disputed(DisputeState::Lost);
+        let covers_rate_difference =
+            (!third_level::owes_every_rest(self.feature_level)).then_some(true);
         let number = match order.disputes.iter().position(|known| &*known.id == dispute) {
             Some(number) if order.disputes[number].state >= state => {
                 return Ok(Reply::repeat(SeatOutcome::Done));
@@ -118,6 +143,7 @@ impl Transaction<'_> {
             Some(number) => {
                 order.disputes[number].state = state;
                 order.disputes[number].amount = amount;
+                order.disputes[number].covers_rate_difference = covers_rate_difference;
                 number
             }
             None => {
@@ -127,6 +153,7 @@ impl Transaction<'_> {
                     state,
                     amount,
                     opened_at: self.now.at,
+                    covers_rate_difference,
                 });
                 order.disputes.len() - 1
             }
@@ -157,11 +184,12 @@ impl Transaction<'_> {
 
     /// A bank may take back only a part of a payment, or return it to the house later. The buyer
     /// would then have neither tickets nor money, so the difference becomes a failed refund, which
-    /// staff pay or write off.
+    /// staff pay or write off. A difference that an exchange rate explains is no debt.
     fn owe_rest_of_chargeback(&self, order: &mut Order) {
         // Unsent refunds would otherwise shrink for good.
         let unsent = order.refunds.iter_mut().filter(|refund| refund.is_unsent());
         unsent.for_each(|refund| refund.fail(CHARGE_DISPUTED));
+        order.resolve_repeats();
 
         let is_lost = |ordinal: &u16| {
             self.sale.entries(TicketId::of_order(order.id, *ordinal)) == 0
@@ -170,8 +198,11 @@ impl Transaction<'_> {
         let lost: Vec<u16> = (0..order.tickets.len() as u16).filter(is_lost).collect();
         let worth = sum_of(&order.worths(), &lost);
         let worth = self.sale.bundle().map_or(worth, |_| worth.min(order.returned_to_bank()));
-        let rest = worth.saturating_sub(order.disputed(DisputeState::Lost));
-        if rest > 0 {
+        let taken = order.disputed(DisputeState::Lost);
+        let rest = worth.saturating_sub(taken);
+        let is_repaid =
+            is_rate_difference(worth, taken) && !third_level::owes_every_rest(self.feature_level);
+        if rest > 0 && !is_repaid {
             let at = self.now.at;
             let id = order.next_refund_id(at);
             let reason = "a dispute voided the tickets, but did not return this amount";
@@ -188,9 +219,10 @@ impl Transaction<'_> {
     }
 
     /// Stores the refunds and disputes of a changed copy of an order, and voids these tickets.
-    /// Tells staff of each new failure.
+    /// Tells staff of each new failure, and of what their dashboard has done to a waiting refund.
     fn store(&mut self, mut order: Order, void: &[u16]) -> Decision {
         let id = order.id;
+        order.resolve_repeats();
         order.recount_refunds();
         let before = self.sale.orders.get(&id).ok_or_else(|| not_found("order"))?;
         if *before == order && void.is_empty() {
@@ -204,6 +236,12 @@ impl Transaction<'_> {
         let moved: Vec<_> = moved
             .map(|(refund, number)| (refund.id, refund.state, refund.amount, number))
             .collect();
+        let from_dashboard = dashboard_incidents(before, &order);
+        // The buyer would read that a refund has failed, but its repeat pays them.
+        let has_lost_repeat = order.repeats() < before.repeats()
+            && order.refunded < before.refunded
+            && order.owed() <= before.owed()
+            && order.state_by_refunds() == before.state;
         let concerns_buyer = !void.is_empty()
             || order.refunded != before.refunded
             || order.state_by_refunds() != before.state;
@@ -213,13 +251,16 @@ impl Transaction<'_> {
             stored.refunded = order.refunded;
             stored.state = stored.state_by_refunds();
         };
-        if concerns_buyer {
+        if has_lost_repeat && void.is_empty() {
+            self.void_quietly(id, void, change);
+        } else if concerns_buyer {
             self.void(id, void, false, change);
         } else {
             self.change_order(id, change);
             self.schedule_refunds(id);
         }
 
+        from_dashboard.into_iter().for_each(|incident| self.notify(incident));
         for (refund, state, amount, number) in moved {
             self.emit_refund(id, refund, state);
             if state == RefundState::Failed {
@@ -237,6 +278,63 @@ impl Transaction<'_> {
     pub(super) fn notify(&mut self, incident: Incident) {
         let record = Delivery::Incident { event: self.sale.id, incident };
         self.deliver(record.user(), [record]);
+    }
+}
+
+/// The refunds that a change has settled or doubled.
+fn dashboard_incidents(before: &Order, after: &Order) -> Vec<Incident> {
+    let incident = |(position, refund): (usize, &Refund)| {
+        let was_settled = before.refunds.get(position).is_some_and(Refund::is_settled_by_dashboard);
+        let kind = if refund.is_settled_by_dashboard() && !was_settled {
+            IncidentKind::RefundSettled
+        } else if after.is_doubled(position) && !before.is_doubled(position) {
+            IncidentKind::RefundDoubled
+        } else {
+            return None;
+        };
+        Some(Incident { order: after.id, kind, amount: refund.amount, number: position as u32 })
+    };
+    after.refunds.iter().enumerate().filter_map(incident).collect()
+}
+
+/// Separates a settled refund from the dashboard's again, if the report is about a try of ours that
+/// was under way, or says that the balance has not covered the dashboard's refund either.
+fn reopen_settled(order: &mut Order, report: &RefundReport, at: Timestamp) {
+    let is_meant = |ours: &Refund| {
+        ours.is_settled_by_dashboard()
+            && (report.refund == Some(ours.id) || *ours.reference == report.reference)
+    };
+    let position = order.refunds.iter().position(is_meant);
+    let Some(position) = position.filter(|_| !order.is_ended_try(report)) else { return };
+    let is_unfunded = report.state == RefundState::Failed && report.code == INSUFFICIENT_FUNDS;
+    let is_disputed = order.is_disputed();
+    let ours = &order.refunds[position];
+    let theirs = Refund {
+        state: ours.state,
+        code: ours.code.clone(),
+        dashboard: Some(DashboardMatch::Repeats(position as u32)),
+        ..made_at_provider(order, &ours.reference, ours.amount, at)
+    };
+
+    let ours = &mut order.refunds[position];
+    match (report.refund, is_unfunded) {
+        (Some(_), true) => ours.try_number = report.try_number.map(|ended| ended.saturating_add(1)),
+        (Some(_), false) => {
+            ours.wait_again();
+            push_exact(&mut order.refunds, theirs);
+        }
+        (None, true) if ours.state == RefundState::Requested && !is_disputed => ours.wait_again(),
+        (None, _) => (),
+    }
+}
+
+/// A new refund with this id of the provider, which boxoffice has not asked for.
+fn made_at_provider(order: &Order, reference: &str, amount: u64, at: Timestamp) -> Refund {
+    let hash = RecordHasher::new(0).bytes(reference.as_bytes()).finish();
+    let id = RefundId::new(at.as_millis(), order.id.slot(), hash);
+    Refund {
+        reference: reference.into(),
+        ..Refund::new(id, amount, Actor::Provider, "refunded at the payment provider", at)
     }
 }
 
@@ -316,14 +414,7 @@ fn add(
                 at,
             )
         },
-        None => {
-            let id = RefundId::new(
-                at.as_millis(),
-                order.id.slot(),
-                RecordHasher::new(0).bytes(report.reference.as_bytes()).finish(),
-            );
-            Refund::new(id, report.amount, Actor::Provider, "refunded at the payment provider", at)
-        }
+        None => made_at_provider(order, &report.reference, report.amount, at),
     };
     refund.reference = report.reference.as_str().into();
     refund.state = report.state;

@@ -174,8 +174,12 @@ impl Balance {
     }
 }
 
-/// What the buyer got back, is owed, or was owed until staff wrote it off.
+/// What the buyer got back, is owed, or was owed until staff wrote it off. What a bank has taken
+/// back may be only 98 % of what it has paid the buyer.
 fn accounted_for(theatre: &Theatre, order: &Order) -> u64 {
     let Balance { refunded, charged_back, .. } = Balance::of(theatre, order);
-    refunded + charged_back + order.owed() + theatre.books.accounts[&order.id].written_off
+    refunded
+        + charged_back * 100 / 98
+        + order.owed()
+        + theatre.books.accounts[&order.id].written_off
 }

@@ -7,6 +7,7 @@ use boxoffice_ledger::command::{
     ArchiveCommand, BundleAction, ImportAction, PaymentCommand, QueueCommand, ReservationAction,
     SeatCommand,
 };
+use boxoffice_ledger::model::orders::{DisputeState, Order, Refund};
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::PriceCause;
 use boxoffice_ledger::model::promos::PromoAction;
@@ -35,7 +36,7 @@ const LEFT_OUT: [(&str, &str, &str); 4] = [
 
 /// Where bundles, reservations, debts, upgrades, imports and fees must meet other features.
 /// See [`situations_of`].
-const SITUATIONS: [&str; 49] = [
+const SITUATIONS: [&str; 52] = [
     "SeatCommand::Confirm at a bundle",
     "SeatCommand::SetTypes at a bundle",
     "PaymentCommand::SellInPerson at a bundle",
@@ -71,7 +72,10 @@ const SITUATIONS: [&str; 49] = [
     "SeatCommand::Raise replaces demand",
     "PaymentCommand::RefundRefused ends a try",
     "PaymentCommand::RefundsReported ends a try",
+    "PaymentCommand::RefundsReported settles a waiting refund",
+    "PaymentCommand::RefundsReported doubles a held refund",
     "PaymentCommand::Dispute withholds a debt",
+    "PaymentCommand::Dispute leaves a small rest",
     "ImportAction::Orders beside a bundle",
     "ImportAction::Orders releases a reservation",
     "ImportAction::Orders voids an imported ticket",
@@ -132,6 +136,7 @@ pub fn situations_of(step: &Step<'_>) -> Vec<String> {
             refunds.any(|(was, is)| was.try_number < is.try_number).then_some("ends a try"),
         );
         effects.extend((old.withheld() < new.withheld()).then_some("withholds a debt"));
+        effects.extend(effects_on_debts(old, new));
     }
     for (old, new) in step.changed_orders().filter(|(old, _)| old.import.is_some()) {
         let changed = old.tickets.iter().zip(new.tickets.iter()).filter(|(was, is)| was != is);
@@ -143,6 +148,18 @@ pub fn situations_of(step: &Step<'_>) -> Vec<String> {
     effects.extend(effects_on_parts(step));
     effects.extend(effects_on_places(step));
     effects.iter().map(|effect| format!("{} {effect}", kinds_of(step.command)[0])).collect()
+}
+
+fn effects_on_debts(old: &Order, new: &Order) -> impl Iterator<Item = &'static str> {
+    let waiting = || old.refunds.iter().zip(&new.refunds).filter(|(was, _)| was.waits_for_funds());
+    let added = &new.refunds[old.refunds.len()..];
+    let is_doubled = |held: &Refund| added.iter().any(|one| one.amount == held.amount);
+    let all = [
+        (waiting().any(|(_, is)| is.reference.starts_with("re_x")), "settles a waiting refund"),
+        (waiting().any(|(_, is)| is.is_at_provider() && is_doubled(is)), "doubles a held refund"),
+        (new.disputed(DisputeState::Lost) * 100 == new.total * 99, "leaves a small rest"),
+    ];
+    all.into_iter().filter(|(is_so, _)| *is_so).map(|(_, effect)| effect)
 }
 
 fn effects_on_books(step: &Step<'_>) -> Vec<&'static str> {

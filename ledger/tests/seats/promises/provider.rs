@@ -49,6 +49,8 @@ pub struct Refund {
 pub enum Incident {
     /// Staff refund this percentage of the payment, or what is left.
     Dashboard(u64),
+    /// Staff refund the amount of a refund that waits for the balance.
+    DashboardForWaiting,
     /// The bank sends back a refund, or a held one expires. The number counts back from the newest.
     RefundFails(usize),
     /// A dispute begins, about this percentage of the payment, or moves on.
@@ -118,11 +120,20 @@ impl Payment {
 impl Theatre {
     pub fn at_provider(&mut self, order: OrderId, incident: Incident) {
         let is_at_first_level = self.is_at_first_level();
-        let Some(payment) = self.provider.payments.get_mut(&order) else { return };
+        if !self.provider.payments.contains_key(&order) {
+            return;
+        }
+        let waiting = self.order(order).refunds.iter().find(|refund| refund.waits_for_funds());
+        let waiting = waiting.map_or(0, |refund| refund.amount);
+        let payment = self.provider.payments.get_mut(&order).unwrap();
         let account = self.books.accounts.get_mut(&order).unwrap();
         let what = match incident {
-            Incident::Dashboard(percent) => {
-                let amount = (payment.amount * percent / 100).min(payment.left());
+            Incident::Dashboard(_) | Incident::DashboardForWaiting => {
+                let wanted = match incident {
+                    Incident::Dashboard(percent) => payment.amount * percent / 100,
+                    _ => waiting,
+                };
+                let amount = wanted.min(payment.left());
                 if amount == 0 || payment.is_withdrawn() {
                     return;
                 }

@@ -57,7 +57,8 @@ const NOT_FOR_STRANGERS: [&str; 4] = [
     "email-change-asked account-erased key-created factor-set factor-removed access-ended \
      guest-claimed imported",
     "webhook-disabled incident incident-refund incident-inquiry incident-closed incident-disputed \
-     incident-lost incident-won incident-exchange incident-refund-disputed only-lent-left",
+     incident-lost incident-won incident-exchange incident-refund-disputed only-lent-left \
+     incident-refund-settled incident-refund-doubled",
 ];
 
 #[test]

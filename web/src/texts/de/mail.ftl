@@ -647,6 +647,16 @@ incident-refund-disputed =
 
     Warte auf die Entscheidung der Bank, und zahle nicht auf anderem Weg: Sonst fließt das Geld vielleicht doppelt. Danach zeigt die Bestellung in der Konsole, ob noch etwas offen ist.
     .subject = { incident-refund.subject }
+incident-refund-settled =
+    Eine Erstattung von { $amount } hat auf dein Guthaben gewartet, und derselbe Betrag wurde direkt bei deinem Zahlungsanbieter erstattet. Damit ist die wartende Erstattung erledigt: Sie wird nicht noch einmal gesendet.
+
+    Wenn beide Beträge ankommen sollen, erstatte den Betrag in der Konsole noch einmal.
+    .subject = Eine wartende Erstattung ist erledigt
+incident-refund-doubled =
+    Eine Erstattung von { $amount } hat auf dein Guthaben gewartet, und derselbe Betrag wurde direkt bei deinem Zahlungsanbieter erstattet. Er hat schon beide Aufträge, deshalb fließt das Geld doppelt.
+
+    Wenn damit alles erstattet ist, sind alle Tickets der Bestellung ungültig, und beide Erstattungen sind nötig. Storniere sonst dort eine davon, solange das geht, oder wende dich an die Person, die gekauft hat.
+    .subject = Ein Betrag wurde doppelt erstattet
 incident-inquiry = Eine Bank hat eine Rückfrage zu einer Zahlung von { $amount }. { incident-respond }
     .subject = Rückfrage einer Bank
 incident-closed = Die Bank hat ihre Rückfrage zu { $amount } abgeschlossen. Du musst nichts tun.

@@ -633,6 +633,16 @@ incident-refund-disputed =
 
     Wait for the bank's decision, and do not pay in another way: the buyer could get the money twice. Afterwards, the order in the console shows whether anything is owed.
     .subject = { incident-refund.subject }
+incident-refund-settled =
+    A refund of { $amount } was waiting for your balance, and the same amount was refunded in your payment provider's dashboard. That settles the waiting refund: it will not be sent again.
+
+    If the buyer is meant to get both, refund the amount again in the console.
+    .subject = A waiting refund is settled
+incident-refund-doubled =
+    A refund of { $amount } was waiting for your balance, and the same amount was refunded in your payment provider's dashboard. The provider already has both, so the buyer gets the amount twice.
+
+    If they leave nothing of the payment, all tickets of the order are void, and the buyer needs both. Otherwise, cancel one in the dashboard if it still lets you, or contact the buyer.
+    .subject = A refund was made twice
 incident-inquiry = The buyer's bank asks about a payment of { $amount }. { incident-respond }
     .subject = A bank asks about a payment
 incident-closed = The bank has closed its inquiry about { $amount }. There is nothing to do.

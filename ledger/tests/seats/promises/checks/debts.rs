@@ -1,6 +1,9 @@
 //! An empty balance fails no refund, and staff pay nothing that the buyer's bank may pay too.
+//! An exchange rate causes no debt, and the dashboard settles a refund that waits.
 
-use boxoffice_ledger::model::orders::{DisputeState, INSUFFICIENT_FUNDS, Order};
+use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
+use boxoffice_ledger::model::orders::{DisputeState, INSUFFICIENT_FUNDS, Order, RefundReport};
+use boxoffice_ledger::states::RefundState;
 
 use super::{Checked, Step, require};
 use crate::promises::theatre::Theatre;
@@ -17,7 +20,40 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
             order_name(new.id),
             new.total
         );
+        let lost = new.disputed(DisputeState::Lost);
+        require!(
+            lost == old.disputed(DisputeState::Lost)
+                || lost * 100 < new.total * 98
+                || new.owed() == 0,
+            "a rest of 2 % after a lost dispute is no debt",
+            "{} owes {}",
+            order_name(new.id),
+            new.owed()
+        );
+        if let SeatCommand::Payment(PaymentCommand::RefundsReported { refunds, .. }) = step.command
+        {
+            check_dashboard(old, new, refunds)?;
+        }
     }
+    Ok(())
+}
+
+fn check_dashboard(old: &Order, new: &Order, reports: &[RefundReport]) -> Checked {
+    let news = Vec::from_iter(reports.iter().filter(|report| old.is_news(report)));
+    let [report] = news[..] else { return Ok(()) };
+    let is_new = old.refunds.iter().all(|known| *known.reference != report.reference);
+    let is_paid_there = is_new && report.refund.is_none() && report.state != RefundState::Failed;
+    let mut waiting = old.refunds.iter().filter(|one| one.is_unsent() && one.waits_for_funds());
+    let repeats =
+        is_paid_there && old.owed() == 0 && waiting.any(|one| one.amount == report.amount);
+    require!(
+        !repeats || (new.refunded, new.worths()) == (old.refunded, old.worths()),
+        "the dashboard settles a waiting refund of the same amount",
+        "{} has refunded {} instead of {}",
+        order_name(new.id),
+        new.refunded,
+        old.refunded
+    );
     Ok(())
 }
 

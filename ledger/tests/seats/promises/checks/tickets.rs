@@ -3,11 +3,12 @@
 
 use boxoffice_ledger::command::{ImportAction, PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::TicketId;
-use boxoffice_ledger::model::orders::{DisputeState, Order, TicketPlace, order_of};
+use boxoffice_ledger::model::orders::{Actor, DisputeState, Order, TicketPlace, order_of};
 use boxoffice_ledger::states::{RefundState, SaleState};
 
 use super::bundles::is_open;
 use super::{Checked, Step, Theatre, require};
+use crate::promises::provider::Refund;
 use crate::render::{order_name, ticket_name};
 
 pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
@@ -40,11 +41,15 @@ fn check_places(step: &Step<'_>) -> Checked {
 
 pub fn check_settled(theatre: &Theatre, order: &Order) -> Checked {
     let Some(payment) = theatre.provider.payments.get(&order.id) else { return Ok(()) };
-    let is_emptied =
-        payment.left() == 0 && payment.refunds.last().is_some_and(|last| last.is_from_dashboard());
+    // One that settles a waiting refund names the tickets of that refund.
+    let is_extra = |last: &Refund| {
+        let known = order.refunds.iter().find(|one| *one.reference == format!("re_{}", last.name));
+        last.is_from_dashboard() && known.is_none_or(|known| known.by == Actor::Provider)
+    };
+    let is_emptied = payment.left() == 0 && payment.refunds.last().is_some_and(is_extra);
     // After a failed refund, the one in the dashboard may only repeat it.
     let has_failed = order.refunds.iter().any(|refund| refund.state == RefundState::Failed);
-    let is_all_back = (is_emptied && !has_failed) || payment.charged_back() == payment.amount;
+    let is_all_back = (is_emptied && !has_failed) || payment.charged_back() > 0;
     require!(
         !(is_all_back && order.has_valid_ticket()),
         "a full refund at the provider or a lost dispute voids the tickets",

@@ -30,7 +30,7 @@ pub(super) fn incident(turn: &mut Turn<'_>) -> Option<()> {
         3 | 4 => Incident::RefundFails(turn.rng.choice(0..payments[&order].refunds.len())?),
         _ => Incident::Dispute(
             turn.pick([Inquiry, Closed, Open, Open, Lost, Won]),
-            turn.pick([50, 100, 100]),
+            turn.pick([50, 99, 99, 100, 100, 101]),
         ),
     };
     if matches!(incident, Incident::Dispute(Lost, _)) && turn.one_in(2) {
@@ -50,6 +50,18 @@ pub(super) fn incident(turn: &mut Turn<'_>) -> Option<()> {
 
 pub(super) fn pay_out(turn: &mut Turn<'_>) -> Option<()> {
     turn.actions.push(Action::PayOut);
+    let payments = &turn.theatre.provider.payments;
+    if turn.one_in(2)
+        && let Some(order) = turn.order(|order| payments.contains_key(&order.id))
+    {
+        // Staff grant some money, see that it waits, and refund it in the dashboard.
+        let amount = turn.pick([300, 400, 500]);
+        let name = order_name(order.id);
+        turn.request(format!("refund {name} amount={amount} staff=9 id=r{}", turn.number));
+        follow_up(turn, order.id, 1);
+        turn.actions.push(Action::AtProvider(order.id, Incident::DashboardForWaiting));
+        follow_up(turn, order.id, 2);
+    }
     Some(())
 }
 

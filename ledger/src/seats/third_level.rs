@@ -1,0 +1,14 @@
+//! The rules of feature level 3 that level 4 has changed. A group applies them until its upgrade is
+//! finalized, and whenever it replays its old log, so they must never change.
+
+use crate::feature_level::FeatureLevel;
+
+/// Whether the house owes even the smallest rest that a dispute leaves.
+pub(super) fn owes_every_rest(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::FOURTH
+}
+
+/// Whether a refund in the provider's dashboard is paid in addition to an equal one that waits.
+pub(super) fn adds_to_waiting_refunds(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::FOURTH
+}
