@@ -82,7 +82,7 @@ pub struct Charge {
     pub total: Money,
     /// The provider's token of the payment method.
     pub method: String,
-    /// The kinds that the checkout has offered.
+    /// The kinds that the house has enabled. The buyer's form may have listed only cards.
     pub methods: Vec<PaymentMethod>,
     /// The order whose tickets it replaces.
     pub replaces: Option<OrderId>,
@@ -264,7 +264,9 @@ pub trait PaymentProvider: Send + Sync + 'static {
     }
 
     /// Finds out whether a payment of this total may offer PayPal. It moves no money.
-    async fn check_paypal(&self, _total: Money) {}
+    async fn check_paypal(&self, _total: Money) -> Result<(), NoResponse> {
+        Ok(())
+    }
 
     /// A cheap read that shows whether the provider responds and accepts the key. A 429 is a
     /// response. The caller paces it.

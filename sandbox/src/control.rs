@@ -1,19 +1,21 @@
 //! Operations that only the sandbox has. Each needs `Authorization: Bearer KEY`.
 //!
-//! - `GET /sandbox/ledger` returns one JSON line per intent: its `id`, the amounts `reserved`,
-//!   `captured`, `refunded`, `refund_pending` and `charged_back`, its `refunds` and its `dispute`.
+//! - `GET /sandbox/ledger` returns one JSON line per intent with a payment method: its `id`, the
+//!   amounts `reserved`, `captured`, `refunded`, `refund_pending` and `charged_back`, its `refunds`
+//!   and its `dispute`.
 //! - `GET /sandbox/counts` counts all requests, the nodes' probes, and those that got a 429 or a
 //!   500, or came with a forgotten key, since the start.
 //! - `POST /sandbox/down {"seconds": 5}` drops every connection for this time.
 //! - `POST /sandbox/faults {"seed": 7, "slow": 0.1, "slow_ms": 2000}` enables random faults at
 //!   these rates, and resets all other faults and settings.
-//! - `POST /sandbox/dispute {"payment_intent": ID, "status": "lost"}` opens a dispute of the whole
-//!   amount if there is none, and moves it to `needs_response`, `won` or `lost`, or to `prevented`
-//!   with the `case_type` `resolution` or `block`. While it has the money, pending refunds fail and
-//!   new ones are refused.
+//! - `POST /sandbox/dispute {"payment_intent": ID, "status": "lost"}` opens a dispute if there is
+//!   none, of the whole payment or of an `amount`. It moves it to `needs_response`, `won` or
+//!   `lost`, or to `prevented` with the `case_type` `resolution` or `block`. While it has the
+//!   money, pending refunds fail and new ones are refused.
 //! - `POST /sandbox/balance {"currency": "eur", "amount": 0}` sets the available balance, and pays
 //!   the held refunds that it covers. From then on, refunds lower it, and payments do not raise it.
-//!   Until then, it covers every refund.
+//!   Until then, it covers every refund. `prefunding` is a top-up that is kept apart, for the
+//!   refunds that `amount` does not cover.
 //! - `POST /sandbox/refund {"refund": ID, "status": "failed"}` moves a pending refund to
 //!   `succeeded` or `failed`, or fails one that has succeeded.
 //! - `POST /v1/refunds` with `payment_intent=ID&amount=500` refunds without boxoffice, as Stripe's
@@ -49,6 +51,7 @@ struct DisputeBody {
     status: DisputeStatus,
     #[serde(default)]
     case_type: CaseType,
+    amount: Option<u64>,
 }
 
 #[derive(Deserialize)]
@@ -56,6 +59,8 @@ struct DisputeBody {
 struct BalanceBody {
     currency: String,
     amount: u64,
+    #[serde(default)]
+    prefunding: u64,
 }
 
 #[derive(Deserialize)]
@@ -100,16 +105,19 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
             .into(),
         },
         ("POST", "dispute") => match parse::<DisputeBody>(call) {
-            Ok(DisputeBody { payment_intent, status, case_type }) => provider
-                .change(|draft| disputes::set_status(draft, &payment_intent, status, case_type))
+            Ok(DisputeBody { payment_intent, status, case_type, amount }) => provider
+                .change(|draft| {
+                    disputes::set_status(draft, &payment_intent, status, case_type, amount)
+                })
                 .await
                 .into(),
             Err(error) => error.into(),
         },
         ("POST", "balance") => match parse::<BalanceBody>(call) {
-            Ok(BalanceBody { currency, amount }) => {
+            Ok(BalanceBody { currency, amount, prefunding }) => {
+                let funds = balance::Funds { payments: amount, prefunding };
                 let currency = currency.to_ascii_lowercase();
-                let set = provider.change(|draft| balance::set(draft, &currency, amount)).await;
+                let set = provider.change(|draft| balance::set(draft, &currency, funds)).await;
                 Reply::json(200, &set)
             }
             Err(error) => error.into(),
@@ -125,7 +133,8 @@ pub async fn handle(provider: &Provider, call: &Call, what: &str) -> Reply {
         ("GET", "ledger") => {
             let body = provider
                 .read_durable(|books| {
-                    books.intents().all().map(|intent| line(books, intent)).collect::<String>()
+                    let payments = books.intents().all().filter(|intent| intent.method.is_some());
+                    payments.map(|intent| line(books, intent)).collect::<String>()
                 })
                 .await;
             Reply { status: 200, kind: "application/x-ndjson", header: None, body: body.into() }

@@ -1,5 +1,5 @@
-//! Operations on disputes. A payment has at most one, and it covers the whole amount, even if a
-//! part was refunded.
+//! Operations on disputes. A payment has at most one. Unless it is given an amount, it covers the
+//! whole payment, even if a part was refunded.
 
 use serde_json::Value;
 
@@ -17,13 +17,14 @@ pub fn open(
     intent: &Intent,
     status: DisputeStatus,
     case_type: CaseType,
+    amount: Option<u64>,
 ) -> Dispute {
     let dispute = Dispute {
         id: Draft::id("dp"),
         seq: draft.seq(),
         created_ms: draft.now_ms,
         intent: intent.id.clone(),
-        amount: intent.captured,
+        amount: amount.unwrap_or(intent.captured),
         currency: intent.currency.clone(),
         status,
         case_type,
@@ -45,6 +46,7 @@ pub fn set_status(
     id: &str,
     status: DisputeStatus,
     case_type: CaseType,
+    amount: Option<u64>,
 ) -> Result<Value, ApiError> {
     let books = draft.books;
     let intent = books.intents().get(id).ok_or_else(|| ApiError::missing("payment_intent", id))?;
@@ -63,7 +65,7 @@ pub fn set_status(
 
     let first = if is_prevented { status } else { DisputeStatus::NeedsResponse };
     let known = books.dispute_of(id).cloned();
-    let mut dispute = known.unwrap_or_else(|| open(draft, intent, first, case_type));
+    let mut dispute = known.unwrap_or_else(|| open(draft, intent, first, case_type, amount));
     if dispute.status != status {
         (dispute.status, dispute.case_type) = (status, case_type);
         let kind = if status == DisputeStatus::NeedsResponse {

@@ -76,6 +76,9 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
     let token = form.get("confirmation_token");
     let of_token = token.map(|token| tokens::method(draft.books, token)).transpose()?;
     let method = of_token.or(form.get("payment_method")).map(known_method).transpose()?;
+    if let Some(token) = token {
+        tokens::check_types(token, form.all("payment_method_types[]"))?;
+    }
     check_type(method, allows_paypal)?;
     let mut quirks = draft.books.faults().quirks(key);
     quirks.extend(method.and_then(|method| method.quirk));
@@ -327,7 +330,7 @@ fn take(draft: &mut Draft<'_>, intent: &mut Intent) -> Value {
     intent.status = Status::Succeeded;
     let object = draft.put_intent(intent, intent.status.event());
     if intent.quirks.contains(&Quirk::Dispute) {
-        disputes::open(draft, intent, DisputeStatus::NeedsResponse, CaseType::Chargeback);
+        disputes::open(draft, intent, DisputeStatus::NeedsResponse, CaseType::Chargeback, None);
     }
     object
 }

@@ -46,7 +46,7 @@ pub struct Counts {
     requests: u64,
     /// Those of them that read the list of events.
     event_lists: u64,
-    /// Those of them that list a single intent, as nodes do to test their connection.
+    /// Those of them with which nodes test their connection, or whether PayPal is active.
     probes: u64,
     rate_limited: u64,
     error_before: u64,
@@ -183,8 +183,7 @@ impl Provider {
             let faults = inner.books.faults().clone();
             inner.counts.requests += 1;
             inner.counts.event_lists += u64::from(call.path == "/v1/events");
-            inner.counts.probes +=
-                u64::from(call.path == "/v1/payment_intents" && call.query == "limit=1");
+            inner.counts.probes += u64::from(is_probe(&inner.books, call));
             if faults.stripe_limits && !inner.limiter.admit(call) {
                 inner.counts.rate_limited += 1;
                 return Some(ApiError::too_many().into());
@@ -351,4 +350,15 @@ fn fail(draft: &mut Draft<'_>, call: &Call, error: Quirk) -> ApiError {
         draft.records.push(Record::Late(request));
     }
     ApiError::internal()
+}
+
+/// Whether a request lists a single intent, or creates or cancels one without a payment method.
+fn is_probe(books: &ProviderState, call: &Call) -> bool {
+    match call.path.strip_prefix("/v1/payment_intents") {
+        Some("") if call.method == "POST" => !call.form().is_on("confirm"),
+        Some("") => call.query == "limit=1",
+        rest => rest
+            .and_then(|rest| books.intents().get(rest.strip_suffix("/cancel")?.strip_prefix('/')?))
+            .is_some_and(|intent| intent.method.is_none()),
+    }
 }

@@ -34,6 +34,8 @@ pub enum Record {
     Expire(u64),
     /// The available balance in a currency, in minor units.
     Balance(String, u64),
+    /// The same for the top-ups that only refunds and disputes can use.
+    Prefunding(String, u64),
     /// The active faults.
     Faults(Box<Faults>),
 }

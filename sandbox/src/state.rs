@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use super::balance::Funds;
 use super::faults::Faults;
 use super::record::{
     Delivery, Dispute, Event, Intent, Key, LateRequest, Record, Refund, RefundStatus,
@@ -30,7 +31,7 @@ pub struct ProviderState {
     undelivered: BTreeSet<(u64, u64)>,
     settling: BTreeSet<(u64, Settling)>,
     keys: HashMap<String, Key>,
-    balances: BTreeMap<String, u64>,
+    balances: BTreeMap<String, Funds>,
     faults: Faults,
     newest: u64,
 }
@@ -58,7 +59,10 @@ impl ProviderState {
                 self.track_settling(due_ms, None, Settling::Request(seq));
             }
             Record::Expire(now_ms) => self.expire(now_ms),
-            Record::Balance(currency, amount) => drop(self.balances.insert(currency, amount)),
+            Record::Balance(code, sum) => self.balances.entry(code).or_default().payments = sum,
+            Record::Prefunding(code, sum) => {
+                self.balances.entry(code).or_default().prefunding = sum
+            }
             Record::Faults(faults) => self.faults = *faults,
         }
     }
@@ -72,7 +76,7 @@ impl ProviderState {
             .chain(self.events.all().cloned().map(Record::Event))
             .chain(self.late.values().cloned().map(Record::Late))
             .chain(self.keys.values().cloned().map(Record::Key))
-            .chain(self.balances.iter().map(|(code, sum)| Record::Balance(code.clone(), *sum)))
+            .chain(self.balances.iter().flat_map(|(code, funds)| funds.records(code)))
     }
 
     /// The next sequence number.
@@ -85,8 +89,8 @@ impl ProviderState {
         &self.faults
     }
 
-    /// The balances that were set, by currency, in minor units.
-    pub fn balances(&self) -> &BTreeMap<String, u64> {
+    /// The balances that were set, by currency.
+    pub fn balances(&self) -> &BTreeMap<String, Funds> {
         &self.balances
     }
 

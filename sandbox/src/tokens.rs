@@ -1,8 +1,11 @@
 //! Confirmation tokens, which a stand-in for Stripe.js creates in the browser from one of Stripe's
 //! test card numbers.
 //!
-//! A token has the form `ctoken_<random>_<number>`, so nothing is stored until an intent uses it.
-//! Other numbers are refused: the sandbox never keeps a real one.
+//! A token has the form `ctoken_<random>_<number>`, followed by `_<type>` for each type that its
+//! form has listed. So nothing is stored until an intent uses it. Other numbers are refused: the
+//! sandbox never keeps a real one.
+
+use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
@@ -13,6 +16,8 @@ use super::form::Form;
 use super::state::ProviderState;
 
 const TYPE: &str = "payment_method_data[type]";
+/// The `paymentMethodTypes` of the form.
+const FORM_TYPES: &str = "client_context[payment_method_types][]";
 
 /// Stripe's test card numbers, and the test methods that behave like them. For crowds, any 16
 /// digits with one of the two short entries at their start are a card. No bank issues those.
@@ -35,11 +40,10 @@ pub fn create(form: &Form) -> Result<Value, ApiError> {
     if form.get("key") != Some(PUBLISHABLE_KEY) {
         return Err(ApiError::unauthorized());
     }
-    form.check_names(&["key", TYPE, NUMBER])?;
-    if form.get(TYPE) == Some("paypal") {
-        return paypal();
-    }
-    let id = format!("{}_{}", Draft::id("ctoken"), form.required(NUMBER)?.replace(' ', ""));
+    form.check_names(&["key", TYPE, NUMBER, FORM_TYPES])?;
+    let number = if form.get(TYPE) == Some("paypal") { "paypal" } else { form.required(NUMBER)? };
+    let mut id = format!("{}_{}", Draft::id("ctoken"), number.replace(' ', ""));
+    id.extend(form.all(FORM_TYPES).flat_map(|kind| ["_", kind]));
     retrieve(&id).map_err(|_not_found| ApiError::incorrect_number())
 }
 
@@ -47,7 +51,7 @@ pub fn create(form: &Form) -> Result<Value, ApiError> {
 pub fn create_for_test(form: &Form) -> Result<Value, ApiError> {
     form.check_names(&["payment_method", TYPE])?;
     if form.get(TYPE) == Some("paypal") {
-        return paypal();
+        return retrieve(&format!("{}_paypal", Draft::id("ctoken")));
     }
     let number = match form.required("payment_method")? {
         "pm_card_visa" => "4242424242424242",
@@ -56,10 +60,6 @@ pub fn create_for_test(form: &Form) -> Result<Value, ApiError> {
         other => return Err(ApiError::missing("PaymentMethod", other).with_status(400)),
     };
     retrieve(&format!("{}_{number}", Draft::id("ctoken")))
-}
-
-fn paypal() -> Result<Value, ApiError> {
-    retrieve(&format!("{}_paypal", Draft::id("ctoken")))
 }
 
 /// `POST /v1/tokens`. The id ends with the publishable key, which counts as another account's
@@ -101,14 +101,29 @@ pub fn method(books: &ProviderState, id: &str) -> Result<&'static str, ApiError>
     Ok(method)
 }
 
+/// Refuses an intent with other types than the form that has made the token. Users of Stripe report
+/// this rule, and Stripe does not document it. A token that no form has made fits every intent.
+pub fn check_types<'a>(id: &str, listed: impl Iterator<Item = &'a str>) -> Result<(), ApiError> {
+    let expected = BTreeSet::from_iter(id.split('_').skip(3));
+    let provided = BTreeSet::from_iter(listed);
+    if expected.is_empty() || expected == provided {
+        return Ok(());
+    }
+    let message = format!(
+        "The provided payment_method_types ({provided:?}) do not match the expected \
+         payment_method_types ({expected:?})."
+    );
+    Err(ApiError::invalid("payment_intent_invalid_parameter", &message)
+        .with_param("payment_method_types"))
+}
+
 /// The same for all tokens of a card.
 pub fn fingerprint(id: &str) -> Option<String> {
     Some(blake3::hash(card(id).ok()?.0.as_bytes()).to_hex()[..16].to_owned())
 }
 
 fn card(id: &str) -> Result<(&str, &'static str), ApiError> {
-    let number =
-        id.strip_prefix("ctoken_").and_then(|rest| rest.split_once('_')).map(|(_, number)| number);
+    let number = id.strip_prefix("ctoken_").and_then(|rest| rest.split('_').nth(1));
     if let Some(name @ "paypal") = number {
         return Ok((name, super::methods::PAYPAL));
     }

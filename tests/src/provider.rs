@@ -87,6 +87,19 @@ impl Provider {
             .expect(200)
     }
 
+    /// A confirmation token for a card's number or for `paypal`, from a form with these types.
+    pub async fn token(&self, number: &str, types: &[&str]) -> String {
+        let mut form = match number {
+            "paypal" => "payment_method_data[type]=paypal".to_owned(),
+            _ => format!("payment_method_data[card][number]={number}"),
+        };
+        form += "&key=pk_test_sandbox";
+        form.extend(
+            types.iter().flat_map(|kind| ["&client_context[payment_method_types][]=", kind]),
+        );
+        crate::shop::id(&self.post_form("/v1/confirmation_tokens", &form).await)
+    }
+
     /// The requests that it has received, without probes and those for the list of events.
     pub async fn calls(&self) -> u64 {
         let counts = self.client().get("/sandbox/counts").await.expect(200);

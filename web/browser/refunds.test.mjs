@@ -7,7 +7,7 @@ import { ADMIN, startDev } from "./dev.mjs";
 
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { continueAsGuest, useStripe } = await import("./buying.mjs");
+const { CARDS, continueAsGuest, PAY, typeCard, useStripe } = await import("./buying.mjs");
 const { asStaff, buy, createEvent, createPerson, eventually } = await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
 const { assertAccessible, DESKTOP, PHONE, press, scenario } = await import("./harness.mjs");
@@ -59,14 +59,29 @@ scenario("refunds wait for the balance, and a disputed one for the bank", async 
   await see(page, "2 of 2 orders are settled.");
 });
 
-scenario("a card pays while PayPal is not active", async (device) => {
+scenario("open checkouts rebuild their forms when PayPal is refused", async (device) => {
   const event = await createEvent();
+  const checkOut = async (size, isPaypalInactive = false) => {
+    const page = await device(size);
+    await useStripe(page);
+    if (isPaypalInactive)
+      await page.addInitScript(() => Object.assign(window, { isPaypalInactive: true }));
+    await page.goto(`/e/${event.id}/seats`);
+    await page.click(".offers .offer");
+    await continueAsGuest(page);
+    await typeCard(page, CARDS.pays);
+    return page;
+  };
+  const open = [await checkOut(PHONE), await checkOut(DESKTOP)];
   await dev.control("faults", { paypal_inactive: true });
-  const page = await device(PHONE);
-  await useStripe(page);
-  await page.addInitScript(() => Object.assign(window, { isPaypalInactive: true }));
-  await page.goto(`/e/${event.id}/seats`);
-  await page.click(".offers .offer");
-  await continueAsGuest(page);
-  await payByCard(page);
+  // Stripe.js knows it before any node does.
+  await payByCard(await checkOut(PHONE, true));
+
+  for (const page of open) {
+    await page.click(PAY);
+    await see(page, "PayPal is not available right now");
+    await page.locator(".card-form:not(.is-waiting) iframe[src*='methods=card&']").waitFor();
+    await assertAccessible(page);
+    await payByCard(page);
+  }
 });

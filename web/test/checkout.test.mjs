@@ -45,6 +45,27 @@ test("hold, pay", async () => {
   assert.deepEqual([checkout.phase, checkout.order, kept.size], ["done", "ord_1", 0]);
 });
 
+test("a form that lists PayPal is replaced, however its payment fails", async () => {
+  const code = "payment_methods_changed";
+  const pending = { ...held(), state: "paying", $status: 202 };
+  const failed = (error_code, payment_methods) => ({ ...held(), error_code, payment_methods });
+  const refusal = problem(422, "invalid", { errors: [{ pointer: "/payment_method", code }] });
+  for (const [answers, isCardOnly, notice] of [
+    [[refusal], true, "pay-paypal-gone"],
+    [[pending, failed(code, ["card", "paypal"])], true, "pay-paypal-gone"],
+    [[pending, failed("provider_error", ["card"])], true, "pay-unavailable"],
+    [[pending, failed("provider_error", ["card", "paypal"])], false, "pay-unavailable"],
+  ]) {
+    const { checkout } = await holding(...answers);
+    await checkout.pay("ctoken_1");
+    await polled();
+    assert.deepEqual(
+      [checkout.phase, checkout.isCardOnly, checkout.notice.id, checkout.intent],
+      ["held", isCardOnly, notice, null],
+    );
+  }
+});
+
 test("a payment names the total that was shown, and a higher one needs another", async () => {
   const raised = { ...held(), total: { ...euros(300), decimals: 2 } };
   const refusal = problem(409, "price_changed", { total: raised.total });

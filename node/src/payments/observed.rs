@@ -99,8 +99,8 @@ impl PaymentProvider for ObservedProvider {
         self.inner.paypal_refusals()
     }
 
-    async fn check_paypal(&self, total: Money) {
-        self.inner.check_paypal(total).await;
+    async fn check_paypal(&self, total: Money) -> Result<(), NoResponse> {
+        self.inner.check_paypal(total).await
     }
 
     async fn probe(&self) -> Result<(), NoResponse> {

@@ -48,8 +48,6 @@ const REFUNDS: &str = "/v1/refunds";
 const DISPUTES: &str = "/v1/disputes";
 const BALANCE: &str = "/v1/balance";
 
-const METHOD_TYPES: &str = "payment_method_types[]";
-
 /// The start of the id of a confirmation token, which Stripe.js creates from what the buyer
 /// entered.
 const CONFIRMATION_TOKEN: &str = "ctoken_";
@@ -222,29 +220,6 @@ impl StripeProvider {
         Ok(None)
     }
 
-    /// Sends the creation of an intent, with the kinds of payment that the provider accepts.
-    async fn create(
-        &self,
-        charge: &Charge,
-        form: &[(&str, &str)],
-    ) -> Result<ApiResponse, NoResponse> {
-        // The checkout page must give Stripe.js the same types and the same capture method.
-        let post = async |key: &str, methods: &[PaymentMethod]| {
-            let types = methods.iter().map(|kind| (METHOD_TYPES, kind.into_str()));
-            let form = Vec::from_iter(form.iter().copied().chain(types));
-            self.wire.post(INTENTS, Some(key), &form).await
-        };
-        let key = charge.origin.attempt.to_string();
-        if !self.paypal.has(charge.total.currency) {
-            let response = post(&key, &charge.methods).await?;
-            let lists_paypal = charge.methods.contains(&PaymentMethod::Paypal);
-            if !(lists_paypal && self.paypal.record(charge.total, &response)) {
-                return Ok(response);
-            }
-        }
-        post(&format!("{key}-card"), &[PaymentMethod::Card]).await
-    }
-
     /// The result of a creation that the provider refused.
     fn refused_attempt(&self, charge: &Charge, error: &Value) -> ProviderAttempt {
         let code = reading::failure_code(error);
@@ -282,14 +257,10 @@ impl PaymentProvider for StripeProvider {
         amounts::payable(currency)
     }
 
-    /// Source: <https://docs.stripe.com/payments/paypal>.
     fn offers(&self, method: PaymentMethod, currency: Currency) -> bool {
         match method {
             PaymentMethod::Card => amounts::is_charged(currency),
-            PaymentMethod::Paypal => {
-                "AUD CAD CHF CZK DKK EUR GBP HKD NOK NZD PLN SEK SGD USD".contains(currency.code())
-                    && !self.paypal.has(currency)
-            }
+            PaymentMethod::Paypal => paypal::takes(currency) && !self.paypal.has(currency),
         }
     }
 
@@ -333,7 +304,11 @@ impl PaymentProvider for StripeProvider {
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         let provider_error =
             || (ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }, String::new());
-        match self.create(charge, &form).await? {
+        let Some(response) = self.create(charge, &form).await? else {
+            let code = failure::METHODS_CHANGED.into();
+            return Ok((ProviderStatus::Declined { code }, String::new()));
+        };
+        match response {
             // A replayed response has the state at creation. If the current one is not available,
             // the reference is still worth returning.
             ApiResponse::Object { object, replayed: true } => {
@@ -456,8 +431,8 @@ impl PaymentProvider for StripeProvider {
         self.paypal.totals()
     }
 
-    async fn check_paypal(&self, total: Money) {
-        self.try_paypal(total).await;
+    async fn check_paypal(&self, total: Money) -> Result<(), NoResponse> {
+        self.try_paypal(total).await
     }
 
     async fn probe(&self) -> Result<(), NoResponse> {

@@ -31,7 +31,7 @@ use boxoffice_api::backend::Context;
 use boxoffice_api::cache::Cache;
 use boxoffice_api::outcomes::Outcomes;
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_cluster_config::payment::Payment;
+use boxoffice_cluster_config::payment::{Payment, PaymentMethod};
 use boxoffice_ledger::ids::AttemptId;
 use boxoffice_macros::async_trait;
 use tokio::sync::Mutex;
@@ -90,6 +90,11 @@ impl State {
     /// False without a payment provider.
     pub fn takes_payments(&self) -> bool {
         self.provider.takes_payments()
+    }
+
+    /// Those of the settings. The provider may not offer all of them.
+    fn enabled_methods(&self) -> impl Iterator<Item = PaymentMethod> {
+        [PaymentMethod::Card].into_iter().chain(self.has_paypal.then_some(PaymentMethod::Paypal))
     }
 
     /// Paces the requests to the provider. Queues slow down with it.

@@ -186,6 +186,17 @@ async fn a_cards_refund_is_held_until_the_balance_covers_it_and_fails_after_a_wh
 }
 
 #[tokio::test]
+async fn prefunding_pays_what_the_balance_lacks() {
+    let bench = Bench::new();
+    let intent = bench.sell("key", "pm_test_ok").await;
+    bench.control("balance", json!({"currency": "eur", "amount": 100, "prefunding": 700})).await;
+    assert_eq!(bench.refund(&intent, 500).await["status"], "succeeded");
+    let balance = bench.restarted().get("/v1/balance").await;
+    assert_eq!(balance["available"][0]["amount"], 0);
+    assert_eq!(balance["refund_and_dispute_prefunding"]["available"][0]["amount"], 300);
+}
+
+#[tokio::test]
 async fn a_refusal_is_replayed_although_its_cause_is_gone() {
     let bench = Bench::new();
     let intent = bench.sell("key", "pm_test_ok").await;

@@ -82,11 +82,7 @@ async fn only_buyers_who_hold_seats_cause_requests_to_the_payment_provider() {
     let ada = cluster.client(1, Role::Customer);
     let eve = cluster.client(1, Role::Customer);
     let hold = shop::id(&shop::hold(&ada, &event, &[0]).await.expect(201));
-    let calls = async || {
-        let counts = cluster.provider().client().get("/sandbox/counts").await.expect(200);
-        counts["requests"].as_u64().expect("a count")
-            - counts["event_lists"].as_u64().expect("a count")
-    };
+    let calls = async || cluster.provider().calls().await;
     let before = calls().await;
     let _ = shop::pay(&eve, &event, &hold).await.problem(404, "not_found");
     assert_eq!(calls().await, before);

@@ -1,6 +1,8 @@
 //! The payment adapter against the sandbox provider over real connections: every payment method,
 //! crashes, random faults, webhooks.
 
+mod paypal;
+
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -608,15 +610,7 @@ async fn a_cluster_without_a_provider_sells_free_tickets() {
 #[tokio::test]
 async fn a_confirmation_token_names_its_card_pays_once_and_leads_to_the_bank() {
     let bench = bench(Vec::new());
-    let token = async |number: &str| {
-        let form = format!("key=pk_test_sandbox&payment_method_data[card][number]={number}");
-        let request = boxoffice_tests::http::Client::at(&bench.provider.url())
-            .request("POST", "/v1/confirmation_tokens")
-            .body(form);
-        let created: serde_json::Value =
-            request.send().await.expect("a response").json().await.expect("JSON");
-        created["id"].as_str().expect("a token").to_owned()
-    };
+    let token = async |number: &str| bench.provider.token(number, &["card"]).await;
     let first = token("4242424242424242").await;
     let again = token("4242424242424242").await;
     let other = token("4000002760003184").await;

@@ -2,6 +2,8 @@
 
 const settings = new URLSearchParams(location.search);
 const form = document.querySelector("form");
+const methods = settings.get("methods").split(",");
+if (!methods.includes("paypal")) form.paypal.closest("label").style.display = "none";
 const digits = (name) => String(new FormData(form).get(name)).replace(/\D/g, "");
 const emit = (event, rest) =>
   parent.postMessage({ event, height: form.offsetHeight, ...rest }, "*");
@@ -31,6 +33,7 @@ async function token() {
     "payment_method_data[card][number]": digits("number"),
   };
   const body = new URLSearchParams({ key: settings.get("key"), ...card });
+  for (const method of methods) body.append("client_context[payment_method_types][]", method);
   try {
     const answer = await (
       await fetch("https://api.stripe.com/v1/confirmation_tokens", { method: "POST", body })
@@ -51,5 +54,5 @@ new ResizeObserver(() => emit("resize")).observe(form);
 const refuse = (message) =>
   emit("loaderror", { error: { type: "invalid_request_error", message } });
 if (!settings.get("key").startsWith("pk_test_")) refuse("Invalid API Key provided.");
-else if (settings.get("methods") === settings.get("active")) emit("ready");
+else if (methods.every((method) => settings.get("active").includes(method))) emit("ready");
 else refuse('The payment method type "paypal" is invalid.');

@@ -97,11 +97,12 @@
       checkAmount(options.amount);
       if (!/^[a-z]{3}$/.test(options.currency))
         throw misuse("Invalid value for elements(): currency should be a lowercase ISO code.");
-      // Stripe refuses the confirmation if these differ from the intent's.
+      // Stripe refuses the confirmation if these differ from the intent's. The token carries the
+      // methods to the sandbox, which compares them.
       const methods = `${options.paymentMethodTypes}`;
       const active = "isPaypalInactive" in window ? "card" : "card,paypal";
       const isLikeIntent =
-        options.captureMethod === "manual" && [active, "card,paypal"].includes(methods);
+        options.captureMethod === "manual" && ["card", "card,paypal"].includes(methods);
       if (!isLikeIntent) throw misuse("The options differ from those of the payment intent.");
       const colors = Object.entries(options.appearance?.variables ?? {}).filter(([name]) =>
         name.startsWith("color"),

@@ -342,7 +342,7 @@ function Payment({ event, hold, checkout, provider }) {
     if (checkout.phase === "choosing") navigate(eventUrl(checkout, hold), { replace: true });
   };
   const { name, publishable_key: key } = provider.data ?? {};
-  const methods = hold.payment_methods;
+  const methods = checkout.isCardOnly ? ["card"] : hold.payment_methods;
   const offer = isFree
     ? t("pay-free")
     : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
@@ -383,6 +383,7 @@ function Payment({ event, hold, checkout, provider }) {
             publishableKey=${key}
             total=${payable.current}
             methods=${methods}
+            isCardOnly=${checkout.isCardOnly}
             onReady=${setMethod}
           />
         `}

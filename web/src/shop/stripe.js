@@ -86,11 +86,11 @@ export class CardForm {
       paymentMethodTypes: methods,
       appearance: appearance(node),
     });
-    const form = new CardForm(stripe, elements);
     const element = elements.create("payment", {
       layout: "tabs",
       wallets: { applePay: "auto", googlePay: "auto", link: "never" },
     });
+    const form = new CardForm(stripe, elements, element, methods);
     element.on("change", () => (form.last = ""));
     const ready = new Promise((done, failed) =>
       element.on("ready", done).on("loaderror", ({ error }) => failed(error)),
@@ -110,10 +110,14 @@ export class CardForm {
   /**
    * @param {import("@stripe/stripe-js").Stripe} stripe
    * @param {import("@stripe/stripe-js").StripeElements} elements
+   * @param {import("@stripe/stripe-js").StripePaymentElement} element
+   * @param {string[]} methods its tokens fit only a payment with the same list
    */
-  constructor(stripe, elements) {
+  constructor(stripe, elements, element, methods) {
     this.stripe = stripe;
     this.elements = elements;
+    this.element = element;
+    this.methods = methods;
     /** The last token, until the input changes. */
     this.last = "";
   }

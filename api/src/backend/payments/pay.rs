@@ -16,10 +16,11 @@ use crate::backend::{BackendResult, Payment, Person, WriteContext, Written};
 /// other code is a decline.
 ///
 /// Source: <https://docs.stripe.com/error-codes>, <https://docs.stripe.com/declines/codes>.
-const NOT_DECLINES: [&str; 14] = [
+const NOT_DECLINES: [&str; 15] = [
     failure::CANCELLED,
     failure::CARD_LIMIT,
     failure::EVENT_CANCELLED,
+    failure::METHODS_CHANGED,
     failure::PROVIDER_ERROR,
     failure::TIMED_OUT,
     // The buyer did not confirm the payment at their bank or at PayPal.

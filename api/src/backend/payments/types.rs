@@ -25,7 +25,7 @@ pub struct Progress {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub decline_code: Option<String>,
     /// Set instead of `decline_code` if neither the buyer nor their card is the reason:
-    /// `provider_error` or `unknown_payment_method`.
+    /// `provider_error`, `unknown_payment_method` or `payment_methods_changed`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error_code: Option<String>,
 }

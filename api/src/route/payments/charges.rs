@@ -232,6 +232,11 @@ impl Effect {
             Err(Failure::Invalid(fields)) if fields.iter().any(|one| one.code == "unknown") => {
                 failed(failure::UNKNOWN_METHOD)
             }
+            Err(Failure::Invalid(fields))
+                if fields.iter().any(|one| one.code == failure::METHODS_CHANGED) =>
+            {
+                failed(failure::METHODS_CHANGED)
+            }
             Err(Failure::Rejected(Rejection::CardLimit { .. }, _)) => failed(failure::CARD_LIMIT),
             Err(Failure::ProviderError) => failed(failure::PROVIDER_ERROR),
             Err(Failure::Unknown | Failure::Internal) => Self::Unknown,

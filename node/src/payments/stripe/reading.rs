@@ -255,7 +255,10 @@ fn has_repaid_buyer(dispute: &Value) -> bool {
     }
 }
 
-/// What a balance has available in each currency.
+/// What a balance has available for refunds in each currency. In most countries, top-ups are kept
+/// apart from the money of payments.
+///
+/// Source: <https://docs.stripe.com/api/balance/balance_object>.
 pub fn funds(balance: &Value) -> Option<Vec<Funds>> {
     let read = |line: &Value| {
         let theirs = line["amount"].as_i64()?;
@@ -265,7 +268,16 @@ pub fn funds(balance: &Value) -> Option<Vec<Funds>> {
             amount: i64::try_from(size).ok()? * theirs.signum(),
         })
     };
-    Some(balance["available"].as_array()?.iter().filter_map(read).collect())
+    let top_ups = balance["refund_and_dispute_prefunding"]["available"].as_array();
+    let lines = balance["available"].as_array()?.iter().chain(top_ups.into_iter().flatten());
+    let mut sums = Vec::<Funds>::new();
+    for funds in lines.filter_map(read) {
+        match sums.iter_mut().find(|sum| sum.currency == funds.currency) {
+            Some(sum) => sum.amount = sum.amount.saturating_add(funds.amount),
+            None => sums.push(funds),
+        }
+    }
+    Some(sums)
 }
 
 /// Reads the metadata of an intent, a charge or a refund; `None` when this cluster did not create

@@ -135,6 +135,17 @@ fn a_balance_can_be_negative_and_has_the_providers_units() {
 }
 
 #[test]
+fn available_top_ups_count_in_the_balance() {
+    let line = |currency, amount| json!({"currency": currency, "amount": amount});
+    let top_ups =
+        json!({"available": [line("chf", 70), line("eur", 1_000)], "pending": [line("eur", 5)]});
+    let balance =
+        json!({"available": [line("eur", -250)], "refund_and_dispute_prefunding": top_ups});
+    let funds = reading::funds(&balance).unwrap();
+    assert_eq!(Vec::from_iter(funds.iter().map(|line| line.amount)), [750, 70]);
+}
+
+#[test]
 fn only_errors_of_the_buyer_are_declines() {
     let error = |kind: &str, code: &str| json!({"type": kind, "code": code});
     for (error, code) in [
@@ -159,6 +170,20 @@ fn only_errors_of_the_buyer_are_declines() {
     ] {
         assert_eq!(failure_code(&error), code, "{error}");
     }
+}
+
+#[test]
+fn a_token_of_another_list_is_told_from_an_inactive_paypal() {
+    use super::paypal::{Misfit, misfit_of};
+    for (message, misfit) in [
+        ("The payment method type \"paypal\" is invalid.", Misfit::PaypalInactive),
+        ("The provided payment_method_types do not match the expected ones.", Misfit::OtherList),
+        ("Payment details were collected through Stripe Elements using...", Misfit::OtherList),
+    ] {
+        let error = json!({"param": "payment_method_types", "message": message});
+        assert_eq!(misfit_of(&error), Some(misfit), "{message}");
+    }
+    assert_eq!(misfit_of(&json!({"type": "card_error", "code": "card_declined"})), None);
 }
 
 #[test]
@@ -187,7 +212,9 @@ fn only_a_refusal_of_the_bank_or_an_unknown_method_counts_against_the_buyer() {
     ] {
         assert_eq!(PaymentResult::of_failure(&failure_code(&error)), result, "{error}");
     }
-    for code in [failure::CANCELLED, failure::CARD_LIMIT, failure::TIMED_OUT] {
+    for code in
+        [failure::CANCELLED, failure::CARD_LIMIT, failure::METHODS_CHANGED, failure::TIMED_OUT]
+    {
         assert_eq!(PaymentResult::of_failure(code), Failed);
     }
 }

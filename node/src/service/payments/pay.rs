@@ -77,6 +77,13 @@ impl ActivePayment {
                 "is unknown to the payment provider, or none of the hold's payment_methods",
             )
             .replayed(self.replayed),
+            failure::METHODS_CHANGED => invalid(
+                "/payment_method",
+                failure::METHODS_CHANGED,
+                "is from a form with payment methods that are no longer offered: show a new form \
+                 with only card, and pay again",
+            )
+            .replayed(self.replayed),
             _ => Failure::Declined { code, hold: Box::new(hold) }.replayed(self.replayed),
         }
     }
@@ -85,8 +92,7 @@ impl ActivePayment {
 #[async_trait]
 impl Payments for Service {
     fn payment_methods(&self, currency: Currency) -> Vec<PaymentMethod> {
-        let paypal = self.payments.has_paypal.then_some(PaymentMethod::Paypal);
-        let enabled = [PaymentMethod::Card].into_iter().chain(paypal);
+        let enabled = self.payments.enabled_methods();
         enabled.filter(|method| self.payments.provider.offers(*method, currency)).collect()
     }
 
@@ -318,6 +324,11 @@ impl Service {
             crash_point!("payment.after_unknown");
             return Ok(begun.unknown(noted.map_or(begun.revision, |applied| applied.revision)));
         };
+        // Below feature level 4, the command has another code.
+        let reported = match &seen.0 {
+            ProviderStatus::Declined { code } => Some(code.clone()),
+            _ => None,
+        };
         let command = self.command_for(begun.origin, begun.info.total, seen);
         let Ok(applied) = self.write_payment(begun.cx, &command, event).await else {
             // The result is unknown to the buyer only. The ledger has the attempt, and the worker
@@ -330,7 +341,7 @@ impl Service {
                 Ok(begun.written(Payment::Confirmed(confirmation), applied.revision))
             }
             (SeatOutcome::Hold(hold), SeatCommand::PayFail { code, .. }) if !applied.replayed => {
-                Err(begun.failure(code, hold))
+                Err(begun.failure(reported.unwrap_or(code), hold))
             }
             // The buyer must act, or the attempt has ended in another way meanwhile.
             _ => match self.payment_result(&begun, applied.revision).await {

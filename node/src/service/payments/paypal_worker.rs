@@ -1,13 +1,16 @@
-//! While the provider refuses PayPal, checks whether it still does, and tells the other nodes, so
-//! that none of them offers it.
+//! Checks whether the provider accepts PayPal in the currencies of coming events. While it refuses
+//! one, checks whether it still does, and tells the other nodes, so that none of them offers it.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::payment::PaymentMethod;
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Money;
-use futures::future::join_all;
+use futures::future::{join, join_all};
 
 use crate::service::Service;
 use crate::service::base::workers::{PAUSE, context};
@@ -15,20 +18,53 @@ use crate::service::base::workers::{PAUSE, context};
 /// The pause between two checks doubles up to this.
 const PAUSE_MAX: Duration = Duration::from_secs(300);
 
+/// The amount of a first check, in minor units. It is above the minimum of each currency of PayPal.
+const CHECKED_AMOUNT: u64 = 10_000;
+
 pub async fn run(service: Arc<Service>) {
-    if !service.payments.has_paypal {
-        return;
+    if service.payments.has_paypal {
+        join(check_currencies(&service), follow_refusals(&service)).await;
     }
+}
+
+/// Checks each currency once: at the node's start, or with the first event that has it. If an old
+/// event changes to a new currency, its first payment is the check.
+async fn check_currencies(service: &Service) {
+    let provider = &service.payments.provider;
+    let mut newest = EventId(0);
+    let mut checked = BTreeSet::new();
+    loop {
+        let now = service.clock();
+        let mut currencies = BTreeSet::new();
+        for event in service.replicas.catalog.read().events_after(newest) {
+            newest = event.id;
+            currencies.extend((!event.is_past(now)).then_some(event.terms.currency));
+        }
+        for currency in currencies.into_iter().filter(|currency| checked.insert(*currency)) {
+            let total = Money { amount: CHECKED_AMOUNT, currency };
+            let mut pause = PAUSE;
+            while provider.offers(PaymentMethod::Paypal, currency)
+                && provider.check_paypal(total).await.is_err()
+            {
+                tokio::time::sleep(pause).await;
+                pause = (2 * pause).min(PAUSE_MAX);
+            }
+        }
+        tokio::time::sleep(PAUSE).await;
+    }
+}
+
+async fn follow_refusals(service: &Service) {
     let provider = &service.payments.provider;
     let mut pause = PAUSE;
     loop {
         tokio::time::sleep(pause).await;
         for total in provider.paypal_refusals() {
-            provider.check_paypal(total).await;
+            let _ = provider.check_paypal(total).await;
         }
         let refused = provider.paypal_refusals();
         for &total in &refused {
-            tell_members(&service, total).await;
+            tell_members(service, total).await;
         }
         pause = if refused.is_empty() { PAUSE } else { (2 * pause).min(PAUSE_MAX) };
     }
@@ -48,7 +84,7 @@ impl Service {
     pub async fn doubt_paypal(&self, total: Money) {
         let provider = &self.payments.provider;
         if provider.paypal_refusals().iter().all(|known| known.currency != total.currency) {
-            provider.check_paypal(total).await;
+            let _ = provider.check_paypal(total).await;
         }
     }
 }

@@ -7,9 +7,10 @@
 
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{Context, Payments};
+use boxoffice_api::backend::Context;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};
 use boxoffice_ledger::model::orders::{OpenAttempt, failure};
 use boxoffice_ledger::money::Money;
@@ -229,7 +230,7 @@ impl Service {
             begun_s: started_at.as_millis() / 1000,
             event_name,
             email,
-            methods: self.payment_methods(total.currency),
+            methods: self.payments.enabled_methods().collect(),
             replaces,
         }
     }
@@ -318,6 +319,13 @@ impl Service {
                     total,
                     "the provider reports another amount, cancelling"
                 );
+                SeatCommand::PayFail { event, order, attempt, code: failure::PROVIDER_ERROR.into() }
+            }
+            // Ledgers of 0.2.0 would count this code as a decline.
+            ProviderStatus::Declined { code }
+                if code == failure::METHODS_CHANGED
+                    && self.cluster_level() < FeatureLevel::FOURTH =>
+            {
                 SeatCommand::PayFail { event, order, attempt, code: failure::PROVIDER_ERROR.into() }
             }
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {

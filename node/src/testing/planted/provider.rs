@@ -104,8 +104,8 @@ impl PaymentProvider for PlantedProvider {
         self.0.paypal_refusals()
     }
 
-    async fn check_paypal(&self, total: Money) {
-        self.0.check_paypal(total).await;
+    async fn check_paypal(&self, total: Money) -> Result<(), NoResponse> {
+        self.0.check_paypal(total).await
     }
 
     async fn probe(&self) -> Result<(), NoResponse> {

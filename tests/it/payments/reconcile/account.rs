@@ -38,7 +38,7 @@ impl Shop {
     }
 
     /// The causes of the problems of a kind.
-    fn problems(&self, kind: &str) -> Vec<String> {
+    pub(super) fn problems(&self, kind: &str) -> Vec<String> {
         let report = self.cluster.command(&["doctor", "-o", "json"]).stdout;
         let report: Value = serde_json::from_slice(&report).expect("JSON");
         let findings = report["findings"].as_array().expect("findings").iter();
@@ -98,8 +98,9 @@ async fn staff_read_the_balance_and_repeat_all_that_an_event_owes() {
     for seat in 0..2 {
         shop.captured(&shop.buy(seat, "pm_test_refund_fails_later").await).await;
     }
+    shop.control("balance", json!({"currency": "eur", "amount": 0, "prefunding": 4 * PRICE})).await;
     let balance = shop.coordinator.get("/payment/balance").await.expect(200);
-    assert_eq!(balance["available"], json!([{"currency": "EUR", "amount": 2 * PRICE}]));
+    assert_eq!(balance["available"], json!([{"currency": "EUR", "amount": 4 * PRICE}]));
     shop.cancel().await;
     shop.sale("two failures", |sale| sale["refunds"]["failed"] == 2).await;
 
@@ -120,8 +121,20 @@ async fn staff_read_the_balance_and_repeat_all_that_an_event_owes() {
 #[ignore = "campaign"]
 async fn cards_pay_while_paypal_is_not_active_and_no_node_offers_it() {
     let shop = Shop::open_with_contact(3).await;
+    let token = async |types| shop.cluster.provider().token("4242424242424242", types).await;
+    let open = shop.hold(0).await;
     shop.control("faults", json!({"paypal_inactive": true})).await;
-    let _ = shop.pay(&shop.hold(0).await, "pm_test_ok", &new_key()).await.expect(200);
+    // Three declines would end the hold.
+    for _ in 0..4 {
+        let (outdated, key) = (token(&["card", "paypal"]).await, new_key());
+        for _ in 0..2 {
+            let refusal = shop.pay(&open, &outdated, &key).await.expect(422);
+            assert_eq!(refusal["errors"][0]["code"], "payment_methods_changed");
+        }
+    }
+    let kept = shop.see_hold("the hold", &open, |hold| hold["state"] == "active").await;
+    assert_eq!(kept["error_code"], "payment_methods_changed");
+    let _ = shop.pay(&open, &token(&["card"]).await, &new_key()).await.expect(200);
 
     let elsewhere = shop.cluster.client(2, Role::Customer);
     let hold = shop::id(&shop::hold(&elsewhere, &shop.event, &[1]).await.expect(201));
@@ -138,5 +151,42 @@ async fn cards_pay_while_paypal_is_not_active_and_no_node_offers_it() {
     await_offer(json!(["card", "paypal"])).await;
     wait_for_problems(&shop.cluster, 1, "paypal_inactive", false).await;
     shop.buy_with_paypal(2).await;
+    let _ = shop.pay(&shop.hold(3).await, &token(&["card"]).await, &new_key()).await.expect(200);
+    shop.cluster.json(&["check", "payments", "-o", "json"]).expect("both sides agree");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
+async fn a_node_checks_paypal_at_its_start() {
+    let shop = Shop::open().await;
+    shop.cluster.kill(1);
+    shop.control("faults", json!({"paypal_inactive": true})).await;
+    shop.cluster.spawn(1).and_then(|()| shop.cluster.wait_ready()).expect("it starts again");
+    let hold = shop.hold(0).await;
+    shop.see_hold("cards only", &hold, |hold| hold["payment_methods"] == json!(["card"])).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
+async fn a_refund_in_the_dashboard_settles_the_one_that_waits() {
+    let shop = Shop::open_with_contact(1).await;
+    let order = shop.buy_with_paypal(0).await;
+    shop.set_balance(0).await;
+    let path = format!("/order/{order}/refund");
+    let _ = shop.coordinator.post(&path, &json!({"amount": 1_000})).await.expect(201);
+    let waits = |order: &Value| order["refunds"][0]["waits_for_funds"] == true;
+    let seen = shop.order("a refund that waits", &order, waits).await;
+
+    // The node is stopped, so that its next try cannot come between the top-up and the refund.
+    shop.cluster.kill(1);
+    shop.set_balance(PRICE).await;
+    let payment = seen["attempts"][0]["provider_id"].as_str().expect("the provider's id");
+    let form = format!("payment_intent={payment}&amount=1000");
+    shop.cluster.provider().post_form("/v1/refunds", &form).await;
+    shop.cluster.spawn(1).and_then(|()| shop.cluster.wait_ready()).expect("it starts again");
+
+    shop.order("its end", &order, |order| order["refunds"][0]["state"] == "done").await;
+    assert_eq!(shop.refunded().await, [1_000]);
+    shop.cluster.email_with(HOUSE, "A waiting refund is settled").await.expect("staff are told");
     shop.cluster.json(&["check", "payments", "-o", "json"]).expect("both sides agree");
 }

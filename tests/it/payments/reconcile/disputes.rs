@@ -70,3 +70,16 @@ async fn a_prevented_dispute_voids_the_tickets_only_if_the_buyer_has_the_money()
     }
     shop.cluster.json(&["check", "payments", "-o", "json"]).expect("both sides agree");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
+async fn what_an_exchange_rate_leaves_of_a_lost_dispute_is_no_debt() {
+    let shop = Shop::open().await;
+    let (order, payment) = shop.buy_two(0, "pm_test_ok").await;
+    let body = json!({"payment_intent": payment, "status": "lost", "amount": 2 * PRICE - 65});
+    shop.control("dispute", body).await;
+    let seen = shop.order("the dispute", &order, |one| one["state"] == "charged_back").await;
+    assert_eq!(seen.get("owed"), None);
+    assert_eq!(shop.problems("refund_failed"), [""; 0]);
+    shop.cluster.json(&["check", "payments", "-o", "json"]).expect("both sides agree");
+}

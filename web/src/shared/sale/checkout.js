@@ -21,6 +21,10 @@ const ALIVE = ["active", "paying"];
 
 const CHECK_ANSWERS = { id: "answers-check" };
 
+/** The code of a payment whose form lists PayPal, which is no longer offered. */
+const METHODS_CHANGED = "payment_methods_changed";
+const PAYPAL_GONE = { id: "pay-paypal-gone" };
+
 /**
  * The text about each reason for the end of a hold. Without a reason, its state is the key.
  * @type {Record<string, string>}
@@ -129,6 +133,8 @@ export class Checkout {
     this.questions = undefined;
     /** The id of a hold with a declined payment. Its total is fixed. */
     this.declined = "";
+    /** Whether the form must list only cards. Every node accepts that, whatever the hold says. */
+    this.isCardOnly = false;
     /** The sale round of the seat map; empty if it has none. */
     this.round = "";
     /** The token of the reservation that is being paid; empty for other purchases. */
@@ -390,6 +396,10 @@ export class Checkout {
   async noticeOf(error) {
     /** @type {Problem[]} */
     const problems = (error instanceof ApiError && error.problem.errors) || [];
+    if (problems.some(({ code }) => code === METHODS_CHANGED)) {
+      this.isCardOnly = true;
+      return PAYPAL_GONE;
+    }
     if (problems.some(({ pointer }) => pointer === "/payment_method"))
       return { id: "pay-other-method" };
     if (!problems.some(({ pointer }) => /^\/(order|tickets)\b/.test(pointer))) return { error };
@@ -579,6 +589,11 @@ export class Checkout {
     this.keep(hold);
     if (isRaised) this.notice = raisedNotice(hold.total);
     if (hold.state === "paying") return void this.wait();
+    const isFormOutdated = hold.error_code === METHODS_CHANGED;
+    // Below feature level 4, a hold reports that as an error of the provider.
+    if (isFormOutdated || (hold.error_code && !hold.payment_methods?.includes("paypal")))
+      this.isCardOnly = true;
+    if (isFormOutdated) return this.enter("held", PAYPAL_GONE);
     const failed = this.phase === "pending" || hold.decline_code || hold.error_code;
     const reason =
       [`error-payment_declined-${hold.decline_code}`, `error-${hold.decline_code}`].find(hasText) ??

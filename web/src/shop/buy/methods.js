@@ -10,7 +10,7 @@ import { html, useEffect, useLayoutEffect, useRef, useState } from "../../vendor
  * Gets the token to pay with: empty if the form shows what is missing. Fails with a
  * message for the user.
  * @typedef {(isRetry: boolean) => Promise<string>} GetToken
- * @typedef {{methods: string[], onReady: (method: {getToken: GetToken}) => void}} Props
+ * @typedef {{methods: string[], onReady: (method: {getToken: GetToken} | null) => void}} Props
  */
 
 const TEST_CARDS = [
@@ -22,7 +22,9 @@ const TEST_CARDS = [
 
 /** @param {Props} props */
 export function TestCards({ methods, onReady }) {
-  const [chosen, setChosen] = useState(TEST_CARDS[0][0]);
+  const [clicked, setChosen] = useState(TEST_CARDS[0][0]);
+  const isGone = clicked === "pm_test_paypal" && !methods.includes("paypal");
+  const chosen = isGone ? TEST_CARDS[0][0] : clicked;
   useLayoutEffect(() => onReady({ getToken: async () => chosen }), [chosen]);
   const card = (/** @type {string[]} */ [token, digits]) => html`
     <label class="choice">
@@ -46,12 +48,21 @@ export function TestCards({ methods, onReady }) {
   `;
 }
 
-/** @param {Props & {publishableKey: string, total: import("../stripe.js").Total}} props */
-export function StripeCard({ publishableKey, total, methods, onReady }) {
+/**
+ * A new form loses the buyer's input, so it follows `methods` only once `isCardOnly` is set.
+ * @param {Props & {
+ *   publishableKey: string,
+ *   total: import("../stripe.js").Total,
+ *   isCardOnly: boolean,
+ * }} props
+ */
+export function StripeCard({ publishableKey, total, methods, isCardOnly, onReady }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   const [state, setState] = useState(/** @type {{form?: CardForm, hasFailed?: boolean}} */ ({}));
   const load = async () => {
     if (!node.current) return;
+    state.form?.element.destroy();
+    onReady(null);
     setState({});
     const form = await CardForm.mount(node.current, {
       key: publishableKey,
@@ -63,6 +74,9 @@ export function StripeCard({ publishableKey, total, methods, onReady }) {
     if (form) onReady({ getToken: (isRetry) => tokenOf(form, isRetry) });
   };
   useEffect(() => void load(), []);
+  useLayoutEffect(() => {
+    if (isCardOnly && state.form?.methods.includes("paypal")) load();
+  }, [state.form, isCardOnly]);
   useEffect(() => state.form?.setTotal(total), [state.form, total.amount]);
   return html`
     <${Failure} error=${state.hasFailed && t("card-not-loaded")} retry=${load} />

@@ -230,6 +230,7 @@ pay-raised = Die Summe ist jetzt { $total }: Die Ticketarten wurden geändert, v
 pay-unavailable = { error-payments_unavailable }
 pay-impossible = Dieser Shop nimmt keine Zahlungen an. Frag den Veranstalter, wie du diese Tickets kaufen kannst.
 pay-other-method = So kannst du gerade nicht bezahlen. Es wurde nichts abgebucht. Bitte wähle einen anderen Weg.
+pay-paypal-gone = PayPal ist gerade nicht verfügbar, deshalb haben wir das Formular geleert. Es wurde nichts abgebucht, und deine Tickets bleiben reserviert. Bitte gib deine Karte ein und bezahle noch einmal.
 pay-declined-last = Zu viele Zahlungen sind fehlgeschlagen, deshalb ist deine Reservierung beendet.
 pay-log-in = Melde dich mit dem Konto an, das diese Tickets reserviert hat.
 hold-ended = Deine Reservierung ist beendet.

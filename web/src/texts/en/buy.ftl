@@ -230,6 +230,7 @@ pay-raised = The total is now { $total }: the ticket types were changed, perhaps
 pay-unavailable = { error-payments_unavailable }
 pay-impossible = This shop cannot take payments. Ask the organiser how to buy these tickets.
 pay-other-method = You cannot pay in this way right now, and nothing was charged. Please choose another way.
+pay-paypal-gone = PayPal is not available right now, so we have reset the form. Nothing was charged, and your tickets are still held. Please enter your card and pay again.
 pay-declined-last = Too many payments failed, so your hold has ended.
 pay-log-in = Log in with the account that holds these tickets.
 hold-ended = Your hold has ended.
