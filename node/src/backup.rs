@@ -11,6 +11,7 @@
 //!                          each has the hash of the one before
 //!   <id>/queue/<event>     the join list of a queue
 //!   <id>/head              the last round, and the time up to which the backup is complete
+//!   <id>/damage            what the last check has found, if anything
 //!   media/<hash>           images, shared by all backups of the cluster
 //!   archive/<file>         the files of archived events, shared likewise
 //! target --> replay through the ledgers, up to a time --> verify: invariants, digests

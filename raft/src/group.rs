@@ -6,6 +6,7 @@ pub(crate) mod checkpoint;
 mod commit_notices;
 pub(crate) mod core;
 pub(crate) mod digests;
+mod fenced;
 pub(crate) mod freshness;
 pub(crate) mod halts;
 pub(crate) mod install;

@@ -4,6 +4,7 @@
 
 mod bucket;
 pub mod clusters;
+mod deposed;
 mod drill;
 mod retention_clock;
 mod shards;

@@ -12,6 +12,7 @@
 //!  fuzz              every decoder of untrusted bytes as one function, and mutated inputs for them
 //!  receiver, drand   HTTP servers: one records webhooks,
 //!                    one has random values for the draws of queues
+//!  moto, late_writes a bucket, and a proxy that delays its writes
 //!  dates             dates that are always in the future
 //!  budget            limits how many tests run processes concurrently
 //!      |
@@ -29,6 +30,7 @@ pub mod faketime;
 pub mod fuzz;
 pub mod hooks;
 pub mod http;
+pub mod late_writes;
 pub mod moto;
 pub mod people;
 pub mod process;

@@ -21,7 +21,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("requestBackup", "Request a full backup")
         .description(
             "The node that leads the catalog makes the backup. If a requested backup is not \
-             complete yet, the response is that one.",
+             complete yet, the response is that one. The id names the request: the completed \
+             backup has its own.",
         )
         .response(202, "The backup. Poll it until its state is `done` or `failed`.")
         .written()

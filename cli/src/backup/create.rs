@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
@@ -95,6 +95,9 @@ pub async fn run(args: CreateArgs) -> anyhow::Result<ExitCode> {
         online(&args).await?
     };
     match args.output {
+        Output::Table if args.no_wait => {
+            println!("requested: `boxoffice backup schedule` names the backup once it is complete");
+        }
         Output::Table => {
             println!(
                 "{} {}",
@@ -114,24 +117,35 @@ async fn online(args: &CreateArgs) -> anyhow::Result<Value> {
     let client = args.connection.client()?;
     let asked =
         client.post("/backup", &json!({}), &format!("backup-{:032x}", new_id::entropy())).await?;
-    let id = asked["id"].as_str().context("the response has no backup id")?.to_owned();
-    if args.no_wait { Ok(asked) } else { wait(&client, &id).await }
+    if args.no_wait {
+        return Ok(asked);
+    }
+    wait(&client, asked["id"].as_str().context("the response has no id")?).await
 }
 
-async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
+/// Returns the backup that has served a request. The backup has its own id, which nodes of all
+/// versions name in the status.
+async fn wait(client: &Client, request: &str) -> anyhow::Result<Value> {
     let mut last_printed = String::new();
     loop {
-        let backup = client.get(&format!("/backup/{id}")).await?;
-        let line = match backup["state"].as_str() {
-            Some("done") => return Ok(backup),
-            Some("failed") => {
-                bail!("{id} failed: {}", backup["failure"].as_str().unwrap_or_default())
-            }
-            Some("running") => format!(
-                "{id}: {} of {} groups, {} bytes read",
-                backup["groups_done"], backup["groups"], backup["bytes"]
-            ),
-            _ => format!("{id}: waiting to start"),
+        let mut status = client.get("/backup?consistency=linearizable").await?;
+        if status["requested"] != request {
+            let failed = &status["failed"];
+            // Ids sort by time.
+            ensure!(
+                failed["id"] != request && status["last"]["id"].as_str() >= Some(request),
+                "the backup failed: {}",
+                failed["failure"].as_str().unwrap_or_default()
+            );
+            return Ok(status["last"].take());
+        }
+        let running = &status["running"];
+        let line = if running.is_null() {
+            "waiting for the catalog's leader".to_owned()
+        } else {
+            let [done, groups, bytes] =
+                ["groups_done", "groups", "bytes"].map(|name| &running[name]);
+            format!("{done} of {groups} groups, {bytes} bytes read")
         };
         if line != last_printed {
             print_progress(line.clone());

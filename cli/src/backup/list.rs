@@ -73,7 +73,7 @@ fn row(cluster_id: ClusterId, listed: &Listed) -> Vec<String> {
                 until,
                 (head.round + 1).to_string(),
                 head.bytes.to_string(),
-                "ok".into(),
+                listed.damage.as_ref().map_or("ok".into(), |why| format!("damaged: {why}")),
             ]);
         }
         Err(error) => {
@@ -99,7 +99,7 @@ fn value(cluster_id: ClusterId, listed: &Listed) -> Value {
             "bytes": head.bytes,
             "groups": {"events": manifest.event_groups, "users": manifest.user_groups},
             "version": manifest.program,
-            "failure": null,
+            "failure": listed.damage,
         }),
         Err(error) => {
             json!({

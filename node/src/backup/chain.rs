@@ -5,7 +5,7 @@ use std::io;
 use std::ops::Range;
 use std::sync::Arc;
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, anyhow, ensure};
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
@@ -19,10 +19,10 @@ use prost::Message;
 use super::format::{
     BaseNote, End, Entries, Head, Logged, Manifest, ObjectNote, Part, Round, VERSION, name, time_of,
 };
-use super::reading::{Stored, read_round};
+use super::reading::{Stored, next_head};
 use super::seal::{self, Sealed};
 use super::status::{Running, SharedStatus};
-use super::target::{Target, Throttle, run_in_background};
+use super::target::{Target, Throttle, is_outage, run_in_background};
 
 /// Maximum size of the entries in a round, and in one frame of it.
 const ROUND_BYTES: usize = 16 * 1024 * 1024;
@@ -131,10 +131,22 @@ pub struct Chain {
     /// later if clocks were ever ahead.
     began_us: u64,
     head: Head,
-    /// The first entry of each group that the backup does not have yet.
-    next: BTreeMap<GroupId, u64>,
+    /// Whether the last round may have entries that are stamped after its end. A restore applies
+    /// those only if the backup gets a later end, and a late write can undo an end that only the
+    /// head has. So another round must follow, even without entries.
+    has_later_entries: bool,
     /// Rate limit for reading entries, and for compressing them.
     mib_per_second: u32,
+}
+
+/// The context of an error that no retry ends. Only a full backup helps.
+#[derive(Debug, thiserror::Error)]
+#[error("the backup cannot be continued")]
+pub struct Broken;
+
+/// Marks the error of a read as [`Broken`], unless the storage has failed.
+fn broken_unless_outage(error: anyhow::Error) -> anyhow::Error {
+    if is_outage(&error) { error } else { error.context(Broken) }
 }
 
 /// How snapshots are read.
@@ -158,7 +170,9 @@ pub async fn make(
     cut: &Cut,
     reading: &Reading,
 ) -> anyhow::Result<Chain> {
-    begin(target, about, backup, cut, reading).await?.complete(target, cut, true).await
+    let mut pending = begin(target, about, backup, cut, reading).await?;
+    pending.fill(target, cut, true).await?;
+    pending.complete(target).await
 }
 
 /// A full backup that does not exist yet, because its manifest is missing.
@@ -167,29 +181,24 @@ pub struct PendingBackup {
     manifest: Manifest,
 }
 
-/// The context of an error after which the manifest may still arrive.
-#[derive(Debug, thiserror::Error)]
-#[error("cannot complete the backup")]
-pub struct MaybeComplete;
-
 impl PendingBackup {
-    /// Adds the log up to this cut, and then the manifest. `is_sound`: all invariants hold.
-    pub async fn complete(
-        mut self,
-        target: &Target,
-        cut: &Cut,
-        is_sound: bool,
-    ) -> anyhow::Result<Chain> {
+    /// Adds the log up to this cut, and notes the join lists. `is_sound`: all invariants hold.
+    pub async fn fill(&mut self, target: &Target, cut: &Cut, is_sound: bool) -> anyhow::Result<()> {
         self.manifest.is_suspect = !is_sound;
         let mut pace = Throttle::new(u32::MAX);
         for name in super::lists::stored(target, self.chain.backup).await? {
             let hash = target.hash(&name, &mut pace).await?;
             self.manifest.join_lists.push(ObjectNote { name, hash });
         }
-        self.chain.add(target, cut).await?;
-        let place = name::manifest(self.chain.backup);
-        let (bytes, _) = seal::object(&place, target.key(), [self.manifest.encode_to_vec()])?;
-        target.put(&place, bytes).await.context(MaybeComplete)?;
+        self.chain.add(target, cut).await
+    }
+
+    /// Writes the manifest.
+    ///
+    /// # Errors
+    /// When the write fails. The manifest may still arrive at any later time.
+    pub async fn complete(self, target: &Target) -> anyhow::Result<Chain> {
+        target.put_message(&name::manifest(self.chain.backup), &self.manifest).await?;
         Ok(self.chain)
     }
 }
@@ -207,14 +216,12 @@ pub async fn begin(
         .standing
         .change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));
     let mut bases = Vec::new();
-    let mut next = BTreeMap::new();
     for (group, reach) in &cut.groups {
         let base = reach
             .history
             .snapshot()
             .await
             .with_context(|| format!("cannot read the snapshot of {group}"))?;
-        next.insert(*group, base.as_ref().map_or(0, |base| base.index) + 1);
         bases.push(match base {
             Some(base) => {
                 ensure!(
@@ -233,11 +240,11 @@ pub async fn begin(
     let head = Head {
         version: VERSION,
         bytes: bases.iter().map(|base| base.bytes).sum(),
+        ends: bases.iter().map(|base| End { group: base.group, index: base.index }).collect(),
         ..Head::default()
     };
-    let mut chain =
-        Chain { backup, began_us: cut.read_us, head, next, mib_per_second: reading.mib_per_second };
-    let first = chain.add_round(target, cut, 0).await?;
+    let mut chain = Chain::at(backup, cut.read_us, head, reading.mib_per_second);
+    chain.add_round(target, cut, 0).await?;
     let manifest = Manifest {
         version: VERSION,
         backup: backup.to_string(),
@@ -248,7 +255,7 @@ pub async fn begin(
         began_us: cut.read_us,
         program: env!("CARGO_PKG_VERSION").into(),
         bases,
-        first_round: first.hash.to_vec(),
+        first_round: chain.head.hash.clone(),
         cluster_id: about.cluster_id.to_wire(),
         secret: about.secret.clone(),
         is_suspect: false,
@@ -294,6 +301,10 @@ async fn put_base(
 }
 
 impl Chain {
+    fn at(backup: BackupId, began_us: u64, head: Head, mib_per_second: u32) -> Self {
+        Self { backup, began_us, head, has_later_entries: true, mib_per_second }
+    }
+
     /// Opens an existing backup to extend it; `None` if it belongs to another cluster, has an older
     /// format, or the secret has changed.
     ///
@@ -302,34 +313,13 @@ impl Chain {
     pub async fn resume(
         target: &Target,
         about: &ClusterInfo,
-        stored: &Stored,
+        backup: BackupId,
         mib_per_second: u32,
     ) -> anyhow::Result<Option<Self>> {
-        if stored.cluster_info() != *about || stored.manifest.version != VERSION {
-            return Ok(None);
-        }
-        let mut head = stored.head.clone();
-
-        // After a crash there may be a round that the head does not know yet.
-        while let Some(bytes) = target.get(&name::round(stored.backup, head.round + 1)).await? {
-            let round = read_round(target, stored.backup, head.round + 1, &bytes)?.0;
-            ensure!(
-                round.previous == head.hash,
-                "round {} of {} does not follow the previous one",
-                round.number,
-                stored.backup
-            );
-            head = next_head(&head, &round, &bytes, *blake3::hash(&bytes).as_bytes());
-        }
-
-        let next = head.ends.iter().map(|end| (GroupId(end.group), end.index + 1)).collect();
-        Ok(Some(Self {
-            backup: stored.backup,
-            began_us: stored.manifest.began_us,
-            head,
-            next,
-            mib_per_second,
-        }))
+        let stored = Stored::open(target, backup).await.and_then(Stored::with_known_end);
+        let stored = stored.map_err(broken_unless_outage)?;
+        let fits = stored.cluster_info() == *about && stored.manifest.version == VERSION;
+        Ok(fits.then(|| Self::at(backup, stored.manifest.began_us, stored.head, mib_per_second)))
     }
 
     /// The time up to which the backup is complete, in microseconds since the Unix epoch.
@@ -351,16 +341,31 @@ impl Chain {
 
     /// The last entry of each group that the backup has, by group.
     pub fn ends(&self) -> Vec<(u32, u64)> {
-        self.next.iter().map(|(group, next)| (group.0, next.saturating_sub(1))).collect()
+        self.head.ends.iter().map(|end| (end.group, end.index)).collect()
+    }
+
+    /// The first entry of a group that the backup does not have yet.
+    fn next(&self, group: GroupId) -> anyhow::Result<u64> {
+        let end = self.head.ends.iter().find(|end| end.group == group.0);
+        let lacking = || anyhow!("{} has no group {group}", self.backup).context(Broken);
+        Ok(end.ok_or_else(lacking)?.index + 1)
+    }
+
+    fn lacks_round(&self, cut: &Cut) -> anyhow::Result<bool> {
+        for (group, reach) in &cut.groups {
+            if self.next(*group)? <= reach.end {
+                return Ok(true);
+            }
+        }
+        Ok(self.has_later_entries && self.head.until_us < cut.until_us)
     }
 
     /// Adds everything up to the cut.
     ///
     /// # Errors
-    /// When a write fails, or an entry is no longer in the log. This node cannot extend the backup
-    /// any more then. What the backup has stays valid.
+    /// When a read or a write fails. What the backup has stays valid.
     pub async fn add(&mut self, target: &Target, cut: &Cut) -> anyhow::Result<()> {
-        while cut.groups.iter().any(|(group, reach)| self.next[group] <= reach.end) {
+        while self.lacks_round(cut)? {
             self.add_round(target, cut, self.head.round + 1).await?;
         }
         if self.head.until_us < cut.until_us {
@@ -370,12 +375,8 @@ impl Chain {
         Ok(())
     }
 
-    async fn add_round(
-        &mut self,
-        target: &Target,
-        cut: &Cut,
-        number: u64,
-    ) -> anyhow::Result<Sealed> {
+    /// If another leader has written this round first, the chain takes that one.
+    async fn add_round(&mut self, target: &Target, cut: &Cut, number: u64) -> anyhow::Result<()> {
         let (round, frames) = self.collect(cut, number).await?;
         let place = name::round(self.backup, number);
         let named = place.clone();
@@ -390,21 +391,18 @@ impl Chain {
             });
             seal::object(&named, key.as_ref(), std::iter::once(first).chain(frames))
         };
-        let (bytes, sealed) =
+        let (bytes, _) =
             run_in_background(seal)?.await.context("the backup thread stopped unexpectedly")??;
-        ensure!(
-            target.create(&place, bytes.clone()).await?,
-            "another process also writes to {}",
-            self.backup
-        );
-        self.head = next_head(&self.head, &round, &bytes, sealed.hash);
-        for part in &round.parts {
-            self.next.insert(GroupId(part.group), part.last + 1);
+        if target.create(&place, bytes.clone()).await? {
+            self.head = self.head.after(&round, &bytes);
+            self.has_later_entries = !round.parts.is_empty();
+        } else {
+            let taken = next_head(target, self.backup, &self.head, number).await;
+            let pending = || anyhow!("another write of {place} may still arrive").context(Broken);
+            self.head = taken.map_err(broken_unless_outage)?.ok_or_else(pending)?;
+            self.has_later_entries = true;
         }
-        self.head.ends =
-            self.next.iter().map(|(group, next)| End { group: group.0, index: next - 1 }).collect();
-        self.put_head(target).await?;
-        Ok(sealed)
+        self.put_head(target).await
     }
 
     /// Reads the entries of the next round.
@@ -415,16 +413,14 @@ impl Chain {
         let mut whole = true;
         let mut pace = Throttle::new(self.mib_per_second);
         for (group, reach) in &cut.groups {
-            let Some(&first) = self.next.get(group) else {
-                bail!("{} has no group {group}", self.backup)
-            };
+            let first = self.next(*group)?;
             let mut next = first;
             while next <= reach.end && room > 0 {
                 let entries = reach
                     .history
                     .log(next..reach.end + 1, FRAME_BYTES.min(room))
                     .await
-                    .context("cannot read the log")?;
+                    .map_err(unreadable_log)?;
                 let Some(last) = entries.last() else { break };
                 next = last.id.index + 1;
                 let bytes = entries.iter().map(|entry| entry.payload.len()).sum();
@@ -466,21 +462,12 @@ impl Chain {
     }
 
     async fn put_head(&self, target: &Target) -> anyhow::Result<()> {
-        let place = name::head(self.backup);
-        let (bytes, _) = seal::object(&place, target.key(), [self.head.encode_to_vec()])?;
-        target.put(&place, bytes).await
+        target.put_message(&name::head(self.backup), &self.head).await
     }
 }
 
-fn next_head(head: &Head, round: &Round, bytes: &[u8], hash: [u8; 32]) -> Head {
-    let mut ends: BTreeMap<u32, u64> = head.ends.iter().map(|end| (end.group, end.index)).collect();
-    ends.extend(round.parts.iter().map(|part| (part.group, part.last)));
-    Head {
-        version: VERSION,
-        round: round.number,
-        hash: hash.to_vec(),
-        until_us: head.until_us.max(round.until_us),
-        bytes: head.bytes + bytes.len() as u64,
-        ends: ends.into_iter().map(|(group, index)| End { group, index }).collect(),
-    }
+fn unreadable_log(error: io::Error) -> anyhow::Error {
+    let is_purged = error.kind() == io::ErrorKind::NotFound;
+    let error = anyhow::Error::new(error).context("cannot read the log");
+    if is_purged { error.context(Broken) } else { error }
 }

@@ -1,5 +1,7 @@
 //! The content of backup objects, as protobuf.
 
+use std::collections::BTreeMap;
+
 use boxoffice_raft::time::stamp::{Stamp, is_ahead};
 use prost::Message;
 
@@ -89,7 +91,8 @@ pub struct BaseNote {
     pub stamp: Option<Stamp>,
 }
 
-/// The end of a backup. It is rewritten after each round.
+/// The end of a backup. It is rewritten after each round. A late write can bring back an older one,
+/// so readers also take the rounds that follow it.
 #[derive(Clone, PartialEq, Message)]
 pub struct Head {
     /// [`VERSION`].
@@ -110,6 +113,30 @@ pub struct Head {
     /// The last entry of each group that the backup has.
     #[prost(message, repeated, tag = "6")]
     pub ends: Vec<End>,
+}
+
+impl Head {
+    /// The head after one more round, whose object has these bytes.
+    pub fn after(&self, round: &Round, object: &[u8]) -> Self {
+        let earlier = self.ends.iter().map(|end| (end.group, end.index));
+        let later = round.parts.iter().map(|part| (part.group, part.last));
+        let ends: BTreeMap<u32, u64> = earlier.chain(later).collect();
+        Self {
+            version: VERSION,
+            round: round.number,
+            hash: blake3::hash(object).as_bytes().to_vec(),
+            until_us: self.until_us.max(round.until_us),
+            bytes: self.bytes + object.len() as u64,
+            ends: ends.into_iter().map(|(group, index)| End { group, index }).collect(),
+        }
+    }
+}
+
+/// Why a check has found a backup damaged.
+#[derive(Clone, PartialEq, Message)]
+pub struct Damage {
+    #[prost(string, tag = "1")]
+    pub why: String,
 }
 
 /// The last entry of a group.
@@ -203,6 +230,10 @@ pub mod name {
 
     pub fn head(backup: BackupId) -> String {
         format!("{backup}/head")
+    }
+
+    pub fn damage(backup: BackupId) -> String {
+        format!("{backup}/damage")
     }
 
     /// The snapshot of a group.

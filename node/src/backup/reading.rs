@@ -12,20 +12,23 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::chain::ClusterInfo;
-use super::format::{BaseNote, Entries, Head, Manifest, OLDEST_VERSION, Round, VERSION, name};
+use super::format::{
+    BaseNote, Damage, Entries, Head, Manifest, OLDEST_VERSION, Round, VERSION, name,
+};
 use super::restore::format_time;
 use super::seal::ObjectReader;
-use super::target::Target;
+use super::target::{Target, is_outage};
 
 /// A backup at a target.
 pub struct Stored {
     pub backup: BackupId,
     pub cluster_id: ClusterId,
     pub manifest: Manifest,
+    /// The stored head, advanced over the rounds that follow it.
     pub head: Head,
-    /// Why the head cannot be read. `head` then sets no end, and only the rounds tell how far the
-    /// backup reaches.
-    head_damage: Option<String>,
+    /// Why the head or a round after it cannot be read. `head` then sets no end, and only the rounds
+    /// tell how far the backup reaches.
+    head_damage: Option<anyhow::Error>,
 }
 
 /// A backup in a list, which may be damaged or unreadable.
@@ -33,6 +36,8 @@ pub struct Listed {
     pub backup: BackupId,
     /// The backup, or why it cannot be opened.
     pub stored: anyhow::Result<Stored>,
+    /// What the last check by a node has found.
+    pub damage: Option<String>,
 }
 
 impl Stored {
@@ -64,13 +69,7 @@ impl Stored {
             manifest.cluster_id == cluster_id.to_wire(),
             "{backup} is in the folder of cluster {cluster_id}, but belongs to another"
         );
-        let (head, head_damage) = match read_one(target, &name::head(backup)).await {
-            Ok(head) => (head, None),
-            Err(error) => (
-                Head { round: u64::MAX, until_us: u64::MAX, ..Head::default() },
-                Some(format!("{error:#}")),
-            ),
-        };
+        let (head, head_damage) = read_head(target, backup).await;
         let stored = Self { backup, cluster_id, manifest, head, head_damage };
         let listed: Vec<GroupId> =
             stored.manifest.bases.iter().map(|base| GroupId(base.group)).collect();
@@ -84,12 +83,37 @@ impl Stored {
         Ok(stored)
     }
 
-    /// The newest backup that can restore the state at a time: one that begins before it. `None` =
-    /// the newest backup.
+    /// The backup with the newest state, among those that begin before `until_us`. That is not
+    /// always the one with the highest id: a deposed leader may complete a backup that nobody
+    /// extends.
     ///
     /// # Errors
     /// When there is none, or a suitable one cannot be read. An older one is never used silently.
     pub async fn newest(target: &Target, until_us: Option<u64>) -> anyhow::Result<Self> {
+        let mut best = Self::last_beginning_before(target, until_us).await?;
+        // An operator has just made an offline backup, in order to restore it.
+        if best.manifest.is_offline || best.head_damage.is_some() {
+            return Ok(best);
+        }
+        for Listed { stored, damage, .. } in list(target).await?.into_iter().rev() {
+            if let Ok(other) = stored
+                && damage.is_none()
+                && !other.manifest.is_offline
+                && until_us.is_none_or(|until_us| other.begins_us() <= until_us)
+                && other.extent() > best.extent()
+            {
+                best = other;
+            }
+        }
+        Ok(best)
+    }
+
+    /// How far the backup reaches. The number of entries comes first, because clocks can be wrong.
+    fn extent(&self) -> (u64, u64) {
+        (self.head.ends.iter().map(|end| end.index).sum(), self.head.until_us)
+    }
+
+    async fn last_beginning_before(target: &Target, until_us: Option<u64>) -> anyhow::Result<Self> {
         let mut later_end_us = u64::MAX;
         for backup in target.backups().await?.into_iter().rev() {
             if !target.has(&name::manifest(backup)).await? {
@@ -137,12 +161,10 @@ impl Stored {
         GroupCounts { events: self.manifest.event_groups, users: self.manifest.user_groups }
     }
 
-    /// The time up to which it is complete, in microseconds since the Unix epoch.
-    ///
     /// # Errors
-    /// When its head is damaged.
-    pub fn until_us(&self) -> anyhow::Result<u64> {
-        self.head_damage.clone().map_or(Ok(self.head.until_us), |why| Err(anyhow::Error::msg(why)))
+    /// When its head is damaged, or a round after it.
+    pub fn with_known_end(mut self) -> anyhow::Result<Self> {
+        self.head_damage.take().map_or(Ok(self), Err)
     }
 
     /// The earliest time that can be restored: that of the latest snapshot.
@@ -182,7 +204,7 @@ impl Stored {
         let Err(error) = self.read_rounds(target, &mut rounds, report).await else {
             return Ok(rounds);
         };
-        let damage = self.head_damage.clone().unwrap_or_else(|| format!("{error:#}"));
+        let damage = format!("{:#}", self.head_damage.as_ref().unwrap_or(&error));
         let Some(good_us) = rounds
             .last()
             .map(|round| round.until_us)
@@ -256,19 +278,63 @@ pub struct StoredRound {
     pub bytes: Bytes,
 }
 
-/// All backups of a cluster, oldest first. One without a manifest is incomplete, and is left out.
+/// All backups of a cluster, oldest first. Incomplete ones are left out.
 pub async fn list(target: &Target) -> anyhow::Result<Vec<Listed>> {
     let mut found = Vec::new();
+    let Some(last) = target.last_complete().await? else { return Ok(found) };
     for backup in target.backups().await? {
-        if target.has(&name::manifest(backup)).await? {
-            let whole = |stored: Stored| stored.until_us().map(|_| stored);
-            found.push(Listed {
-                backup,
-                stored: Stored::open(target, backup).await.and_then(whole),
-            });
+        if target.is_complete(backup, last).await? {
+            let stored = Stored::open(target, backup).await.and_then(Stored::with_known_end);
+            let damage = known_damage(target, backup).await.unwrap_or_default();
+            found.push(Listed { backup, stored, damage });
         }
     }
     Ok(found)
+}
+
+/// What the last check of a backup has found. A check with another key does not count.
+///
+/// # Errors
+/// When the target fails.
+pub async fn known_damage(target: &Target, backup: BackupId) -> anyhow::Result<Option<String>> {
+    match read_one::<Damage>(target, &name::damage(backup)).await {
+        Err(error) if is_outage(&error) => Err(error),
+        read => Ok(read.ok().map(|damage| damage.why)),
+    }
+}
+
+/// The head after the last round, or else one that reaches up to the damage, and the damage.
+async fn read_head(target: &Target, backup: BackupId) -> (Head, Option<anyhow::Error>) {
+    let without_end = |round| Head { round, until_us: u64::MAX, ..Head::default() };
+    let mut head: Head = match read_one(target, &name::head(backup)).await {
+        Ok(head) => head,
+        Err(error) => return (without_end(u64::MAX), Some(error)),
+    };
+    loop {
+        let number = head.round.saturating_add(1);
+        match next_head(target, backup, &head, number).await {
+            Ok(Some(next)) => head = next,
+            Ok(None) => return (head, None),
+            Err(error) => return (without_end(number), Some(error)),
+        }
+    }
+}
+
+/// The head after the round with this number; `None` if there is no such round.
+///
+/// # Errors
+/// When the round cannot be read, or does not follow `head`.
+pub(super) async fn next_head(
+    target: &Target,
+    backup: BackupId,
+    head: &Head,
+    number: u64,
+) -> anyhow::Result<Option<Head>> {
+    let place = name::round(backup, number);
+    let Some(bytes) = target.get(&place).await? else { return Ok(None) };
+    let (round, _) = read_round(target, backup, number, &bytes)?;
+    ensure!(round.previous == head.hash, "{place} does not follow the previous round");
+    Ok(Some(head.after(&round, &bytes)))
 }
 
 /// Decodes a round.

@@ -6,9 +6,9 @@ use boxoffice_ledger::ids::{ArchiveId, BackupId, MediaHash};
 use bytes::Bytes;
 use prost::Message;
 
-use super::format::{Head, Manifest, ObjectNote, Round, name};
-use super::reading::read_one;
-use super::seal::ObjectReader;
+use super::format::{Manifest, ObjectNote, Round, VERSION, name};
+use super::reading::{Stored, read_one};
+use super::seal::{ObjectReader, is_key_mismatch};
 use super::target::{Target, Throttle, is_outage};
 use super::{archive, lists, media};
 
@@ -25,19 +25,28 @@ impl Contents {
     }
 }
 
-/// Says which object is the first that is damaged or missing. `None`: all are intact, or the backup
-/// was deleted in favour of a newer one.
-///
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    Intact {
+        is_suspect: bool,
+    },
+    /// Names the first object that is damaged or missing.
+    Damaged(String),
+    /// The backup was deleted in favour of a newer one, has a newer format, or was made before
+    /// encryption was switched on or off.
+    Unknown,
+}
+
 /// # Errors
 /// When the bucket or the disk is not available. That is no damage.
-pub async fn find_damage(
+pub async fn check(
     target: &Target,
     contents: &Contents,
     mib_per_second: u32,
-) -> anyhow::Result<Option<String>> {
+) -> anyhow::Result<Verdict> {
     let backup = contents.backup;
     let damage = match verify(target, contents, &mut Throttle::new(mib_per_second)).await {
-        Ok(()) => return Ok(None),
+        Ok(verdict) => return Ok(verdict),
         Err(error) if is_outage(&error) => return Err(error),
         Err(error) => format!("{error:#}"),
     };
@@ -45,12 +54,20 @@ pub async fn find_damage(
     target.check_mounted().await?;
     let has_newer = target.backups().await?.last() > Some(&backup);
     let is_retired = has_newer && !target.has(&name::manifest(backup)).await?;
-    Ok((!is_retired).then_some(damage))
+    Ok(if is_retired { Verdict::Unknown } else { Verdict::Damaged(damage) })
 }
 
-async fn verify(target: &Target, contents: &Contents, pace: &mut Throttle) -> anyhow::Result<()> {
+async fn verify(
+    target: &Target,
+    contents: &Contents,
+    pace: &mut Throttle,
+) -> anyhow::Result<Verdict> {
     let backup = contents.backup;
-    let manifest: Manifest = read_one(target, &name::manifest(backup)).await?;
+    let manifest = match read_one::<Manifest>(target, &name::manifest(backup)).await {
+        Err(error) if is_key_mismatch(&error) => return Ok(Verdict::Unknown),
+        Ok(manifest) if manifest.version > VERSION => return Ok(Verdict::Unknown),
+        read => read?,
+    };
     let mut objects = manifest.join_lists;
     objects.push(ObjectNote { name: name::round(backup, 0), hash: manifest.first_round });
     for base in manifest.bases {
@@ -81,7 +98,7 @@ async fn verify(target: &Target, contents: &Contents, pace: &mut Throttle) -> an
         let bytes = media::read(target, image).await?;
         require(&name::image(image), bytes, pace).await?;
     }
-    Ok(())
+    Ok(Verdict::Intact { is_suspect: manifest.is_suspect })
 }
 
 /// Goes backwards, because each round has the hash of the one before it.
@@ -90,7 +107,7 @@ async fn verify_rounds(
     backup: BackupId,
     pace: &mut Throttle,
 ) -> anyhow::Result<()> {
-    let head: Head = read_one(target, &name::head(backup)).await?;
+    let head = Stored::open(target, backup).await?.with_known_end()?.head;
     let mut expected = head.hash;
     for number in (0..=head.round).rev() {
         let place = name::round(backup, number);

@@ -3,7 +3,6 @@
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
@@ -14,10 +13,12 @@ use bytes::Bytes;
 use futures::TryStreamExt;
 use object_store::path::Path as Place;
 use object_store::{ObjectStore, ObjectStoreExt, PutMode, PutOptions, WriteMultipart};
-use tokio::sync::{mpsc, oneshot};
+use prost::Message;
+use tokio::sync::{OnceCell, mpsc, oneshot};
 
 use super::disk;
-use super::seal::{Key, ObjectWriter, Sealed};
+use super::format::name;
+use super::seal::{self, Key, ObjectWriter, Sealed};
 use crate::new_id;
 use crate::process::blocking::task_error;
 use crate::process::disk_space::{LEFT_FREE, has_free};
@@ -41,8 +42,8 @@ pub struct Target {
     /// The folder, if it is on the same disk as the node's data, and how many bytes must stay free
     /// there.
     leaves_free: Option<(PathBuf, u64)>,
-    /// Whether the bucket has responded to a conditional write with 501, as Backblaze B2 does.
-    lacks_conditions: AtomicBool,
+    /// Whether the storage refuses a conditional write of an object that exists.
+    has_conditions: OnceCell<bool>,
 }
 
 impl Target {
@@ -53,8 +54,8 @@ impl Target {
         says: String,
         folder: Option<PathBuf>,
     ) -> Self {
-        let lacks_conditions = AtomicBool::new(false);
-        Self { objects, cluster_id, key, says, folder, leaves_free: None, lacks_conditions }
+        let has_conditions = OnceCell::new_with(folder.as_ref().map(|_| true));
+        Self { objects, cluster_id, key, says, folder, leaves_free: None, has_conditions }
     }
 
     /// Refuses writes that would take the space which a node with this data directory needs.
@@ -164,6 +165,24 @@ impl Target {
             .with_context(|| format!("cannot write {name}"))
     }
 
+    /// Writes an object with one message, as [`Self::put`] does.
+    pub async fn put_message(&self, name: &str, message: &impl Message) -> anyhow::Result<()> {
+        let (bytes, _) = seal::object(name, self.key(), [message.encode_to_vec()])?;
+        self.put(name, bytes).await
+    }
+
+    /// Deletes an object, if it exists.
+    pub async fn delete(&self, name: &str) -> anyhow::Result<()> {
+        self.delete_at(&Place::from(name)).await
+    }
+
+    async fn delete_at(&self, place: &Place) -> anyhow::Result<()> {
+        match self.objects.delete(place).await {
+            Ok(()) | Err(object_store::Error::NotFound { .. }) => Ok(()),
+            Err(error) => Err(error).with_context(|| format!("cannot remove {place}")),
+        }
+    }
+
     /// Writes a small object of this node, and tries to delete it again.
     ///
     /// # Errors
@@ -171,30 +190,51 @@ impl Target {
     pub async fn try_write(&self, node: NodeId) -> anyhow::Result<()> {
         let name = format!("test-of-{node}");
         self.put(&name, Bytes::from_static(b"test")).await?;
-        let _ = self.objects.delete(&Place::from(name)).await;
+        let _ = self.delete(&name).await;
         Ok(())
     }
 
-    /// Writes an object unless it exists. Returns whether it did. That is atomic, except in a
-    /// bucket without conditional writes.
+    /// Writes an object, unless it exists or another write of it may still arrive. Returns whether
+    /// it did. So an object that only this method writes never changes.
     pub async fn create(&self, name: &str, bytes: Bytes) -> anyhow::Result<bool> {
         self.check_writable().await?;
-        if !self.lacks_conditions.load(Relaxed) {
-            let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
-            match self.objects.put_opts(&Place::from(name), bytes.clone().into(), options).await {
-                Ok(_) => return Ok(true),
-                Err(object_store::Error::AlreadyExists { .. }) => return Ok(false),
+        let has_conditions = self.has_conditions.get_or_try_init(|| self.try_conditions()).await;
+        let cannot = || format!("cannot write {name}");
+        if *has_conditions.with_context(cannot)? {
+            return self.put_if_missing(name, bytes).await.with_context(cannot);
+        }
+
+        // Of two writers, at least one sees the other's claim, or the object that ends the claim.
+        let claims = format!("{name}.claims");
+        let own = format!("{claims}/{:032x}", new_id::entropy());
+        self.put(&own, Bytes::new()).await?;
+        let is_free = self.names_in(&claims).await?.len() == 1 && !self.has(name).await?;
+        if is_free {
+            self.put(name, bytes).await?;
+        }
+        self.delete(&own).await.map(|()| is_free)
+    }
+
+    async fn put_if_missing(&self, name: &str, bytes: Bytes) -> object_store::Result<bool> {
+        let options = PutOptions { mode: PutMode::Create, ..PutOptions::default() };
+        match self.objects.put_opts(&Place::from(name), bytes.into(), options).await {
+            Err(object_store::Error::AlreadyExists { .. }) => Ok(false),
+            written => written.map(|_| true),
+        }
+    }
+
+    /// Backblaze B2 responds to a conditional write with 501. Other services ignore the condition.
+    async fn try_conditions(&self) -> object_store::Result<bool> {
+        for _ in 0..2 {
+            match self.put_if_missing("test-of-conditions", Bytes::new()).await {
+                Ok(true) => {}
+                Ok(false) => return Ok(true),
                 // `object_store` has the status only in the text of its error.
-                Err(error) if error.to_string().contains("status code: 501 ") => {
-                    self.lacks_conditions.store(true, Relaxed);
-                }
-                Err(error) => return Err(error).with_context(|| format!("cannot write {name}")),
+                Err(error) if error.to_string().contains("status code: 501 ") => break,
+                Err(error) => return Err(error),
             }
         }
-        if self.has(name).await? {
-            return Ok(false);
-        }
-        self.put(name, bytes).await.map(|()| true)
+        Ok(false)
     }
 
     /// Writes a large object in pieces. `fill` runs on its own thread with low priority.
@@ -264,6 +304,25 @@ impl Target {
         Ok(found)
     }
 
+    /// The complete backup with the highest id.
+    pub async fn last_complete(&self) -> anyhow::Result<Option<BackupId>> {
+        for backup in self.backups().await?.into_iter().rev() {
+            if self.has(&name::manifest(backup)).await? {
+                return Ok(Some(backup));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether a backup was completed. The manifest of one that is older than the `last` does not
+    /// count alone: it may have arrived after the rest of a deposed leader's attempt was deleted.
+    pub async fn is_complete(&self, backup: BackupId, last: BackupId) -> anyhow::Result<bool> {
+        Ok(self.has(&name::manifest(backup)).await?
+            && (backup >= last
+                || self.has(&name::head(backup)).await?
+                || self.has(&name::round(backup, 0)).await?))
+    }
+
     /// The names of the objects in a folder, without the folder.
     pub async fn names_in(&self, folder: &str) -> anyhow::Result<Vec<String>> {
         let names = self
@@ -286,12 +345,7 @@ impl Target {
     /// # Errors
     /// When an object cannot be deleted.
     pub async fn remove(&self, backup: BackupId) -> anyhow::Result<()> {
-        let manifest = Place::from(super::format::name::manifest(backup));
-        match self.objects.delete(&manifest).await {
-            Ok(()) | Err(object_store::Error::NotFound { .. }) => {}
-            Err(error) => return Err(error).with_context(|| format!("cannot remove {backup}")),
-        }
-
+        self.delete(&name::manifest(backup)).await?;
         let prefix = Place::from(backup.to_string());
         let all: Vec<_> = self
             .objects
@@ -300,10 +354,7 @@ impl Target {
             .await
             .with_context(|| format!("cannot list {backup}"))?;
         for object in all {
-            self.objects
-                .delete(&object.location)
-                .await
-                .with_context(|| format!("cannot remove {}", object.location))?;
+            self.delete_at(&object.location).await?;
         }
         Ok(())
     }
@@ -319,7 +370,7 @@ impl Target {
 }
 
 /// Whether the storage has failed, so that the error says nothing about an object's content.
-pub(super) fn is_outage(error: &anyhow::Error) -> bool {
+pub fn is_outage(error: &anyhow::Error) -> bool {
     error.chain().any(|cause| cause.is::<object_store::Error>())
 }
 
@@ -345,6 +396,19 @@ pub fn run_in_background<T: Send + 'static>(
 /// The id of a new backup. The ids sort by time, in milliseconds since the Unix epoch.
 pub fn fresh_id(at_ms: u64) -> BackupId {
     BackupId::new(at_ms, Slot::new(0), new_id::entropy())
+}
+
+/// The random bits that the id of a requested backup shares with the id of its request.
+const OF_REQUEST: u128 = 0xffff_ffff << 36;
+
+/// The id for one attempt at a request. Each attempt has its own folder, and so its own id.
+pub fn attempt_id(request: BackupId, fresh: BackupId) -> BackupId {
+    BackupId(request.0 & OF_REQUEST | fresh.0 & !OF_REQUEST)
+}
+
+/// Whether a backup has this id, or was made for the request with this id.
+pub fn is_named_by(backup: BackupId, id: BackupId) -> bool {
+    attempt_id(id, backup) == backup
 }
 
 /// Limits the rate of work by letting its thread sleep.
@@ -374,27 +438,20 @@ impl Throttle {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
     use std::io::{BufRead, Write};
 
     use super::*;
 
-    /// A bucket for empty objects that responds to conditional writes with this status.
-    fn bucket_refusing(status: &'static str) -> Target {
+    /// A bucket without objects that responds to conditional writes with this status.
+    fn bucket_responding(status: &'static str) -> Target {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let endpoint = format!("http://{}", listener.local_addr().unwrap());
         std::thread::spawn(move || {
-            let mut objects = BTreeSet::new();
             for mut stream in listener.incoming().flatten() {
                 let lines = io::BufReader::new(&stream).lines().map_while(Result::ok);
                 let head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
-                let (method, object) = head[0].split_once(' ').unwrap();
-                let status = match method {
-                    _ if head.iter().any(|line| line.starts_with("if-none-match")) => status,
-                    "PUT" if objects.insert(object.to_owned()) => "200 OK",
-                    "HEAD" if objects.contains(object) => "200 OK",
-                    _ => "404 Not Found",
-                };
+                let is_conditional = head.iter().any(|line| line.starts_with("if-none-match"));
+                let status = if is_conditional { status } else { "404 Not Found" };
                 let headers = "etag: 1\r\ncontent-length: 0\r\nconnection: close";
                 write!(stream, "HTTP/1.1 {status}\r\n{headers}\r\n\r\n").unwrap();
             }
@@ -410,19 +467,42 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_a_bucket_without_conditional_writes_is_asked_before_a_write() {
-        let without = bucket_refusing("501 Not Implemented");
-        assert!(without.create("a/round", Bytes::new()).await.unwrap());
-        assert!(!without.create("a/round", Bytes::new()).await.unwrap());
+    async fn only_a_bucket_that_refuses_a_second_write_has_conditions() {
+        for (status, has_conditions) in [
+            ("412 Precondition Failed", Some(true)),
+            ("501 Not Implemented", Some(false)),
+            ("200 OK", Some(false)),
+            ("500 Internal Server Error", None),
+        ] {
+            let found = bucket_responding(status).try_conditions().await;
+            assert_eq!(found.ok(), has_conditions, "{status}");
+        }
+    }
 
-        let failing = bucket_refusing("500 Internal Server Error");
-        assert!(failing.create("a/round", Bytes::new()).await.is_err());
-        assert!(!failing.has("a/round").await.unwrap());
+    #[tokio::test]
+    async fn without_conditions_nothing_is_written_that_a_late_write_could_replace() {
+        let bucket = Target { has_conditions: false.into(), ..Target::in_memory(None) };
+        assert!(bucket.create("a/1", "first".into()).await.unwrap());
+        assert!(!bucket.create("a/1", "second".into()).await.unwrap());
+        assert_eq!(bucket.get("a/1").await.unwrap().unwrap(), "first");
+        assert_eq!(bucket.names_in("a").await.unwrap(), ["1"], "no claim is left");
+
+        bucket.put("a/2.claims/of-a-stalled-writer", Bytes::new()).await.unwrap();
+        assert!(!bucket.create("a/2", "second".into()).await.unwrap());
+        assert!(!bucket.has("a/2").await.unwrap());
+    }
+
+    #[test]
+    fn the_id_of_a_request_names_only_its_own_attempts() {
+        let [request, other] = [1, 1].map(fresh_id);
+        let [first, second] = [2, 2].map(|at_ms| attempt_id(request, fresh_id(at_ms)));
+        assert!(first != second && first.made_at_ms() == 2);
+        assert_eq!([request, first, other].map(|id| is_named_by(first, id)), [true, true, false]);
     }
 
     #[tokio::test]
     async fn a_failing_bucket_is_an_outage_and_a_missing_object_is_not() {
-        let bucket = bucket_refusing("503 Service Unavailable");
+        let bucket = bucket_responding("503 Service Unavailable");
         assert!(is_outage(&bucket.create("a/round", Bytes::new()).await.unwrap_err()));
         assert!(!is_outage(&bucket.hash("a/round", &mut Throttle::new(1)).await.unwrap_err()));
     }

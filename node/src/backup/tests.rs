@@ -1,6 +1,7 @@
 //! A backup from its creation to its replay, on a single node with real ledgers.
 
 mod damage;
+mod late_writes;
 mod leaders;
 
 use std::collections::BTreeMap;
@@ -234,22 +235,16 @@ async fn a_backup_replays_to_the_state_at_any_time() {
         stamps.extend(shop.add(3).await);
         made.add(&target, &shop.cut().await).await.unwrap();
         target.put(&name::head(id(1)), old_head).await.unwrap();
-        let stored = Stored::open(&target, id(1)).await.unwrap();
-        let mut resumed = Chain::resume(&target, &about(), &stored, 1_000).await.unwrap().unwrap();
+        let mut resumed = Chain::resume(&target, &about(), id(1), 1_000).await.unwrap().unwrap();
         stamps.extend(shop.add(2).await);
         resumed.add(&target, &shop.cut().await).await.unwrap();
         assert_eq!(
             replayed(&target, id(1), u64::MAX).await.unwrap().digest,
             stamps.last().unwrap().1
         );
-        shop.add(1).await;
-        assert!(
-            made.add(&target, &shop.cut().await).await.is_err(),
-            "two do not add to one backup"
-        );
         let other = ClusterInfo { incarnation: 5, ..about() };
         assert!(
-            Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(),
+            Chain::resume(&target, &other, id(1), 1_000).await.unwrap().is_none(),
             "that is another incarnation"
         );
         for other in [
@@ -257,7 +252,7 @@ async fn a_backup_replays_to_the_state_at_any_time() {
             ClusterInfo { secret: vec![2; 32], ..about() },
         ] {
             assert!(
-                Chain::resume(&target, &other, &stored, 1_000).await.unwrap().is_none(),
+                Chain::resume(&target, &other, id(1), 1_000).await.unwrap().is_none(),
                 "{other:?}"
             );
         }
@@ -326,7 +321,8 @@ async fn full_backups_stay_on_schedule_after_clocks_were_far_ahead() {
 
     let newest = Stored::newest(&target, None).await.unwrap();
     assert_eq!((newest.backup, newest.manifest.began_us), (second.backup, now_us));
-    for chain in [second, Chain::resume(&target, &about(), &newest, 1_000).await.unwrap().unwrap()]
+    for chain in
+        [second, Chain::resume(&target, &about(), newest.backup, 1_000).await.unwrap().unwrap()]
     {
         assert!(
             !chain.is_outdated(now_us + DAY_US - 1, DAY_US)
@@ -344,11 +340,12 @@ async fn a_full_backup_has_what_happened_while_it_was_made() {
     let target = Target::in_memory(None);
     shop.add(40).await;
     shop.group(CATALOG).keep_entries_after(Some(0));
-    let begun =
+    let mut begun =
         chain::begin(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
     assert!(list(&target).await.unwrap().is_empty(), "it is not complete yet");
     let later = shop.add(60).await;
-    begun.complete(&target, &shop.cut().await, true).await.unwrap();
+    begun.fill(&target, &shop.cut().await, true).await.unwrap();
+    begun.complete(&target).await.unwrap();
     assert_eq!(replayed(&target, id(1), u64::MAX).await.unwrap().digest, later.last().unwrap().1);
     shop.node.shutdown().await;
 }

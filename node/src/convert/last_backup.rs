@@ -7,13 +7,11 @@ use std::collections::BTreeMap;
 
 use anyhow::Context;
 use boxoffice_ledger::ids::BackupId;
-use prost::Message;
 
 use super::signs::{DEVELOPMENT, FIRST_RELEASE};
 use crate::backup::format::{End, Head, name};
 use crate::backup::reading::{self, Stored, read_round};
 use crate::backup::restore::format_time;
-use crate::backup::seal;
 use crate::backup::target::Target;
 
 /// `to` must have the key of `from`. `verify` lets the old binary verify the copy as it is then.
@@ -46,7 +44,7 @@ pub async fn copy_last_backup(
     let mut next = bad.saturating_sub(1);
     let mut refusal = anyhow::anyhow!("it has no complete round");
     while good < bad {
-        put_head(to, backup, &heads[next]).await?;
+        to.put_message(&name::head(backup), &heads[next]).await?;
         report(format!("verifying {backup} up to {}", format_time(heads[next].until_us)));
         match verify(backup) {
             Ok(()) => good = next + 1,
@@ -57,7 +55,10 @@ pub async fn copy_last_backup(
 
     let head = heads[..good].last().ok_or(refusal);
     let head = head.with_context(|| format!("the old binary cannot restore {backup}"))?;
-    put_head(to, backup, head).await?;
+    to.put_message(&name::head(backup), head).await?;
+    for spoilt in head.round + 1..=stored.head.round {
+        to.delete(&name::round(backup, spoilt)).await?;
+    }
     report(format!(
         "{backup} is copied up to {}, of {}. Later sales are lost",
         format_time(head.until_us),
@@ -99,10 +100,4 @@ async fn copy_rounds(from: &Target, to: &Target, stored: &Stored) -> anyhow::Res
     }
     heads.retain(|head| head.until_us >= stored.begins_us());
     Ok(heads)
-}
-
-async fn put_head(target: &Target, backup: BackupId, head: &Head) -> anyhow::Result<()> {
-    let place = name::head(backup);
-    let (bytes, _) = seal::object(&place, target.key(), [head.encode_to_vec()])?;
-    target.put(&place, bytes).await
 }

@@ -5,13 +5,17 @@ mod after_restore;
 pub mod after_restore_worker;
 pub mod checks_worker;
 mod damage;
+mod files;
+mod full;
 mod invariants;
 mod jobs;
 pub mod jobs_worker;
+mod maker;
 mod original;
 pub mod reachability_worker;
 mod remote_history;
 pub mod retention_worker;
+mod tenure;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -20,10 +24,12 @@ use std::sync::Arc;
 use boxoffice_api::bugs;
 use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::ids::BackupId;
 use boxoffice_ledger::machine::Violation;
 use parking_lot::Mutex;
 
 use crate::backup::location::Location;
+use crate::backup::retention::Inventory;
 use crate::backup::status::SharedStatus;
 use crate::process::blocking::task_error;
 use crate::process::secret::fingerprint;
@@ -36,8 +42,10 @@ pub struct State {
     secret: [u8; 32],
     /// The result of the last check of each group.
     broken: Mutex<BTreeMap<GroupId, Vec<Violation>>>,
-    /// The newest backup that this node has found damaged.
-    damage: Mutex<Option<damage::Found>>,
+    /// The backups that this node has found damaged.
+    damage: Mutex<damage::Findings>,
+    /// What this node has found in each backup since the last full one, which comes first.
+    checked: Mutex<Option<(BackupId, Inventory)>>,
     /// Held while the directories with backups are opened to list them.
     dirs_turn: Arc<tokio::sync::Mutex<()>>,
 }
@@ -51,6 +59,7 @@ impl State {
             secret: fingerprint(secret),
             broken: Mutex::default(),
             damage: Mutex::default(),
+            checked: Mutex::default(),
             dirs_turn: Arc::default(),
         }
     }

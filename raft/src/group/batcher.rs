@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_cluster_config::trace;
+use bytes::Bytes;
 use openraft::errors::ClientWriteError;
 use tokio::time::{Instant, sleep_until};
 use tracing::{Span, debug_span};
@@ -22,7 +23,7 @@ use crate::error::ProposeError;
 use crate::peers::CallError;
 use crate::proto::{self, forward_outcome, refused::Reason, reply, request};
 use crate::state_machine::Position;
-use crate::types::{Callback, WriteResult};
+use crate::types::{Batch, Callback, WriteResult};
 
 /// Pause before a refused command is retried.
 const RETRY: Duration = Duration::from_millis(15);
@@ -70,12 +71,7 @@ async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Action {
     if matches!(route, Route::Nowhere) || !core.queue.has_free_slot() {
         return Action::Wait;
     }
-    if matches!(route, Route::Here(_))
-        && !core.time.is_agreed()
-        && !core.time.agree_among_voters(core.voters().len())
-    {
-        // A node that has just started knows only its own clock. If that is wrong, its stamps would
-        // let holds expire too early.
+    if matches!(route, Route::Here(_)) && !may_stamp(core) {
         return Action::WaitUntil(Instant::now() + RETRY);
     }
     if matches!(route, Route::Here(_)) && !(core.log.writable() && core.has_room()) {
@@ -95,6 +91,17 @@ async fn step(core: &Arc<GroupCore>, max: BatchMax) -> Action {
         Route::Nowhere => core.queue.put_back(commands, Instant::now() + RETRY),
     }
     Action::Again
+}
+
+/// A node that has just started knows only its own clock. If that is wrong, its stamps would let
+/// holds expire too early.
+pub(super) fn may_stamp(core: &GroupCore) -> bool {
+    core.time.is_agreed() || core.time.agree_among_voters(core.voters().len())
+}
+
+/// The stamp is later than everything that the commands can depend on, in any group.
+pub(super) fn stamped(core: &GroupCore, now_us: u64, commands: Vec<Bytes>) -> Batch {
+    encode_batch(core.progress.clock.next(now_us.max(core.time.observed_us() + 1)), commands)
 }
 
 fn route(core: &GroupCore) -> Route {
@@ -183,10 +190,8 @@ async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, slo
         core.progress.clock.reset(now_us);
     }
 
-    // Later than everything that these commands can depend on, in any group.
-    let stamp = core.progress.clock.next(now_us.max(core.time.observed_us() + 1));
     let batch =
-        encode_batch(stamp, commands.iter().map(|pending| pending.command.clone()).collect());
+        stamped(core, now_us, commands.iter().map(|pending| pending.command.clone()).collect());
     let traced = commands.iter().filter(|pending| !pending.span.is_disabled());
     let batch_size = commands.len();
     let index = tracing::field::Empty;

@@ -32,6 +32,25 @@ async fn a_command_is_executed_through_any_node() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_the_leader_of_a_term_proposes_in_it() {
+    let (results, total) = undisturbed(1, async |cluster| {
+        let leader = cluster.leader(0).await;
+        cluster.add(leader, 0, 0).await.expect("a healthy cluster takes commands");
+        let term = cluster.term(0);
+        let mut results = Vec::new();
+        for (node, term) in [(leader % 3 + 1, term), (leader, term - 1), (leader, term)] {
+            let commands = vec![Bytes::from("+1"), Bytes::from("+10")];
+            let group = cluster.group(node, 0);
+            results.push(group.propose_in_term(term, commands, Instant::now() + SOON).await);
+        }
+        (results, cluster.add(leader, 0, 0).await.map(|last| sum(&last)))
+    })
+    .await;
+    assert_eq!(results, [Err(ProposeError::NoLeader), Err(ProposeError::NoLeader), Ok(())]);
+    assert_eq!(total, Ok(11));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn commands_that_wait_together_share_an_entry_and_a_time() {
     let outcomes = undisturbed(1, async |cluster| {
         let follower = cluster.leader(0).await % 3 + 1;

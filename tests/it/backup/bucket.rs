@@ -39,15 +39,16 @@ async fn a_lost_node_is_restored_from_a_bucket() {
     let made = cluster.json(&["backup", "create", "-o", "json"]).expect("a backup is made");
     shop::buy(&cluster.client(1, Role::Customer), &event, 12).await;
     shipped(&cluster).await;
+    let config = configs(&cluster);
+    shop::eventually("the first backup to be deleted", TIMEOUT, async || {
+        let listed = json_of(&["list", "--config", &config]);
+        (listed["data"].as_array()?.len() == 1 && listed["data"][0]["id"] == made["id"])
+            .then_some(())
+    })
+    .await;
     cluster.kill(1);
     fs::remove_dir_all(cluster.data_dir(1)).expect("it was there");
 
-    let config = configs(&cluster);
-    let listed = json_of(&["list", "--config", &config]);
-    assert!(
-        listed["data"].as_array().is_some_and(|all| all.len() == 1 && all[0]["id"] == made["id"]),
-        "the first is deleted: {listed}"
-    );
     let verified = json_of(&["verify", "--config", &config]);
     let has_snapshot = |group: &Value| group["index"].as_u64() > group["entries"].as_u64();
     assert!(

@@ -2,8 +2,11 @@
 //! and erased data leaves the disks.
 
 use boxoffice_cluster_config::groups::GroupCounts;
+use boxoffice_node::backup::format::{Head, VERSION};
+use boxoffice_node::backup::seal;
 use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::{faketime, requirements};
+use prost::Message;
 
 use super::*;
 
@@ -71,9 +74,11 @@ async fn a_seat_that_a_bug_did_not_free_costs_no_backup_and_pauses_one_sale() {
     create(&cluster);
     await_problem(&cluster, &format!("event {broken}")).await;
     let newest = create(&cluster);
-    let listed = json_of(&["list", "--from", &from]);
-    let kept = listed["data"].as_array().expect("a list");
-    assert!(kept.len() == 2 && kept.iter().any(|one| one["id"] == good), "{listed}");
+    let kept = shop::eventually("two backups", TIMEOUT, async || {
+        json_of(&["list", "--from", &from])["data"].as_array().filter(|all| all.len() == 2).cloned()
+    })
+    .await;
+    assert_eq!([&kept[0]["id"], &kept[1]["id"]], [&good, &newest]);
 
     cluster.stop(1).expect("it stops");
     cluster.spawn(1).expect("it starts");
@@ -286,4 +291,57 @@ async fn a_node_deletes_its_own_backups_once_other_nodes_have_enough_newer_ones(
     await_kept(json!([second, third])).await;
     let fourth = create_elsewhere().await;
     await_kept(json!([third, fourth])).await;
+}
+
+/// The ids of the listed backups, each with whether the list calls it damaged.
+fn listed_in(dir: &Path) -> Value {
+    let listed = json_of(&["list", "--from", &dir.display().to_string()]);
+    let all = listed["data"].as_array().expect("a list").iter();
+    all.map(|one| json!({"id": one["id"], "is_damaged": one["failure"].is_string()})).collect()
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_backup_that_cannot_be_continued_is_replaced_and_damaged_ones_do_not_count() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let backup = Backup { keep: 3, ..backups_in(dir.path()) };
+    let cluster =
+        Cluster::start(Options { nodes: 1, backup, ..Options::default() }).expect("it starts");
+    shipped(&cluster).await;
+    let [good, flipped, stuck] = [(); 3].map(|()| create(&cluster));
+    shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;
+    shipped(&cluster).await;
+    cluster.stop(1).expect("it stops");
+
+    let from = dir.path().display().to_string();
+    let cluster_id = json_of(&["verify", "--from", &from])["cluster_id"].take();
+    let folder = dir.path().join(cluster_id.as_str().expect("an id"));
+    let file = |backup: &Value, name| folder.join(backup.as_str().expect("an id")).join(name);
+    flip(&file(&flipped, "g0/snapshot"));
+    // Version 0.2.0 could leave the head of one attempt beside the rounds of another.
+    let head = Head { version: VERSION, hash: vec![7; 32], ..Head::default() }.encode_to_vec();
+    let (head, _) = seal::object("", None, [head]).expect("an object");
+    std::fs::write(file(&stuck, "head"), head).expect("it is written");
+
+    start_mended(&cluster, false);
+    shipped(&cluster).await;
+    let new = json_of(&["verify", "--from", &from])["id"].take();
+    for damaged in [&flipped, &stuck] {
+        await_problem(
+            &cluster,
+            &format!("backup {} was damaged", damaged.as_str().expect("an id")),
+        )
+        .await;
+    }
+    let await_list = async |expected: &[(&Value, bool)]| {
+        let rows = expected.iter().map(|(id, is)| json!({"id": id, "is_damaged": is}));
+        let expected: Value = rows.collect();
+        let is_listed = async || (listed_in(dir.path()) == expected).then_some(());
+        shop::eventually(&expected.to_string(), TIMEOUT, is_listed).await;
+    };
+    let newer = create(&cluster);
+    let damaged = [(&flipped, true), (&stuck, true)];
+    await_list(&[(&good, false), damaged[0], damaged[1], (&new, false), (&newer, false)]).await;
+    let newest = create(&cluster);
+    await_list(&[(&new, false), (&newer, false), (&newest, false)]).await;
 }

@@ -4,7 +4,7 @@ use boxoffice_ledger::ids::EventId;
 use futures::FutureExt;
 
 use super::*;
-use crate::backup::scrub::{Contents, find_damage};
+use crate::backup::scrub::{Contents, Verdict, check};
 use crate::backup::{location, media};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -30,7 +30,7 @@ async fn every_object_is_reread_and_a_missing_disk_is_no_damage() {
     shop.node.shutdown().await;
 
     let contents = Contents { images: vec![image], ..Contents::without_shared_files(backup) };
-    let damage = async || find_damage(&target, &contents, 1_000).await;
+    let damage = async || check(&target, &contents, 1_000).await;
     let places = [
         name::manifest(backup),
         name::head(backup),
@@ -44,19 +44,20 @@ async fn every_object_is_reread_and_a_missing_disk_is_no_damage() {
         let mut flipped = intact.clone();
         *flipped.last_mut().unwrap() ^= 1;
         std::fs::write(&path, flipped).unwrap();
-        assert!(damage().await.unwrap().is_some_and(|why| why.contains(&place)), "{place}");
+        let found = damage().await.unwrap();
+        assert!(matches!(&found, Verdict::Damaged(why) if why.contains(&place)), "{found:?}");
         std::fs::remove_file(&path).unwrap();
-        assert_eq!(damage().await.unwrap(), Some(format!("{place} is missing")));
+        assert_eq!(damage().await.unwrap(), Verdict::Damaged(format!("{place} is missing")));
         std::fs::write(&path, intact).unwrap();
     }
 
     std::fs::write(folder.join(name::image(image)), "damaged").unwrap();
     media::repair(&target, vec![image], &get).await.unwrap();
-    assert_eq!(damage().await.unwrap(), None);
+    assert_eq!(damage().await.unwrap(), Verdict::Intact { is_suspect: false });
 
     target.put(&name::manifest(id(2)), Bytes::new()).await.unwrap();
     target.remove(backup).await.unwrap();
-    assert_eq!(damage().await.unwrap(), None, "a newer one has replaced it");
+    assert_eq!(damage().await.unwrap(), Verdict::Unknown, "a newer one has replaced it");
     std::fs::remove_dir_all(&folder).unwrap();
     assert!(damage().await.is_err());
 }

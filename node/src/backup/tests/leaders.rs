@@ -100,8 +100,7 @@ async fn each_new_leader_continues_a_backup_without_a_gap() {
     for _ in 0..2 {
         wait_for_log(&mut shops, 3 * LOG_BYTES..u64::MAX, 10).await;
         let leader = change_leader(&shops).await;
-        let stored = Stored::open(&target, id(1)).await.unwrap();
-        let mut chain = Chain::resume(&target, &about(), &stored, 1_000).await.unwrap().unwrap();
+        let mut chain = Chain::resume(&target, &about(), id(1), 1_000).await.unwrap().unwrap();
         chain.add(&target, &shops[leader].cut().await).await.unwrap();
         publish(&shops[leader], &chain).await;
         // Nodes purge entries that the backup has.

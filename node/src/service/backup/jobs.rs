@@ -21,10 +21,10 @@ use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::fitness::Duty;
 
 use super::remote_history::RemoteHistory;
-use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
+use crate::backup::chain::{Chain, ClusterInfo, Cut, GroupHistory, Source};
 use crate::backup::location::{default_dir, open_own};
 use crate::backup::status::Running;
-use crate::backup::target::{Target, fresh_id};
+use crate::backup::target::{Target, fresh_id, is_named_by};
 use crate::problems::{Kind, Problem};
 use crate::process::blocking::task_error;
 use crate::service::Service;
@@ -42,6 +42,21 @@ impl super::State {
             (None, Some(dir)) => dir.display().to_string(),
             (None, None) => default_dir(&self.data_dir).display().to_string(),
         }
+    }
+
+    /// Time between two rounds: half of what is configured, so that the configured time holds even
+    /// if a round is slow or the leader changes.
+    pub(super) fn ship_after(&self) -> Duration {
+        Duration::from_secs(self.config.ship_interval_s.into()) / 2
+    }
+
+    /// Shows how far the backup is on this node.
+    pub(super) fn show_progress(&self, chain: Option<&Chain>) {
+        self.status.change(|now| {
+            now.chain = chain.map(|chain| chain.backup);
+            (now.until_us, now.bytes) =
+                chain.map_or((0, 0), |chain| (chain.until_us(), chain.bytes()));
+        });
     }
 
     pub(super) fn is_local_disk(&self) -> bool {
@@ -109,14 +124,14 @@ impl Backups for Service {
         let Read { value: backup_status, revision, age_ms } = self
             .read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone())
             .await?;
-        let running =
-            self.backup.status.now().running.filter(|running| running.backup == backup).map(run_of);
+        let running = self.backup.status.now().running;
+        let running = running.filter(|running| is_named_by(running.backup, backup)).map(run_of);
         let ended = || {
             backup_status
                 .last
                 .into_iter()
                 .chain(backup_status.failed)
-                .find(|note| note.backup == backup)
+                .find(|note| is_named_by(note.backup, backup))
                 .map(BackupView::ended)
         };
         let was_asked =
@@ -164,11 +179,12 @@ impl Service {
         self.replicas.catalog.read().backup_status().last.as_ref().map(|last| last.backup)
     }
 
-    /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that
-    /// time.
+    /// The id of the next backup. It sorts after the last one and after the pending request, even
+    /// if clocks were ahead at their time.
     pub(super) fn next_backup_id(&self) -> BackupId {
-        let last_ms =
-            self.last_backup().max(self.damaged_backup()).map_or(0, |last| last.made_at_ms());
+        let asked = self.replicas.catalog.read().backup_status().asked;
+        let last = self.last_backup().max(asked).max(self.damaged_backup());
+        let last_ms = last.map_or(0, |last| last.made_at_ms());
         fresh_id(self.clock().as_millis().max(last_ms + 1))
     }
 

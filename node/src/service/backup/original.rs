@@ -114,7 +114,7 @@ impl Service {
             let is_related = stored.manifest.secret == self.backup.secret
                 && stored.manifest.cluster == self.cluster_name.0;
             if is_related || target.backups().await?.contains(&recovery.backup) {
-                until_us = until_us.max(stored.until_us().unwrap_or_default());
+                until_us = until_us.max(stored.with_known_end().map_or(0, |one| one.head.until_us));
             }
         }
         Ok(until_us)
