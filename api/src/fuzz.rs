@@ -28,7 +28,7 @@ fn policy(body: &[u8]) -> bool {
     let Ok(body) = json::parse::<PricePolicyBody>(body) else { return false };
     let mut check = Check::default();
     let terms = LevelTerms { price: Some(1000), ..LevelTerms::UNKNOWN };
-    let _ = body.policy(&mut check, "/policy", None, terms);
+    let _ = body.policy(&mut check, "/policy", terms);
     check.done().is_ok()
 }
 

@@ -34,7 +34,7 @@ pub enum ConfigCommand {
 pub struct CheckArgs {
     #[command(flatten)]
     file: FileArgs,
-    /// Accept data of feature level 1, as `serve` does with this option.
+    /// Accept data of feature level 1 or 2, as `serve` does with this option.
     #[arg(long, env = crate::serve::RAISE_VARIABLE)]
     raise_feature_level: bool,
 }
@@ -73,8 +73,8 @@ fn check(args: &CheckArgs) -> anyhow::Result<ExitCode> {
     crate::traces::check_environment()?;
     // systemd runs this before every start. So only what `serve` refuses may fail here.
     let mut notes = boxoffice_node::start::check(&config)?;
-    first_level::check_consent(&config.data_dir, args.raise_feature_level)?;
     crate::convert::steps::check_data(path, &config)?;
+    first_level::check_consent(&config.data_dir, args.raise_feature_level)?;
     notes.extend(certificates::check(&config).unwrap_or_else(|error| vec![format!("{error:#}")]));
     if let Err(error) = Location::of_config(&config.backup, &config.data_dir) {
         notes.push(format!("backups will fail: {error:#}"));

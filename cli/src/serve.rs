@@ -32,8 +32,8 @@ pub struct ServeArgs {
     /// the affected sales. Damaged files are still refused.
     #[arg(long, env = "BOXOFFICE_ACCEPT_BROKEN_INVARIANTS")]
     pub accept_broken_invariants: bool,
-    /// Start on data of feature level 1, as 0.1.0 wrote it, and raise the cluster to level 2 once
-    /// all nodes run. That cannot be undone. It has no effect on other data.
+    /// Start on data of feature level 1 or 2, and raise the cluster to level 3 once all nodes run.
+    /// That cannot be undone. It has no effect on other data.
     #[arg(long, env = RAISE_VARIABLE)]
     pub raise_feature_level: bool,
     /// Stop when standard input is closed, so that the node does not outlive its parent process.

@@ -57,7 +57,7 @@ impl FeatureLevel {
 
     /// The oldest level at which this build sells, and that the builds of its peers must support.
     /// It reads and replays the data of all levels.
-    pub const OLDEST_SERVED: Self = Self::SECOND;
+    pub const OLDEST_SERVED: Self = Self::THIRD;
 
     /// The newest level that this build supports.
     pub fn newest() -> Self {

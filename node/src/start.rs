@@ -61,7 +61,7 @@ pub struct Options {
     pub version: &'static str,
     /// Load snapshots that break an invariant.
     pub accepts_broken: bool,
-    /// Start on data of feature level 1, which then rises to level 2.
+    /// Start on data of feature level 1 or 2, which then rises to level 3.
     pub may_raise_level: bool,
 }
 
@@ -119,10 +119,11 @@ async fn start(
         tracing::warn!("{warning}");
     }
     check_member(&config)?;
-    upgrade::first_level::check_consent(&config.data_dir, options.may_raise_level)?;
     crate::testing::planted::plant_in_rules();
     let build = Build::running(options.version);
     upgrade::check_data(&config, &build, options.accepts_broken)?;
+    // After that check: data that needs a conversion must get those steps first.
+    upgrade::first_level::check_consent(&config.data_dir, options.may_raise_level)?;
     let secret = secret::read(&config.secret_file)?;
     std::fs::create_dir_all(&config.data_dir).with_context(|| {
         format!("cannot create the data directory {}", config.data_dir.display())

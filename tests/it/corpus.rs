@@ -306,8 +306,8 @@ async fn check(corpus: &Path, from_backup: bool) {
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
     tar("-xzf", corpus, folder.path(), &["--no-same-owner"]);
     let mut options = options(folder.path());
-    let is_of_first_level = corpus.ends_with("0.1.0");
-    if is_of_first_level {
+    let must_rise = ["0.1.0", "0.2.0-rc.1"].iter().any(|version| corpus.ends_with(version));
+    if must_rise {
         options.environment.push(("BOXOFFICE_RAISE_FEATURE_LEVEL", "true".into()));
     }
     let cluster = Cluster::prepare(options).expect("the configuration is written");
@@ -328,7 +328,7 @@ async fn check(corpus: &Path, from_backup: bool) {
     let visitor = cluster.anonymous_client(1);
     let event = text(&frozen["event"]);
     let status = cluster.client(1, Role::Operator).get("/status").await.expect(200);
-    assert!(!is_of_first_level || status["feature_level"] == 2, "the option does not finalize");
+    assert!(!must_rise || status["feature_level"] == 3, "the option does not finalize");
     let buyer = check_responses(&visitor, &frozen, "buyer").await;
     let staff = check_responses(&visitor, &frozen, "staff").await;
     let _ =

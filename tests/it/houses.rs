@@ -34,12 +34,12 @@ use crate::corpus::{differences, read, text};
 use crate::payments::exchange::reaches;
 use crate::tickets::scan::{SOON, at_second};
 
-/// Lets a node start on data of feature level 1.
+/// Lets a node start on data of feature level 1 or 2.
 const RAISE: &str = "BOXOFFICE_RAISE_FEATURE_LEVEL";
 
 /// The builds that houses have run, oldest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Build {
+pub enum Build {
     /// 0.1.0.
     First,
     /// 0.2.0-dev, with presales and exchanges.
@@ -48,11 +48,13 @@ enum Build {
     Bundles,
     /// 0.2.0-rc.1.
     Candidate,
+    /// 0.2.0.
+    Release,
 }
 
 impl Build {
     fn commit(self) -> &'static str {
-        ["e752c3c9", "99ab8576", "b9bdde1e", "918faec9"][self as usize]
+        ["e752c3c9", "99ab8576", "b9bdde1e", "918faec9", "ff22dda2"][self as usize]
     }
 
     fn is_converted(self) -> bool {
@@ -60,7 +62,7 @@ impl Build {
     }
 
     /// Builds it, unless it is cached.
-    fn binary(self) -> PathBuf {
+    pub fn binary(self) -> PathBuf {
         let script = binary::source_tree().join("scripts/previous-release");
         succeeded(Command::new(script).arg(self.commit())).trim().into()
     }
@@ -124,7 +126,7 @@ impl House {
         tar.arg("-xzf").arg(frozen.join("house.tar.gz")).arg("--no-same-owner").arg("-C");
         succeeded(tar.arg(folder.path()));
         let mut options = options(folder.path());
-        if frozen.ends_with(Build::First.commit()) {
+        if !frozen.ends_with(Build::Release.commit()) {
             options.environment.push((RAISE, "true".into()));
         }
         let cluster = Cluster::prepare(options).expect("a configuration");
@@ -247,7 +249,7 @@ fn as_of_today(old: &Value) -> Value {
 async fn opens_directly(build: Build, frozen: &Path) {
     for state in ["killed", "stopped"] {
         let House { cluster, frozen, .. } = &House::unpack(frozen, Some(state));
-        if build == Build::First {
+        if build < Build::Release {
             let error = refusal(cluster, &[(RAISE, "false")]).await;
             assert!(error.contains("--raise-feature-level"), "{error}");
         }
@@ -266,8 +268,8 @@ async fn opens_directly(build: Build, frozen: &Path) {
 async fn opens_after_its_conversion(frozen: &Path) {
     for state in ["killed", "stopped"] {
         let House { cluster, .. } = &House::unpack(frozen, Some(state));
-        for variables in [&[][..], &[("BOXOFFICE_ACCEPT_BROKEN_INVARIANTS", "true")]] {
-            let error = refusal(cluster, variables).await;
+        for variable in [(RAISE, "false"), ("BOXOFFICE_ACCEPT_BROKEN_INVARIANTS", "true")] {
+            let error = refusal(cluster, &[variable]).await;
             assert!(error.contains("backup create --offline"), "{error}");
         }
 
@@ -281,10 +283,13 @@ async fn opens_after_its_conversion(frozen: &Path) {
 
     for state in ["restored-killed", "restored-stopped", "restored-backups"] {
         let House { cluster, frozen, .. } = &House::unpack(frozen, Some(state));
-        let error = refusal(cluster, &[]).await;
+        let error = refusal(cluster, &[(RAISE, "false")]).await;
         assert!(error.contains("convert data") && !error.contains("--offline"), "{error}");
+        assert!(error.contains("--raise-feature-level"), "{error}");
         let converted = convert(&cluster.data_dir(1));
         assert!(converted.status.success(), "{converted:?}");
+        let error = refusal(cluster, &[(RAISE, "false")]).await;
+        assert!(error.contains("is at feature level 2"), "{error}");
         // The backup that was restored is not frozen, so its reach is not known.
         reopened_with(cluster, ACCEPT_LOSS).await;
         check(cluster, frozen).await;
@@ -321,6 +326,12 @@ async fn the_house_of_b9bdde1e_opens() {
 #[ignore = "campaign"]
 async fn the_house_of_918faec9_opens() {
     opens(Build::Candidate, &Build::Candidate.frozen()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "campaign"]
+async fn the_house_of_ff22dda2_opens() {
+    opens(Build::Release, &Build::Release.frozen()).await;
 }
 
 /// Every command of that log decodes, but the rules of today would refuse two of its three holds.

@@ -20,7 +20,6 @@ import { moneyOf, Parser } from "../src/console/values.js";
 const ZONE = "Europe/Berlin";
 const curve = [{ at: "2031-03-28T18:00:00Z", sold_bps: 9000 }];
 const SCARCITY = { type: "scarcity", ceiling: 8000 };
-const DEMAND = { type: "demand", curve, floor: 2000, ceiling: 8000, interval_s: 60, unit: 50 };
 const TIERS = {
   type: "tiers",
   tiers: [
@@ -50,13 +49,9 @@ test("a form keeps what the API has set, but no base and no default unit", () =>
   assert.deepEqual(sent(typed({ ...SCARCITY, base: 3000, unit: 100 })), SCARCITY);
 });
 
-test("a correction of a sale by demand gives it scarcity, within the same bounds", () => {
-  assert.deepEqual(sent(typed(DEMAND)), { ...SCARCITY, floor: 2000 });
-});
-
 test("a correction starts from the entered price", () => {
   const level = { price: moneyOf(6000, "EUR"), entered_price: moneyOf(4000, "EUR") };
-  for (const policy of [DEMAND, TIERS, { ...SCARCITY, base: 4000 }])
+  for (const policy of [TIERS, { ...SCARCITY, base: 4000 }])
     assert.equal(levelForm({ ...level, policy }, ZONE).price, "40");
 });
 

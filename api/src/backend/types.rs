@@ -491,7 +491,7 @@ pub struct Account {
     pub is_suspended: bool,
     /// Of its e-mails and tickets; `None` = the house's.
     pub language: Option<Language>,
-    /// Whether the guests with its address join it; `None` for a guest, and below feature level 3.
+    /// Whether the guests with its address join it; `None` for a guest.
     pub is_proved: Option<bool>,
 }
 

@@ -139,9 +139,11 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
                         out.display()
                     );
                 }
-                if state.catalog.machine.feature_level() < FeatureLevel::OLDEST_SERVED {
+                let level = state.catalog.machine.feature_level();
+                if level < FeatureLevel::OLDEST_SERVED {
                     println!(
-                        "The data is at feature level 1: `serve` needs --raise-feature-level."
+                        "The data is at feature level {}: `serve` needs --raise-feature-level.",
+                        level.0
                     );
                 }
                 println!(

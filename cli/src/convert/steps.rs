@@ -261,10 +261,10 @@ impl Steps {
 
     fn activate(&mut self, config: &str, loss: Loss) {
         self.step(
-            "Start all nodes with this build. A restore makes a new cluster, with a new id and new \
-             backups. Tickets and keys stay valid, pages renew their sessions, and the change \
-             feed starts again. It is on standby: it sells, pays and mails nothing until you \
-             activate it.",
+            "Start all nodes with this build and `serve --raise-feature-level`. A restore makes a \
+             new cluster, with a new id and new backups. Tickets and keys stay valid, pages renew \
+             their sessions, and the change feed starts again. It is on standby: it sells, pays \
+             and mails nothing until you activate it.",
         );
         self.step(
             "Check the prices of events with scarcity, which now counts their presales too. Then \

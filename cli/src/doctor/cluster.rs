@@ -508,13 +508,17 @@ mod tests {
 
         let good = node_responses(None, status(), "");
         let mut newer = node_responses(None, status(), "");
-        newer.status["feature_level"] = 2.into();
-        newer.status["feature_level_supported"] = 3.into();
+        newer.status["feature_level"] = 3.into();
+        newer.status["feature_level_supported"] = 4.into();
         let found = check_versions(&[&late, &newer]);
         assert_eq!(
             (found.verdict, found.detail.as_str()),
-            (Verdict::Warn, "0.1.0, at feature level 2 of 3 until the upgrade is finalized")
+            (Verdict::Warn, "0.1.0, at feature level 3 of 4 until the upgrade is finalized")
         );
+        newer.status["feature_level"] = 2.into();
+        assert_eq!(check_versions(&[&newer]).verdict, Verdict::Fail);
+        newer.status["feature_level_supported"] = 3.into();
+        assert_eq!(check_versions(&[&newer]).verdict, Verdict::Warn, "0.2.0 sells at level 2");
 
         let waits =
             node_responses(None, status(), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");

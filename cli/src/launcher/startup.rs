@@ -18,7 +18,7 @@ impl LocalCluster {
         self.provider.spawn()?;
         for node in 1..=self.size() {
             let mut command = self.program.command();
-            if first_level::needs_consent(&self.settings(node).data_dir) {
+            if first_level::old_level(&self.settings(node).data_dir).is_some() {
                 command.env(RAISE_VARIABLE, "true");
             }
             self.start_node_with(node, command)?;

@@ -1,8 +1,9 @@
 //! The lowest feature level at which each command may be proposed. The matches have no default, so
 //! a new command does not compile until it is listed here. Never add one to a frozen level.
 //!
-//! Nothing is sold at level 1. It has only what operators need until the cluster has risen: logging
-//! in, removing a node, backups and restores. Old logs have other commands at that level too.
+//! Nothing is sold below level 3. Until a cluster has risen to it, nodes propose only the commands
+//! of level 1, which operators need: logging in, removing a node, backups and restores. Old logs
+//! have other commands at that level too.
 
 use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
@@ -174,7 +175,7 @@ levels!(AccessCommand { 1: EnrolTotp UseTotp RemoveTotp Suspend; });
 levels!(WebhookCommand { 2: Put Rotate Delete Seek Report MarkNotified; } else {
     Self::Report(report) if report.waiting_since.is_some() => FeatureLevel::THIRD,
 });
-// A node joins only after the rise, so its data directory is never one of level 1.
+// A node joins only after the rise, so its data directory never needs consent.
 levels!(MemberCommand { 1: Found Invite Runs Activate Drain Undrain Remove Gone; 2: Join; });
 levels!(BackupCommand { 1: Ask Note Restored Shipped Activate; 2: Reconciled; });
 levels!(QueueAction { 2: Pause Resume Drain Bypass Change Remove; });

@@ -31,7 +31,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("payment.request_three_d_secure", payment.requests_three_d_secure().to_string()),
         ("payment.requests_per_second", format!("{:?}", payment.rate_limits())),
         ("tickets", format!("{:?}", config.tickets)),
-        // The text that 0.2.0-rc.1 compares, so that a rolling upgrade shows no difference.
+        // The text that 0.2.0 compares, so that a rolling upgrade shows no difference.
         (
             "accounts",
             format!(
@@ -60,7 +60,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
     values.into_iter().map(|(name, value)| (name.to_owned(), fingerprint(name, &value))).collect()
 }
 
-/// The text that 0.2.0-rc.1 compares, so that a rolling upgrade shows no difference.
+/// The text that 0.2.0 compares, so that a rolling upgrade shows no difference.
 fn site_text(site: &Site) -> String {
     format!("{site:?}").replacen(", legal_notice_url: ", ", logo_url: None, legal_notice_url: ", 1)
 }

@@ -129,7 +129,7 @@ impl Starter<'_> {
     }
 
     /// A worker's loop is an item too, so it starts again after a panic between its items.
-    /// Most loops begin only when `group` has left feature level 1.
+    /// Most loops begin only when `group` has a feature level that sells.
     fn spawn(&mut self, worker: Worker, group: GroupId, id: String, run: Loop) {
         let service = Arc::clone(self.service);
         self.tasks.spawn(async move {
@@ -137,7 +137,7 @@ impl Starter<'_> {
                 CATALOG => service.has_risen(),
                 group => service.feature_level_of(group) >= FeatureLevel::OLDEST_SERVED,
             };
-            while !worker.runs_at_first_level() && !has_risen() {
+            while !worker.runs_before_rise() && !has_risen() {
                 tokio::time::sleep(LEVEL_POLL).await;
             }
             let work = || run(Arc::clone(&service)).map(Ok);

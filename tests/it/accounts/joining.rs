@@ -11,7 +11,8 @@ use boxoffice_tests::shop::{self, Terms, eventually, id};
 use serde_json::{Value, json};
 
 use crate::archive::{archive, move_start};
-use crate::cluster::upgrade::{at_second_level, bootstrap_by_route};
+use crate::cluster::old_levels::{RAISE, unpack};
+use crate::corpus::text;
 use crate::payments::exchange::{buy, reaches};
 use crate::payments::seat_change::change_seats;
 
@@ -211,27 +212,23 @@ async fn an_account_is_erased_with_the_guests_that_are_not_needed() {
 #[tokio::test]
 #[ignore = "campaign"]
 async fn an_address_that_was_confirmed_at_level_2_is_proved_after_the_upgrade() {
-    let cluster = Cluster::prepare(Options { nodes: 1, ..at_second_level() }).expect("a node");
-    cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
-    bootstrap_by_route(&cluster).await;
+    let folder = tempfile::tempdir_in(boxoffice_tests::binary::scratch()).expect("a folder");
+    let (cluster, frozen) = unpack(folder.path(), 2, 1);
+    cluster.spawn_with(1, &RAISE).and_then(|()| cluster.wait_ready()).expect("it rises");
     let visitor = cluster.anonymous_client(1);
+    let email = text(&frozen["buyer"]["email"]).to_owned();
+    let session = log_in(&visitor, &email, text(&frozen["password"])).await.expect(201);
+    let kay = as_person(&visitor, &session);
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(2)).await;
-    let (kay, email) = people::confirmed(&cluster, &visitor, "kay").await;
     let order = shop::buy(&people::guest(&visitor, &email).await, &event, 0).await;
     people::link(&cluster, &email, "guest").await;
-    ask_for(&visitor, "account", &email).await;
-    let asked = cluster.email_with(&email, "You requested the link").await.expect("an e-mail");
-    assert!(asked.contains("/#/guest/"), "{asked}");
-    assert_eq!(kay.get("/user").await.expect(200).get("email_proved"), None);
 
-    let finalize = || cluster.command(&["cluster", "finalize", "--yes"]).status.success();
-    eventually("level 3", TIMEOUT, async || finalize().then_some(())).await;
     assert_eq!(kay.get("/user").await.expect(200)["email_proved"], false);
     assert_eq!(kay.get(&format!("/order/{}", id(&order))).await.status, 404);
     ask_for(&visitor, "account", &email).await;
     let link = json!({"token": people::link(&cluster, &email, "confirm").await});
     let _ = kay.post("/user/email/confirm", &link).await.expect(200);
-    assert_eq!(ticket_ids(&kay).await, [ticket_of(&order)]);
+    assert!(ticket_ids(&kay).await.contains(&ticket_of(&order)));
 }
 
 #[tokio::test]

@@ -11,7 +11,7 @@ use image::ImageFormat;
 use serde_json::json;
 
 use super::members::{is, listed};
-use super::upgrade::{at_second_level, bootstrap_by_route};
+use super::upgrade::{at_third_level, bootstrap_by_route};
 use crate::media;
 
 const FRONT: [u64; 2] = [2, 3];
@@ -21,7 +21,7 @@ const FRONT: [u64; 2] = [2, 3];
 #[ignore = "long campaign"]
 async fn switching_all_front_nodes_off_costs_nothing() {
     let _permit = permit(Load::Heavy);
-    let mut cluster = Cluster::prepare(Options { nodes: 1, ..at_second_level() }).expect("a node");
+    let mut cluster = Cluster::prepare(Options { nodes: 1, ..at_third_level() }).expect("a node");
     cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
     bootstrap_by_route(&cluster).await;
     is(&cluster, 1, 1, "active").await;
@@ -54,7 +54,7 @@ async fn switching_all_front_nodes_off_costs_nothing() {
     media::uploaded(&admin, "image/png", media::picture(80, 64, ImageFormat::Png)).await;
     cluster.json(&["cluster", "finalize", "--yes", "-o", "json"]).expect("it needs no front node");
     shop::eventually("the upgrade", TIMEOUT, async || {
-        (admin.get("/status").await.body["feature_level"] == 3).then_some(())
+        (admin.get("/status").await.body["feature_level"] == 4).then_some(())
     })
     .await;
     for [command, action] in [["backup", "create"], ["cluster", "status"]] {

@@ -7,8 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
-use boxoffice_tests::dates::dated;
-use boxoffice_tests::http::{Client, TIMEOUT, new_key};
+use boxoffice_tests::http::{TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
 use serde_json::json;
@@ -18,14 +17,13 @@ use super::rolling::buy_on;
 use crate::archive;
 use crate::backup;
 use crate::backup::clusters::files_in;
-use crate::booking::prices;
 use crate::payments::exchange;
 
 const SEATS: u32 = 4_000;
 
-/// Options for a cluster that starts at feature level 2, as one that 0.2.0-rc.1 has founded.
-pub fn at_second_level() -> Options {
-    Options { environment: vec![("FOUNDING_LEVEL", "2".into())], ..Options::default() }
+/// Options for a cluster that starts at feature level 3, as one that 0.2.0 has founded.
+pub fn at_third_level() -> Options {
+    Options { environment: vec![("FOUNDING_LEVEL", "3".into())], ..Options::default() }
 }
 
 /// Unlike the command, the route does not wait for the newest feature level.
@@ -47,41 +45,6 @@ async fn the_nodes_raise_the_feature_level_of_a_new_cluster() {
     shop::eventually("the newest feature level", TIMEOUT, async || {
         let status = admin.get("/status").await.body;
         (status["feature_level"] == status["feature_level_supported"]).then_some(())
-    })
-    .await;
-}
-
-/// Puts ten seats on sale under the policy `demand`, and sells one. Only the old build can.
-async fn sell_by_demand(staff: &Client, buyer: &Client) -> String {
-    let more = json!({"pricing": [{
-        "type": "demand",
-        "curve": [{"at": dated("YYYY-01-01T00:00:00Z"), "sold_bps": 0}],
-        "floor": 2_000,
-        "ceiling": 8_000,
-        "step_max": 100,
-        "interval_s": 1,
-    }]});
-    let event = shop::put_on_sale(staff, &Terms { more, ..Terms::free(10).priced(4_000) }).await;
-    buy_and_await_price(buyer, &event, 0, 4_100).await;
-    event
-}
-
-/// Checks that the event of [`sell_by_demand`] has scarcity, with the same bounds and history.
-async fn assert_scarcity(cluster: &Cluster, client: &Client, event: &str) {
-    let policy = shop::eventually("scarcity", TIMEOUT, async || {
-        let policy = prices::price(client, event).await["policy"].take();
-        (policy["type"] == "scarcity").then_some(policy)
-    })
-    .await;
-    assert_eq!(["base", "floor", "ceiling"].map(|name| &policy[name]), [4_200, 2_000, 8_000]);
-    prices::assert_verified(&cluster.url(1), event, 3).await;
-}
-
-/// Buys a seat, and waits until the price has risen to this amount.
-async fn buy_and_await_price(buyer: &Client, event: &str, seat: u32, amount: u64) {
-    shop::buy(buyer, event, seat).await;
-    shop::eventually("the price to rise", TIMEOUT, async || {
-        (prices::price(buyer, event).await["price"]["amount"] == amount).then_some(())
     })
     .await;
 }
@@ -120,14 +83,14 @@ fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn F
     );
 }
 
-/// `UPGRADE_FROM` is the absolute path of 0.2.0-rc.1, which `scripts/previous-release` builds.
+/// `UPGRADE_FROM` is the absolute path of 0.2.0, which `scripts/previous-release` builds.
 /// Without it, this build plays both parts.
 #[test]
 #[ignore = "long campaign"]
 fn an_earlier_binary_is_replaced_during_a_sale() {
     let _permit = permit(Load::Heavy);
     let release = std::env::var_os("UPGRADE_FROM").map(PathBuf::from);
-    let mut options = at_second_level();
+    let mut options = at_third_level();
     options.raft.snapshot_entries = 10;
     options.raft.keep_entries = 2;
     let cluster = Cluster::prepare(options).expect("configurations are written");
@@ -147,14 +110,13 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
         .await;
     };
     // The old build is ready before its cluster has risen.
-    runtime.block_on(reach_level(2));
+    runtime.block_on(reach_level(3));
 
     let staff = cluster.client(1, Role::Coordinator);
     let buyer = cluster.client(2, Role::Customer);
     let past = runtime.block_on(archive::put_on_sale(&staff));
     let priced = runtime.block_on(shop::put_on_sale(&staff, &Terms::free(40).priced(4_000)));
     let old = runtime.block_on(shop::buy(&buyer, &priced, 1));
-    let dynamic = release.is_some().then(|| runtime.block_on(sell_by_demand(&staff, &buyer)));
     let refund =
         format!("/order/{}/refund", shop::id(&runtime.block_on(shop::buy(&buyer, &past, 0))));
     runtime.block_on(archive::move_start(&staff, &past, 2));
@@ -189,18 +151,12 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
         let report = cluster.command(&["doctor"]);
         assert!(String::from_utf8_lossy(&report.stdout).contains("cluster finalize"), "{report:?}");
         runtime.block_on(async {
-            if let Some(event) = &dynamic {
-                buy_and_await_price(&buyer, event, 1, 4_200).await;
-            }
             shop::eventually("news of node 3", TIMEOUT, async || finalize().then_some(())).await;
-            reach_level(3).await;
+            reach_level(4).await;
             let terms = json!({"exchange": {"keep_fixed": 200}});
             let _ = shop::change(&staff, &priced, &terms).await.expect(200);
             exchange::approve(&cluster, &exchange::begin(&buyer, &priced, &old).await).await;
             assert_eq!(exchange::refunded(&buyer, &old["id"]).await, 3_800);
-            if let Some(event) = &dynamic {
-                assert_scarcity(&cluster, &buyer, event).await;
-            }
         });
         progress();
     });

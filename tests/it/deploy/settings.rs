@@ -123,5 +123,5 @@ fn the_version_names_the_commit() {
     let commit = std::env::var("BOXOFFICE_COMMIT").ok().or(head).unwrap_or_default();
     assert!(version.contains(&format!(" ({commit:.14}")), "{version}");
     assert!(version.contains("\noldest data: 0.1.0 (feature level 1)"), "{version}");
-    assert!(version.contains("\noldest peer: 0.2.0-rc.1 (feature level 2)"), "{version}");
+    assert!(version.contains("\noldest peer: 0.2.0 (feature level 3)"), "{version}");
 }

@@ -33,7 +33,7 @@ pub fn found(build: Build, folder: &Path, nodes: u64) -> Cluster {
     let unknown: &[&str] = match build {
         Build::First => &["require_step_up = ", "methods = "],
         Build::Exchanges => &["require_step_up = "],
-        Build::Bundles | Build::Candidate => &[],
+        Build::Bundles | Build::Candidate | Build::Release => &[],
     };
     for file in (1..=nodes).map(|node| cluster.config(node)) {
         let config = fs::read_to_string(&file).expect("a configuration");
@@ -181,4 +181,10 @@ async fn a_new_house_of_b9bdde1e_opens() {
 #[ignore = "release campaign"]
 async fn a_new_house_of_918faec9_opens() {
     freeze_and_open(Build::Candidate).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "release campaign"]
+async fn a_new_house_of_ff22dda2_opens() {
+    freeze_and_open(Build::Release).await;
 }

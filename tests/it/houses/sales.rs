@@ -77,6 +77,9 @@ pub async fn sell(cluster: &Cluster, build: Build) -> Value {
         sales.season().await;
         lost_order = sales.lost_season().await;
     }
+    if build >= Build::Release {
+        sales.booking_fee(&buyer_email).await;
+    }
     crate::backup::json_of(&[
         "create",
         "--endpoint",
@@ -229,6 +232,19 @@ impl Sales<'_> {
         event
     }
 
+    /// A guest with the buyer's address pays a booking fee, and joins the buyer's account.
+    async fn booking_fee(&mut self, email: &str) {
+        let fee = json!({"booking_fee": {"fixed": 400, "tax_ppm": 190_000}});
+        let event = self.event("05-03", 4_400, fee).await;
+        let guest = people::guest(&self.cluster.anonymous_client(1), email).await;
+        let order = buy(&guest, &event, &json!({"seats": [0, 1]})).await;
+        self.note_dead(&order["tickets"][1]).await;
+        let refund = json!({"tickets": [order["tickets"][1]]});
+        self.post(&format!("/order/{}/refund", id(&order)), refund).await;
+        self.refunded(&order, 0).await;
+        self.orders.push(id(&order));
+    }
+
     /// An archived event, with an exchange where there are any. Returns an order of it.
     async fn past_sale(&mut self) -> String {
         let mut more = json!({"entry": {"doors_after_s": 0}});
@@ -260,11 +276,11 @@ impl Sales<'_> {
     async fn prices_and_queue(&mut self) {
         let tiers = json!([{"places": 1, "price": 3_000}, {"price": 4_000}]);
         let curve = json!([{"at": at("01-01"), "sold_bps": 0}]);
-        let mut policies = vec![
-            json!({"type": "tiers", "tiers": tiers}),
-            json!({"type": "demand", "curve": curve, "floor": 2_000, "ceiling": 4_100,
-                   "step_max": 100, "interval_s": 1}),
-        ];
+        let mut policies = vec![json!({"type": "tiers", "tiers": tiers})];
+        if self.build < Build::Release {
+            policies.push(json!({"type": "demand", "curve": curve, "floor": 2_000,
+                                 "ceiling": 4_100, "step_max": 100, "interval_s": 1}));
+        }
         if self.build >= Build::Bundles {
             policies.push(scarcity()["pricing"][0].take());
         }
@@ -353,7 +369,7 @@ impl Sales<'_> {
 
         let next = self.bundle(&dates[3..], &[0, 1, 2, 3], json!({})).await;
         let mut renewals = json!({"from": season});
-        if self.build == Build::Candidate {
+        if self.build >= Build::Candidate {
             renewals["expires_at"] = json!(at("08-01"));
         }
         self.post(&format!("/event/{next}/renewals"), renewals).await;

@@ -14,6 +14,7 @@ use tempfile::TempDir;
 use super::freeze::{found, sell_in_presale, sell_with_candidate};
 use super::{Build, check, refusal, sales, succeeded};
 use crate::backup::{configs, refusal_of};
+use crate::cluster::old_levels::RAISE;
 use crate::corpus::read;
 
 /// The commands among the steps of a refusal.
@@ -41,7 +42,8 @@ async fn follow(error: &str, cluster: &Cluster, install: impl FnOnce()) {
     let (before, after) = commands.split_at(start.expect("an activation"));
     before.iter().for_each(run);
     install();
-    (1..=cluster.size()).for_each(|node| cluster.spawn(node).expect("the node starts"));
+    (1..=cluster.size())
+        .for_each(|node| cluster.spawn_with(node, &RAISE).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready");
 
     let (comparison, activation) = after.split_last().expect("commands");

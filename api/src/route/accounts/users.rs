@@ -412,7 +412,7 @@ pub struct AccountOut<'a> {
     id: Text<UserId>,
     email: &'a str,
     /// Whether the address is proved, so that the account also has the orders of guests with that
-    /// address. Absent for a guest, and until the cluster has feature level 3.
+    /// address. Absent for a guest.
     #[serde(skip_serializing_if = "Option::is_none")]
     email_proved: Option<bool>,
     name: &'a str,

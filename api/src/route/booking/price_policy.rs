@@ -120,7 +120,7 @@ fn new_policy(
     terms: LevelTerms,
 ) -> Policy {
     if let Some(body) = body {
-        return body.policy(check, "/policy", Some(current), terms);
+        return body.policy(check, "/policy", terms);
     }
 
     let mut policy = current.clone();

@@ -475,7 +475,7 @@ impl EventBody {
         }
         if let Some(bodies) = &self.pricing {
             let level = LevelTerms::new(app, terms.currency);
-            terms.pricing = policies(check, bodies, &terms.pricing, &terms.prices, level);
+            terms.pricing = policies(check, bodies, &terms.prices, level);
             return;
         }
 

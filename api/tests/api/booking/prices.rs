@@ -114,27 +114,10 @@ async fn a_coordinator_changes_a_policy_within_its_bounds() {
 }
 
 #[tokio::test]
-async fn a_policy_by_demand_can_be_sent_back_but_not_set() {
+async fn a_policy_by_demand_is_refused() {
     let app = TestApp::new();
     let prices = app.get(&format!("/event/{}/price", event_id())).await.json;
     let stored = &prices["levels"][0]["policy"];
-    for body in [
-        json!({"policy": stored}),
-        json!({"policy": stored, "price": 11_000}),
-        json!({"policy": {"type": "demand", "ceiling": stored["ceiling"]}}),
-        json!({"price": 11_000}),
-    ] {
-        let reply = change_price(&app, body).await;
-        assert_eq!(reply.json["levels"][0]["policy"], *stored, "{}", reply.text);
-    }
-    for field in ["floor", "ceiling", "step_max", "unit", "interval_s", "gain_bps", "band_bps"] {
-        let mut policy = stored.clone();
-        policy[field] = (stored[field].as_u64().unwrap() + 1).into();
-        let reply = change_price(&app, json!({"policy": policy})).await;
-        assert_refused(&reply, "/policy/type", "use \"scarcity\"");
-    }
-
-    app.fake.inner.lock().pricing = vec![scarcity(12_000), Policy::Fixed];
     let reply = change_price(&app, json!({"policy": stored})).await;
     assert_refused(&reply, "/policy/type", "use \"scarcity\"");
 }

@@ -131,7 +131,7 @@ impl Service {
         email: &str,
         purpose: LinkPurpose,
     ) -> BackendResult<Option<Email>> {
-        let wants_proof = purpose == LinkPurpose::Account && self.has_proofs();
+        let wants_proof = purpose == LinkPurpose::Account;
         let Some(account) = self.account_at(cx, email).await? else {
             let Some(guest) = self.newest_guests(cx, email, None).await?.into_iter().next() else {
                 return Ok(None);

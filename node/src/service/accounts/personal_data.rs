@@ -9,7 +9,6 @@ use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::{Account, AccountLedger};
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::model::questions::{AnswerSet, Occasion};
 use boxoffice_macros::async_trait;
@@ -127,18 +126,10 @@ impl PersonalData for Service {
 }
 
 impl Service {
-    /// Waits for these users' copies of their orders, which lag behind the event groups. Below
-    /// feature level 3, a node may only be able to wait for those of all users.
+    /// Waits for these users' copies of their orders, which lag behind the event groups.
     async fn await_records_of(&self, cx: Context, users: Vec<UserId>) -> BackendResult<()> {
-        let deliveries = self.counts.event_groups().map(async |group| {
-            let ask = self.ask(linearizable(cx), group);
-            if self.cluster_level() >= FeatureLevel::THIRD {
-                ask.await_deliveries_to(users.clone()).await
-            } else {
-                ask.await_deliveries().await
-            }
-        });
-        try_join_all(deliveries).await.map(drop)
+        let wait = |group| self.ask(linearizable(cx), group).await_deliveries_to(users.clone());
+        try_join_all(self.counts.event_groups().map(wait)).await.map(drop)
     }
 
     /// All stored answers of an account and its guests, also those for transferred tickets and

@@ -32,11 +32,7 @@ impl Service {
         account: &Account,
         page: &str,
     ) -> BackendResult<Email> {
-        let token = if self.has_proofs() {
-            self.reset_token(cx, account).await?
-        } else {
-            self.address_token(&account.email)
-        };
+        let token = self.reset_token(cx, account).await?;
         let link = format!("{}/#/{page}/{token}", self.base_url);
         let texts = self.languages.of(account.language);
         Ok(texts.email(account.email.to_string(), "confirm-email", &args!(link)))

@@ -37,7 +37,7 @@ impl Service {
             second_factor,
             is_suspended,
             language,
-            is_proved: (role != Role::Guest && self.has_proofs()).then_some(account.is_proved()),
+            is_proved: (role != Role::Guest).then_some(account.is_proved()),
         }
     }
 
@@ -77,8 +77,11 @@ impl Service {
         match &applied.outcome {
             AccountOutcome::Registered { user } => {
                 let account = backend::Account::new(*user, email, name, role);
-                let is_proved = self.has_proofs().then_some(false);
-                Ok(applied.written(backend::Account { language, is_proved, ..account }))
+                Ok(applied.written(backend::Account {
+                    language,
+                    is_proved: Some(false),
+                    ..account
+                }))
             }
             _ => Err(applied.failure()),
         }

@@ -10,7 +10,6 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::limits::PLAN_CHUNK_BYTES;
 use boxoffice_ledger::command::{ArchiveCommand, ArchiveFile, Event, EventStatus, SeatCommand};
 use boxoffice_ledger::digest::Digest;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{ArchiveCodec, EventSale, SeatLedger, Stub};
@@ -147,10 +146,9 @@ impl Service {
         let files = self.past_events.files.clone();
         let at = at.max(self.clock());
         let view = self.view_of_sale(event)?;
-        let keeps_sums = self.feature_level_of(group) >= FeatureLevel::THIRD;
         let written = blocking(move || match sale.check_settled(at) {
             Ok(()) => {
-                let sums = keeps_sums.then(|| sale.month_sums(|at| month_of(at, &view)));
+                let sums = sale.month_sums(|at| month_of(at, &view));
                 let months = months_of(&sale, &view);
                 write_file(&sale, &codec, &files).map(|file| Ok((file, months, sums)))
             }
@@ -179,7 +177,7 @@ impl Service {
             digest,
             fences,
             months: Some(months),
-            sums,
+            sums: Some(sums),
         });
         let applied = self.propose::<SeatLedger>(cx, group, &command).await?;
         if let SeatOutcome::Rejected(rejection) = applied.outcome {

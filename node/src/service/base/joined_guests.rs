@@ -7,7 +7,6 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccountCommand, GuestCommand, OrderRecord, Role};
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::TicketRecord;
 use futures::future::{join_all, try_join_all};
@@ -30,11 +29,6 @@ impl<T> OfGuests<T> {
 }
 
 impl Service {
-    /// Whether the cluster's feature level has proofs, and so guests who join accounts.
-    pub fn has_proofs(&self) -> bool {
-        self.cluster_level() >= FeatureLevel::THIRD
-    }
-
     /// The groups that may have guests of an account. Those of its first address are in its own.
     pub fn guest_groups(&self, account: &Account) -> Vec<GroupId> {
         let own = self.user_group(account.id);
@@ -52,7 +46,7 @@ impl Service {
         owner: UserId,
     ) -> BackendResult<Caller> {
         let has_joined = match caller.role {
-            _ if owner == caller.user || !self.has_proofs() => false,
+            _ if owner == caller.user => false,
             Role::Guest => false,
             Role::Customer | Role::Gate => {
                 let select =

@@ -30,7 +30,7 @@ impl Service {
     }
 
     /// The level of the catalog. While a node loads or receives that, its address book may already
-    /// know that the cluster has left level 1.
+    /// know that the cluster has risen.
     pub fn cluster_level(&self) -> FeatureLevel {
         match self.feature_level_of(CATALOG) {
             level if level >= FeatureLevel::OLDEST_SERVED => level,
@@ -38,7 +38,7 @@ impl Service {
         }
     }
 
-    /// Whether the cluster has left level 1, at which nothing is sold.
+    /// Whether the cluster has reached the oldest level that sells.
     pub fn has_risen(&self) -> bool {
         self.cluster_level() >= FeatureLevel::OLDEST_SERVED
     }
@@ -59,7 +59,12 @@ impl Service {
     }
 
     /// Refuses what needs a level that the cluster has not reached. Nothing has been sent then.
+    /// Until the cluster has risen, only the operators' commands of level 1 pass.
     pub async fn check_supported(&self, cx: Context, needed: FeatureLevel) -> BackendResult<()> {
+        let needed = match needed {
+            FeatureLevel::FIRST => needed,
+            _ => needed.max(FeatureLevel::OLDEST_SERVED),
+        };
         if needed <= self.cluster_level() {
             return Ok(());
         }

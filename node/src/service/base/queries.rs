@@ -204,7 +204,7 @@ queries! {
     /// How many e-mails were given up as lost, and as bounced. It needs feature level 4.
     240 fn given_up() -> Read<(usize, usize)>;
     103 fn account_is_erased(user: UserId) -> Read<bool>;
-    /// The guests who have joined an account. This and the next four need feature level 3.
+    /// The guests who have joined an account.
     176 fn joined_guests(account: UserId) -> Read<Vec<Account>>;
     171 fn joined_ids(account: UserId) -> Read<Vec<UserId>>;
     /// A page of their tickets, of one event or all, and of past events, coming ones or both.
@@ -225,7 +225,7 @@ queries! {
     /// A ticket of an event in memory, with its type. A quorum confirms that there is none.
     45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<TypedTicket>>;
     /// The tickets that have a scanned text as their old code, at one event or at all in memory.
-    /// At one that has old codes, a quorum confirms that there is none. It needs feature level 3.
+    /// At one that has old codes, a quorum confirms that there is none.
     200 fn old_claims(text: String, event: Option<EventId>) -> Read<Vec<OldClaim>>;
     /// The gates of an event in memory. Fails if it is archived or unknown.
     46 fn gates(event: EventId) -> Read<Vec<Gate>>;
@@ -247,7 +247,7 @@ queries! {
     51 fn orders_after(event: EventId, after: OrderId, attempts: usize) -> Read<OrderBatch>;
     /// The records for an account that wait in the outbox.
     52 fn undelivered(user: UserId) -> Read<Vec<Delivery>>;
-    /// The tickets for these users that wait in the outbox. It needs feature level 3.
+    /// The tickets for these users that wait in the outbox.
     175 fn undelivered_tickets(users: Vec<UserId>) -> Read<Vec<TicketRecord>>;
     /// The present states of tickets with these epochs; `None` where the replica has another epoch.
     53 fn ticket_states(tickets: Vec<TicketEpoch>) -> Read<Vec<Option<TicketState>>>;
@@ -264,7 +264,7 @@ queries! {
     59 fn recall(event: EventId) -> Read<()>;
     /// Waits until everything that is in the outbox now has been delivered.
     60 fn await_deliveries() -> Read<()>;
-    /// The same, only for the slots of these users. It needs feature level 3.
+    /// The same, only for the slots of these users.
     231 fn await_deliveries_to(users: Vec<UserId>) -> Read<()>;
     /// Runs the next step of an attempt, if it is open.
     61 fn reconcile(event: EventId, order: OrderId, attempt: AttemptId) -> Read<StepOutcome>;

@@ -1,4 +1,4 @@
-//! Keeps sales closed while a restored cluster recovers, or one of feature level 1 rises.
+//! Keeps sales closed while a restored cluster recovers, or one of an old feature level rises.
 
 use std::sync::atomic::Ordering;
 
@@ -9,7 +9,7 @@ use crate::service::Service;
 
 impl Service {
     /// Fails after a restore, until the cluster is activated and its payments are settled. Also
-    /// fails at feature level 1.
+    /// fails until an old feature level has risen.
     pub fn check_open(&self) -> BackendResult<()> {
         if self.base.is_open.load(Ordering::Relaxed) {
             return Ok(());

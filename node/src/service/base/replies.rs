@@ -263,8 +263,7 @@ pub struct MapState {
     pub opens_at: Option<Timestamp>,
     #[n(8)]
     pub round: Option<u64>,
-    /// Older builds send none.
-    #[cbor(n(9), default)]
+    #[n(9)]
     pub tiers: Vec<(LevelIndex, TierOutlook)>,
 }
 

@@ -23,7 +23,7 @@ use super::ask::Ask;
 /// arrives in time.
 const RESPONSE_MARGIN: Duration = Duration::from_millis(100);
 
-/// Stands for [`Failure::Internal`] in `NotReady`. Version 0.2.0-rc.1 compares this text.
+/// Stands for [`Failure::Internal`] in `NotReady`. Version 0.2.0 compares this text.
 const INTERNAL: &str = "A node of another shard had an internal error.";
 
 /// A value that can be sent.
@@ -143,7 +143,8 @@ impl From<WireFailure> for Failure {
             WireFailure::Upgrading(version) => {
                 let mut levels = (1..=FeatureLevel::newest().0).map(FeatureLevel);
                 let level = levels.find(|level| level.version() == Some(&version));
-                Self::Upgrading(level.unwrap_or(FeatureLevel::OLDEST_SERVED))
+                // An older node cannot name the version of a level that it lacks.
+                Self::Upgrading(level.unwrap_or_else(FeatureLevel::newest))
             }
             WireFailure::NotReady(why) if why == INTERNAL => Self::Internal,
             WireFailure::NotReady(why) => Self::NotReady(why),

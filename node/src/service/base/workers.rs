@@ -59,9 +59,9 @@ pub enum Worker {
 impl Worker {
     pub const ALL: &[Self] = Self::VARIANTS;
 
-    /// Whether it runs before the cluster has left feature level 1. The others would move money,
-    /// send messages or apply that level's rules, so they wait.
-    pub fn runs_at_first_level(self) -> bool {
+    /// Whether it runs before the cluster has risen to a level that sells. The others would move
+    /// money, send messages or apply an old level's rules, so they wait.
+    pub fn runs_before_rise(self) -> bool {
         matches!(
             self,
             Self::Alerts

@@ -129,7 +129,7 @@ impl BoxOffice for Service {
         self.check_access_remains(cx).await?;
         let InPersonSale { tender, buyer, expect_total } = sale;
         let expect_total = expect_total.filter(|_| tender != Tender::Free);
-        let expect_total = self.check_total(write, event, hold, expect_total).await?;
+        self.check_total(write, event, hold, expect_total).await?;
         let buyer = match self.subscriber(cx, event, hold, &buyer).await? {
             Some(subscriber) => subscriber,
             None => self.guest_at_counter(cx, request, buyer).await?,

@@ -8,7 +8,6 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::seats::{DueStep, EventSale, SeatLedger};
 
 use crate::service::Service;
@@ -44,16 +43,7 @@ async fn reprice(service: &Service, event: EventId) -> Result<(), Failed> {
 
     let now = service.clock();
     let rules = service.feature_level_of(group);
-    // Steps by demand would go on for ever. The others set the price at the door.
-    let is_over = service.is_over(event);
-    let due = |sale: &EventSale| {
-        let is_by_demand = |level| {
-            sale.price_view(level).is_some_and(|view| matches!(view.policy, Policy::Demand(_)))
-        };
-        sale.due_steps(now, rules)
-            .filter(|step| step.at <= now && !(is_over && is_by_demand(step.level)))
-            .collect()
-    };
+    let due = |sale: &EventSale| sale.due_steps(now, rules).filter(|step| step.at <= now).collect();
     let steps: Vec<DueStep> =
         service.seats(event)?.read().event(event).map(due).unwrap_or_default();
     for DueStep { level, version, from, .. } in steps {

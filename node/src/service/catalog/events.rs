@@ -14,7 +14,6 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
     BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand,
 };
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
@@ -420,9 +419,6 @@ impl Service {
                 .bundle
                 .iter_mut()
                 .for_each(|terms| Arc::make_mut(terms).weights.clone_from(&weights));
-        }
-        if self.cluster_level() < FeatureLevel::THIRD {
-            event.questions.iter_mut().flatten().for_each(|asked| asked.first_label = None);
         }
         if let Err(refusal) = self.recall_if_running(cx, &event).await {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;

@@ -10,7 +10,6 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::webhooks::{
     RECENT_MAX, Webhook, WebhookCommand, WebhookCursor, WebhookDelivery, WebhookReport,
@@ -253,14 +252,13 @@ impl Dispatcher {
         deliveries.drain(..deliveries.len().saturating_sub(RECENT_MAX));
 
         let to = oldest.map_or(self.read, |oldest| oldest.message.before);
-        let has_lag = self.service.cluster_level() >= FeatureLevel::THIRD;
         let report = WebhookReport {
             webhook: self.webhook.id,
             from: self.cursor.after,
             to,
             deliveries,
             next_try: failing.map(|one| clock.plus(one.retry_at.map_or(Millis(0), wait))),
-            waiting_since: oldest.map(|oldest| oldest.message.at).filter(|_| has_lag),
+            waiting_since: oldest.map(|oldest| oldest.message.at),
         };
         let command = CatalogCommand::Webhook(WebhookCommand::Report(report));
         let applied = write::<CatalogLedger>(&self.service, CATALOG, &command).await?;

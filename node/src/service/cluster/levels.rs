@@ -26,7 +26,7 @@ impl Service {
         nodes.filter(|node| *node != self.node && !reachable.contains(node)).collect()
     }
 
-    /// Checks that the cluster has left feature level 1.
+    /// Checks that the cluster has a feature level that sells.
     ///
     /// # Errors
     /// What it waits for, and what the operator can do.
@@ -35,14 +35,17 @@ impl Service {
             return Ok(());
         }
         let awaited: Vec<String> = self.awaited_nodes().iter().map(ToString::to_string).collect();
+        let level = self.cluster_level().0;
         if awaited.is_empty() {
-            return Err("nothing is sold until the cluster has left feature level 1".into());
+            return Err(format!(
+                "nothing is sold until the cluster has left feature level {level}"
+            ));
         }
         let is_new = FeatureLevel(self.raft.founding_level()) >= FeatureLevel::OLDEST_SERVED;
         let how = if is_new { "" } else { " with this version and --raise-feature-level" };
         Err(format!(
-            "nothing is sold at feature level 1, and its rise waits for {}: start each{how}, or \
-             run `boxoffice cluster remove` if it is lost for good",
+            "nothing is sold at feature level {level}, and its rise waits for {}: start \
+             each{how}, or run `boxoffice cluster remove` if it is lost for good",
             awaited.join(", ")
         ))
     }

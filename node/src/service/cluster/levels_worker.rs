@@ -1,5 +1,5 @@
 //! Raises feature levels. A new cluster's catalog rises to the level at which it was founded, and
-//! any other to level 2: its nodes have started only with the operator's consent to that. The other
+//! any other to level 3: its nodes have started only with the operator's consent to that. The other
 //! groups follow the catalog, even if they get no command. Only an operator finalizes an upgrade.
 //!
 //! All of this follows from stored state, so after a crash the next leader continues.
@@ -17,7 +17,10 @@ use crate::service::base::workers::{PAUSE, Worker, context, leads};
 pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(PAUSE).await;
-        for &group in service.groups.keys().filter(|group| leads(&service, **group)) {
+        // A node of 0.2.0 may lead the catalog, and is content with level 2.
+        let must_rise = service.cluster_level() == FeatureLevel::SECOND;
+        let is_due = |group: GroupId| leads(&service, group) || (group == CATALOG && must_rise);
+        for &group in service.groups.keys().filter(|group| is_due(**group)) {
             let _ = service.run_item(Worker::Levels, group, update(&service, group)).await;
         }
     }

@@ -101,7 +101,7 @@ impl Service {
         old: &Exchange,
         buyer: UserId,
     ) -> BackendResult<UserId> {
-        let Some(order) = old.order().filter(|_| self.has_proofs()) else { return Ok(buyer) };
+        let Some(order) = old.order() else { return Ok(buyer) };
         let found = self.ask_event(linearizable(cx), old.event).order(old.event, order).await?;
         Ok(found.value.map_or(buyer, |found| found.order.user))
     }

@@ -12,7 +12,6 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::payment::PaymentMethod;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::SeatCommand;
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
 use boxoffice_ledger::model::orders::failure;
 use boxoffice_ledger::money::{Currency, Money};
@@ -130,7 +129,7 @@ impl Payments for Service {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.check_open()?;
-        let expect_total = self.check_total(write, event, hold, expect_total).await?;
+        self.check_total(write, event, hold, expect_total).await?;
         if !self.payments.takes_payments() {
             self.check_free(cx, caller, event, hold, Failure::NoProvider).await?;
         } else if method.is_empty() {
@@ -257,25 +256,22 @@ impl Service {
     }
 
     /// Refuses a total above the one that the caller saw, before the request has any effect, such
-    /// as cancelling a payment at the bank. Returns what the command must name, so that the ledger
-    /// refuses a later change too. Below feature level 3, it can name nothing.
+    /// as cancelling a payment at the bank. The command names the total too, so that the ledger
+    /// refuses a later change.
     pub async fn check_total(
         &self,
         write: WriteContext,
         event: EventId,
         hold: HoldId,
         expect_total: Option<u64>,
-    ) -> BackendResult<Option<u64>> {
-        let Some(expected) = expect_total else { return Ok(None) };
+    ) -> BackendResult<()> {
+        let Some(expected) = expect_total else { return Ok(()) };
         let WriteContext { cx, caller, .. } = write;
         let is_higher = |held: &HoldInfo| {
             matches!(held.state, HoldState::Active | HoldState::Paying) && held.total > expected
         };
-        let for_ledger = expect_total.filter(|_| self.cluster_level() >= FeatureLevel::THIRD);
-        if for_ledger.is_some()
-            && !is_higher(&self.own_hold(cx, caller, event, hold).await?.value.hold)
-        {
-            return Ok(for_ledger);
+        if !is_higher(&self.own_hold(cx, caller, event, hold).await?.value.hold) {
+            return Ok(());
         }
 
         // This node may not have applied the ticket types yet.
@@ -285,7 +281,7 @@ impl Service {
             let refusal = Rejection::PriceChanged { total: held.total, currency: held.currency };
             return Err(Failure::Rejected(refusal, read.revision));
         }
-        Ok(for_ledger)
+        Ok(())
     }
 
     /// Refuses a hold that is not free, before its seats are pinned.

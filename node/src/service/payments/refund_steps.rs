@@ -7,7 +7,6 @@
 
 use boxoffice_api::backend::Failure;
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId};
 use boxoffice_ledger::limits::REPORTS_MAX;
 use boxoffice_ledger::model::orders::{
@@ -107,7 +106,7 @@ impl Service {
                     refund: id,
                     amount: amount.amount,
                     code,
-                    try_number: self.numbers_tries().then_some(try_number),
+                    try_number: Some(try_number),
                 };
                 Ok(self.write_step(event, &SeatCommand::Payment(refused)).await)
             }
@@ -142,11 +141,6 @@ impl Service {
         self.record_refunds(event, order, reference, reports).await
     }
 
-    /// Whether the ledger can number the tries of a refund. Otherwise the first one is the last.
-    fn numbers_tries(&self) -> bool {
-        self.cluster_level() >= FeatureLevel::THIRD
-    }
-
     async fn recorded_order(&self, event: EventId, order: OrderId) -> Result<Order, NoResponse> {
         let found = self.ask_event(context_of_system(), event).order(event, order).await;
         Ok(found.ok().and_then(|found| found.value).ok_or(NoResponse)?.order)
@@ -159,9 +153,6 @@ impl Service {
         reference: &str,
         mut reports: Vec<RefundReport>,
     ) -> Result<(), NoResponse> {
-        if !self.numbers_tries() {
-            reports.iter_mut().for_each(|report| report.try_number = None);
-        }
         let known = self.recorded_order(event, order).await?;
         reports.retain(|report| known.is_news(report));
 

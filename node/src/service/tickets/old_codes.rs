@@ -4,7 +4,6 @@
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, ScanInput, ScanMethod, ScanView, Written,
 };
-use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::tickets::{Claim, Direction, ScanReason};
 use boxoffice_ledger::outcome::Rejection;
@@ -42,8 +41,8 @@ impl Service {
         shown: &ScanMethod,
         event: EventId,
     ) -> BackendResult<Option<Claim>> {
-        let Some(text) = self.old_text(shown) else { return Ok(None) };
-        let found = self.ask_event(cx, event).old_claims(text, Some(event)).await?;
+        let ScanMethod::Code(text) = shown else { return Ok(None) };
+        let found = self.ask_event(cx, event).old_claims(text.clone(), Some(event)).await?;
         Ok(found.value.first().map(|old| old.claim))
     }
 
@@ -96,7 +95,7 @@ impl Service {
         cx: Context,
         shown: &ScanMethod,
     ) -> (Vec<OldClaim>, Option<Failure>) {
-        let Some(text) = self.old_text(shown) else { return (Vec::new(), None) };
+        let ScanMethod::Code(text) = shown else { return (Vec::new(), None) };
         let ask = |group| self.ask(cx, group).old_claims(text.clone(), None);
         let (mut found, mut failure) = (Vec::new(), None);
         for reply in join_all(self.counts.event_groups().map(ask)).await {
@@ -111,12 +110,6 @@ impl Service {
             event.map(|event| (event.doors().close <= now, event.starts_at.0.abs_diff(now.0)))
         });
         (found, failure)
-    }
-
-    /// The scanned text; `None` if nothing can be imported yet.
-    fn old_text(&self, shown: &ScanMethod) -> Option<String> {
-        let ScanMethod::Code(text) = shown else { return None };
-        (self.cluster_level() >= FeatureLevel::THIRD).then(|| text.clone())
     }
 }
 

@@ -41,8 +41,6 @@ export const blankPolicy = () => ({
 });
 
 /**
- * Until an upgrade is finalized, a sale can have the type `demand`. Its form has the policy that
- * will replace it.
  * @param {Schema<"PricePolicy">} policy
  * @param {number} decimals
  * @param {string} zone
@@ -56,7 +54,7 @@ export function policyForm(policy, decimals, zone) {
     until: localOf(until, zone),
   }));
   return {
-    type: policy.type === "demand" ? "scarcity" : policy.type,
+    type: policy.type,
     tiers: tiers ?? blankPolicy().tiers,
     mayFall: policy.floor !== undefined,
     floor: unscaled(policy.floor, decimals),

@@ -49,7 +49,6 @@ impl LevelTerms {
 pub fn policies(
     check: &mut Check,
     bodies: &[PricePolicyBody],
-    old: &[Policy],
     prices: &[u64],
     terms: LevelTerms,
 ) -> Vec<Policy> {
@@ -67,7 +66,6 @@ pub fn policies(
             body.policy(
                 check,
                 &format!("/pricing/{level}"),
-                old.get(level),
                 LevelTerms { price: Some(price), ..terms },
             )
         })
@@ -106,7 +104,7 @@ pub struct PricePolicyBody {
     /// or 50, 10 or 1 if the ceiling is below 1,000, or the bounds leave no room. The default is
     /// also an amount that the payment provider takes.
     unit: Option<AmountBody>,
-    // A stored policy by demand has these, and can be sent back as it was read.
+    // A policy by demand in a price history has these.
     #[schemars(skip)]
     step_max: Option<AmountBody>,
     #[schemars(skip)]
@@ -145,15 +143,8 @@ struct CurvePointBody {
 }
 
 impl PricePolicyBody {
-    /// Converts the policy and checks it. `pointer` is its position in the body, and `old` the
-    /// policy that the level has now. The type `demand` is refused unless it is that policy.
-    pub fn policy(
-        &self,
-        check: &mut Check,
-        pointer: &str,
-        old: Option<&Policy>,
-        terms: LevelTerms,
-    ) -> Policy {
+    /// Converts the policy and checks it. `pointer` is its position in the body.
+    pub fn policy(&self, check: &mut Check, pointer: &str, terms: LevelTerms) -> Policy {
         let mut refuse = |detail: &str| {
             check.add_problem(format!("{pointer}/type"), "invalid", detail);
             Policy::Fixed
@@ -161,14 +152,11 @@ impl PricePolicyBody {
         let Ok(kind) = self.kind.checked(pointer) else {
             return refuse("must be fixed, tiers or scarcity");
         };
-        let policy = match (kind, old) {
-            (PolicyKind::Fixed, _) => Policy::Fixed,
-            (PolicyKind::Tiers, _) => Policy::Tiers(self.tiers(check, pointer, terms.currency)),
-            (PolicyKind::Scarcity, _) => Policy::Scarcity(self.scarcity(check, pointer, terms)),
-            (PolicyKind::Demand, Some(Policy::Demand(old))) if self.demand(old) == *old => {
-                Policy::Demand(old.clone())
-            }
-            (PolicyKind::Demand, _) => {
+        let policy = match kind {
+            PolicyKind::Fixed => Policy::Fixed,
+            PolicyKind::Tiers => Policy::Tiers(self.tiers(check, pointer, terms.currency)),
+            PolicyKind::Scarcity => Policy::Scarcity(self.scarcity(check, pointer, terms)),
+            PolicyKind::Demand => {
                 return refuse(
                     "the policy \"demand\" was removed: use \"scarcity\", with a ceiling and, if \
                      the price may fall, a floor",
@@ -202,25 +190,25 @@ impl PricePolicyBody {
 
     /// Converts a policy of a response, which can also be by demand.
     pub fn stored_policy(&self, check: &mut Check) -> Policy {
-        let demand = Policy::Demand(self.demand(&Demand::default()));
-        self.policy(check, "", Some(&demand), LevelTerms::UNKNOWN)
+        match self.kind.checked("") {
+            Ok(PolicyKind::Demand) => Policy::Demand(self.demand(check)),
+            _ => self.policy(check, "", LevelTerms::UNKNOWN),
+        }
     }
 
     /// The fields of `demand` and `scarcity` that are set although this type does not have them.
     fn foreign_fields(&self, kind: PolicyKind) -> Vec<&'static str> {
-        let is_demand = kind == PolicyKind::Demand;
         let is_scarcity = kind == PolicyKind::Scarcity;
-        let has_bounds = is_demand || is_scarcity;
         let fields = [
             ("base", self.base.is_some() && !is_scarcity),
-            ("floor", self.floor.is_some() && !has_bounds),
-            ("ceiling", self.ceiling.is_some() && !has_bounds),
-            ("unit", self.unit.is_some() && !has_bounds),
-            ("curve", self.curve.is_some() && !has_bounds),
-            ("step_max", self.step_max.is_some() && !is_demand),
-            ("interval_s", self.interval_s.is_some() && !is_demand),
-            ("gain_bps", self.gain_bps.is_some() && !is_demand),
-            ("band_bps", self.band_bps.is_some() && !is_demand),
+            ("floor", self.floor.is_some() && !is_scarcity),
+            ("ceiling", self.ceiling.is_some() && !is_scarcity),
+            ("unit", self.unit.is_some() && !is_scarcity),
+            ("curve", self.curve.is_some() && !is_scarcity),
+            ("step_max", self.step_max.is_some()),
+            ("interval_s", self.interval_s.is_some()),
+            ("gain_bps", self.gain_bps.is_some()),
+            ("band_bps", self.band_bps.is_some()),
         ];
         fields.into_iter().filter_map(|(name, is_foreign)| is_foreign.then_some(name)).collect()
     }
@@ -256,19 +244,17 @@ impl PricePolicyBody {
         Scarcity { base, floor, ceiling, unit, curve: self.curve(check, pointer) }
     }
 
-    /// A policy by demand with the fields of this body, and otherwise those of `old`.
-    fn demand(&self, old: &Demand) -> Demand {
-        let amount = |given: Option<AmountBody>, old| given.map_or(old, |given| given.amount);
-        let curve = self.curve.is_some().then(|| self.curve(&mut Check::default(), ""));
+    fn demand(&self, check: &mut Check) -> Demand {
+        let amount = |given: Option<AmountBody>| given.map_or(0, |given| given.amount);
         Demand {
-            curve: curve.unwrap_or_else(|| old.curve.clone()),
-            floor: amount(self.floor, old.floor),
-            ceiling: amount(self.ceiling, old.ceiling),
-            step_max: amount(self.step_max, old.step_max),
-            unit: amount(self.unit, old.unit),
-            interval: self.interval_s.map_or(old.interval, Millis::from_secs),
-            gain_bps: self.gain_bps.unwrap_or(old.gain_bps),
-            band_bps: self.band_bps.unwrap_or(old.band_bps),
+            curve: self.curve(check, ""),
+            floor: amount(self.floor),
+            ceiling: amount(self.ceiling),
+            step_max: amount(self.step_max),
+            unit: amount(self.unit),
+            interval: Millis::from_secs(self.interval_s.unwrap_or_default()),
+            gain_bps: self.gain_bps.unwrap_or_default(),
+            band_bps: self.band_bps.unwrap_or_default(),
         }
     }
 
