@@ -12,5 +12,6 @@ mod results;
 mod schemas;
 mod sizes;
 pub mod source;
+mod tiers;
 mod unused;
 mod words;
