@@ -1,6 +1,8 @@
 //! The change feed and webhooks: every node has the same changes, also after crashes, webhooks miss
 //! nothing, and users see only changes that they may see.
 
+mod receivers;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -3,6 +3,7 @@
 
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use serde_json::Value;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -17,6 +18,7 @@ pub struct Message {
     pub bytes: Vec<u8>,
     /// Whether the response was a success.
     pub taken: bool,
+    pub arrived_at: Instant,
 }
 
 impl Message {
@@ -36,6 +38,9 @@ struct Inbox {
     status: AtomicU16,
     messages: Mutex<Vec<Message>>,
     refused: Mutex<Option<&'static str>>,
+    delay: Mutex<Duration>,
+    /// Further lines of the response's head.
+    headers: Mutex<String>,
 }
 
 /// It runs as long as the runtime of its test.
@@ -66,6 +71,17 @@ impl Receiver {
     /// Changes the status of the responses.
     pub fn set_status(&self, status: u16) {
         self.inbox.status.store(status, Ordering::SeqCst);
+    }
+
+    /// Waits this long before each response.
+    pub fn set_delay(&self, delay: Duration) {
+        *self.inbox.delay.lock().unwrap_or_else(PoisonError::into_inner) = delay;
+    }
+
+    /// Adds this `Retry-After` to each response.
+    pub fn set_retry_after(&self, value: &str) {
+        let line = format!("retry-after: {value}\r\n");
+        *self.inbox.headers.lock().unwrap_or_else(PoisonError::into_inner) = line;
     }
 
     /// Responds with 500 to the requests whose body contains this text.
@@ -119,12 +135,16 @@ async fn serve(mut stream: TcpStream, inbox: Arc<Inbox>) -> Option<()> {
         let refused = *inbox.refused.lock().unwrap_or_else(PoisonError::into_inner);
         let is_refused = refused.is_some_and(|text| body.contains(text));
         let status = if is_refused { 500 } else { inbox.status.load(Ordering::SeqCst) };
-        let message = Message { head, body, bytes: sent, taken: (200..300).contains(&status) };
+        let headers = inbox.headers.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let delay = *inbox.delay.lock().unwrap_or_else(PoisonError::into_inner);
+        let taken = (200..300).contains(&status);
+        let message = Message { head, body, bytes: sent, taken, arrived_at: Instant::now() };
         inbox.messages.lock().unwrap_or_else(PoisonError::into_inner).push(message);
-        stream
-            .write_all(format!("HTTP/1.1 {status} Said\r\ncontent-length: 0\r\n\r\n").as_bytes())
-            .await
-            .ok()?;
+        if !delay.is_zero() {
+            tokio::time::sleep(delay).await;
+        }
+        let response = format!("HTTP/1.1 {status} Said\r\n{headers}content-length: 0\r\n\r\n");
+        stream.write_all(response.as_bytes()).await.ok()?;
     }
 }
 

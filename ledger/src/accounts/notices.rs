@@ -141,7 +141,7 @@ pub enum NoticeKind {
         #[n(1)]
         link: u64,
     },
-    /// A webhook of the user was disabled, because all its deliveries failed.
+    /// A webhook of the user was disabled, because its deliveries failed or its receiver is gone.
     #[n(13)]
     WebhookDisabled(#[n(0)] WebhookId),
     /// Nobody accepted the user's ticket in time. The recipient is the person whom it was offered

@@ -9,7 +9,7 @@ use super::{CatalogLedger, reply_of};
 use crate::ids::WebhookId;
 use crate::model::change::ChangeId;
 use crate::model::webhooks::{
-    CURSORS_MAX, DELIVERIES_MAX, GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX,
+    CURSORS_MAX, DEFER_MAX, DELIVERIES_MAX, GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX,
     TEXT_BYTES_MAX, TYPE_BYTES_MAX, TYPES_MAX, URL_BYTES_MAX, WEBHOOKS_MAX, Webhook,
     WebhookCommand, WebhookCursor, WebhookReport, Webhooks,
 };
@@ -72,7 +72,38 @@ impl CatalogLedger {
                 }
                 reply_of(Ok(CatalogOutcome::Done))
             }
+            WebhookCommand::Gone { webhook, version } => {
+                if let Some(hook) = self.active_webhook(*webhook, *version) {
+                    self.disable_webhook(Webhook { is_gone: Some(true), ..hook });
+                }
+                reply_of(Ok(CatalogOutcome::Done))
+            }
+            WebhookCommand::Defer { webhook, version, until } => {
+                if let Some(hook) = self.active_webhook(*webhook, *version) {
+                    let latest = Some(self.now.at.plus(DEFER_MAX));
+                    let deferred_until = hook.deferred_until.max(Some(*until)).min(latest);
+                    self.webhooks.put(Webhook { deferred_until, ..hook });
+                }
+                reply_of(Ok(CatalogOutcome::Done))
+            }
         }
+    }
+
+    fn active_webhook(&self, id: WebhookId, version: u64) -> Option<Webhook> {
+        let hook = self.webhooks.get(id).filter(|hook| hook.active && hook.version == version)?;
+        Some((**hook).clone())
+    }
+
+    /// Its cursors stay, so that it can continue where it stopped.
+    fn disable_webhook(&mut self, hook: Webhook) {
+        let disabled_at = Some(self.now.at);
+        self.webhooks.put(Webhook {
+            active: false,
+            disabled_at,
+            unnotified: disabled_at,
+            version: hook.version.saturating_add(1),
+            ..hook
+        });
     }
 
     fn put_webhook(&mut self, new: &Webhook, after: &[ChangeId]) -> Outcome {
@@ -92,6 +123,8 @@ impl CatalogLedger {
                 old_secret_until: Timestamp(0),
                 created_at: self.now.at,
                 disabled_at: None,
+                is_gone: None,
+                deferred_until: None,
                 ..new.clone()
             };
             self.webhooks.put(Webhook { version, set_at: self.now.at, unnotified: None, ..made });
@@ -116,6 +149,8 @@ impl CatalogLedger {
             active,
             disabled_at,
             unnotified,
+            is_gone: old.is_gone.filter(|_| !active),
+            deferred_until: None,
             version,
             set_at,
             ..(*old).clone()
@@ -177,15 +212,7 @@ impl CatalogLedger {
                 if fails_on { old.failing_since } else { self.now.at.max(Timestamp(1)) };
             cursor.next_try = next_try;
             if hook.active && self.now.at >= cursor.failing_since.plus(GIVE_UP_AFTER) {
-                let version = hook.version.saturating_add(1);
-                let disabled_at = Some(self.now.at);
-                self.webhooks.put(Webhook {
-                    active: false,
-                    disabled_at,
-                    unnotified: disabled_at,
-                    version,
-                    ..(*hook).clone()
-                });
+                self.disable_webhook((*hook).clone());
             }
         }
         self.webhooks.put_cursor(cursor);

@@ -189,7 +189,7 @@ pub enum AccountCommand {
         #[n(3)]
         times: u32,
     },
-    /// A webhook of this account was disabled, because all its deliveries failed.
+    /// A webhook of this account was disabled: its deliveries failed, or its receiver is gone.
     #[n(17)]
     WebhookDisabled {
         #[n(0)]

@@ -172,7 +172,10 @@ levels!(KeyCommand { 1: Revoke; 2: Create; } else {
 levels!(ClusterCommand { 2: Claim EndClaim; });
 levels!(ErasureCommand { 2: Close ForgetAddress Reopen Decide Finish; });
 levels!(AccessCommand { 1: EnrolTotp UseTotp RemoveTotp Suspend; });
-levels!(WebhookCommand { 2: Put Rotate Delete Seek Report MarkNotified; } else {
+levels!(WebhookCommand { 2: Put Rotate Delete Seek Report MarkNotified; 4: Gone Defer; } else {
+    Self::Put { webhook, .. } if webhook.is_gone.is_some() || webhook.deferred_until.is_some() => {
+        FeatureLevel::FOURTH
+    }
     Self::Report(report) if report.waiting_since.is_some() => FeatureLevel::THIRD,
 });
 // A node joins only after the rise, so its data directory never needs consent.

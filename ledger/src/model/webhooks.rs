@@ -39,6 +39,8 @@ pub const RECENT_MAX: usize = 16;
 pub const TEXT_BYTES_MAX: usize = 120;
 /// A webhook that fails for this long is disabled.
 pub const GIVE_UP_AFTER: Millis = Millis::from_mins(3 * 24 * 60);
+/// The longest pause that a receiver can ask for with `Retry-After`.
+pub const DEFER_MAX: Millis = Millis::from_mins(60);
 /// How long the previous secret still signs after a rotation.
 pub const OLD_SECRET_FOR: Millis = Millis::from_mins(24 * 60);
 
@@ -68,7 +70,7 @@ pub struct Webhook {
     pub old_secret_until: Timestamp,
     #[n(9)]
     pub created_at: Timestamp,
-    /// When it was disabled after failing for [`GIVE_UP_AFTER`].
+    /// When it was disabled after failing for [`GIVE_UP_AFTER`], or because its receiver is gone.
     #[n(10)]
     pub disabled_at: Option<Timestamp>,
     /// Incremented by each change, from 1.
@@ -81,6 +83,12 @@ pub struct Webhook {
     /// The value of `disabled_at`, until the e-mail about it is in the queue of the owner's group.
     #[n(13)]
     pub unnotified: Option<Timestamp>,
+    /// `Some(true)` while it is disabled because its receiver has responded with 410.
+    #[n(14)]
+    pub is_gone: Option<bool>,
+    /// No group sends it anything before this time, as its receiver has asked.
+    #[n(15)]
+    pub deferred_until: Option<Timestamp>,
 }
 
 /// The delivery of one message, with all its attempts.
@@ -144,7 +152,7 @@ pub struct WebhookReport {
     /// The time of the next attempt, if the oldest change that has not arrived has failed.
     #[n(4)]
     pub next_try: Option<Timestamp>,
-    /// The time of the oldest change that has not arrived. From feature level 3 on.
+    /// The time of the oldest change that has not arrived.
     #[n(5)]
     pub waiting_since: Option<Timestamp>,
 }
@@ -201,6 +209,26 @@ pub enum WebhookCommand {
         /// When it was disabled.
         #[n(1)]
         disabled_at: Timestamp,
+    },
+    /// The receiver has responded with 410: disable the webhook, and tell its owner.
+    #[n(6)]
+    Gone {
+        #[n(0)]
+        webhook: WebhookId,
+        /// The version that was called. A later one may have another URL, and stays as it is.
+        #[n(1)]
+        version: u64,
+    },
+    /// The receiver has asked for a pause. At most [`DEFER_MAX`] of it counts.
+    #[n(7)]
+    Defer {
+        #[n(0)]
+        webhook: WebhookId,
+        /// As in [`Self::Gone`].
+        #[n(1)]
+        version: u64,
+        #[n(2)]
+        until: Timestamp,
     },
 }
 

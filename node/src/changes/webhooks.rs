@@ -7,6 +7,7 @@
 
 mod address;
 mod sender;
+mod shares;
 mod sign;
 mod window;
 

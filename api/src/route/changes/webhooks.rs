@@ -58,7 +58,8 @@ pub fn routes(routes: &mut Routes) {
         .step_up(StepUp::Unless(only_pauses))
         .summary("changeWebhook", "Update a webhook")
         .description(
-            "`active: true` also resumes a webhook that was disabled after three days of failures.",
+            "`active: true` also resumes a webhook after a 410, a `Retry-After` or three days \
+             of failures.",
         )
         .request(json!({"active": false}))
         .response(200, "The webhook.")
@@ -312,7 +313,7 @@ struct WebhookOut<'a> {
     failing_since: Option<Rfc3339>,
     /// The age of the oldest change that has not arrived yet, in seconds; 0 if all have.
     lag_s: u64,
-    /// When the webhook was disabled, after three days of failures.
+    /// When the webhook was disabled, after a 410 or three days of failures.
     #[serde(skip_serializing_if = "Option::is_none")]
     disabled_at: Option<Rfc3339>,
     /// Until when messages are also signed with the previous secret.

@@ -11,8 +11,8 @@ use crate::command::CatalogCommand;
 use crate::ids::{EventId, Request, RequestId, UserId, WebhookId};
 use crate::model::change::ChangeId;
 use crate::model::webhooks::{
-    GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, Webhook, WebhookCommand, WebhookDelivery,
-    WebhookReport, Webhooks,
+    DEFER_MAX, GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, Webhook, WebhookCommand,
+    WebhookDelivery, WebhookReport, Webhooks,
 };
 use crate::testing::checks::{Fresh, check_replay, check_round_trips, ledger_after};
 use crate::time::Timestamp;
@@ -36,6 +36,8 @@ fn hook(id: u128, version: u64) -> Webhook {
         version,
         set_at: Timestamp(0),
         unnotified: Some(Timestamp(9)),
+        is_gone: Some(true),
+        deferred_until: Some(Timestamp(9)),
     }
 }
 
@@ -90,6 +92,15 @@ fn notified(disabled_at: u64) -> CatalogCommand {
     })
 }
 
+fn gone(version: u64) -> CatalogCommand {
+    CatalogCommand::Webhook(WebhookCommand::Gone { webhook: WebhookId(1), version })
+}
+
+fn defer(version: u64, until: u64) -> CatalogCommand {
+    let until = Timestamp(until);
+    CatalogCommand::Webhook(WebhookCommand::Defer { webhook: WebhookId(1), version, until })
+}
+
 fn asked(number: u128, what: u8, id: u128) -> CatalogCommand {
     let request = request(number);
     let webhook = WebhookId(id);
@@ -106,6 +117,7 @@ fn commands() -> Vec<CatalogCommand> {
         put(2, Webhook { types: vec![], event: None, ..hook(2, 0) }),
         report(5, 7, false),
         report(7, 7, true),
+        defer(1, 80),
         put(3, Webhook { active: false, ..hook(1, 1) }),
         asked(4, 0, 1),
         asked(5, 2, 1),
@@ -256,8 +268,51 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
 }
 
 #[test]
+fn a_receiver_that_is_gone_disables_only_the_version_that_was_called() {
+    let mut ledger = CatalogLedger::fresh();
+    let state = |ledger: &CatalogLedger| {
+        let hook = ledger.webhooks().get(WebhookId(1)).unwrap();
+        (hook.active, hook.is_gone, hook.unnotified.map(|at| at.0))
+    };
+    apply(&mut ledger, 1, &put(1, hook(1, 0)));
+    assert_eq!(state(&ledger), (true, None, None));
+    apply(&mut ledger, 2, &report(5, 6, true));
+    for at in [3, 4] {
+        assert_eq!(apply(&mut ledger, at, &gone(1)), "done");
+        assert_eq!(state(&ledger), (false, Some(true), Some(3)));
+    }
+    apply(&mut ledger, 5, &put(2, Webhook { active: false, ..hook(1, 2) }));
+    assert_eq!(state(&ledger), (false, Some(true), Some(3)), "a new URL does not resume it");
+
+    apply(&mut ledger, 6, &put(3, hook(1, 3)));
+    apply(&mut ledger, 7, &gone(1));
+    assert_eq!(state(&ledger), (true, None, None), "that leader was late");
+    assert_eq!(cursor(ledger.webhooks()), (6, 0, 0, 2), "it continues where it stopped");
+}
+
+#[test]
+fn a_receiver_defers_its_webhook_for_at_most_an_hour_or_until_the_owner_changes_it() {
+    let mut ledger = CatalogLedger::fresh();
+    let mut until = |at: u64, command: CatalogCommand| {
+        apply(&mut ledger, at, &command);
+        ledger.webhooks().get(WebhookId(1)).unwrap().deferred_until.map(|at| at.0)
+    };
+    assert_eq!(until(1, put(1, hook(1, 0))), None);
+    assert_eq!(until(2, defer(1, 50)), Some(50));
+    assert_eq!(until(3, defer(1, 40)), Some(50), "another group's leader was asked for less");
+    assert_eq!(until(4, defer(1, u64::MAX)), Some(Timestamp(4).plus(DEFER_MAX).0));
+    assert_eq!(until(5, put(2, hook(1, 1))), None);
+    assert_eq!(until(6, defer(1, 50)), None, "that leader was late");
+}
+
+#[test]
 fn webhooks_survive_encoding() {
-    check_round_trips("webhooks", &[commands(), vec![notified(5)]].concat(), &[], &populated());
+    check_round_trips(
+        "webhooks",
+        &[commands(), vec![notified(5), gone(1)]].concat(),
+        &[],
+        &populated(),
+    );
 }
 
 proptest! {
@@ -266,7 +321,7 @@ proptest! {
     #[test]
     fn random_webhook_commands_keep_the_invariants_and_replay_to_the_same_digest(
         steps in proptest::collection::vec(
-            (0_usize..9, 0_u64..20, 0_u64..8, 0_u64..100_000_000_000),
+            (0_usize..11, 0_u64..20, 0_u64..8, 0_u64..100_000_000_000),
             1..60,
         ),
         cut in 0_usize..60,
@@ -291,6 +346,8 @@ proptest! {
                         30,
                         further > 4,
                     ),
+                    8 => gone(version),
+                    9 => defer(version, later),
                     _ => audited::asked(asked(place.into(), further as u8 % 3, 1)),
                 };
                 (later, command)

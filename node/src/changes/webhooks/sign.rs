@@ -88,6 +88,8 @@ mod tests {
             version: 1,
             set_at: Timestamp(0),
             unnotified: None,
+            is_gone: None,
+            deferred_until: None,
         };
         assert_eq!(secrets.current(&made, Timestamp(1)).len(), 1);
 

@@ -66,6 +66,8 @@ pub struct Waiting<M> {
     pub failures: u32,
     /// Set from its first failure on.
     pub retry_at: Option<Instant>,
+    /// The end of the pause that the receiver has asked for at its last failure.
+    not_before: Option<Instant>,
     subjects: Vec<Subject>,
     /// The number of earlier messages that it waits for.
     predecessors: usize,
@@ -86,6 +88,8 @@ pub struct Window<M> {
     failures_in_a_row: u32,
     /// Set during an outage.
     paused_until: Option<Instant>,
+    /// The end of a pause for all messages. Unlike an outage, no success ends it early.
+    deferred_until: Option<Instant>,
 }
 
 impl<M> Default for Window<M> {
@@ -100,6 +104,7 @@ impl<M> Default for Window<M> {
             concurrency: CONCURRENCY_FIRST,
             failures_in_a_row: 0,
             paused_until: None,
+            deferred_until: None,
         }
     }
 }
@@ -129,14 +134,26 @@ impl<M> Window<M> {
             self.ready.insert(number);
         }
         let successors = BTreeSet::new();
-        let waiting =
-            Waiting { message, failures, retry_at: None, subjects, predecessors, successors };
+        let waiting = Waiting {
+            message,
+            failures,
+            retry_at: None,
+            not_before: None,
+            subjects,
+            predecessors,
+            successors,
+        };
         self.messages.insert(number, waiting);
+    }
+
+    /// Starts no request before this time.
+    pub fn defer(&mut self, until: Instant) {
+        self.deferred_until = self.deferred_until.max(Some(until));
     }
 
     /// The next message to send, with its number for [`Window::finish`].
     pub fn start(&mut self, now: Instant) -> Option<(u64, &M)> {
-        if self.is_full() || self.paused_until > Some(now) {
+        if self.is_full() || self.paused_until.max(self.deferred_until) > Some(now) {
             return None;
         }
         // During an outage, a new message is the better test: the failed ones may be to blame.
@@ -151,7 +168,8 @@ impl<M> Window<M> {
     pub fn next_start(&self) -> Option<Instant> {
         let retry = self.retries.first().map(|(at, _)| *at).filter(|_| self.ready.is_empty());
         let has_message = retry.is_some() || !self.ready.is_empty();
-        retry.max(self.paused_until).filter(|_| has_message && !self.is_full())
+        let pause = self.paused_until.max(self.deferred_until);
+        retry.max(pause).filter(|_| has_message && !self.is_full())
     }
 
     /// Records the result of a try. Returns the number of the message's tries. `entropy` spreads
@@ -167,11 +185,18 @@ impl<M> Window<M> {
         }
 
         let pause = RETRY_FIRST.saturating_mul(1 << waiting.failures.min(16)).min(RETRY_MAX);
-        let retry_at = now + pause / 2 + pause / 2 * u32::from(entropy) / u32::from(u16::MAX);
+        let spread =
+            |pause: Duration| pause / 2 + pause / 2 * u32::from(entropy) / u32::from(u16::MAX);
+        // After a pause for all, the others go first: this message may cause the next pause.
+        waiting.not_before = sent.retry_after.map(|asked| now + asked + spread(RETRY_FIRST));
+        let retry_at = (now + spread(pause)).max(waiting.not_before.unwrap_or(now));
         waiting.failures = tries;
         waiting.retry_at = Some(retry_at);
         self.retries.insert((retry_at, number));
         self.failures_in_a_row = self.failures_in_a_row.saturating_add((tries == 1).into());
+        if let Some(pause) = sent.pause_for_all() {
+            self.defer(now + pause);
+        }
         if sent.is_overload() {
             self.concurrency = self.concurrency.div_ceil(2);
         }
@@ -190,7 +215,9 @@ impl<M> Window<M> {
         self.concurrency = CONCURRENCY_MAX.min(self.concurrency + 1);
         self.failures_in_a_row = 0;
         if self.paused_until.take().is_some() {
-            self.retries = self.retries.iter().map(|&(_, number)| (now, number)).collect();
+            let earliest = |number| self.messages.get(&number)?.not_before;
+            let due = |&(_, number): &(Instant, u64)| (earliest(number).unwrap_or(now), number);
+            self.retries = self.retries.iter().map(due).collect();
         }
     }
 

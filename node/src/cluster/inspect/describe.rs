@@ -110,6 +110,8 @@ fn of_webhook(command: &WebhookCommand) -> Pairs {
         WebhookCommand::Rotate { webhook, .. }
         | WebhookCommand::Delete { webhook, .. }
         | WebhookCommand::Seek { webhook, .. }
+        | WebhookCommand::Gone { webhook, .. }
+        | WebhookCommand::Defer { webhook, .. }
         | WebhookCommand::MarkNotified { webhook, .. } => *webhook,
         WebhookCommand::Report(report) => report.webhook,
     };

@@ -10,9 +10,10 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::webhooks::{
-    RECENT_MAX, Webhook, WebhookCommand, WebhookCursor, WebhookDelivery, WebhookReport,
+    DEFER_MAX, RECENT_MAX, Webhook, WebhookCommand, WebhookCursor, WebhookDelivery, WebhookReport,
 };
 use boxoffice_ledger::time::{Millis, Timestamp};
 use tokio::task::{JoinError, JoinSet};
@@ -67,6 +68,10 @@ pub struct Dispatcher {
     /// The tries since the last report, oldest first.
     unreported: Vec<WebhookDelivery>,
     report_at: Instant,
+    /// The end of a pause that the receiver has asked for, until the catalog has it.
+    unreported_pause: Option<Timestamp>,
+    /// Whether the receiver has responded with 410.
+    is_gone: bool,
 }
 
 impl Dispatcher {
@@ -84,6 +89,8 @@ impl Dispatcher {
             sending: JoinSet::new(),
             unreported: Vec::new(),
             report_at: Instant::now(),
+            unreported_pause: None,
+            is_gone: false,
         }
     }
 
@@ -136,6 +143,12 @@ impl Dispatcher {
     /// receiver refuses is no error: the catalog records it.
     async fn step(&mut self) -> Result<Instant, Failed> {
         let now = Instant::now();
+        if self.is_gone {
+            self.report().await?;
+            let Webhook { id: webhook, version, .. } = *self.webhook;
+            self.commit(WebhookCommand::Gone { webhook, version }).await?;
+            return Ok(now + PAUSE);
+        }
         if self.report_at <= now && self.has_progress() {
             self.report().await?;
         }
@@ -155,6 +168,9 @@ impl Dispatcher {
             self.read_changes().await?;
         }
 
+        if let Some(pause) = self.stored_pause() {
+            self.window.defer(Instant::now() + pause);
+        }
         while let Some((number, message)) = self.window.start(Instant::now()) {
             let message = message.clone();
             let service = Arc::clone(&self.service);
@@ -167,6 +183,15 @@ impl Dispatcher {
         }
         let report_at = self.has_progress().then_some(self.report_at);
         Ok(report_at.into_iter().chain(self.window.next_start()).fold(now + PAUSE, Instant::min))
+    }
+
+    /// What is left of a pause that the receiver has asked of any group's leader. One that is far
+    /// too long was stored before the clocks were set back.
+    fn stored_pause(&self) -> Option<Duration> {
+        let now = self.service.clock();
+        let catalog = self.service.replicas.catalog.read();
+        let left = now.max(catalog.webhooks().get(self.webhook.id)?.deferred_until?).since(now);
+        (1..2 * DEFER_MAX.0).contains(&left.0).then(|| Duration::from_millis(left.0))
     }
 
     async fn read_changes(&mut self) -> Result<(), Failed> {
@@ -214,6 +239,12 @@ impl Dispatcher {
             let (number, Message { name, kind, .. }, sent) = tried?;
             let entropy = new_id::entropy() as u16;
             let attempts = self.window.finish(number, &sent, Instant::now(), entropy);
+            if self.service.cluster_level() >= FeatureLevel::FOURTH {
+                self.is_gone |= sent.is_gone();
+                let end =
+                    |pause: Duration| self.service.clock().plus(Millis(pause.as_millis() as u64));
+                self.unreported_pause = self.unreported_pause.max(sent.pause_for_all().map(end));
+            }
             self.unreported.retain(|known| known.message != name);
             self.unreported.push(WebhookDelivery {
                 message: name,
@@ -233,8 +264,14 @@ impl Dispatcher {
         is_far_ahead || !self.unreported.is_empty()
     }
 
-    /// Records the position and the last tries, and waits until this node has applied that.
+    /// Records a pause, the position and the last tries.
     async fn report(&mut self) -> Result<(), Failed> {
+        if let Some(until) = self.unreported_pause {
+            let Webhook { id: webhook, version, .. } = *self.webhook;
+            self.commit(WebhookCommand::Defer { webhook, version, until }).await?;
+            self.unreported_pause = None;
+        }
+
         let oldest = self.window.oldest();
         let clock = self.service.clock();
         let wait = |at: Instant| Millis(at.duration_since(Instant::now()).as_millis() as u64);
@@ -260,10 +297,7 @@ impl Dispatcher {
             next_try: failing.map(|one| clock.plus(one.retry_at.map_or(Millis(0), wait))),
             waiting_since: oldest.map(|oldest| oldest.message.at),
         };
-        let command = CatalogCommand::Webhook(WebhookCommand::Report(report));
-        let applied = write::<CatalogLedger>(&self.service, CATALOG, &command).await?;
-        let catalog = self.service.group(CATALOG)?;
-        let _ = catalog.wait_applied(applied.revision.index, context().deadline.into()).await;
+        self.commit(WebhookCommand::Report(report)).await?;
 
         self.unreported.clear();
         self.report_at = Instant::now() + REPORT_PAUSE;
@@ -272,6 +306,15 @@ impl Dispatcher {
         if let Some(cursor) = cursor.filter(|cursor| cursor.after == to) {
             self.cursor = Arc::clone(cursor);
         }
+        Ok(())
+    }
+
+    /// Writes to the catalog, and waits until this node has applied that.
+    async fn commit(&self, command: WebhookCommand) -> Result<(), Failed> {
+        let command = CatalogCommand::Webhook(command);
+        let applied = write::<CatalogLedger>(&self.service, CATALOG, &command).await?;
+        let catalog = self.service.group(CATALOG)?;
+        let _ = catalog.wait_applied(applied.revision.index, context().deadline.into()).await;
         Ok(())
     }
 }

@@ -57,6 +57,8 @@ impl WebhookAdmin for Service {
             version: 0,
             set_at: Timestamp(0),
             unnotified: None,
+            is_gone: None,
+            deferred_until: None,
         };
         let after = self
             .change_ranges(cx, self.followable_groups().collect())
@@ -158,7 +160,7 @@ impl WebhookAdmin for Service {
         let webhook = self.own_webhook(cx, caller, id).await?;
         let name = format!("msg_{:032x}", new_id::entropy());
         let body = test_message(&name, self.clock());
-        let sent = self.call_webhook_until(cx, &webhook, &name, body).await;
+        let sent = self.call_webhook(&webhook, &name, body).await;
         Ok(Replayed::sent(name, sent.status, sent.error))
     }
 
@@ -189,11 +191,12 @@ impl WebhookAdmin for Service {
     ) -> BackendResult<Read<Vec<DeliveryView>>> {
         let found = self.webhook(cx, caller, id).await?;
         let catalog = self.replicas.catalog.read();
+        let deferred_until = found.value.webhook.deferred_until.unwrap_or(Timestamp(0));
         let mut all = Vec::new();
         for cursor in catalog.webhooks().cursors(id) {
             let waits = |error: &str| {
                 (!error.is_empty() && cursor.failures > 0 && found.value.webhook.active)
-                    .then_some(cursor.next_try)
+                    .then_some(cursor.next_try.max(deferred_until))
             };
             all.extend(
                 cursor
@@ -211,15 +214,12 @@ impl Service {
     /// Sends a message to a webhook, signed with its current secrets.
     pub(super) async fn call_webhook(&self, webhook: &Webhook, id: &str, body: Vec<u8>) -> Sent {
         if self.changes.standby.is_on() {
-            return Sent {
-                status: 0,
-                error: "not sent: the cluster is on standby after a restore".into(),
-            };
+            return Sent::lost("not sent: the cluster is on standby after a restore");
         }
         let now = self.clock();
         let at_s = now.as_millis() / 1000;
         let signature = sign(&self.changes.secrets.current(webhook, now), id, at_s, &body);
-        self.changes.sender.send(&webhook.url, id, at_s, &signature, body).await
+        self.changes.sender.send(webhook.id, &webhook.url, id, at_s, &signature, body).await
     }
 
     /// Whether a webhook may still be called; see [`allows_calls`].
@@ -231,6 +231,18 @@ impl Service {
             .value
             .account;
         Ok(allows_calls(owner.as_ref(), webhook))
+    }
+
+    /// A webhook that is not active. A quorum confirms that it was enabled again, or deleted.
+    pub async fn disabled_webhook(
+        &self,
+        cx: Context,
+        id: WebhookId,
+    ) -> BackendResult<Option<Arc<Webhook>>> {
+        let select = |catalog: &CatalogLedger| {
+            catalog.webhooks().get(id).filter(|hook| !hook.active).cloned()
+        };
+        Ok(self.find(cx, &self.replicas.catalog, select).await?.map(|found| found.value))
     }
 
     /// Shows a webhook that may not be called as disabled. Its owner can enable it again.
@@ -246,19 +258,6 @@ impl Service {
             webhook: Arc::new(Webhook { active: false, ..Webhook::clone(&view.webhook) }),
             ..view
         })
-    }
-
-    /// Like [`Service::call_webhook`], within the deadline of a caller who waits for the result.
-    async fn call_webhook_until(
-        &self,
-        cx: Context,
-        webhook: &Webhook,
-        id: &str,
-        body: Vec<u8>,
-    ) -> Sent {
-        let sent =
-            tokio::time::timeout_at(cx.deadline.into(), self.call_webhook(webhook, id, body)).await;
-        sent.unwrap_or_else(|_| Sent { status: 0, error: "no response in time".into() })
     }
 
     fn check_url(&self, url: &str) -> BackendResult<()> {
@@ -365,7 +364,7 @@ impl Service {
             .ok_or(Failure::NotFound("change"))?;
         let name = change.to_string();
         let body = message(&found);
-        let sent = self.call_webhook_until(cx, webhook, &name, body).await;
+        let sent = self.call_webhook(webhook, &name, body).await;
         Ok(Replayed::sent(name, sent.status, sent.error))
     }
 }

@@ -109,7 +109,8 @@ async fn notify_owner(service: &Service, webhook: &Webhook) -> Result<(), Failed
     }
     tracing::warn!(
         webhook = %webhook.id,
-        "webhook disabled after three days without a successful delivery"
+        is_gone = webhook.is_gone.is_some(),
+        "webhook disabled after a 410, or three days without a successful delivery"
     );
     let notified =
         CatalogCommand::Webhook(WebhookCommand::MarkNotified { webhook: webhook.id, disabled_at });

@@ -8,7 +8,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, Mail, Notice, NoticeKind, TransferStep};
 use boxoffice_ledger::command::{Event, EventStatus, IncidentKind, Role};
-use boxoffice_ledger::ids::{EventId, TicketId, WebhookId};
+use boxoffice_ledger::ids::{EventId, TicketId};
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::tickets::{TicketOffer, TicketRecord};
@@ -500,8 +500,12 @@ impl Service {
             NoticeKind::SecondFactorRemoved => {
                 texts.email(to, "factor-removed", &FluentArgs::new())
             }
-            NoticeKind::WebhookDisabled(webhook) if self.is_disabled(*webhook) => {
-                texts.email(to, "webhook-disabled", &args!(webhook = webhook.to_string()))
+            NoticeKind::WebhookDisabled(webhook) => {
+                let Some(hook) = self.disabled_webhook(cx, *webhook).await? else {
+                    return Ok(None);
+                };
+                let id = if hook.is_gone.is_some() { "webhook-gone" } else { "webhook-disabled" };
+                texts.email(to, id, &args!(webhook = webhook.to_string()))
             }
             _ => return Ok(None),
         }))
@@ -543,11 +547,6 @@ impl Service {
             .map(|(title, items)| format!("{}\n\n- {}\n\n", texts.get(title), items.join("\n- ")))
             .collect();
         Ok(texts.email(to, "access-ended", &args!(why, lists)))
-    }
-
-    /// False for a webhook that was enabled again, or deleted.
-    fn is_disabled(&self, webhook: WebhookId) -> bool {
-        self.replicas.catalog.read().webhooks().get(webhook).is_some_and(|hook| !hook.active)
     }
 
     /// An account's webhooks that may no longer be called.

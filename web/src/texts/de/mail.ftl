@@ -624,6 +624,11 @@ webhook-disabled =
 
     Die Änderungen seitdem bleiben für begrenzte Zeit gespeichert. Schalte den Webhook wieder ein, sobald seine URL erreichbar ist.
     .subject = Dein Webhook wurde ausgeschaltet
+webhook-gone =
+    Der Empfänger deines Webhooks { $webhook } hat mit 410 geantwortet: Es gibt ihn nicht mehr. Der Webhook wurde deshalb angehalten.
+
+    Die Änderungen seitdem bleiben für begrenzte Zeit gespeichert. Um sie zu erhalten, schalte den Webhook über die API wieder ein, mit einer neuen URL, falls der Empfänger umgezogen ist. Wenn du den Webhook nicht mehr brauchst, lösche ihn.
+    .subject = Dein Webhook wurde angehalten
 # The frame of the e-mails below.
 incident =
     { $text }

@@ -610,6 +610,11 @@ webhook-disabled =
 
     Changes since then are kept for a limited time. Enable the webhook again when its URL can be reached.
     .subject = Your webhook was disabled
+webhook-gone =
+    The receiver of your webhook { $webhook } responded with 410 Gone, so the webhook was paused.
+
+    Changes since then are kept for a limited time. To get them, set “active” to true with PATCH /webhook/{ $webhook }, and a new “url” if the receiver has moved. If you no longer need the webhook, delete it.
+    .subject = Your webhook was paused
 # The frame of the e-mails below.
 incident =
     { $text }

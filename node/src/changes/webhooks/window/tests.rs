@@ -25,6 +25,15 @@ struct Run {
 
 /// Sends the messages of so many orders for at most so long. `status` is the receiver's response.
 fn run(orders: u32, seconds: u64, status: impl Fn(Message, Duration) -> u16) -> Run {
+    run_with(orders, seconds, |message, at| response(status(message, at), None))
+}
+
+fn response(status: u16, retry_after_s: Option<u64>) -> Sent {
+    let error = if status == 200 { "" } else { "refused" }.into();
+    Sent { status, error, retry_after: retry_after_s.map(Duration::from_secs) }
+}
+
+fn run_with(orders: u32, seconds: u64, respond: impl Fn(Message, Duration) -> Sent) -> Run {
     let begun = Instant::now();
     let mut now = begun;
     let mut unread = (0..orders).flat_map(|order| {
@@ -48,10 +57,9 @@ fn run(orders: u32, seconds: u64, status: impl Fn(Message, Duration) -> u16) -> 
         requests += started.len();
         // Later requests overtake earlier ones.
         for (number, message) in started.into_iter().rev() {
-            let status = status(message, now - begun);
-            let error = if status == 200 { "" } else { "refused" }.into();
-            window.finish(number, &Sent { status, error }, now, number as u16);
-            arrived.extend((status == 200).then_some(message));
+            let sent = respond(message, now - begun);
+            window.finish(number, &sent, now, number as u16);
+            arrived.extend(sent.is_delivered().then_some(message));
         }
     }
     Run { window, arrived, requests, elapsed: now - begun }
@@ -101,6 +109,41 @@ fn a_receiver_that_is_down_gets_a_request_a_second_and_then_everything_at_once()
 }
 
 #[test]
+fn an_overloaded_receiver_gets_no_request_for_as_long_as_it_asks() {
+    // Three other requests are under way at that time, and succeed.
+    let Run { arrived, requests, elapsed, .. } = run_with(100, 3_600, |message, at| {
+        assert!(at <= LATENCY || at.as_secs() >= 600, "{message:?} at {at:?}");
+        let is_refused = message == (0, 8) && at <= LATENCY;
+        if is_refused { response(429, Some(600)) } else { response(200, None) }
+    });
+    assert_eq!((arrived.len(), requests), (900, 901));
+    assert!(elapsed.as_secs() < 610, "{elapsed:?}");
+    assert_in_order(&arrived);
+}
+
+#[test]
+fn retry_after_with_another_failure_delays_only_its_message_also_across_an_outage() {
+    let Run { arrived, .. } = run_with(100, 3_600, |message, at| match (message, at.as_secs()) {
+        ((0, 0), 0) => response(409, Some(600)),
+        ((0, 0), seconds) => {
+            assert!((600..602).contains(&seconds), "{seconds}");
+            response(200, None)
+        }
+        (_, seconds) => response(if seconds < 60 { 500 } else { 200 }, None),
+    });
+    assert_eq!(arrived[897..], [(0, 0), (0, 3), (0, 5)]);
+}
+
+#[test]
+fn a_message_that_always_causes_a_pause_starves_no_other() {
+    let Run { arrived, .. } = run_with(20, 86_400, |message, _| match message {
+        (0, 8) => response(503, Some(3_600)),
+        _ => response(200, None),
+    });
+    assert_eq!(arrived.len(), 179);
+}
+
+#[test]
 fn a_message_about_several_seats_waits_for_each_of_them() {
     let seats =
         |all: &[u32]| Vec::from_iter(all.iter().map(|&n| Subject::Seat(EventId(1), SeatIndex(n))));
@@ -115,7 +158,7 @@ fn a_message_about_several_seats_waits_for_each_of_them() {
         let started: Vec<_> =
             std::iter::from_fn(|| window.start(now).map(|(number, one)| (number, *one))).collect();
         for (number, _) in &started {
-            window.finish(*number, &Sent { status: 204, error: String::new() }, now, 0);
+            window.finish(*number, &response(200, None), now, 0);
         }
         rounds.push(started.into_iter().map(|(_, name)| name).collect::<String>());
     }
