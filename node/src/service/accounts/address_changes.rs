@@ -10,7 +10,6 @@ use boxoffice_ledger::accounts::{AccountLedger, EmailStep};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand};
 use boxoffice_ledger::ids::{Request, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
-use boxoffice_ledger::time::Millis;
 
 use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};
@@ -25,9 +24,6 @@ use crate::texts::args;
 /// Maximum number of steps in one call, with some to spare. The worker completes a change that
 /// needs more.
 const STEPS_MAX: usize = 4;
-
-/// Lifetime of a link that confirms an address: the same as that of an offered ticket.
-const ADDRESS_LINK_TTL: Millis = Millis::from_mins(7 * 24 * 60);
 
 impl Service {
     /// Mails a link to the new address. The ledger queues a notice to the old one.
@@ -62,12 +58,6 @@ impl Service {
             ))),
             claim,
         )
-    }
-
-    /// The token of a link that is mailed to an address. It confirms the address, but may have been
-    /// forwarded, so it is no proof.
-    pub fn address_token(&self, email: &str) -> String {
-        self.credentials.of_address(email, self.clock().0 / 1000 + ADDRESS_LINK_TTL.0)
     }
 
     /// Changes the caller's address, given the token of the link. If the token only proves that
