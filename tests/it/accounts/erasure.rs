@@ -2,10 +2,13 @@
 //! guests are erased after their last event.
 
 use boxoffice_cluster_config::accounts::Accounts;
+use boxoffice_ledger::command::Role;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::people::{self, PASSWORD, Person, as_person, log_in, new_email};
 use boxoffice_tests::shop::{self, Terms, id};
+use futures::{StreamExt, stream};
 use serde_json::json;
 
 async fn customer(cluster: &Cluster, name: &str) -> (Client, Person) {
@@ -120,4 +123,49 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
     cluster.email_with(&person.email, "is erased").await.expect("a confirmation");
     let checked = cluster.command(&["check", "ledger"]);
     assert!(checked.status.success(), "{checked:?}");
+}
+
+/// The ids of all accounts and guests with an address.
+async fn customers_at(admin: &Client, email: &str) -> Vec<String> {
+    let file = admin.get("/export/customers").await;
+    assert_eq!(file.status, 200, "{}", file.text);
+    let rows = file.text.lines().filter(|row| row.contains(email));
+    rows.filter_map(|row| Some(row.split_once(',')?.0.to_owned())).collect()
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn a_thousand_guests_are_erased_after_the_response_and_through_a_crash() {
+    let _permit = permit(Load::Heavy);
+    let mut options = Options { nodes: 1, ..Options::default() };
+    options.limits.proxies = vec!["127.0.0.1".into()];
+    let cluster = Cluster::start(options).expect("the node starts");
+    let visitor = cluster.anonymous_client(1);
+    let admin = cluster.client(1, Role::Admin);
+    let event = shop::put_on_sale(&admin, &Terms::free(2)).await;
+    let (ada, person) = customer(&cluster, "ada").await;
+    people::confirm(&cluster, &ada, &person.email).await;
+    let addresses = [person.email, new_email("gus")];
+    for (seat, email) in (0..).zip(&addresses) {
+        // One network can create only a few guests with an address.
+        let from = |nth: u32| visitor.at_address(&format!("127.{}.{}.1", 1 + nth / 250, nth % 250));
+        let guest = |visitor: Client| async move { people::guest(&visitor, email).await };
+        let guests = stream::iter(0..1_000).map(from).map(guest);
+        let guests: Vec<Client> = guests.buffer_unordered(32).collect().await;
+        shop::buy(&guests[0], &event, seat).await;
+    }
+
+    let gus = people::guest(&visitor, &addresses[1]).await.get("/user").await.expect(200);
+    let erase_gus = admin.request("POST", &format!("/user/{}/erase", id(&gus)));
+    assert_eq!(erase(&ada, PASSWORD).await.expect("a response").status, 204);
+    assert_eq!(admin.send_once(erase_gus).await.expect("a response").status, 204);
+    assert_eq!(ada.get("/user").await.status, 401);
+    cluster.kill(1);
+    cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("the node starts again");
+
+    // The guest with a ticket stays.
+    for email in &addresses {
+        let is_done = async || (customers_at(&admin, email).await.len() == 1).then_some(());
+        shop::eventually("the erasure of the guests", TIMEOUT, is_done).await;
+    }
 }

@@ -22,6 +22,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::Timestamp;
 use futures::future::try_join_all;
+use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::new_id;
 use crate::service::Service;
@@ -30,8 +31,16 @@ use crate::service::base::groups::by_group;
 use crate::service::base::replies::AddressChange;
 use crate::service::base::writes::{Applied, audited, refused, unconfirmed};
 
+/// Most guests that a request erases itself. It leaves more of them to the worker.
+const GUESTS_IN_REQUEST_MAX: usize = 20;
+/// Guests that are erased at a time. They share their commits.
+const GUESTS_AT_ONCE: usize = 20;
+/// The same for closing them, which is one command each.
+const CLOSED_AT_ONCE: usize = 250;
+
 impl Service {
     /// Erases an account, with the guests that were the same person. The audit trail names `admin`.
+    /// With many guests, it returns once the erasure is decided, and the worker completes it.
     ///
     /// # Errors
     /// `ErasureRefused` with the reason if it is still needed. After [`Failure::Unknown`], the
@@ -43,14 +52,16 @@ impl Service {
         admin: Option<Caller>,
     ) -> BackendResult<Revision> {
         self.close_account(cx, account, admin).await?;
-        self.resume_erasure(cx, account.id).await.map_err(|failure| match failure {
+        let erased = self.resume_erasure(cx, account.id, GUESTS_IN_REQUEST_MAX).await;
+        erased.map_err(|failure| match failure {
             Failure::Rejected(..) => failure,
             other => unconfirmed(other),
         })
     }
 
     /// Each purchase without a session creates a guest, so the others with the address are erased
-    /// too. They come first, so that an interrupted request can be repeated.
+    /// too. They come first, so that an interrupted request can be repeated. Many of them are only
+    /// closed, and the worker erases or reopens each.
     pub(super) async fn erase_guest_on_request(
         &self,
         cx: Context,
@@ -62,28 +73,43 @@ impl Service {
         }
         let mut others = self.unjoined_guests_at(cx, &guest.email).await?;
         others.retain(|other| other.id != guest.id);
-        self.erase_unneeded_guests(cx, &others).await.map_err(unconfirmed)?;
+        let done = if others.len() > GUESTS_IN_REQUEST_MAX {
+            let close = |guest: Account| async move {
+                self.close_unchecked(cx.renewed(), &guest, None).await
+            };
+            each_unneeded(others, CLOSED_AT_ONCE, close).await
+        } else {
+            self.erase_unneeded_guests(cx, others).await
+        };
+        done.map_err(unconfirmed)?;
+        let cx = cx.renewed();
         Ok(Written { value: (), revision: self.erase(cx, guest, admin).await?, replayed: false })
     }
 
     /// Completes the erasure of a closed account from whichever step it has reached, or reopens the
-    /// account.
+    /// account. If it has more than `guests_max` guests, the erasure is only decided.
     pub(super) async fn resume_erasure(
         &self,
         cx: Context,
         user: UserId,
+        guests_max: usize,
     ) -> BackendResult<Revision> {
         if let Some(account) = self.decide_erasure(cx, user).await? {
             // Only a confirmed address proves that its guests are the same person.
-            if account.role != Role::Guest && account.email_confirmed {
-                let guests = self.guests_to_erase_with(cx, &account).await?;
-                self.erase_unneeded_guests(cx, &guests).await?;
+            let guests = if account.role != Role::Guest && account.email_confirmed {
+                self.guests_to_erase_with(cx, &account).await?
+            } else {
+                Vec::new()
+            };
+            if guests.len() + self.guests_of(cx, &account).await?.len() > guests_max {
+                return Ok(self.ask_user(cx, user).position().await?.revision);
             }
-            self.remove_traces(cx, &account).await?;
+            self.erase_unneeded_guests(cx, guests).await?;
+            self.remove_traces(cx.renewed(), &account).await?;
             // No address points to the account any more, so no further guest joins it.
-            self.erase_joined_guests(cx, &account).await?;
+            self.erase_joined_guests(cx.renewed(), &account).await?;
         }
-        Ok(self.erasure_step(cx, user, ErasureCommand::Finish).await?.revision)
+        Ok(self.erasure_step(cx.renewed(), user, ErasureCommand::Finish).await?.revision)
     }
 
     /// The guests of its address who have not joined it. If it has proved the address, those with
@@ -106,29 +132,25 @@ impl Service {
 
     /// Each guest is erased or leaves, so the next attempt continues with the others.
     async fn erase_joined_guests(&self, cx: Context, account: &Account) -> BackendResult<()> {
-        for guest in self.guests_of(cx, account).await? {
+        let erase = |guest: Account| async move {
+            let cx = cx.renewed();
             match self.erase_one_guest(cx, &guest).await {
                 Err(Failure::Rejected(..)) => {
                     let command = GuestCommand::Leave { account: account.id };
                     let command = AccountCommand::Guest { user: guest.id, command };
                     let group = self.user_group(guest.id);
-                    self.write_after_reads::<AccountLedger>(cx, group, &command).await?;
+                    self.write_after_reads::<AccountLedger>(cx, group, &command).await.map(drop)
                 }
-                erased => erased?,
+                erased => erased,
             }
-        }
-        Ok(())
+        };
+        each_unneeded(self.guests_of(cx, account).await?, GUESTS_AT_ONCE, erase).await
     }
 
-    async fn erase_unneeded_guests(&self, cx: Context, guests: &[Account]) -> BackendResult<()> {
-        for guest in guests {
-            match self.erase_one_guest(cx, guest).await {
-                // This guest still has tickets, and is erased after their event like any other.
-                Ok(()) | Err(Failure::Rejected(..)) => {}
-                Err(failure) => return Err(failure),
-            }
-        }
-        Ok(())
+    async fn erase_unneeded_guests(&self, cx: Context, guests: Vec<Account>) -> BackendResult<()> {
+        let erase =
+            |guest: Account| async move { self.erase_one_guest(cx.renewed(), &guest).await };
+        each_unneeded(guests, GUESTS_AT_ONCE, erase).await
     }
 
     async fn erase_one_guest(&self, cx: Context, guest: &Account) -> BackendResult<()> {
@@ -149,6 +171,15 @@ impl Service {
         if let Some(obstacle) = self.find_obstacle(cx, account).await? {
             return self.refuse_erasure(cx, account.id, obstacle).await;
         }
+        self.close_unchecked(cx, account, admin).await
+    }
+
+    async fn close_unchecked(
+        &self,
+        cx: Context,
+        account: &Account,
+        admin: Option<Caller>,
+    ) -> BackendResult<()> {
         let command =
             ErasureCommand::Close { attempt: new_id::entropy() as u64, version: account.version };
         let mut command = AccountCommand::Erasure { user: account.id, command };
@@ -439,6 +470,21 @@ impl Service {
         self.catch_up().await;
         self.write::<M>(cx, group, command).await
     }
+}
+
+/// Runs a step of their erasure for all guests. One for whom it is refused still has tickets, and
+/// is erased after their event like any other.
+async fn each_unneeded<Step: Future<Output = BackendResult<()>>>(
+    guests: Vec<Account>,
+    at_once: usize,
+    step: impl Fn(Account) -> Step,
+) -> BackendResult<()> {
+    let results = stream::iter(guests).map(step).buffer_unordered(at_once);
+    let results = results.map(|result| match result {
+        Err(Failure::Rejected(..)) => Ok(()),
+        other => other,
+    });
+    results.try_collect().await
 }
 
 /// When the doors of an event close.

@@ -1,5 +1,5 @@
-//! Completes erasures that were interrupted, and erases guests and answers after their events. Runs
-//! on the leader of each user group.
+//! Completes erasures that were interrupted or have many guests, and erases guests and answers
+//! after their events. Runs on the leader of each user group.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -49,7 +49,7 @@ pub async fn resume(service: Arc<Service>, group: GroupId) {
         let service = &*service;
         let resumed = stream::iter(seen).for_each_concurrent(CONCURRENCY, |user| async move {
             let work = async {
-                match service.resume_erasure(context(), user).await {
+                match service.resume_erasure(context(), user, usize::MAX).await {
                     Ok(_) => tracing::info!(%user, "completed an interrupted erasure"),
                     Err(Failure::Rejected(..)) => {
                         tracing::info!(%user, "interrupted erasure refused, account reopened")
