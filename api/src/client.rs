@@ -13,6 +13,7 @@ mod prices;
 mod queue;
 mod stream;
 mod types;
+mod upload;
 
 use std::time::{Duration, Instant};
 
@@ -73,7 +74,7 @@ pub enum ClientError {
     #[error("no endpoint is available: {0}")]
     Unavailable(String),
     /// The call may or may not have happened.
-    #[error("outcome unknown: the request may have taken effect; retry with the same key")]
+    #[error("outcome unknown: the request may have taken effect")]
     Unknown,
     /// The client does not understand the response.
     #[error("unexpected response: {0}")]
@@ -310,6 +311,7 @@ impl Client {
     ) -> Result<Received, ClientError> {
         let mut last = ClientError::Unavailable("no endpoint responded".into());
         let mut unknown = false;
+        let body = body.map(|(media_type, bytes)| (media_type, Bytes::from(bytes)));
         let begun = Instant::now();
         for number in 0.. {
             if number >= TRIES && begun.elapsed() >= self.retry_for {
@@ -330,11 +332,15 @@ impl Client {
             if let Some(key) = key {
                 request = request.header("Idempotency-Key", key);
             }
-            if let Some((media_type, bytes)) = &body {
-                request = request.header("Content-Type", *media_type).body(bytes.clone());
-            }
-            last = match request.send().await {
-                Ok(response) => match receive(response).await {
+            let tried = match &body {
+                None => upload::send(request).await,
+                Some((media_type, bytes)) => {
+                    let request = request.header("Content-Type", *media_type);
+                    upload::send_body(request, bytes.clone()).await
+                }
+            };
+            last = match tried {
+                Ok(response) => match response {
                     Err(error) if error.is_worth_another_try() => error,
                     // Access is checked before the key is looked up, so this says nothing about the
                     // earlier try.
@@ -346,7 +352,9 @@ impl Client {
                     Err(error) if self.token.is_none() => return Err(error.with_token_advice()),
                     settled => return settled,
                 },
-                Err(error) if error.is_connect() => ClientError::Unavailable(error.to_string()),
+                Err(Some(error)) if error.is_connect() => {
+                    ClientError::Unavailable(error.to_string())
+                }
                 Err(_) if method == Method::GET => {
                     ClientError::Unavailable("the connection was lost before the response".into())
                 }

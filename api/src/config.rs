@@ -62,7 +62,7 @@ pub struct ApiConfig {
     pub handshake_timeout: Duration,
     /// How long a connection may be without a complete request.
     pub idle_timeout: Duration,
-    /// How long a client may take to send a body.
+    /// How long a client may take to send a body, and how long an upload of staff may stall.
     pub body_timeout: Duration,
     /// How long a client may accept none of the data sent to it before its connection is closed.
     pub stalled_timeout: Duration,

@@ -13,6 +13,7 @@ mod signature;
 pub mod step_up;
 
 use std::sync::LazyLock;
+use std::time::Duration;
 
 use axum::extract::Request;
 use axum::handler::Handler;
@@ -47,7 +48,10 @@ pub const SCAN: Option<Scope> = Some(Scope::Scan);
 pub const OPERATE: Option<Scope> = Some(Scope::Operate);
 
 /// Largest request body of a route that sets no other limit, in bytes.
-const BODY_BYTES_MAX: usize = 64 * 1024;
+pub const BODY_BYTES_MAX: usize = 64 * 1024;
+/// How long others wait for the work on an upload, from its last byte on. The files in `ops/` and
+/// the console have the same time.
+pub const UPLOAD_WORK_MAX: Duration = Duration::from_mins(5);
 /// Largest body of staff that lists seats, prices or codes by the thousand, in bytes.
 pub const LIST_BYTES_MAX: usize = 4 * 1024 * 1024;
 
@@ -354,6 +358,11 @@ impl Route {
     pub fn body_max(&mut self, bytes: usize) -> &mut Self {
         self.body_max = bytes;
         self
+    }
+
+    /// Whether staff send files or long lists here, which may take long to arrive.
+    pub fn takes_uploads(&self) -> bool {
+        self.body_max > BODY_BYTES_MAX && self.access.is_for_staff()
     }
 
     /// Sets the type of a body that is not JSON.

@@ -155,6 +155,10 @@ fn common_problems(route: &Route) -> Vec<Code> {
     {
         codes.extend([EventArchived, ArchiveUnavailable]);
     }
+    let mut content = route.operation.responses.iter().flat_map(|response| &response.content);
+    if content.any(|(kind, _)| *kind == crate::endpoint::export::XLSX) {
+        codes.push(WorkbookTooLarge);
+    }
     if route.has_freshness() {
         codes.push(RevisionGone);
     }

@@ -3,6 +3,7 @@
 
 pub mod api;
 pub mod bare_handler;
+mod body;
 mod cors;
 mod exchange;
 mod fast_path;
@@ -205,7 +206,7 @@ impl Connection {
             let work = tracker.begin(has_body);
             let request = request.map(|body| {
                 if has_body {
-                    Body::new(RequestBody { body, tracker: Arc::clone(&tracker) })
+                    Body::new(RequestBody { body, received: 0, tracker: Arc::clone(&tracker) })
                 } else {
                     Body::empty()
                 }
@@ -322,10 +323,12 @@ fn is_long(body: &Body) -> bool {
     body.size_hint().exact().is_none_or(|bytes| bytes > SHORT_BYTES_MAX)
 }
 
-/// The body of a request. Its connection counts as idle until the whole body has arrived, so slow
+/// The body of a request. Its connection counts as idle since the body last made progress, so slow
 /// senders are disconnected first.
 struct RequestBody {
     body: Incoming,
+    /// In bytes.
+    received: usize,
     tracker: Arc<IdleTracker>,
 }
 
@@ -338,6 +341,13 @@ impl hyper::body::Body for RequestBody {
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, hyper::Error>>> {
         let polled = Pin::new(&mut self.body).poll_frame(cx);
+        if let Poll::Ready(Some(Ok(frame))) = &polled {
+            let more = frame.data_ref().map_or(0, Bytes::len);
+            if body::is_progress(self.received, more) {
+                self.tracker.touch();
+            }
+            self.received += more;
+        }
         if polled.is_ready() && self.body.is_end_stream() {
             self.tracker.arrived();
         }

@@ -418,7 +418,7 @@ mod tests {
 
     #[test]
     fn points_are_rounded_to_hundredths() {
-        let value = serde_json::Value::Null;
+        let value = crate::json::Value::Null;
         let mut problems = Problems::default();
         let mut at = |x, y| point(&Located::root(&value), x, y, &mut problems);
         assert_eq!(at(151.94, -0.126), Point { x: 15_194, y: -13 });

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::Value;
-
 use super::draft::add_notice;
+use super::json::Value;
 use super::{Format, Problems, layout};
 
 /// The fields of pretix and seats.io that change what buyers are told, and what happens instead.
@@ -49,8 +48,10 @@ pub(super) fn warn(
 
 /// The pointer to the first field with this name that is not empty.
 fn first_use(value: &Value, name: &str) -> Option<String> {
-    if value[name].as_str().is_some_and(|text| !text.is_empty()) || value[name].get(0).is_some() {
-        return Some(format!("/{name}"));
+    match value.field(name) {
+        Value::String(text) if !text.is_empty() => return Some(format!("/{name}")),
+        Value::Array(items) if !items.is_empty() => return Some(format!("/{name}")),
+        _ => {}
     }
     match value {
         Value::Object(fields) => fields

@@ -5,26 +5,65 @@
 //! cannot use many times its own size.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use boxoffice_ledger::model::plan::{NAME_BYTES_MAX, SEATS_MAX};
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
-use serde_json::{Map, Number, Value};
+use serde_json::Number;
 
 use super::problem::{Code, LISTED_MAX, Problems};
 
 /// Most objects in an upload.
 const OBJECTS_MAX: u32 = 400_000;
 /// Most values of any type that are kept.
-const VALUES_MAX: u32 = 4_000_000;
+const VALUES_MAX: u32 = 3_000_000;
+/// Longest text that is kept, in bytes. Importers copy labels into each part that inherits them.
+const TEXT_BYTES_MAX: usize = 4_096;
 /// Longest label, in bytes: the longest name in a plan, without the room for an appended number.
 pub(super) const LABEL_BYTES_MAX: usize = NAME_BYTES_MAX - 20;
 /// Largest absolute value of a coordinate, in the upload's own unit. A hundred times this fits an
 /// `i32`.
 pub(super) const COORDINATE_MAX: f64 = 20_000_000.0;
 
+/// A JSON value. A small object takes an eighth of the memory of one in `serde_json`.
+#[derive(Debug, PartialEq)]
+pub(super) enum Value {
+    Null,
+    Bool(bool),
+    Number(Number),
+    String(Box<str>),
+    Array(Box<[Value]>),
+    /// Ordered by name.
+    Object(Box<[(&'static str, Value)]>),
+}
+
 static NULL: Value = Value::Null;
+
+impl Value {
+    /// Null if the field is missing or this is not an object.
+    pub fn field(&self, name: &str) -> &Self {
+        let Self::Object(fields) = self else { return &NULL };
+        fields.iter().find(|(known, _)| *known == name).map_or(&NULL, |(_, value)| value)
+    }
+
+    pub fn is_array(&self) -> bool {
+        matches!(self, Self::Array(_))
+    }
+
+    pub fn is_object(&self) -> bool {
+        matches!(self, Self::Object(_))
+    }
+
+    /// None unless this is an array.
+    fn items(&self) -> &[Self] {
+        if let Self::Array(items) = self { items } else { &[] }
+    }
+
+    fn number(&self) -> Option<&Number> {
+        if let Self::Number(number) = self { Some(number) } else { None }
+    }
+}
 
 /// Parses an upload and keeps only the fields in `fields`. Also returns the first names of fields
 /// that it met, kept or not.
@@ -34,7 +73,7 @@ static NULL: Value = Value::Null;
 /// above.
 pub(super) fn parse(
     bytes: &[u8],
-    fields: &[&str],
+    fields: &[&'static str],
 ) -> Result<(Value, BTreeSet<String>), serde_json::Error> {
     let counts = Counts::default();
     let names = RefCell::default();
@@ -55,7 +94,7 @@ struct Counts {
 /// Builds a [`Value`] that has only the listed fields.
 #[derive(Clone, Copy)]
 struct FieldFilter<'a> {
-    fields: &'a [&'a str],
+    fields: &'a [&'static str],
     counts: &'a Counts,
     names: &'a RefCell<BTreeSet<String>>,
     /// Whether the value is a field `seats`, which all formats have.
@@ -110,7 +149,10 @@ impl<'de> Visitor<'de> for FieldFilter<'_> {
     }
 
     fn visit_str<E: Error>(self, value: &str) -> Result<Value, E> {
-        Ok(Value::String(value.to_owned()))
+        if value.len() > TEXT_BYTES_MAX {
+            return Err(E::custom(format_args!("a text has more than {TEXT_BYTES_MAX} bytes")));
+        }
+        Ok(Value::String(value.into()))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Value, A::Error> {
@@ -119,27 +161,37 @@ impl<'de> Visitor<'de> for FieldFilter<'_> {
             if self.is_seats {
                 Self::count(&self.counts.seats, SEATS_MAX, "seats")?;
             }
+            if items.len() == SEATS_MAX as usize {
+                return Err(Error::custom(format_args!("a list has more than {SEATS_MAX} items")));
+            }
             items.push(item);
         }
-        Ok(Value::Array(items))
+        Ok(Value::Array(exact(items)))
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Value, A::Error> {
         Self::count(&self.counts.objects, OBJECTS_MAX, "objects")?;
-        let mut fields = Map::new();
+        let mut fields = BTreeMap::new();
         while let Some(name) = map.next_key::<String>()? {
             if self.names.borrow().len() < LISTED_MAX && !self.names.borrow().contains(&name) {
                 self.names.borrow_mut().insert(name.chars().take(LABEL_BYTES_MAX).collect());
             }
-            if self.fields.contains(&name.as_str()) {
+            if let Some(&name) = self.fields.iter().find(|known| **known == name) {
                 let value = map.next_value_seed(Self { is_seats: name == "seats", ..self })?;
                 fields.insert(name, value);
             } else {
                 map.next_value::<IgnoredAny>()?;
             }
         }
-        Ok(Value::Object(fields))
+        Ok(Value::Object(exact(fields.into_iter().collect())))
     }
+}
+
+/// Moves items into a block of their size. An allocator may keep the whole of a block that shrinks.
+fn exact<T>(mut items: Vec<T>) -> Box<[T]> {
+    let mut block = Vec::with_capacity(items.len());
+    block.append(&mut items);
+    block.into()
 }
 
 /// A value with its path. Missing fields read as null.
@@ -165,17 +217,13 @@ impl<'a> Located<'a> {
 
     /// A field. Null if the field is missing or this is not an object.
     pub fn field(&'a self, name: &'a str) -> Located<'a> {
-        Located {
-            value: self.value.get(name).unwrap_or(&NULL),
-            step: Step::Field(name),
-            parent: Some(self),
-        }
+        Located { value: self.value.field(name), step: Step::Field(name), parent: Some(self) }
     }
 
     /// An item. Null if the item is missing or this is not an array.
     pub fn item(&'a self, index: usize) -> Located<'a> {
         Located {
-            value: self.value.get(index).unwrap_or(&NULL),
+            value: self.value.items().get(index).unwrap_or(&NULL),
             step: Step::Item(index),
             parent: Some(self),
         }
@@ -183,15 +231,10 @@ impl<'a> Located<'a> {
 
     /// The items of an array. Null has none, and any other type is a problem.
     pub fn items(&'a self, problems: &mut Problems) -> impl Iterator<Item = Located<'a>> + use<'a> {
-        let items = match self.value {
-            Value::Array(items) => items.as_slice(),
-            Value::Null => &[],
-            _ => {
-                self.add_wrong_type(problems, "an array");
-                &[]
-            }
-        };
-        items.iter().enumerate().map(|(index, value)| Located {
+        if !self.value.is_array() && !self.is_null() {
+            self.add_wrong_type(problems, "an array");
+        }
+        self.value.items().iter().enumerate().map(|(index, value)| Located {
             value,
             step: Step::Item(index),
             parent: Some(self),
@@ -217,12 +260,12 @@ impl<'a> Located<'a> {
 
     /// Whether the value is missing or null.
     pub fn is_null(&self) -> bool {
-        self.value.is_null()
+        matches!(self.value, Value::Null)
     }
 
     /// Whether the value is an array with items.
     pub fn has_items(&self) -> bool {
-        self.value.as_array().is_some_and(|items| !items.is_empty())
+        !self.value.items().is_empty()
     }
 
     /// Whether the value is an object. If not, adds a problem.
@@ -262,7 +305,9 @@ impl<'a> Located<'a> {
             };
             problems.add(Code::BadLabel, || (self.pointer(), detail()));
         }
-        Some(label).filter(|label| label != "?")
+        // One byte too many is enough to keep the label wrong.
+        let label = &label[..label.ceil_char_boundary(bytes_max + 1)];
+        (label != "?").then(|| label.to_owned())
     }
 
     /// A flag. A missing one is false.
@@ -299,12 +344,12 @@ impl<'a> Located<'a> {
 
     /// The value as a finite number, if it is one.
     pub fn number(&self) -> Option<f64> {
-        self.value.as_f64().filter(|number| number.is_finite())
+        self.value.number()?.as_f64().filter(|number| number.is_finite())
     }
 
     /// The value as a whole number from 0, if it is one.
     pub fn whole_number(&self) -> Option<u64> {
-        self.value.as_u64()
+        self.value.number()?.as_u64()
     }
 
     /// The key of a category: a whole number or a text.
@@ -327,15 +372,20 @@ mod tests {
     #[test]
     fn only_listed_fields_are_kept() {
         let value = parse(br#"{"a":[1,{"b":2,"c":3}],"junk":{"a":1}}"#, &["a", "b"]).unwrap().0;
-        assert_eq!(value, serde_json::json!({"a": [1, {"b": 2}]}));
+        assert_eq!(value, parse(br#"{"a":[1,{"b":2}]}"#, &["a", "b", "c"]).unwrap().0);
     }
 
     #[test]
     fn counts_are_bounded() {
-        let objects = format!("[{}{{}}]", "{},".repeat(OBJECTS_MAX as usize));
-        assert!(parse(objects.as_bytes(), &[]).unwrap_err().to_string().contains("objects"));
-        let values = format!("[{}0]", "0,".repeat(VALUES_MAX as usize));
-        assert!(parse(values.as_bytes(), &[]).unwrap_err().to_string().contains("values"));
+        let lists = |item: &str, count: u32| {
+            let list = format!("[{}{item}],", format!("{item},").repeat(99_999));
+            format!("[{}{item}]", list.repeat(count as usize / 100_000))
+        };
+        let error = |text: String| parse(text.as_bytes(), &[]).unwrap_err().to_string();
+        assert!(error(lists("{}", OBJECTS_MAX)).contains("objects"));
+        assert!(error(lists("0", VALUES_MAX)).contains("values"));
+        assert!(error(format!("[{}0]", "0,".repeat(SEATS_MAX as usize))).contains("items"));
+        assert!(error(format!("{:?}", "a".repeat(TEXT_BYTES_MAX + 1))).contains("bytes"));
         let seats = format!(r#"{{"seats":[{} and no JSON"#, "0,".repeat(SEATS_MAX as usize + 1));
         assert!(parse(seats.as_bytes(), &["seats"]).unwrap_err().to_string().contains("seats"));
         let deep = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
@@ -345,7 +395,8 @@ mod tests {
     #[test]
     fn pointers_are_escaped_and_resolve() {
         let value = serde_json::json!({"a/b~": [{"x": 1}]});
-        let root = Located::root(&value);
+        let parsed = parse(value.to_string().as_bytes(), &["a/b~", "x"]).unwrap().0;
+        let root = Located::root(&parsed);
         let list = root.field("a/b~");
         let item = list.items(&mut Problems::default()).next().unwrap();
         let pointer = item.field("x").pointer();

@@ -44,11 +44,10 @@ pub mod zones;
 mod tests;
 
 use boxoffice_ledger::model::plan::Plan;
-use serde_json::Value;
 use strum::{Display, EnumString, VariantNames};
 
 use draft::Draft;
-use json::Located;
+use json::{Located, Value};
 pub use problem::{Code, LISTED_MAX, Problem, Problems};
 
 /// Largest upload, in bytes.
@@ -110,20 +109,17 @@ pub enum ImportError {
 }
 
 /// Detects the format by a field that only this format has.
-pub fn detect(value: &Value) -> Option<Format> {
-    if value["subChart"].is_object() || value["subChartFloors"].is_array() {
+fn detect(value: &Value) -> Option<Format> {
+    if value.field("subChart").is_object() || value.field("subChartFloors").is_array() {
         Some(Format::Seatsio)
-    } else if value.get("zones").is_some_and(Value::is_array) {
+    } else if value.field("zones").is_array() {
         Some(Format::Pretix)
-    } else if ["sections", "areas"]
-        .into_iter()
-        .any(|list| value.get(list).is_some_and(Value::is_array))
-    {
+    } else if ["sections", "areas"].into_iter().any(|list| value.field(list).is_array()) {
         Some(Format::Layout)
     } else {
         ["bowl", "hall", "standing"]
             .into_iter()
-            .find(|&shape| value.get(shape).is_some_and(Value::is_object))
+            .find(|&shape| value.field(shape).is_object())
             .map(Format::Order)
     }
 }

@@ -109,7 +109,16 @@ pub struct Listings {
 /// # Errors
 /// If the file as a whole cannot be read. Errors of single events are in [`Listings::skipped`].
 pub fn read(file: File<'_>, options: &Options) -> Result<Listings, Message> {
-    let Sheet { header, rows, warnings } = sheet::read(file, columns::count)?;
+    read_at_most(file, options, sheet::ROWS_MAX)
+}
+
+/// Like [`read`], but refuses a file as soon as it has more usable events than `listings_max`.
+pub fn read_at_most(
+    file: File<'_>,
+    options: &Options,
+    listings_max: usize,
+) -> Result<Listings, Message> {
+    let Sheet { header, rows, warnings } = sheet::read(file, sheet::ROWS_MAX, columns::count)?;
     // A line of JSON could pass for a header.
     let header = header.filter(|names| !names.cell(0).starts_with(['{', '[']));
     let mut found = Listings { total: rows.len(), warnings, ..Listings::default() };
@@ -131,6 +140,9 @@ pub fn read(file: File<'_>, options: &Options) -> Result<Listings, Message> {
         match line.listing() {
             Some(listing) => found.add_unique(&mut seen, listing),
             None => found.skipped.append(&mut line.errors),
+        }
+        if found.listings.len() > listings_max {
+            return Err(Message::new(Reason::TooManyRows).other(listings_max));
         }
     }
 
@@ -234,6 +246,7 @@ impl Listings {
             listing.artists.truncate(PERFORMERS_MAX);
             self.warnings.push(Message::new(Reason::PerformersCut).at(line).other(PERFORMERS_MAX));
         }
+        listing.artists.shrink_to_fit();
         self.listings.push(listing);
     }
 }

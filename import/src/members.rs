@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use strum::{EnumString, VariantNames};
 
 use crate::message::Message;
-use crate::sheet::{self, File, Row, Sheet};
+use crate::sheet::{self, File, ROWS_MAX, Row, SAMPLE_ROWS, Sheet};
 
 /// The words of which headings consist, in lower case.
 const HEADING_WORDS: &str = "e mail email emails address addresses adresse mailadresse \
@@ -47,9 +47,10 @@ pub struct MemberList {
 /// Reads a list. Without `first_row`, its content decides whether it has a header.
 ///
 /// # Errors
-/// See [`sheet::read`].
+/// If the file is no list, or has too many rows.
 pub fn read(file: File<'_>, first_row: Option<FirstRow>) -> Result<MemberList, Message> {
-    let mut sheet = sheet::read(file, headings)?;
+    // The header and a title may still be among the rows.
+    let mut sheet = sheet::read(file, ROWS_MAX + SAMPLE_ROWS, headings)?;
     if let Some(index) = above_addresses(&sheet) {
         sheet.take_header(index);
     }
@@ -64,7 +65,10 @@ pub fn read(file: File<'_>, first_row: Option<FirstRow>) -> Result<MemberList, M
         let split = |row: &Row| {
             Vec::from_iter(row.cells().flat_map(addresses).map(|one| Row::new(row.line, [one])))
         };
-        sheet.rows = sheet.rows.iter().flat_map(split).collect();
+        sheet.rows = sheet.rows.iter().flat_map(split).take(ROWS_MAX + 1).collect();
+    }
+    if sheet.rows.len() > ROWS_MAX {
+        return Err(sheet::too_many_rows());
     }
     let width = sheet.header.iter().chain(&sheet.rows).map(Row::width).max().unwrap_or(0);
     Ok(MemberList { sheet, width })

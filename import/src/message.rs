@@ -2,11 +2,14 @@
 //! the console can word it in the user's language.
 
 use std::fmt;
+use std::sync::Arc;
 
 use strum::{EnumMessage, IntoStaticStr, VariantNames};
 
 /// Most characters of a user's text that a message quotes.
 const QUOTED_CHARS_MAX: usize = 200;
+/// Most characters of [`Message::other`], which can list several texts.
+const OTHER_CHARS_MAX: usize = 2_000;
 
 /// Why something was refused, left out or assumed. Its name is part of the API. In the English
 /// wording, `{value}` and `{other}` stand for those fields of the [`Message`].
@@ -28,6 +31,8 @@ pub enum Reason {
     TooManyRows,
     #[strum(message = "the line has more than {other} cells")]
     TooManyCells,
+    #[strum(message = "the line has more than {other} bytes")]
+    LongLine,
     #[strum(message = "two columns are named {value}: remove one")]
     RepeatedColumn,
     #[strum(message = "these columns are missing: {other}")]
@@ -257,8 +262,8 @@ pub struct Message {
     pub line: Option<u64>,
     /// From 1.
     pub column: Option<usize>,
-    /// The name of the column in the file, or empty.
-    pub heading: String,
+    /// The name of the column in the file, or empty. All messages about a column share it.
+    pub heading: Arc<str>,
     /// The text that the message is about, or empty.
     pub value: String,
     /// A limit, or what the value was compared with, or empty.
@@ -267,8 +272,8 @@ pub struct Message {
 
 impl Message {
     pub fn new(reason: Reason) -> Self {
-        let [heading, value, other] = Default::default();
-        Self { reason, line: None, column: None, heading, value, other }
+        let [value, other] = Default::default();
+        Self { reason, line: None, column: None, heading: Arc::default(), value, other }
     }
 
     pub fn at(self, line: u64) -> Self {
@@ -276,11 +281,11 @@ impl Message {
     }
 
     pub fn value(self, value: &str) -> Self {
-        Self { value: value.chars().take(QUOTED_CHARS_MAX).collect(), ..self }
+        Self { value: quoted(value).to_owned(), ..self }
     }
 
     pub fn other(self, other: impl fmt::Display) -> Self {
-        Self { other: other.to_string(), ..self }
+        Self { other: other.to_string().chars().take(OTHER_CHARS_MAX).collect(), ..self }
     }
 
     /// The place, such as "line 3, column 2 (Date)". Empty for the whole file.
@@ -297,6 +302,11 @@ impl Message {
         let parts = Vec::from_iter(parts.map(|part| part.replace("{other}", &self.other)));
         parts.join(&format!("{:?}", self.value))
     }
+}
+
+/// As much of a user's text as a message quotes.
+pub(crate) fn quoted(text: &str) -> &str {
+    text.char_indices().nth(QUOTED_CHARS_MAX).map_or(text, |(end, _)| &text[..end])
 }
 
 impl fmt::Display for Message {

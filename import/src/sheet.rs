@@ -1,30 +1,31 @@
 //! Reads any list that staff bring, as people and spreadsheets save it: in any encoding, with any
 //! separator, with empty rows, and with a title above its header. Callers only know their columns.
+//!
+//! A [`Source`] gives the rows one by one, as often as a caller needs. Only [`Source::keep`] holds
+//! many of them, and it counts them while it reads.
 
+mod delimited;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use csv::StringRecord;
-use unicode_normalization::UnicodeNormalization;
+use unicode_normalization::{UnicodeNormalization, is_nfc};
 
 use crate::UPLOAD_BYTES_MAX;
-use crate::message::{Message, Reason};
-use crate::text::{self, Encoding};
+use crate::message::{Message, Reason, quoted};
+use crate::text::{Encoding, one_line};
+use delimited::Delimited;
 
-/// Most rows of a file. It bounds the memory for a hostile one.
-const ROWS_MAX: usize = 100_000;
+/// Most rows that a caller uses, without the header.
+pub(crate) const ROWS_MAX: usize = 100_000;
 /// Most cells of a row, without the empty ones at its end.
 const CELLS_MAX: usize = 500;
+/// Most memory for the text of a file and the rows that are kept, in bytes. It is enough for the
+/// largest file with 150 cells in each of [`ROWS_MAX`] rows.
+const MEMORY_MAX: usize = 160 * 1024 * 1024;
 /// The rows that decide the separator, and among which the header is.
-const SAMPLE_ROWS: usize = 50;
-/// Of equally good separators, the last is used.
-const SEPARATORS: [u8; 4] = *b"|,;\t";
-/// The separator of a list with one column. No text contains it.
-const NO_SEPARATOR: u8 = 0;
-/// The first bytes of ZIP archives (.xlsx, .ods, .numbers), and of .xls files.
-const WORKBOOKS: [&[u8]; 2] = [b"PK\x03\x04", b"\xD0\xCF\x11\xE0"];
+pub(crate) const SAMPLE_ROWS: usize = 50;
 
 /// A file as it was sent.
 #[derive(Clone, Copy)]
@@ -49,91 +50,152 @@ pub struct Sheet {
     pub warnings: Vec<Message>,
 }
 
-/// A row that has some text. Its cells are trimmed, and line breaks in them are `\n`.
+/// A row that has some text. Its cells are trimmed and in one Unicode form, and line breaks in them
+/// are `\n`.
 #[derive(Clone, Debug)]
 pub struct Row {
     /// The line of the file on which it begins, from 1.
     pub line: u64,
-    cells: StringRecord,
+    /// All cells, without separators.
+    text: Box<str>,
+    /// Where each cell ends in `text`.
+    ends: Box<[u32]>,
 }
 
 impl Row {
     pub fn new<'a>(line: u64, cells: impl IntoIterator<Item = &'a str>) -> Self {
-        let mut cells = Vec::from_iter(cells.into_iter().map(unpadded));
-        cells.truncate(cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1));
-        Self { line, cells: cells.into() }
+        let mut text = String::new();
+        let mut ends = Vec::new();
+        let mut width = 0;
+        for cell in cells.into_iter().map(str::trim) {
+            if cell.is_ascii() || is_nfc(cell) {
+                text.push_str(cell);
+            } else {
+                text.extend(cell.nfc());
+            }
+            ends.push(text.len() as u32);
+            if !cell.is_empty() {
+                width = ends.len();
+            }
+        }
+        Self { line, text: text.as_str().into(), ends: ends[..width].into() }
     }
 
     /// Empty if the row is shorter.
     pub fn cell(&self, index: usize) -> &str {
-        self.cells.get(index).unwrap_or_default()
+        let Some(&end) = self.ends.get(index) else { return "" };
+        let start = index.checked_sub(1).map_or(0, |before| self.ends[before]);
+        &self.text[start as usize..end as usize]
     }
 
     /// The cells up to the last that is not empty.
     pub fn cells(&self) -> impl Iterator<Item = &str> {
-        self.cells.iter()
+        (0..self.width()).map(|index| self.cell(index))
     }
 
     /// The number of [`Row::cells`].
     pub fn width(&self) -> usize {
-        self.cells.len()
+        self.ends.len()
     }
 
     /// The number of cells that are not empty.
     pub fn filled(&self) -> usize {
         self.cells().filter(|cell| !cell.is_empty()).count()
     }
+
+    /// The cells as the headings in messages.
+    pub(crate) fn headings(&self) -> Vec<Arc<str>> {
+        self.cells().map(|cell| one_line(quoted(cell)).into()).collect()
+    }
+
+    fn has_cells_of(&self, other: &Self) -> bool {
+        self.text == other.text && self.ends == other.ends
+    }
 }
 
-/// Reads a list. `headings` counts the cells of a row that name a column which the caller knows.
-/// The header is the first row with the most of them. There is none if no row has any.
+/// A file whose rows can be read.
+#[derive(Debug)]
+pub(crate) struct Source(Delimited);
+
+impl Source {
+    /// Also returns the beginning of the list: its header, and the first rows below it. `headings`
+    /// counts the cells of a row that name a column which the caller knows. The header is the first
+    /// row with the most of them. There is none if no row has any.
+    ///
+    /// # Errors
+    /// If the file is no text, or is too large. Those of [`Source::rows`] for its first rows.
+    pub fn open(
+        file: File<'_>,
+        bytes_max: usize,
+        headings: impl Fn(&Row) -> usize,
+    ) -> Result<(Self, Sheet), Message> {
+        if file.bytes.len() > bytes_max {
+            return Err(Message::new(Reason::TooLarge));
+        }
+        let mut warnings = Vec::new();
+        let source = Self(Delimited::open(file, &headings, &mut warnings)?);
+        let rows = source.keep(source.rows(None).take(SAMPLE_ROWS), SAMPLE_ROWS)?;
+        let header = header_in(&rows, &headings);
+        let mut start = Sheet { header: None, rows, warnings };
+        if let Some(index) = header {
+            start.take_header(index);
+        }
+        Ok((source, start))
+    }
+
+    /// The rows below a header, without empty ones and repetitions of the header.
+    ///
+    /// # Errors
+    /// In place of a row that is too long, or has a quotation mark that is never closed.
+    pub fn rows(&self, header: Option<&Row>) -> impl Iterator<Item = Result<Row, Message>> {
+        let is_below = move |row: &Row| {
+            header.is_none_or(|header| row.line > header.line && !row.has_cells_of(header))
+        };
+        self.0.rows().filter(move |row| row.as_ref().map_or(true, is_below))
+    }
+
+    /// Collects rows.
+    ///
+    /// # Errors
+    /// The first among them. If there are more than `rows_max`, or they take too much memory.
+    pub fn keep(
+        &self,
+        rows: impl Iterator<Item = Result<Row, Message>>,
+        rows_max: usize,
+    ) -> Result<Vec<Row>, Message> {
+        let mut kept = Vec::new();
+        let mut bytes = self.0.bytes();
+        for row in rows {
+            let row = row?;
+            bytes += row.text.len() + size_of_val(&*row.ends);
+            if kept.len() == rows_max {
+                return Err(too_many_rows());
+            }
+            if bytes > MEMORY_MAX {
+                return Err(Message::new(Reason::TooLarge));
+            }
+            kept.push(row);
+        }
+        Ok(kept)
+    }
+}
+
+pub(crate) fn too_many_rows() -> Message {
+    Message::new(Reason::TooManyRows).other(ROWS_MAX)
+}
+
+/// Reads a whole list with at most `rows_max` rows below its header.
 ///
 /// # Errors
-/// If the file is no text, is too large, or has a quotation mark that is never closed.
-pub fn read(file: File<'_>, headings: impl Fn(&Row) -> usize) -> Result<Sheet, Message> {
-    read_up_to(file, UPLOAD_BYTES_MAX, headings)
-}
-
-/// Like [`read`], for a list that has its own limit of size.
-pub(crate) fn read_up_to(
+/// Those of [`Source`].
+pub(crate) fn read(
     file: File<'_>,
-    bytes_max: usize,
+    rows_max: usize,
     headings: impl Fn(&Row) -> usize,
 ) -> Result<Sheet, Message> {
-    if file.bytes.len() > bytes_max {
-        return Err(Message::new(Reason::TooLarge));
-    }
-    let mut warnings = Vec::new();
-    let text = text_of(file, &mut warnings)?;
-    // Excel's line "sep=;" names the separator. An empty line takes its place, so that the numbers
-    // of the others stay right.
-    let (separator, text) = match text.as_bytes() {
-        [b's' | b'S', b'e' | b'E', b'p' | b'P', b'=', separator, b'\n', ..] => {
-            (*separator, &text[5..])
-        }
-        _ => (separator_of(&text, &headings), text.as_str()),
-    };
-
-    let mut rows = Vec::new();
-    for (row, _) in records(text, separator) {
-        if rows.len() == ROWS_MAX {
-            return Err(Message::new(Reason::TooManyRows).other(ROWS_MAX));
-        }
-        if row.width() > CELLS_MAX {
-            return Err(Message::new(Reason::TooManyCells).at(row.line).other(CELLS_MAX));
-        }
-        rows.push(row);
-    }
-    if let Some((last, _)) = records(text, separator).last().filter(has_open_quote) {
-        return Err(Message::new(Reason::OpenQuote).at(last.line));
-    }
-
-    let header = header_in(&rows, &headings);
-    let mut sheet = Sheet { header: None, rows, warnings };
-    if let Some(index) = header {
-        sheet.take_header(index);
-    }
-    Ok(sheet)
+    let (source, start) = Source::open(file, UPLOAD_BYTES_MAX, headings)?;
+    let rows = source.keep(source.rows(start.header.as_ref()), rows_max)?;
+    Ok(Sheet { rows, ..start })
 }
 
 impl Sheet {
@@ -146,7 +208,7 @@ impl Sheet {
             let text = Vec::from_iter(row.cells()).join(" ");
             self.warnings.push(Message::new(Reason::AboveHeader).at(row.line).value(&text));
         }
-        self.rows.retain(|row| row.cells != header.cells);
+        self.rows.retain(|row| !row.has_cells_of(&header));
         self.header = Some(header);
     }
 
@@ -163,75 +225,7 @@ pub fn words(heading: &str) -> impl Iterator<Item = String> {
     parts.filter(|part| !part.is_empty()).map(str::to_lowercase)
 }
 
-/// The text in one Unicode form, with `\n` for every line break.
-fn text_of(file: File<'_>, warnings: &mut Vec<Message>) -> Result<String, Message> {
-    if WORKBOOKS.iter().any(|start| file.bytes.starts_with(start)) {
-        return Err(Message::new(Reason::Workbook));
-    }
-    let (text, encoding) = text::decode(file.bytes, file.charset);
-    if text.contains('\0') {
-        return Err(Message::new(Reason::NotText));
-    }
-    if file.charset.is_none() && !encoding.name().starts_with("UTF") {
-        warnings.push(Message::new(Reason::OtherEncoding).other(encoding.name()));
-    }
-    if text.contains(char::REPLACEMENT_CHARACTER) {
-        warnings.push(Message::new(Reason::LostCharacters));
-    }
-    // Joined files have a byte order mark each, and old programs end a file with Ctrl-Z.
-    let text = text.replace(['\u{feff}', '\u{1a}'], "");
-    Ok(text.replace("\r\n", "\n").replace('\r', "\n").nfc().collect())
-}
-
-/// The separator that gives the most headings, and then the most rows of equal length.
-fn separator_of(text: &str, headings: &impl Fn(&Row) -> usize) -> u8 {
-    let fit = |separator: u8| {
-        let sample = records(text, separator).take(SAMPLE_ROWS);
-        let rows = Vec::from_iter(sample.map(|(row, _)| row));
-        let known = rows.iter().map(headings).max().filter(|&known| known > 1);
-        let mut counts = BTreeMap::<usize, usize>::new();
-        for row in rows.iter().filter(|row| row.width() > 1) {
-            *counts.entry(row.width()).or_default() += 1;
-        }
-        let split: usize = counts.values().sum();
-        // A mark that only a few rows have is part of their text.
-        (known.is_some() || split * 2 >= rows.len()).then(|| (known, counts.into_values().max()))
-    };
-    let fits = SEPARATORS.into_iter().filter_map(|separator| Some((fit(separator)?, separator)));
-    fits.max_by_key(|(fit, _)| *fit).map_or(NO_SEPARATOR, |(_, separator)| separator)
-}
-
 fn header_in(rows: &[Row], headings: &impl Fn(&Row) -> usize) -> Option<usize> {
     let counts = rows.iter().take(SAMPLE_ROWS).map(headings).enumerate();
     counts.rev().filter(|(_, count)| *count > 0).max_by_key(|(_, count)| *count).map(|(at, _)| at)
-}
-
-/// The rows that are not empty, each with the text from its beginning on.
-fn records(text: &str, separator: u8) -> impl Iterator<Item = (Row, &str)> {
-    let reader = csv::ReaderBuilder::new()
-        .delimiter(separator)
-        .has_headers(false)
-        .flexible(true)
-        .from_reader(text.as_bytes());
-    // Reading cannot fail: the text is in memory and is UTF-8, and records may have any length.
-    reader.into_records().flatten().filter_map(move |cells| {
-        let position = cells.position()?;
-        let rest = text.get(position.byte() as usize..)?;
-        // The reader's position is before the empty lines that it has skipped.
-        let skipped = rest.bytes().take_while(|&byte| byte == b'\n').count();
-        let row = Row::new(position.line() + skipped as u64, &cells);
-        (row.width() > 0).then_some((row, rest))
-    })
-}
-
-/// Whether the last row has swallowed the lines after it.
-fn has_open_quote((last, rest): &(Row, &str)) -> bool {
-    last.cells().any(|cell| cell.contains('\n')) && rest.matches('"').count() % 2 == 1
-}
-
-/// A cell without the spaces around it. After a space, the CSV reader leaves quotation marks in.
-fn unpadded(cell: &str) -> &str {
-    let text = cell.trim();
-    let quoted = text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-    quoted.filter(|inner| cell.starts_with(' ') && !inner.contains('"')).map_or(text, str::trim)
 }

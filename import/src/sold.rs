@@ -32,16 +32,13 @@ use boxoffice_ledger::money::Currency;
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use crate::message::{Message, Reason};
-use crate::sheet::File;
-use events::Events;
+use crate::sheet::{File, ROWS_MAX, Source};
+use events::{Events, Survey};
 use rows::Reader;
 use table::Table;
 
 /// The largest file, in bytes. An export of pretix has about 60 columns.
 pub const FILE_BYTES_MAX: usize = 48 * 1024 * 1024;
-
-/// The most events in a [`Preview`].
-const PREVIEW_EVENTS_MAX: usize = 1_000;
 
 /// The most characters of a heading or an example in a [`Preview`].
 const PREVIEW_CHARS_MAX: usize = 100;
@@ -132,6 +129,11 @@ pub struct Choices {
 #[derive(Debug)]
 pub struct OrderList {
     table: Table<Field>,
+    source: Source,
+    /// The number of rows of all events.
+    rows: usize,
+    /// The first text of each column.
+    examples: Vec<String>,
     events: Events,
     choices: Choices,
 }
@@ -145,7 +147,7 @@ pub struct Preview {
     pub headings: Vec<(String, String)>,
     pub columns: BTreeMap<Field, usize>,
     pub event_column: Option<usize>,
-    /// The events in the order of the file, each with the number of its rows.
+    /// The first events in the order of the file, each with the number of its rows.
     pub events: Vec<(String, usize)>,
     pub warnings: Vec<Message>,
 }
@@ -233,45 +235,64 @@ pub struct Buyer {
 /// # Errors
 /// If it is no list, or lacks a column that staff have chosen.
 pub fn read(file: File<'_>, choices: Choices) -> Result<OrderList, Message> {
-    let table = Table::read(file, FILE_BYTES_MAX, &NAMES, &choices.columns)?;
-    let events = Events::new(&table, &choices)?;
-    Ok(OrderList { table, events, choices })
+    let (table, source) = Table::open(file, FILE_BYTES_MAX, &NAMES, &choices.columns)?;
+    let mut rows = 0;
+    let mut examples = vec![String::new(); table.header.width()];
+    let mut survey = Survey::new(&table);
+    for row in source.rows(Some(&table.header)) {
+        let row = row?;
+        rows += 1;
+        for (example, cell) in examples.iter_mut().zip(row.cells()) {
+            if example.is_empty() {
+                *example = short(cell);
+            }
+        }
+        survey.add(&row, choices.event_value.as_deref());
+    }
+    let events = Events::new(&table, &source, &survey, &choices)?;
+    Ok(OrderList { table, source, rows, examples, events, choices })
+}
+
+fn short(text: &str) -> String {
+    text.chars().take(PREVIEW_CHARS_MAX).collect()
 }
 
 impl OrderList {
-    pub fn preview(&self) -> Preview {
-        let Table { header, rows, columns, warnings, .. } = &self.table;
-        let short = |text: &str| String::from_iter(text.chars().take(PREVIEW_CHARS_MAX));
-        let with_example = |(column, heading): (usize, &str)| {
-            let example = rows.iter().map(|row| row.cell(column)).find(|cell| !cell.is_empty());
-            (short(heading), short(example.unwrap_or_default()))
-        };
+    pub fn preview(self) -> Preview {
+        let Table { header, columns, warnings, .. } = self.table;
         Preview {
-            rows: rows.len(),
-            headings: header.cells().enumerate().map(with_example).collect(),
-            columns: columns.clone(),
+            rows: self.rows,
+            headings: header.cells().map(short).zip(self.examples).collect(),
+            columns,
             event_column: self.events.column,
-            events: self.events.counts.iter().take(PREVIEW_EVENTS_MAX).cloned().collect(),
-            warnings: warnings.clone(),
+            events: self.events.counts,
+            warnings,
         }
     }
 
     /// The orders of the chosen event.
     ///
     /// # Errors
-    /// If the order number or the price has no column, if the file's event is not clear, or if a
-    /// chosen area is not in the plan.
-    pub fn orders(&self, event: Target<'_>) -> Result<Orders, Message> {
+    /// If the order number or the price has no column, if the file's event is not clear or has
+    /// too many rows, or if a chosen area is not in the plan.
+    pub fn orders(self, event: Target<'_>) -> Result<Orders, Message> {
+        let Self { table, source, events, choices, .. } = self;
         let required = [Field::Order, Field::Price].into_iter();
         let missing: Vec<&str> =
-            required.filter(|field| !self.table.has(*field)).map(Into::into).collect();
+            required.filter(|field| !table.has(*field)).map(Into::into).collect();
         if !missing.is_empty() {
-            let error = Message::new(Reason::MissingColumns).at(self.table.header.line);
+            let error = Message::new(Reason::MissingColumns).at(table.header.line);
             return Err(error.other(missing.join(", ")));
         }
 
-        let rows = self.events.rows(&self.table, &self.choices)?;
-        let reader = Reader::new(self, event, &rows)?;
-        Ok(orders::join(&self.table, reader, &rows))
+        let is_chosen = events.filter(&table, &choices)?;
+        let all = source.rows(Some(&table.header));
+        let kept =
+            source.keep(all.filter(|row| row.as_ref().map_or(true, &is_chosen)), ROWS_MAX)?;
+        drop(source);
+
+        let rows = Vec::from_iter(kept.iter().map(|row| (row, events.mistake(&table, row))));
+        let reader = Reader::new(&table, &choices, event, &rows)?;
+        Ok(orders::join(&table, reader, &rows))
     }
 }

@@ -13,7 +13,7 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use crate::listings::cells;
 use crate::message::{Message, Reason};
-use crate::sheet::{self, File, Row};
+use crate::sheet::{self, File, ROWS_MAX, Row};
 use crate::sold::seats::{self, SeatName, Seats};
 use crate::sold::table::{self, Table};
 use crate::sold::{Buyer, FILE_BYTES_MAX, buyers};
@@ -60,6 +60,7 @@ pub enum Field {
 #[derive(Debug)]
 pub struct SubscriberList {
     table: Table<Field>,
+    rows: Vec<Row>,
     first_name_column: Option<usize>,
 }
 
@@ -91,7 +92,8 @@ pub fn read(
     file: File<'_>,
     columns: BTreeMap<Field, Option<usize>>,
 ) -> Result<SubscriberList, Message> {
-    let table = Table::read(file, FILE_BYTES_MAX, &NAMES, &columns)?;
+    let (table, source) = Table::open(file, FILE_BYTES_MAX, &NAMES, &columns)?;
+    let rows = source.keep(source.rows(Some(&table.header)), ROWS_MAX)?;
     let alternatives: [&[Field]; 2] =
         [&[Field::Name, Field::Email], &[Field::Seat, Field::Section, Field::Quantity]];
     let missing = alternatives.iter().filter(|any| !any.iter().any(|field| table.has(*field)));
@@ -103,18 +105,18 @@ pub fn read(
 
     let ignores_names = columns.get(&Field::Name) == Some(&None);
     let first_name_column = table.find(FIRST_NAME_NAMES).filter(|_| !ignores_names);
-    Ok(SubscriberList { table, first_name_column })
+    Ok(SubscriberList { table, rows, first_name_column })
 }
 
 impl SubscriberList {
     /// The places of all subscribers. A row with a mistake gives none. Of a seat that is listed
     /// twice, the first row keeps it.
     pub fn subscribers(&self, plan: &Plan) -> Subscribers {
-        let mut found = Subscribers { rows: self.table.rows.len(), ..Subscribers::default() };
+        let mut found = Subscribers { rows: self.rows.len(), ..Subscribers::default() };
         let mut seats = Seats::new(plan);
         let mut lines = BTreeMap::new();
-        for row in &self.table.rows {
-            if found.places.len() >= SEATS_MAX as usize {
+        for row in &self.rows {
+            if found.places.len().max(found.skipped.len()) >= SEATS_MAX as usize {
                 found
                     .skipped
                     .push(Message::new(Reason::TooManyPlaces).at(row.line).other(SEATS_MAX));

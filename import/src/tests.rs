@@ -323,9 +323,20 @@ fn no_mutation_of_a_chart_panics() {
             pointers(child, pointer, all);
         }
     }
+    fn keep_only(names: &[&str], value: &mut Value) {
+        match value {
+            Value::Object(fields) => {
+                fields.retain(|name, _| names.contains(&name.as_str()));
+                fields.values_mut().for_each(|inner| keep_only(names, inner));
+            }
+            Value::Array(items) => items.iter_mut().for_each(|inner| keep_only(names, inner)),
+            _ => {}
+        }
+    }
     let fields = [pretix::FIELDS, seatsio::FIELDS].concat();
     for bytes in [PRETIX_BLOCKS, SEATSIO_ROWS, SEATSIO_SECTIONS, SEATSIO_ZONES, SEATSIO_ERRORS] {
-        let (value, _) = json::parse(bytes, &fields).unwrap();
+        let mut value: Value = serde_json::from_slice(bytes).unwrap();
+        keep_only(&fields, &mut value);
         let mut all = Vec::new();
         pointers(&value, String::new(), &mut all);
         for pointer in all {

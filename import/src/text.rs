@@ -1,5 +1,7 @@
 //! Turns the bytes of a file into text.
 
+use std::borrow::Cow;
+
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 pub use encoding_rs::Encoding;
 
@@ -7,16 +9,20 @@ pub use encoding_rs::Encoding;
 /// Western files with "£25" or "Hélène" as Central European.
 const REGION: &[u8] = b"de";
 
-/// The text of a file without its byte order mark, and the encoding that it had. A byte order mark
-/// outranks the `stated` encoding.
-pub fn decode(bytes: &[u8], stated: Option<&'static Encoding>) -> (String, &'static Encoding) {
-    let encoding = stated.unwrap_or_else(|| {
+/// The text of a file without its byte order mark.
+pub fn decode<'a>(bytes: &'a [u8], stated: Option<&'static Encoding>) -> Cow<'a, str> {
+    encoding_of(bytes, stated).decode(bytes).0
+}
+
+/// The encoding of a file. A byte order mark outranks the `stated` one.
+pub(crate) fn encoding_of(bytes: &[u8], stated: Option<&'static Encoding>) -> &'static Encoding {
+    let marked = Encoding::for_bom(bytes).map(|(encoding, _)| encoding);
+    let plain = || str::from_utf8(bytes).is_ok().then_some(encoding_rs::UTF_8);
+    marked.or(stated).or_else(plain).unwrap_or_else(|| {
         let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
         detector.feed(bytes, true);
         detector.guess(Some(REGION), Utf8Detection::Allow)
-    });
-    let (text, used, _) = encoding.decode(bytes);
-    (text.into_owned(), used)
+    })
 }
 
 /// Replaces each run of spaces, line breaks and control characters with one space.

@@ -7,6 +7,7 @@ mod addresses;
 mod bad_input;
 mod crowds;
 pub mod house;
+mod large_input;
 mod mail_quota;
 mod rate_limits;
 mod strangers;

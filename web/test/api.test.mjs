@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { Api, ApiError, explain, isPublicRead, newKey } from "../src/shared/api.js";
+import { Api, ApiError, explain, isPublicRead, newKey, timeFor } from "../src/shared/api.js";
 import { backoff } from "../src/shared/backoff.js";
 import "./support/english.mjs";
 import "./support/seeded.mjs";
@@ -250,4 +250,12 @@ test("after a code, however late, the request is repeated with the same key and 
 
   api.stepUp = async () => false;
   await assert.rejects(api.post("/key", {}), { code: "step_up_required", unknown: true });
+});
+
+test("the time for a request grows with its upload", () => {
+  assert.equal(timeFor(), 15_000);
+  // At 100 kbit/s, and then five minutes for the work.
+  const file = new Blob([new Uint8Array(2_000_000)]);
+  assert.ok(timeFor(file) >= 160_000 + 300_000);
+  assert.ok(timeFor("x".repeat(2_000_000)) >= 160_000 + 15_000);
 });

@@ -90,7 +90,7 @@ test("every problem that a fan can meet has a text", () => {
   const others = `amount_mismatch bad_signature changes_gone cross_site field_frozen
     idempotency_key_required idempotency_key_reused malformed_request payload_too_large
     precondition_required revision_gone invalid_sale_transition ticket_refused
-    unsupported_media_type uri_too_long venue_occupied version_mismatch`;
+    unsupported_media_type uri_too_long venue_occupied version_mismatch workbook_too_large`;
   // These are explained from their fields or by a page of their own, repeated without a message, or
   // belong to the waiting page.
   const handled =

@@ -8,9 +8,8 @@ use serde_json::Value;
 use tokio::time::timeout;
 
 use super::{Client, ClientError, RESPONSE_MAX, TRIES, read};
+use crate::endpoint::UPLOAD_WORK_MAX;
 
-/// Longest wait for the import of a list, including its upload.
-const UPLOAD_TIME_MAX: Duration = Duration::from_secs(300);
 /// Longest transfer of a file that keeps arriving.
 const DOWNLOAD_TIME_MAX: Duration = Duration::from_secs(24 * 3600);
 
@@ -22,7 +21,7 @@ pub struct Download {
 impl Client {
     /// Posts a CSV file to a route that is harmless to repeat.
     pub async fn post_csv(&self, path: &str, file: &[u8]) -> Result<Value, ClientError> {
-        let patient = Self { response_max: UPLOAD_TIME_MAX, ..self.clone() };
+        let patient = Self { response_max: UPLOAD_WORK_MAX, ..self.clone() };
         let body = Some(("text/csv", file.to_vec()));
         patient.send(Method::POST, path, body, None).await?.json()
     }

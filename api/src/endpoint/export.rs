@@ -29,14 +29,15 @@ use serde_json::{Value, json};
 use strum::{EnumString, VariantNames};
 
 use super::extract::Query;
-use super::response::with_media_type;
+use super::response::{HttpResult, with_media_type};
 use super::schemas::Schemas;
 use super::{Describe, Route};
 use crate::backend::{
     BackendResult, Context, EventView, Failure, Found, Freshness, People, SaleAnswers,
 };
+use crate::bugs;
 use crate::http::check::Variant;
-use crate::http::error::HttpProblem;
+use crate::http::error::{Code, HttpProblem};
 use crate::http::headers::preferred_type;
 use crate::state::App;
 use crate::zones;
@@ -78,6 +79,27 @@ impl Format {
     pub fn name(self) -> &'static str {
         if self == Self::Xlsx { "XLSX" } else { "CSV" }
     }
+
+    /// # Errors
+    /// 406 if a file in this format cannot have so many rows below its titles.
+    pub fn for_rows(self, rows: usize) -> Result<Fitting, HttpProblem> {
+        if self == Self::Xlsx && rows >= xlsx::ROWS_MAX {
+            return Err(too_large_for_workbook());
+        }
+        Ok(Fitting(self))
+    }
+}
+
+/// A format that has room for all rows of a file. A response cannot be refused once it has begun.
+#[derive(Clone, Copy)]
+pub struct Fitting(Format);
+
+fn too_large_for_workbook() -> HttpProblem {
+    HttpProblem::new(
+        Code::WorkbookTooLarge,
+        "A workbook has at most 1,048,576 rows, and 32,767 characters in a cell. Ask for CSV, \
+         with Accept: text/csv.",
+    )
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, EnumString, VariantNames)]
@@ -247,7 +269,7 @@ pub fn schema(_: &mut Schemas) -> Value {
 pub fn response<I: Copy + Send + Sync + 'static>(
     app: App,
     cx: Context,
-    format: Format,
+    Fitting(format): Fitting,
     found: Found<I>,
     table: &'static Table<I>,
 ) -> Response {
@@ -312,7 +334,7 @@ fn unused_titles(sale: &EventSale) -> Vec<&'static str> {
 
 /// Streams rows that are no [`Table`] of one sale, or need more than names. A failure aborts the
 /// response.
-pub fn streamed(name: &str, format: Format, titles: &[&str], pieces: Pieces) -> Response {
+pub fn streamed(name: &str, Fitting(format): Fitting, titles: &[&str], pieces: Pieces) -> Response {
     let (writer, first) = match Writer::start(format, &titles_of(titles, &[])) {
         Ok((writer, first)) => (Some(writer), Ok(first)),
         Err(error) => (None, Err(error)),
@@ -360,16 +382,23 @@ fn not_loaded(failure: Failure) -> io::Error {
 }
 
 /// A file that is small enough for memory.
+///
+/// # Errors
+/// 406 if it does not fit into a workbook.
 pub fn whole(
     name: &str,
     format: Format,
     titles: &[String],
-    rows: impl Iterator<Item = Row>,
-) -> Response {
-    let pieces = Writer::start(format, titles).and_then(|(mut writer, first)| {
-        Ok(Bytes::from([first, writer.write(rows)?, writer.finish()?].concat()))
-    });
-    file(name, format, stream::iter([pieces]))
+    rows: impl ExactSizeIterator<Item = Row>,
+) -> HttpResult {
+    format.for_rows(rows.len())?;
+    let pieces = Writer::start(format, titles)
+        .and_then(|(mut writer, first)| Ok([first, writer.write(rows)?, writer.finish()?]));
+    let pieces = pieces.map_err(|error| match xlsx::is_long_text(&error) {
+        true => too_large_for_workbook(),
+        false => bugs::internal(format_args!("failed to write an export: {error}")).into(),
+    })?;
+    Ok(file(name, format, stream::iter(pieces.map(Ok))))
 }
 
 fn file(
@@ -474,6 +503,16 @@ mod tests {
         }
         let row = ["-25,00", "Ada,=1", "a;b"].map(Cell::from).to_vec();
         assert_eq!(write_csv(Dialect::Semicolon, [row]).unwrap(), "-25,00;Ada,'=1;\"a;b\"\r\n");
+    }
+
+    #[test]
+    fn a_file_that_no_workbook_holds_is_refused() {
+        let titles = ["a".to_owned()];
+        for (rows, text) in [(xlsx::ROWS_MAX, String::new()), (1, "a".repeat(32_768))] {
+            let rows = std::iter::repeat_n(vec![Cell::from(text)], rows);
+            let problem = whole("file", Format::Xlsx, &titles, rows).unwrap_err();
+            assert_eq!(problem.code, Code::WorkbookTooLarge);
+        }
     }
 
     #[test]

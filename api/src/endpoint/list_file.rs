@@ -129,6 +129,6 @@ pub struct FileMessageOut {
 impl FileMessageOut {
     pub fn new(message: &Message) -> Self {
         let Message { reason, line, heading, value, other, .. } = message.clone();
-        Self { reason: Named(reason), line, heading, value, other }
+        Self { reason: Named(reason), line, heading: heading.to_string(), value, other }
     }
 }

@@ -3,7 +3,7 @@
 //! The time of the code is in the access token, so every node can check it. Only the client that
 //! entered the code gets that token: a copy of the session's refresh token gains nothing.
 
-use boxoffice_ledger::time::Millis;
+use boxoffice_ledger::time::{Millis, Timestamp};
 use futures::future::BoxFuture;
 
 use super::Route;
@@ -37,7 +37,8 @@ pub struct Inspected<'a> {
     pub body: &'a [u8],
 }
 
-/// Binds only sessions of accounts that have a factor, and only if the setting is on.
+/// Binds only sessions of accounts that have a factor, and only if the setting is on. For an
+/// upload, the code must have been recent at its start.
 ///
 /// # Errors
 /// 403 `step_up_required`. 503 if the account's group has no quorum.
@@ -46,6 +47,7 @@ pub async fn check(
     route: &Route,
     who: &Who,
     cx: &Context,
+    upload_start: Option<Timestamp>,
     path: &str,
     body: &[u8],
 ) -> HttpResult<()> {
@@ -56,7 +58,7 @@ pub async fn check(
     let Some(Grant { caller, version: Some(_), factor_at, .. }) = who.grant() else {
         return Ok(());
     };
-    if factor_at.is_some_and(|at| app.now() < at.plus(RECENT_FOR)) {
+    if factor_at.is_some_and(|at| upload_start.unwrap_or_else(|| app.now()) < at.plus(RECENT_FOR)) {
         return Ok(());
     }
 

@@ -14,7 +14,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer};
 use strum::{EnumString, VariantNames};
 
-use super::error::HttpProblem;
+use super::error::{FIELDS_LISTED_MAX, HttpProblem};
 use crate::backend::{Bound, Problem};
 use crate::wire::{Named, Rfc3339};
 
@@ -89,7 +89,10 @@ impl Check {
         code: &'static str,
         detail: impl Into<String>,
     ) {
-        self.problems.push(Problem { pointer: pointer.into(), code, detail: detail.into() });
+        // A detail can be long, and only the first are shown.
+        let is_listed = self.problems.len() < FIELDS_LISTED_MAX;
+        let detail = if is_listed { detail.into() } else { String::new() };
+        self.problems.push(Problem { pointer: pointer.into(), code, detail });
     }
 
     /// Completes the check.

@@ -26,6 +26,9 @@ pub use table::Code;
 /// Longest time that a client is asked to wait before a retry.
 const RETRY_AFTER_MAX_MS: u64 = 3_600_000;
 
+/// Most invalid fields that a problem lists.
+pub const FIELDS_LISTED_MAX: usize = 1_000;
+
 /// A problem to report to the client.
 #[derive(Clone, Debug)]
 pub struct HttpProblem {
@@ -51,6 +54,8 @@ pub struct ProblemDetails {
     pub revision: Option<Revision>,
     /// Whether this is the stored outcome of an earlier request with the same key.
     pub replayed: bool,
+    /// A sentence that follows the detail if the route takes an Idempotency-Key.
+    pub key_advice: Option<&'static str>,
     pub headers: Vec<(HeaderName, HeaderValue)>,
 }
 
@@ -76,6 +81,20 @@ impl HttpProblem {
     pub fn instead(mut self, name: &'static str, value: Value) -> Self {
         self.more.members.retain(|(known, _)| *known != name);
         self.with(name, value)
+    }
+
+    /// Says what to do with the Idempotency-Key, which no detail may mention.
+    pub fn advise_key(mut self, advice: &'static str) -> Self {
+        self.more.key_advice = Some(advice);
+        self
+    }
+
+    /// Adds the advice about the Idempotency-Key to the detail.
+    pub fn for_route_with_key(mut self) -> Self {
+        if let Some(advice) = self.more.key_advice.take() {
+            self.detail = format!("{} {advice}", self.detail).into();
+        }
+        self
     }
 
     /// Sets how long to wait before a retry.
@@ -111,6 +130,7 @@ impl HttpProblem {
     pub fn invalid(problems: &[Problem]) -> Self {
         let errors = problems
             .iter()
+            .take(FIELDS_LISTED_MAX)
             .map(|one| json!({"pointer": one.pointer, "code": one.code, "detail": one.detail}))
             .collect();
         let detail = match problems {
@@ -225,7 +245,7 @@ impl IntoResponse for HttpProblem {
 pub fn help_page(code: Code) -> String {
     let entry = code.entry();
     let retry = if entry.retryable {
-        "Yes. Send the same request with the same Idempotency-Key."
+        "Yes. Send the same request. If it had an Idempotency-Key, keep that."
     } else {
         "No. The same request fails again."
     };

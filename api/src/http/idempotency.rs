@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::{Request, RequestId};
 use serde_json::Value;
 
 use super::error::{Code, HttpProblem};
-use super::text;
+use super::{json, text};
 
 /// Header with the client's key of a write.
 const KEY: HeaderName = HeaderName::from_static("idempotency-key");
@@ -88,7 +88,7 @@ fn canonical_body(body: &[u8]) -> Cow<'_, [u8]> {
     if body.is_empty() {
         return Cow::Borrowed(b"{}");
     }
-    if body.len() > CANONICAL_BYTES_MAX {
+    if body.len() > CANONICAL_BYTES_MAX || json::has_many_containers(body) {
         return body.into();
     }
     let canonical =

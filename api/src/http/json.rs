@@ -5,6 +5,7 @@ mod amount;
 mod blanks;
 mod price;
 mod request;
+mod size;
 
 use boxoffice_ledger::states::SeatState;
 use schemars::JsonSchema;
@@ -16,6 +17,7 @@ pub use amount::*;
 pub use blanks::*;
 pub use price::*;
 pub use request::*;
+pub use size::*;
 
 /// The references that are expanded to whole objects.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

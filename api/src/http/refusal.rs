@@ -19,7 +19,11 @@ use crate::layout::PriceList;
 
 /// A node that refuses an attempt does not know what an earlier one did. So no text here may say
 /// that nothing happened, or advise a new key, unless the ledger has the outcome for this key.
-const RETRY_SHORTLY: &str = "Try again shortly. Keep the Idempotency-Key of a write.";
+fn retry_shortly(code: Code, after_ms: u64) -> HttpProblem {
+    HttpProblem::new(code, "Try again shortly.").advise_key(KEEP_KEY).after_ms(after_ms)
+}
+
+const KEEP_KEY: &str = "Keep the Idempotency-Key.";
 
 impl From<Failure> for HttpProblem {
     fn from(failure: Failure) -> Self {
@@ -101,8 +105,9 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         Failure::ProviderError => HttpProblem::new(
             Code::PaymentsUnavailable,
             "The payment provider failed, or refused our account. Nothing was charged. Try again \
-             later, with a new Idempotency-Key.",
-        ),
+             later.",
+        )
+        .advise_key("Use a new Idempotency-Key."),
         Failure::Restoring => {
             HttpProblem::new(Code::Restoring, "The restored cluster is not open yet.")
                 .after_ms(5_000)
@@ -117,8 +122,8 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
                 2_000
             })
         }
-        Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, RETRY_SHORTLY).after_ms(ms),
-        Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, RETRY_SHORTLY).after_ms(ms),
+        Failure::NoQuorum(ms) => retry_shortly(Code::NoQuorum, ms),
+        Failure::Overloaded(ms) => retry_shortly(Code::Overloaded, ms),
         Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),
         Failure::Internal => HttpProblem::new(Code::Internal, "An unexpected error occurred."),
         Failure::Misrouted => HttpProblem::new(
@@ -139,8 +144,9 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         }
         Failure::Unknown => HttpProblem::new(
             Code::OutcomeUnknown,
-            "The result did not arrive in time. Retry with the same Idempotency-Key.",
+            "The result did not arrive in time. Send the request again.",
         )
+        .advise_key(KEEP_KEY)
         // The client has waited already, and usually there is a new leader by now.
         .retry_at_once(),
     }

@@ -232,7 +232,7 @@ impl IdleTracker {
     }
 
     /// Records activity of the client.
-    fn touch(&self) {
+    pub fn touch(&self) {
         self.quiet_since_ms.store(
             u64::try_from(self.opened.elapsed().as_millis()).unwrap_or_default(),
             Ordering::Relaxed,

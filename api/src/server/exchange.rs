@@ -21,7 +21,7 @@ use tracing::field::Empty;
 use super::cors;
 use crate::backend::{Context, Freshness};
 use crate::bugs;
-use crate::endpoint::{Class, Verb};
+use crate::endpoint::{Class, Key, Verb};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::headers::{LANGUAGE, set_vary};
 use crate::outcomes::{self, Action};
@@ -43,6 +43,7 @@ pub struct Exchange {
     /// The path with its parameters in braces.
     route: &'static str,
     class: Class,
+    key: Key,
     /// Whether the client itself may have made the request miss its deadline.
     is_delayed_by_client: AtomicBool,
 }
@@ -63,8 +64,14 @@ impl Exchange {
             method,
             route,
             class,
+            key: Key::None,
             is_delayed_by_client: AtomicBool::new(false),
         }
+    }
+
+    /// For a route that may take an Idempotency-Key.
+    pub fn with_key(self, key: Key) -> Self {
+        Self { key, ..self }
     }
 
     /// From now on, a missed deadline does not count as a failure of this node.
@@ -145,12 +152,14 @@ impl Exchange {
 
     /// Counts and logs the outcome, and returns the complete response.
     pub fn end(self, app: &AppState, path: &dyn Display, outcome: Outcome) -> Response<Body> {
-        let Self { id, origin, started, method, route, class, is_delayed_by_client, .. } = self;
+        let Self { id, origin, started, method, route, class, key, is_delayed_by_client, .. } =
+            self;
         if let Some(counted) = counted_as(&outcome, is_delayed_by_client.into_inner()) {
             app.outcomes.count(Action { verb: method.name(), object: route }, counted);
         }
         let mut response = outcome.unwrap_or_else(|problem| {
             app.metrics.count_problem(problem.code);
+            let problem = if key == Key::None { problem } else { problem.for_route_with_key() };
             problem
                 .at(app.config.now_us())
                 .response(&path.to_string(), id.to_str().unwrap_or_default())

@@ -13,6 +13,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Response, StatusCode, Uri, header};
 use boxoffice_cluster_config::trace;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::TryStreamExt;
 use http_body_util::BodyExt;
@@ -22,7 +23,7 @@ use crate::backend::{Context, ForwardedRequest, ForwardedResponse, Headers, Owne
 use crate::endpoint::authenticate;
 use crate::endpoint::extract;
 use crate::endpoint::response::HttpResult;
-use crate::endpoint::{Access, BodyKind, Route, Verb};
+use crate::endpoint::{Access, BODY_BYTES_MAX, BodyKind, Route, UPLOAD_WORK_MAX, Verb};
 use crate::http::compression::Coding;
 use crate::http::headers;
 use crate::pages::page_cache::{Key, Lookup, REMOTE_LIFETIME};
@@ -31,8 +32,8 @@ use crate::state::{App, AppState, REQUEST_ID};
 /// How long after a request's deadline the replica may still respond: a payment records the
 /// provider's answer then.
 const GRACE: Duration = Duration::from_secs(3);
-/// The same for the import of a list, which takes as many entries as it needs.
-const LIST_TIME: Duration = Duration::from_secs(60);
+/// The header that tells a replica when an upload began. It is signed for its request.
+const UPLOAD_START: HeaderName = HeaderName::from_static("boxoffice-upload-start");
 
 /// The owner of a request, if another shard has it. A path with an id that is not valid has none:
 /// every node can refuse it.
@@ -110,13 +111,15 @@ pub async fn respond(
             .filter(|parent| !parent.is_empty())
             .map(|parent| (HeaderName::from_static("traceparent"), parent)),
     );
-    let grace = if route.body_kind == BodyKind::Csv { LIST_TIME } else { GRACE };
+    // A large body waits for its turn, and the import of a list takes as many entries as it needs.
+    let is_long = body.len() > BODY_BYTES_MAX || route.body_kind == BodyKind::Csv;
+    let grace = if is_long { UPLOAD_WORK_MAX } else { GRACE };
     let cx = Context { deadline: cx.deadline + grace, ..cx };
     let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
     let send = async |headers: &HeaderMap| {
         let method = route.method.name().to_owned();
         let target = target.to_owned();
-        let body = body.to_vec();
+        let body = Vec::from(body);
         Ok(from_wire(
             app.backend
                 .forward(
@@ -148,6 +151,20 @@ pub async fn respond(
     let mut response = app.pages.get_or_render(lookup, || 0, send(&parts.headers)).await?;
     headers::rebase_next_link(response.headers_mut(), &parts.uri);
     Ok(response)
+}
+
+/// Adds the present time to the headers of an upload that is forwarded. `id` is the request's id.
+pub fn note_upload_start(app: &AppState, id: &HeaderValue, headers: &mut HeaderMap) {
+    let sealed = app.cursors.seal(&format!("upload {id:?}"), &app.now().0.to_string());
+    headers.extend(HeaderValue::try_from(sealed).ok().map(|value| (UPLOAD_START, value)));
+}
+
+/// When an upload began: now, unless another node has received it.
+pub fn upload_start(app: &AppState, id: &HeaderValue, headers: &HeaderMap) -> Timestamp {
+    let noted = headers.get(UPLOAD_START).and_then(|sealed| {
+        app.cursors.open(&format!("upload {id:?}"), sealed.to_str().ok()?)?.parse().ok()
+    });
+    noted.map_or_else(|| app.now(), Timestamp)
 }
 
 /// What selects a public response. Other spellings of a request have the same key, so that they

@@ -14,15 +14,11 @@ use axum::extract::Request;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::Response;
-use bytes::Bytes;
-use futures::FutureExt;
-use http_body_util::{BodyExt, Limited};
-use hyper::body::Body as _;
 use tracing::Instrument;
 
 use super::exchange::Exchange;
-use super::{cors, forward};
-use crate::backend::Context;
+use super::{body, cors, forward};
+use crate::backend::{Context, Owner};
 use crate::endpoint::authenticate::{self, Proof};
 use crate::endpoint::extract::{self, Checked};
 use crate::endpoint::payer::{self, Payer};
@@ -33,21 +29,20 @@ use crate::http::error::{Code, HttpProblem};
 use crate::http::{headers, idempotency, json};
 use crate::limits::allowances::Verdict;
 use crate::limits::uploads::Uploads;
-use crate::state::{App, AppState};
+use crate::state::App;
 
 /// Longest path and query, in bytes.
 /// A quote names all tickets of an order, and a bundle's dates. nginx takes 8 KiB.
 const URI_BYTES_MAX: usize = 8_000;
-/// Most bytes that are read from a body that is not used.
-const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Checks a request to `route`, runs its handler, and completes the response.
 pub async fn guard(app: App, route: &'static Route, from: IpAddr, request: Request) -> Response {
     let (parts, mut body) = request.into_parts();
-    let exchange = Exchange::begin(&app, route.method, route.path, route.class, &parts.headers);
+    let exchange = Exchange::begin(&app, route.method, route.path, route.class, &parts.headers)
+        .with_key(route.key);
     let uri = parts.uri.clone();
     let coding = Coding::accepted(&parts.headers);
-    let expects_continue = expects_continue(&parts.headers);
+    let expects_continue = body::expects_continue(&parts.headers);
     let if_none_match = match route.method {
         Verb::Get => parts.headers.get(header::IF_NONE_MATCH).cloned(),
         _ => None,
@@ -63,9 +58,7 @@ pub async fn guard(app: App, route: &'static Route, from: IpAddr, request: Reque
             let response = match forward::owner_elsewhere(&app, route, &parts, &cx).await? {
                 None => check_and_run(&app, route, &exchange, &cx, from, parts, &mut body).await?,
                 Some(owner) => {
-                    let body = read_body(&app, route, &exchange, &parts.headers, &mut body).await?;
-                    let id = exchange.id().clone();
-                    Box::pin(forward::respond(&app, route, cx, owner, id, parts, body)).await?
+                    Box::pin(pass_on(&app, route, &exchange, cx, owner, parts, &mut body)).await?
                 }
             };
             Ok(not_modified(response, if_none_match.as_ref()))
@@ -78,7 +71,7 @@ pub async fn guard(app: App, route: &'static Route, from: IpAddr, request: Reque
     }
     span.record("http.response.status_code", i64::from(response.status().as_u16()));
     span.record("otel.status_code", response.status().is_server_error().then_some("error"));
-    discard(&app, body, expects_continue, &mut response).await;
+    body::discard(&app, body, expects_continue, &mut response).await;
     response
 }
 
@@ -96,6 +89,23 @@ async fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> Ht
             payer::count_request(app, from, event, &parts.headers).await
         }
     }
+}
+
+async fn pass_on(
+    app: &App,
+    route: &Route,
+    exchange: &Exchange,
+    cx: Context,
+    owner: Owner,
+    mut parts: Parts,
+    body: &mut Body,
+) -> HttpResult {
+    if route.takes_uploads() {
+        authenticate::identify(app, route, &parts, &cx).await?;
+        forward::note_upload_start(app, exchange.id(), &mut parts.headers);
+    }
+    let (body, cx) = body::read(app, route, exchange, cx, &parts.headers, body).await?;
+    forward::respond(app, route, cx, owner, exchange.id().clone(), parts, body).await
 }
 
 async fn check_and_run(
@@ -140,7 +150,9 @@ async fn check_and_run(
             Some(idempotency::key_of(&parts.headers)?.ok_or_else(idempotency::key_required)?)
         }
     };
-    let body = read_body(app, route, exchange, &parts.headers, body).await?;
+    let upload_start =
+        route.takes_uploads().then(|| forward::upload_start(app, exchange.id(), &parts.headers));
+    let (body, cx) = body::read(app, route, exchange, *cx, &parts.headers, body).await?;
     if !body.is_empty() {
         check_media_type(route.body_kind, &parts.headers)?;
     }
@@ -148,7 +160,7 @@ async fn check_and_run(
     // Images have a limit of their own, for their decoding.
     let is_large = Uploads::is_large(&body) && !matches!(route.body_kind, BodyKind::Image);
     let _turn = if is_large { Some(Box::pin(app.limits.uploads.turn()).await?) } else { None };
-    let cx = &if is_large { cx.renewed() } else { *cx };
+    let cx = &if is_large { cx.renewed() } else { cx };
 
     // The body may have taken long to arrive, and access may have been revoked meanwhile.
     if authenticate::needs_quorum(route) {
@@ -163,7 +175,7 @@ async fn check_and_run(
     if let Some(schema) = &route.body_schema {
         json::check_blanks(&body, schema)?;
     }
-    step_up::check(app, route, &who, cx, parts.uri.path(), &body).await?;
+    step_up::check(app, route, &who, cx, upload_start, parts.uri.path(), &body).await?;
 
     let caller = who.caller();
     let request = (route.key != Key::None).then(|| {
@@ -218,73 +230,6 @@ pub fn not_modified(mut response: Response, if_none_match: Option<&HeaderValue>)
         response.headers_mut().remove(header::CONTENT_ENCODING);
     }
     response
-}
-
-/// Whether the client sends the body only when it is asked to.
-pub fn expects_continue(headers: &HeaderMap) -> bool {
-    headers.contains_key(header::EXPECT)
-}
-
-/// Reads the rest of the body after a request was refused early. Otherwise the connection could not
-/// be reused, and a reset could destroy the response. If that is not possible, the response closes
-/// the connection.
-pub async fn discard(app: &AppState, body: Body, expects_continue: bool, response: &mut Response) {
-    if !body.is_end_stream() && (expects_continue || !drain(app, body).await) {
-        response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
-    }
-}
-
-/// Returns whether the whole body was read. Both the bytes and the time are limited.
-async fn drain(app: &AppState, body: Body) -> bool {
-    if body.size_hint().lower() > DRAINED_BYTES_MAX as u64 {
-        return false;
-    }
-    let mut rest = Limited::new(body, DRAINED_BYTES_MAX);
-    let read = async { while matches!(rest.frame().await, Some(Ok(_))) {} };
-    tokio::time::timeout(app.config.body_timeout, read).await.is_ok() && rest.is_end_stream()
-}
-
-/// The body of a GET is not read, and counts as empty.
-async fn read_body(
-    app: &AppState,
-    route: &Route,
-    exchange: &Exchange,
-    headers: &HeaderMap,
-    body: &mut Body,
-) -> HttpResult<Bytes> {
-    if route.method == Verb::Get {
-        return Ok(Bytes::new());
-    }
-    let too_large = || {
-        HttpProblem::new(
-            Code::PayloadTooLarge,
-            format!("The body can have at most {} bytes.", route.body_max),
-        )
-    };
-    let length = headers
-        .get(header::CONTENT_LENGTH)
-        .and_then(|value| value.to_str().ok())
-        .and_then(|text| text.parse::<u64>().ok());
-    if length.is_some_and(|length| length > route.body_max as u64) {
-        return Err(too_large());
-    }
-
-    let mut reading = pin!(Limited::new(body, route.body_max).collect());
-    // Most bodies arrive together with the headers, and need no timer.
-    let read = match reading.as_mut().now_or_never() {
-        Some(read) => Ok(read),
-        None => {
-            let read = tokio::time::timeout(app.config.body_timeout, reading).await;
-            exchange.excuse_late_body();
-            read
-        }
-    };
-    match read {
-        Ok(Ok(read)) => Ok(read.to_bytes()),
-        Ok(Err(_)) if length.is_none() => Err(too_large()),
-        Ok(Err(_)) => Err(HttpProblem::new(Code::MalformedRequest, "The body is incomplete.")),
-        Err(_) => Err(HttpProblem::new(Code::RequestTimeout, "The body did not arrive in time.")),
-    }
 }
 
 fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {

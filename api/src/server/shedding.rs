@@ -8,10 +8,10 @@ use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{Method, Response};
 
+use super::body;
 use super::exchange::Exchange;
-use super::middleware;
 use crate::backend::Failure;
-use crate::endpoint::{Class, Verb};
+use crate::endpoint::{Class, Key, Verb};
 use crate::route::queue::pass::PASS;
 use crate::state::{App, AppState};
 
@@ -34,14 +34,15 @@ pub fn refuse(
     reason: Failure,
 ) -> impl Future<Output = Response<Body>> + use<> {
     let exchange =
-        Exchange::begin(app, Verb::Post, "/event/{id}/hold", Class::Normal, request.headers());
+        Exchange::begin(app, Verb::Post, "/event/{id}/hold", Class::Normal, request.headers())
+            .with_key(Key::Required);
     let mut response =
         exchange.end(app, &request.uri().path(), app.limits.address(from).and(Err(reason.into())));
     let app = app.clone();
-    let expects_continue = middleware::expects_continue(request.headers());
+    let expects_continue = body::expects_continue(request.headers());
     let body = request.into_body();
     async move {
-        middleware::discard(&app, body, expects_continue, &mut response).await;
+        body::discard(&app, body, expects_continue, &mut response).await;
         response
     }
 }

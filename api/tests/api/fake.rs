@@ -96,6 +96,10 @@ pub struct Inner {
     pub standing: Option<TokenStatus>,
     /// Freshness of the last read.
     pub freshness: Option<Freshness>,
+    /// Deadline of the last read.
+    pub deadline: Option<std::time::Instant>,
+    /// The number of customers in an export.
+    pub customers: u128,
     pub is_out_of_room: bool,
     /// Whether seats of a created event cannot be held yet.
     pub not_ready: bool,
@@ -280,6 +284,7 @@ impl Fake {
     fn read<T>(&self, cx: Context, value: T) -> BackendResult<Read<T>> {
         let mut inner = self.inner.lock();
         inner.freshness = Some(cx.freshness);
+        inner.deadline = Some(cx.deadline);
         inner.index += u64::from(inner.busy);
         drop(inner);
         Ok(Read { value, revision: self.revision(), age_ms: 12 })

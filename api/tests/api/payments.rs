@@ -115,3 +115,24 @@ async fn a_message_of_the_provider_needs_its_signature() {
     assert_eq!((forged.status.as_u16(), forged.code()), (401, "bad_signature"));
     assert_eq!(app.send("POST", path, &[], body).await.status, 400);
 }
+
+#[tokio::test]
+async fn a_workbook_with_too_many_rows_is_refused_before_its_first_byte() {
+    let app = TestApp::new();
+    let token = app.token(Role::Admin, 1);
+    let workbook = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+    // The titles take one of a worksheet's 1,048,576 rows.
+    for (customers, accept, status) in
+        [(1_048_576, workbook, 406), (1_048_575, workbook, 200), (1_048_576, "text/csv", 200)]
+    {
+        app.fake.inner.lock().customers = customers;
+        let request = axum::http::Request::get("/export/customers")
+            .header("authorization", format!("Bearer {token}"))
+            .header("accept", accept);
+        let request = request.body(axum::body::Body::empty()).unwrap();
+        let response = app.api.respond(request, std::net::Ipv4Addr::LOCALHOST.into()).await;
+        assert_eq!(response.status(), status, "{customers} {accept}");
+        let is_audited = app.fake.inner.lock().calls.contains(&"record_house_export".into());
+        assert_eq!(is_audited, status == 200);
+    }
+}

@@ -323,3 +323,24 @@ async fn a_plan_with_double_seats_is_refused_with_the_list_and_the_fix() {
         "?fix"
     );
 }
+
+#[tokio::test]
+async fn only_a_route_that_takes_a_key_advises_one() {
+    for failure in
+        [Failure::Unknown, Failure::NoQuorum(1), Failure::Overloaded(1), Failure::ProviderError]
+    {
+        assert!(hold_with(failure.clone()).await.text.contains("Idempotency-Key"));
+
+        let app = TestApp::new();
+        app.fake.inner.lock().failure = Some(failure);
+        let token = app.token(boxoffice_ledger::command::Role::Admin, 1);
+        let token = format!("authorization: Bearer {token}");
+        let headers = [&token, "content-type: text/csv", "idempotency-key: k"];
+        let event = format!("/event/{}", event_id());
+        for (method, path) in [("POST", format!("{event}/order/import")), ("GET", event)] {
+            let reply = app.send(method, &path, &headers, "order,price").await;
+            assert!(reply.status.is_server_error(), "{}", reply.text);
+            assert!(!reply.text.to_lowercase().contains("key"), "{}", reply.text);
+        }
+    }
+}

@@ -7,3 +7,4 @@ mod proxies;
 mod router;
 mod shutdown;
 pub mod sockets;
+mod uploads;

@@ -71,7 +71,7 @@ impl Proxy {
             }
             if !head.method.is_safe() {
                 self.current.store(next, Relaxed);
-                let detail = "The node did not respond. Repeat the request with the same key.";
+                let detail = "The node did not respond. Repeat the request unchanged.";
                 return problem(StatusCode::GATEWAY_TIMEOUT, "outcome_unknown", detail);
             }
         }

@@ -24,7 +24,8 @@ fn bytes(file: &str) -> anyhow::Result<Vec<u8>> {
 /// # Errors
 /// When it cannot be read or is not JSON.
 pub fn json(file: &str) -> anyhow::Result<Value> {
-    let (text, _) = boxoffice_import::text::decode(&bytes(file)?, None);
+    let bytes = bytes(file)?;
+    let text = boxoffice_import::text::decode(&bytes, None);
     serde_json::from_str(&text).with_context(|| format!("cannot read JSON from {file}"))
 }
 

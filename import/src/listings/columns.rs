@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use boxoffice_ledger::money::Currency;
 
@@ -60,6 +61,8 @@ const NAMES: [(Column, &str); 20] = [
 
 pub struct Header {
     pub names: Row,
+    /// The names for messages.
+    pub headings: Vec<Arc<str>>,
     /// The index of each known column.
     pub columns: BTreeMap<Column, usize>,
     /// The currency in a heading such as "Price (EUR)".
@@ -140,7 +143,7 @@ impl Header {
                 .other(missing.join(", ")));
         }
         let currency = columns.get(&Column::Price).and_then(|&at| split_unit(names.cell(at)).1);
-        Ok(Self { names, columns, currency })
+        Ok(Self { headings: names.headings(), names, columns, currency })
     }
 
     /// The text of a row in a column. Empty if the file has no such column.

@@ -160,7 +160,7 @@ impl<'a> Line<'a> {
         let index = self.header.columns.get(&column);
         self.errors.push(Message {
             column: index.map(|index| index + 1),
-            heading: index.map(|&at| one_line(self.header.names.cell(at))).unwrap_or_default(),
+            heading: index.map(|&at| self.header.headings[at].clone()).unwrap_or_default(),
             ..error.at(self.row.line)
         });
     }

@@ -9,7 +9,7 @@ fn known(row: &Row) -> usize {
 }
 
 fn cells(file: File<'_>) -> Vec<Vec<String>> {
-    let sheet = read(file, known).unwrap();
+    let sheet = read(file, ROWS_MAX, known).unwrap();
     let rows = sheet.header.iter().chain(&sheet.rows);
     rows.map(|row| row.cells().map(str::to_owned).collect()).collect()
 }
@@ -48,7 +48,7 @@ fn a_stated_encoding_is_used_and_a_detected_one_is_reported() {
     assert_eq!(cells(File { bytes: b"Dvo\xF8\xE1k", charset }), [["Dvořák"]]);
 
     let (russian, ..) = encoding_rs::WINDOWS_1251.encode("Name;Town\nЛебединое озеро;Москва");
-    let sheet = read(russian[..].into(), known).unwrap();
+    let sheet = read(russian[..].into(), ROWS_MAX, known).unwrap();
     assert_eq!(sheet.rows[0].cell(1), "Москва");
     assert_eq!(sheet.warnings, [Message::new(Reason::OtherEncoding).other("windows-1251")]);
 }
@@ -61,7 +61,8 @@ fn a_list_needs_no_header_and_no_separator() {
 
 #[test]
 fn a_full_row_above_the_header_is_reported() {
-    let sheet = read(b"Friends\nAda;Bonn\n\nName;Town\nBo;Ulm"[..].into(), known).unwrap();
+    let sheet =
+        read(b"Friends\nAda;Bonn\n\nName;Town\nBo;Ulm"[..].into(), ROWS_MAX, known).unwrap();
     assert_eq!(sheet.warnings, [Message::new(Reason::AboveHeader).at(2).value("Ada Bonn")]);
     assert_eq!(sheet.rows[0].line, 5);
 }
@@ -69,13 +70,27 @@ fn a_full_row_above_the_header_is_reported() {
 #[test]
 fn a_file_that_cannot_be_read_is_refused_with_the_cause() {
     let wide = "a;".repeat(CELLS_MAX + 1);
+    let long = "a".repeat(2 << 20);
+    let open = format!("Name;Town\n\"Ada;Bonn\n{long}");
     for (file, reason) in [
         (&b"PK\x03\x04\x14\0"[..], Reason::Workbook),
         (b"\xD0\xCF\x11\xE0\xA1\xB1", Reason::Workbook),
         (b"N\0a\0m\0e\0", Reason::NotText),
         (b"Name;Town\n\"Ada;Bonn\nBo;Ulm", Reason::OpenQuote),
         (wide.as_bytes(), Reason::TooManyCells),
+        (long.as_bytes(), Reason::LongLine),
+        (open.as_bytes(), Reason::OpenQuote),
     ] {
-        assert_eq!(read(file.into(), known).unwrap_err().reason, reason);
+        assert_eq!(read(file.into(), ROWS_MAX, known).unwrap_err().reason, reason);
+    }
+}
+
+#[test]
+fn lines_are_counted_across_pieces_and_long_gaps() {
+    // One of these puts the two bytes of a line break into different pieces.
+    for start in ["Name", "Name "] {
+        let file = format!("{start}{}Ada", "\r\n".repeat(1_100_000));
+        let sheet = read(file.as_bytes().into(), ROWS_MAX, known).unwrap();
+        assert_eq!((sheet.rows[0].line, sheet.rows[0].cell(0)), (1_100_001, "Ada"));
     }
 }

@@ -145,6 +145,7 @@ impl Joiner<'_> {
         }
 
         order.left_out.sort_unstable();
+        order.paid.shrink_to_fit();
         self.mistakes.extend(notes(&order.number, mistakes));
         self.others.extend(notes(&order.number, others));
         order

@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use boxoffice_ledger::limits::PRICE_MAX;
 use boxoffice_ledger::model::orders::{CodeHash, OLD_CODES_MAX, OldKey, TicketPlace};
 use boxoffice_ledger::model::ticket_types::TypeNumber;
+use boxoffice_ledger::money::Currency;
 
 use super::products::{Item, Products};
 use super::seats::{self, SeatName, Seats};
 use super::table::{self, Table};
-use super::{Field, OrderList, SoldTicket, Target, buyers};
+use super::{Choices, Field, SoldTicket, Target, buyers};
 use crate::listings::{cells, columns};
 use crate::message::{Message, Reason};
 use crate::sheet::{self, Row};
@@ -66,6 +67,8 @@ pub struct Reader<'a> {
     event: Target<'a>,
     label_column: Option<usize>,
     check_in_column: Option<usize>,
+    /// The currency in the heading of the prices.
+    price_unit: Option<Currency>,
     pub seats: Seats<'a>,
     pub keys: Vec<OldKey>,
     pub products: Products<'a>,
@@ -75,11 +78,11 @@ impl<'a> Reader<'a> {
     /// # Errors
     /// If a chosen area is not in the plan.
     pub fn new(
-        list: &'a OrderList,
+        table: &'a Table<Field>,
+        choices: &Choices,
         event: Target<'a>,
         rows: &[(&'a Row, Option<Message>)],
     ) -> Result<Self, Message> {
-        let OrderList { table, choices, .. } = list;
         let ignores_seats = choices.columns.get(&Field::Seat) == Some(&None);
         let label_column = table.find(LABEL_NAMES).filter(|_| !ignores_seats);
         let seated =
@@ -90,7 +93,9 @@ impl<'a> Reader<'a> {
         let products = Products::new(&choices.products, seated, &seats)?;
         let check_in_column = table.find(CHECK_IN_NAMES);
         let keys = keys(table, rows)?;
-        Ok(Self { table, event, label_column, check_in_column, seats, products, keys })
+        let heading = table.columns.get(&Field::Price).map_or("", |&at| table.header.cell(at));
+        let price_unit = columns::split_unit(heading).1;
+        Ok(Self { table, event, label_column, check_in_column, price_unit, seats, products, keys })
     }
 
     /// # Errors
@@ -184,8 +189,7 @@ impl<'a> Reader<'a> {
         if !stated.is_empty() && cells::currency(stated) != Some(currency) {
             return Err(foreign(Field::Currency));
         }
-        let heading = table.columns.get(&Field::Price).map_or("", |&at| table.header.cell(at));
-        if columns::split_unit(heading).1.is_some_and(|unit| unit != currency) {
+        if self.price_unit.is_some_and(|unit| unit != currency) {
             return Err(foreign(Field::Price));
         }
 

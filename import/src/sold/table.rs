@@ -2,10 +2,11 @@
 //! has are ignored without a warning, because exports have dozens of them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::listings::columns::name_of;
 use crate::message::{Message, Reason};
-use crate::sheet::{self, File, Row, Sheet};
+use crate::sheet::{File, Row, Sheet, Source};
 
 /// The first characters of a formula. Exports put an apostrophe before them.
 const FORMULA: [char; 4] = ['=', '+', '-', '@'];
@@ -13,40 +14,43 @@ const FORMULA: [char; 4] = ['=', '+', '-', '@'];
 #[derive(Debug)]
 pub struct Table<F> {
     pub header: Row,
-    pub rows: Vec<Row>,
     /// The index of each field's column.
     pub columns: BTreeMap<F, usize>,
     pub warnings: Vec<Message>,
     /// The headings as they are compared.
     names: Vec<String>,
+    /// The headings for messages.
+    headings: Vec<Arc<str>>,
 }
 
 impl<F: Copy + Ord> Table<F> {
-    /// `known` has the headings of each field. `chosen` outranks it.
+    /// Reads the header, and returns the source of the rows below it. `known` has the headings of
+    /// each field. `chosen` outranks it.
     ///
     /// # Errors
-    /// Those of [`sheet::read`], and if the file is empty or lacks a chosen column.
-    pub fn read(
+    /// Those of [`Source::open`], and if the file is empty or lacks a chosen column.
+    pub(crate) fn open(
         file: File<'_>,
         bytes_max: usize,
         known: &[(F, &str)],
         chosen: &BTreeMap<F, Option<usize>>,
-    ) -> Result<Self, Message> {
+    ) -> Result<(Self, Source), Message> {
         let all = BTreeSet::from_iter(known.iter().flat_map(|(_, names)| names.split(' ')));
         let headings = |row: &Row| {
             let count = row.cells().filter(|cell| all.contains(name_of(cell).as_str())).count();
             if count < 2 { 0 } else { count }
         };
-        let mut sheet = sheet::read_up_to(file, bytes_max, headings)?;
+        let (source, mut sheet) = Source::open(file, bytes_max, headings)?;
         if let (None, Some(index)) = (&sheet.header, sheet.fullest_row()) {
             sheet.warnings.push(Message::new(Reason::HeaderAssumed).at(sheet.rows[index].line));
             sheet.take_header(index);
         }
 
-        let Sheet { header, rows, warnings } = sheet;
+        let Sheet { header, warnings, .. } = sheet;
         let header = header.ok_or_else(|| Message::new(Reason::NoRows))?;
         let names = header.cells().map(name_of).collect();
-        let mut table = Self { header, rows, columns: BTreeMap::new(), warnings, names };
+        let headings = header.headings();
+        let mut table = Self { header, columns: BTreeMap::new(), warnings, names, headings };
         for &(field, names) in known {
             let column = match chosen.get(&field) {
                 Some(column) => column.map(|column| table.check_column(column)).transpose()?,
@@ -54,7 +58,7 @@ impl<F: Copy + Ord> Table<F> {
             };
             table.columns.extend(column.map(|column| (field, column)));
         }
-        Ok(table)
+        Ok((table, source))
     }
 
     /// The column with one of these headings, which are in the form of [`name_of`] and separated by
@@ -98,7 +102,7 @@ impl<F: Copy + Ord> Table<F> {
     pub fn message_at(&self, row: &Row, column: Option<usize>, reason: Reason) -> Message {
         Message {
             column: column.map(|column| column + 1),
-            heading: column.map_or("", |column| self.header.cell(column)).to_owned(),
+            heading: column.map(|column| self.headings[column].clone()).unwrap_or_default(),
             ..Message::new(reason).at(row.line).value(text(row, column))
         }
     }

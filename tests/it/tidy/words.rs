@@ -16,7 +16,8 @@ const HOMES: [(&str, &[&str]); 20] = [
         "http_body_util",
         &[
             "sandbox/src",
-            "api/src/server/middleware.rs",
+            "api/src/client/upload.rs",
+            "api/src/server/body.rs",
             "api/src/server/forward.rs",
             "node/src/media/bucket",
         ],

@@ -153,6 +153,16 @@ const WRONG_INPUT = ["bad_credentials", "second_factor_required", "wrong_code"];
 
 const isOffline = () => globalThis.navigator?.onLine === false;
 
+/**
+ * How long a request may take, in milliseconds. `fetch` does not report the progress of an upload,
+ * so this allows for a line with 4 kB/s. The node ends an upload that stalls.
+ * @param {Blob | string} [body]
+ */
+export function timeFor(body = "") {
+  const [workMs, size] = body instanceof Blob ? [300_000, body.size] : [15_000, body.length];
+  return workMs + Math.floor(size / 4);
+}
+
 const sleep = (/** @type {number} */ ms) => new Promise((done) => setTimeout(done, ms));
 
 /** The client of one server, with one session. */
@@ -357,14 +367,15 @@ export class Api {
     const isPublic = this.isCustomer && method === "GET" && isPublicRead(path);
     if (this.token && !isPublic && !options.isAnonymous)
       headers.Authorization = `Bearer ${this.token}`;
+    const content = options.body === undefined ? undefined : (file ?? JSON.stringify(options.body));
     const sent = Date.now();
     try {
       const response = await this.fetch(path, {
         method,
         headers,
-        body: options.body === undefined ? undefined : (file ?? JSON.stringify(options.body)),
+        body: content,
         credentials: options.isAnonymous ? "omit" : "same-origin",
-        signal: AbortSignal.timeout(file ? 120_000 : 15_000),
+        signal: AbortSignal.timeout(timeFor(content)),
       });
       // A response from a cache has the date of its first delivery.
       if (method !== "GET" || response.headers.get("cache-control")?.includes("no-store"))

@@ -14,6 +14,9 @@ use super::{Cell, Row};
 
 pub const MEDIA_TYPE: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
 
+/// The rows of a worksheet.
+pub const ROWS_MAX: usize = 1_048_576;
+
 /// In characters. A narrower column would show `###` for a time.
 const COLUMN_WIDTH: u8 = 20;
 
@@ -88,6 +91,12 @@ impl Writer {
         self.book.save_to_writer_finish()?;
         Ok(self.pending.take())
     }
+}
+
+/// Whether the writer has failed because a text is too long for a cell.
+pub fn is_long_text(error: &io::Error) -> bool {
+    let cause = error.get_ref().and_then(|cause| cause.downcast_ref::<XlsxError>());
+    matches!(cause, Some(XlsxError::MaxStringLengthExceeded))
 }
 
 /// The value of a [`Cell::Number`], and the pattern that shows it with the same digits.

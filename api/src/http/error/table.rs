@@ -19,6 +19,7 @@ pub enum Code {
     CrossSite,
     NotFound,
     MethodNotAllowed,
+    WorkbookTooLarge,
     RequestTimeout,
     SeatUnavailable,
     NoMatchingSeats,
@@ -129,7 +130,7 @@ static TABLE: &[Entry] = &[
          key with another scope."),
     entry(Code::StepUpRequired, "step_up_required", 403, "Recent code required", false,
         "Send a code of the account's authenticator app to POST /session/step-up. Then repeat the \
-         request with the new access token and the same Idempotency-Key."),
+         request with the new access token. If it had an Idempotency-Key, keep that."),
     entry(Code::EmailUnconfirmed, "email_unconfirmed", 403, "E-mail address not confirmed", false,
         "Log in and open the link that was mailed to the address. POST /user/email with the same \
          address mails another one."),
@@ -144,8 +145,12 @@ static TABLE: &[Entry] = &[
         "It does not exist, or it belongs to someone else."),
     entry(Code::MethodNotAllowed, "method_not_allowed", 405, "Method not allowed", false,
         "The Allow header lists the methods of this path."),
+    entry(Code::WorkbookTooLarge, "workbook_too_large", 406, "Too large for a workbook", false,
+        "A worksheet has at most 1,048,576 rows, and 32,767 characters in a cell. Send \
+         Accept: text/csv, which has no such limits."),
     entry(Code::RequestTimeout, "request_timeout", 408, "Request timed out", true,
-        "The body did not arrive in time."),
+        "The body did not arrive within ten seconds. An upload of staff may take longer, but it \
+         must bring 4 KiB in each ten seconds."),
     entry(Code::SeatUnavailable, "seat_unavailable", 409, "Seats already taken", false,
         "No seat was held. conflicts lists the seats that are taken, and alternatives lists free \
          ones, as of revision."),
@@ -286,8 +291,8 @@ static TABLE: &[Entry] = &[
         "This needs the new version. It works once all nodes run that, and the operator has \
          finalized the upgrade. `boxoffice doctor` names the missing step."),
     entry(Code::OutcomeUnknown, "outcome_unknown", 504, "Outcome unknown", true,
-        "The request may or may not have taken effect. Repeat it with the same Idempotency-Key: it \
-         takes effect at most once."),
+        "The request may or may not have taken effect. Repeat it. If it had an Idempotency-Key, \
+         keep that: then it takes effect at most once."),
 ];
 
 impl Code {

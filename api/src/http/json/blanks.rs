@@ -5,6 +5,7 @@
 use schemars::Schema;
 use serde_json::Value;
 
+use super::{WithPlan, check_size};
 use crate::http::check::Check;
 use crate::http::error::HttpProblem;
 use crate::http::text;
@@ -23,8 +24,13 @@ pub fn clearable(schema: &mut Schema) {
 /// # Errors
 /// 422 for `null` in a field that is not [`clearable`], and for an empty list with `minItems`.
 pub fn check_blanks(body: &[u8], schema: &Value) -> Result<(), HttpProblem> {
+    if !may_have_blanks(body) {
+        return Ok(());
+    }
+    let with_plan = WithPlan::split(body);
+    let body = with_plan.as_ref().map_or(body, |split| &split.rest);
     let mut check = Check::default();
-    if may_have_blanks(body)
+    if check_size(body).is_ok()
         && let Ok(value) = serde_json::from_slice(&text::normalize_json(body))
     {
         visit(&mut check, "", &value, schema);

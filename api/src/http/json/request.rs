@@ -19,8 +19,9 @@ type PathError = serde_path_to_error::Error<serde_json::Error>;
 ///
 /// # Errors
 /// 400 if it is not JSON or is nested too deeply. 422 with a pointer if a field is unknown, missing
-/// or of the wrong type.
+/// or of the wrong type, and those of [`super::check_size`].
 pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, HttpProblem> {
+    super::check_size(body)?;
     let body = &*text::normalize_json(if body.is_empty() { b"{}" } else { body });
     // Serde would accept an array with the values of the fields in order.
     if body.trim_ascii_start().first() != Some(&b'{') {

@@ -54,7 +54,8 @@ pub fn routes(routes: &mut Routes) {
              with their events, without them. Refused with `erasure_refused` while the account has \
              tickets for a coming event, held seats, an open refund, a change of address that can \
              be undone, coming events of its own, or the role `admin`. After a 504, the cluster \
-             continues by itself, and a retry gets 401.",
+             continues by itself, and a retry gets 401. If the account has more than 20 guests, \
+             the response comes once the erasure is final, and the cluster completes it.",
         )
         .request(json!({"password": "correct horse battery"}))
         .response(204, "The account is erased.")

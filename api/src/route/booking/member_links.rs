@@ -163,9 +163,9 @@ async fn create(
         }
         let members = members.into_iter().filter(|member| !member.is_empty());
         let links = members.map(|member| MemberLinkOut { link: link(&member), member });
-        JsonResponse::new(list(links.collect::<Vec<_>>(), None)).into_response()
+        Ok(JsonResponse::new(list(links.collect::<Vec<_>>(), None)).into_response())
     });
-    Ok(bugs::joined(signed).await?)
+    bugs::joined(signed).await?
 }
 
 /// The members that get links.
@@ -199,7 +199,10 @@ fn titles(list: &MemberList) -> Vec<String> {
     (0..list.width).map(title).chain(["link".to_owned()]).collect()
 }
 
-fn with_links(list: &MemberList, links: impl Iterator<Item = String>) -> impl Iterator<Item = Row> {
+fn with_links(
+    list: &MemberList,
+    links: impl ExactSizeIterator<Item = String>,
+) -> impl ExactSizeIterator<Item = Row> {
     list.sheet.rows.iter().zip(links).map(|(row, link)| {
         (0..list.width).map(|at| Cell::from(row.cell(at))).chain([link.into()]).collect()
     })

@@ -3,6 +3,7 @@
 
 mod bundle;
 mod deadlines;
+mod extract;
 mod place;
 mod questions;
 mod terms;
@@ -24,6 +25,7 @@ use boxoffice_ledger::model::questions::QUESTIONS_MAX;
 use boxoffice_ledger::model::ticket_types::TYPES_MAX;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
+use bytes::Bytes;
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::de::IgnoredAny;
@@ -79,6 +81,9 @@ pub struct EventBody {
     /// venue.
     #[schemars(with = "Option<place::PlanSchema>")]
     plan: Option<Value>,
+    /// The text of a plan that is an object. `plan` is an empty one then.
+    #[serde(skip)]
+    plan_text: Option<Bytes>,
     /// Ids or names. A name is created unless you or the operators have a performer with it.
     #[schemars(length(max = PERFORMERS_MAX))]
     performers: Option<Vec<String>>,

@@ -123,7 +123,7 @@ fn transitions(routes: &mut Routes) {
 async fn create(
     State(app): State<App>,
     write: WriteContext,
-    Json(body): Json<EventBody>,
+    body: EventBody,
 ) -> JsonResult<SavedEventOut<'static>> {
     let terms = SaleTerms::new(Currency::NONE, Vec::new());
     let blank = Event::new(
@@ -158,7 +158,7 @@ async fn change(
     write: WriteContext,
     Path(file): Path<EventFile>,
     IfMatch(version): IfMatch,
-    Json(body): Json<EventBody>,
+    body: EventBody,
 ) -> JsonResult<SavedEventOut<'static>> {
     let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
     let known = app

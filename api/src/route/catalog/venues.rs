@@ -235,7 +235,7 @@ impl PlanQuery {
 /// other requests.
 pub async fn read_plan(upload: Bytes, fix: Fix) -> HttpResult<Result<Imported, ImportError>> {
     let read = tokio::task::spawn_blocking(move || {
-        let (json, _) = boxoffice_import::text::decode(&upload, None);
+        let json = boxoffice_import::text::decode(&upload, None);
         boxoffice_import::read_plan(&text::normalize_json(json.as_bytes()), fix)
     });
     let read = bugs::joined(read).await?;

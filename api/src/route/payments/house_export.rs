@@ -18,7 +18,9 @@ use crate::backend::{
     BackendResult, Caller, ContactDetails, Context, ExportedCustomer, Failure, Found, PaidPrice,
     People, RecordQuery, SaleAnswers,
 };
-use crate::endpoint::export::{self, Cell, Cells, FileFormat, PIECE_TIME, Pieces, ROWS, Row};
+use crate::endpoint::export::{
+    self, Cell, Cells, FileFormat, Format, PIECE_TIME, Pieces, ROWS, Row,
+};
 use crate::endpoint::extract::{Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::step_up::StepUp;
@@ -139,6 +141,7 @@ async fn tickets(
     for bundle in bundles {
         parts.extend(app.backend.date_prices(cx, bundle, event).await?);
     }
+    let fitting = format.for_rows(found.ids.len())?;
     let what = format!("{} tickets with codes as {}", found.ids.len(), format.name());
     app.backend.record_export(cx, caller, event, &what).await?;
 
@@ -146,7 +149,7 @@ async fn tickets(
     let ids = found.ids.clone();
     let file = Arc::new(TicketFile { app, found, parts });
     let pieces = in_pieces(ids, move |ids| Arc::clone(&file).rows(for_piece(cx), ids).boxed());
-    Ok(export::streamed(&name, format, TICKET_TITLES, pieces))
+    Ok(export::streamed(&name, fitting, TICKET_TITLES, pieces))
 }
 
 async fn movements(
@@ -157,6 +160,8 @@ async fn movements(
     FileFormat(format): FileFormat,
 ) -> HttpResult {
     let found = app.backend.find_orders(cx, caller, event, all_records()).await?.value;
+    let orders = found.ids.iter().filter_map(|id| found.sale.order_ref(*id));
+    let fitting = format.for_rows(orders.map(|order| order.movements().count()).sum())?;
     let what = format!("the movements of {} orders as {}", found.ids.len(), format.name());
     app.backend.record_export(cx, caller, event, &what).await?;
 
@@ -166,7 +171,7 @@ async fn movements(
     let pieces = in_pieces(oldest_first, move |ids| {
         movement_rows(app.clone(), for_piece(cx), Arc::clone(&found), ids).boxed()
     });
-    Ok(export::streamed(&name, format, MOVEMENT_TITLES, pieces))
+    Ok(export::streamed(&name, fitting, MOVEMENT_TITLES, pieces))
 }
 
 async fn capacities(
@@ -185,12 +190,15 @@ async fn customers(
     caller: Caller,
     FileFormat(format): FileFormat,
 ) -> HttpResult {
+    // Counting reads all customers, and CSV has no limit.
+    let rows = if format == Format::Xlsx { count_customers(&app, cx).await? } else { 0 };
+    let fitting = format.for_rows(rows)?;
     let what = format!("all customers as {}", format.name());
-    app.backend.record_house_export(cx, caller, &what).await?;
+    app.backend.record_house_export(cx.renewed(), caller, &what).await?;
     let pieces = stream::try_unfold(None, move |after: Option<UserId>| {
         customer_rows(app.clone(), for_piece(cx), after)
     });
-    Ok(export::streamed("customers", format, CUSTOMER_TITLES, pieces.boxed()))
+    Ok(export::streamed("customers", fitting, CUSTOMER_TITLES, pieces.boxed()))
 }
 
 /// The capacities of an event's areas.
@@ -355,6 +363,19 @@ fn movements_of(order: &Order, staff: &People, cells: &Cells) -> Vec<Row> {
         ]);
     }
     rows
+}
+
+/// It stops when a workbook is full.
+async fn count_customers(app: &App, cx: Context) -> BackendResult<usize> {
+    let mut count = 0;
+    let mut after = None;
+    while Format::Xlsx.for_rows(count).is_ok() {
+        let page = app.backend.next_customers(for_piece(cx), after).await?;
+        let Some(last) = page.last() else { break };
+        after = Some(last.id);
+        count += page.len();
+    }
+    Ok(count)
 }
 
 /// The next rows, and the customer after whom the file continues; `None` at its end.

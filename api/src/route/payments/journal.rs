@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Instant;
 
 use axum::extract::State;
-use axum::response::{IntoResponse, Response};
+use axum::response::IntoResponse;
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::model::orders::{JournalKind, JournalLine, Receipt, Takings, TaxRate};
 use schemars::JsonSchema;
@@ -77,12 +77,12 @@ async fn show(
         let MonthJournal { events, lines } = &read.value;
         let lines = lines.iter().map(|(event, line)| JournalLineOut::new(&events[*event], line));
         let out = JournalOut { object: "journal", month: text, lines: lines.collect() };
-        JsonResponse::read(&read, out).into_response()
+        Ok(JsonResponse::read(&read, out).into_response())
     };
-    Ok(bugs::joined(tokio::task::spawn_blocking(render)).await?)
+    bugs::joined(tokio::task::spawn_blocking(render)).await?
 }
 
-fn file(month: &str, format: Format, journal: MonthJournal) -> Response {
+fn file(month: &str, format: Format, journal: MonthJournal) -> HttpResult {
     let MonthJournal { events, lines } = journal;
     let rates = lines.iter().flat_map(|(_, line)| line.parts.iter().map(|(rate, _)| *rate));
     let rates = Vec::from_iter(BTreeSet::from_iter(rates));

@@ -107,10 +107,11 @@ async fn list(
                 RecordQuery { text, state, after: None, limit: usize::MAX },
             )
             .await?;
+        let fitting = format.for_rows(found.value.ids.len())?;
         let what = format!("{} orders as {}", found.value.ids.len(), format.name());
         app.backend.record_export(cx, caller, event, &what).await?;
         let table = if only_reads.0 { &ORDERS_WITHOUT_CODES } else { &ORDERS };
-        return Ok(export::response(app, cx, format, found.value, table));
+        return Ok(export::response(app, cx, fitting, found.value, table));
     }
 
     let query = RecordQuery {

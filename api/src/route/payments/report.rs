@@ -126,7 +126,8 @@ async fn of_month(
         let width = MONTH_HEADER.len() - if has_fee { 0 } else { 2 };
         let rows = lines.map(|line| month_row(&text, line).into_iter().take(width).collect());
         let titles = Vec::from_iter(MONTH_HEADER[..width].iter().copied().map(String::from));
-        return Ok(export::whole(&format!("takings-{text}"), format, &titles, rows));
+        let rows = Vec::from_iter(rows).into_iter();
+        return export::whole(&format!("takings-{text}"), format, &titles, rows);
     }
 
     let lines = lines.map(|line| {

@@ -118,9 +118,10 @@ async fn list(
                 RecordQuery { text, state, after: None, limit: usize::MAX },
             )
             .await?;
+        let fitting = format.for_rows(found.value.ids.len())?;
         let what = format!("{} tickets as {}", found.value.ids.len(), format.name());
         app.backend.record_export(cx, caller, event, &what).await?;
-        return Ok(export::response(app, cx, format, found.value, &TICKETS));
+        return Ok(export::response(app, cx, fitting, found.value, &TICKETS));
     }
 
     let query = RecordQuery {

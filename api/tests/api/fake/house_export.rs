@@ -45,12 +45,22 @@ impl HouseExport for Fake {
     async fn next_customers(
         &self,
         _: Context,
-        _: Option<UserId>,
+        after: Option<UserId>,
     ) -> BackendResult<Vec<ExportedCustomer>> {
-        self.stub()
+        self.enter("next_customers")?;
+        let ids = after.map_or(0, |user| user.0 + 1)..self.inner.lock().customers;
+        let customer = |id| ExportedCustomer {
+            id: UserId(id),
+            contact: ContactDetails::default(),
+            is_guest: true,
+            is_confirmed: false,
+            opened_at: super::EXPIRES,
+            joined: None,
+        };
+        Ok(ids.take(4_000).map(customer).collect())
     }
 
     async fn record_house_export(&self, _: Context, _: Caller, _: &str) -> BackendResult<()> {
-        self.stub()
+        self.enter("record_house_export")
     }
 }

@@ -22,6 +22,7 @@ c-file-no_header = In der Datei fehlt eine Zeile mit den Spaltennamen, wie im Be
 c-file-open_quote = Ein Anführungszeichen wird nie geschlossen.
 c-file-too_many_rows = Die Datei hat mehr als { $other } Zeilen. Teile sie auf.
 c-file-too_many_cells = Die Zeile hat mehr als { $other } Zellen.
+c-file-long_line = Die Zeile hat mehr als { $other } Bytes.
 c-file-repeated_column = Zwei Spalten heißen „{ $value }“. Entferne eine.
 c-file-missing_columns = In der Datei fehlen diese Spalten: { $other }. Ergänze sie, oder fülle das Formular unten aus.
 

@@ -116,6 +116,7 @@ c-colleague-won = Jemand aus dem Team hat das inzwischen geändert, daher wurde 
 c-colleague-value = Inzwischen geändert.
 c-colleague-set = Jemand aus dem Team hat das inzwischen zu „{ $value }“ geändert. Speichere erneut, um es zu ersetzen.
 c-colleague-cleared = Jemand aus dem Team hat das inzwischen entfernt. Speichere erneut, um es trotzdem zu setzen.
+c-error-workbook_too_large = Das ist zu viel für eine Tabelle, die höchstens 1.048.576 Zeilen hat. Wähle weniger aus, oder bitte den Betreiber um eine CSV-Datei.
 c-error-payload_too_large = Das ist zu groß. Wähle eine kleinere Datei.
 c-error-seat_unavailable = Einige dieser Plätze sind nicht mehr frei. Wähle andere.
 c-error-hold_expired = Die Zeit ist um. Gib die Plätze frei und wähle sie noch einmal.

@@ -22,6 +22,7 @@ c-file-no_header = The file has no row with the names of the columns, as in the 
 c-file-open_quote = A quotation mark is never closed.
 c-file-too_many_rows = The file has more than { $other } rows. Split it.
 c-file-too_many_cells = The line has more than { $other } cells.
+c-file-long_line = The line has more than { $other } bytes.
 c-file-repeated_column = Two columns are named “{ $value }”. Remove one.
 c-file-missing_columns = The file lacks these columns: { $other }. Add them, or fill in the form below.
 

@@ -116,6 +116,7 @@ c-colleague-won = A colleague has changed this in the meantime, so nothing was s
 c-colleague-value = Changed by a colleague.
 c-colleague-set = A colleague has changed this in the meantime, to “{ $value }”. Save again to replace that.
 c-colleague-cleared = A colleague has removed this in the meantime. Save again to set it anyway.
+c-error-workbook_too_large = This is too much for a spreadsheet, which has at most 1,048,576 rows. Choose less, or ask your operator for a CSV file.
 c-error-payload_too_large = This is too large. Choose a smaller file.
 c-error-seat_unavailable = Some of these places are no longer free. Choose others.
 c-error-hold_expired = The time is up. Release the tickets, and choose them again.

@@ -6,6 +6,7 @@ use boxoffice_import::{Fix, ImportError, Imported, Problems, zones};
 use boxoffice_ledger::command::{Event, EventStatus, Venue};
 use boxoffice_ledger::ids::{PlanHash, VenueId};
 use boxoffice_ledger::model::plan::Plan;
+use bytes::Bytes;
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -102,7 +103,8 @@ pub async fn resolve(
             })
             .ok(),
         Some(object) => {
-            if let Some(Imported { plan, warnings }) = uploaded_plan(check, object).await? {
+            let text = body.plan_text.clone().unwrap_or_else(|| object.to_string().into());
+            if let Some(Imported { plan, warnings }) = uploaded_plan(check, text).await? {
                 place.new_plan = Some(plan);
                 place.warnings = warnings;
             }
@@ -172,8 +174,8 @@ fn venue_input(check: &mut Check, object: &Value) -> Option<VenueInput> {
     None
 }
 
-async fn uploaded_plan(check: &mut Check, object: &Value) -> HttpResult<Option<Imported>> {
-    match read_plan(object.to_string().into(), Fix::None).await? {
+async fn uploaded_plan(check: &mut Check, text: Bytes) -> HttpResult<Option<Imported>> {
+    match read_plan(text, Fix::None).await? {
         Ok(imported) => return Ok(Some(imported)),
         Err(ImportError::Invalid(problems)) => {
             problems.listed.iter().for_each(|one| {

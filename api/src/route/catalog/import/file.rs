@@ -85,13 +85,16 @@ impl FileQuery {
 pub async fn read(body: ListFile, options: Options) -> HttpResult<Upload> {
     let read = move || {
         let file = body.file();
-        let error = match listings::read(file, &options) {
+        let error = match listings::read_at_most(file, &options, EVENTS_MAX) {
             Ok(found) => return upload(found),
             Err(error) => error,
         };
-        let (text, _) = text::decode(file.bytes, file.charset);
+        let text = text::decode(file.bytes, file.charset);
         let is_json = text.trim_start().starts_with('{')
             || (!body.is_text && error.reason == Reason::NoHeader);
+        if is_json {
+            json::check_size(text.as_bytes())?;
+        }
         if !is_json || is_foreign_json(&text) {
             return Err(list_file::refused(&error));
         }
@@ -117,9 +120,6 @@ fn upload(found: Listings) -> HttpResult<Upload> {
         let problem =
             HttpProblem::new(Code::ValidationFailed, "The file has no event that can be read.");
         return Err(problem.with("errors", json!(skipped)));
-    }
-    if found.listings.len() > EVENTS_MAX {
-        return Err(list_file::refused(&Message::new(Reason::TooManyRows).other(EVENTS_MAX)));
     }
 
     let mut upload = Upload { skipped, warnings: found.warnings, ..Upload::default() };
