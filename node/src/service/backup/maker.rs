@@ -207,7 +207,7 @@ impl Maker {
         let bytes = made.bytes();
         let until = Timestamp(made.until_us());
         // With backups disabled, a requested one is not extended.
-        self.chain = Some(made).filter(|_| service.backup.config.enabled);
+        self.chain = service.backup.config.enabled.then_some(made);
         self.publish(service).await;
         if let Some(event) = without_list {
             anyhow::bail!(
