@@ -58,7 +58,7 @@ const NOT_FOR_STRANGERS: [&str; 4] = [
      guest-claimed imported",
     "webhook-disabled incident incident-refund incident-inquiry incident-closed incident-disputed \
      incident-lost incident-won incident-exchange incident-refund-disputed only-lent-left \
-     incident-refund-settled incident-refund-doubled",
+     incident-refund-settled incident-refund-doubled webhook-gone",
 ];
 
 #[test]
