@@ -111,8 +111,9 @@ pub fn remarks(report: &Value) -> String {
             let order = entry["order"].as_str().filter(|order| !order.is_empty());
             let pointer = Some(cell(&entry["pointer"])).filter(|pointer| !pointer.is_empty());
             let place = pointer.into_iter().chain(order.map(|order| format!("order {order}")));
-            let (place, detail) = (Vec::from_iter(place).join(", "), cell(&entry["detail"]));
-            text.push_str(&format!("{label}: {place}: {detail}\n"));
+            let place = Vec::from_iter(place).join(", ");
+            let place = if place.is_empty() { place } else { format!("{place}: ") };
+            text.push_str(&format!("{label}: {place}{}\n", cell(&entry["detail"])));
         }
         text.push_str(&unlisted(report, list, total, label));
     }

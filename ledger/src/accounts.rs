@@ -26,6 +26,7 @@ mod questions;
 mod second_level;
 mod sessions;
 mod store;
+mod third_level;
 mod till_names;
 mod wrong_passwords;
 
@@ -420,7 +421,7 @@ impl AccountLedger {
             }),
             AccountCommand::WebhookDisabled { request, user, webhook } => {
                 self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
-                    ledger.queue_access_notice(*user, NoticeKind::WebhookDisabled(*webhook));
+                    ledger.queue_webhook_notice(*user, *webhook);
                     Ok(AccountOutcome::Done)
                 })
             }

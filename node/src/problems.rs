@@ -53,8 +53,11 @@ impl Kind {
                  you restart a node, read \"A broken invariant\" in docs/backup.md."
             }
             Self::DamagedFile => {
-                "Check the node's disk and memory. The node replaces the file by itself if it can; \
-                 do not restart it before that. See \"Damaged files\" in docs/operations.md."
+                "For a backup, see `boxoffice backup list`, and run `boxoffice backup verify` once \
+                 a newer one exists. Its storage may be faulty, unless version 0.2.0 made it. For \
+                 any other file, check the node's disk and memory. The node replaces that file by \
+                 itself if it can; do not restart it before that. See \"Damaged files\" in \
+                 docs/operations.md."
             }
             Self::BackupFailing => {
                 "Repair the cause, such as the bucket's key or the mount, and run `boxoffice \

@@ -57,6 +57,7 @@ fn all(found: &[ClusterBackups]) -> impl Iterator<Item = (ClusterId, &Listed)> {
 
 fn row(cluster_id: ClusterId, listed: &Listed) -> Vec<String> {
     let mut row = vec![listed.backup.to_string(), cluster_id.to_string()];
+    let damage = listed.damage.as_ref().map(|why| format!("damaged: {why}"));
     match &listed.stored {
         Ok(Stored { manifest, head, .. }) => {
             // An incarnation is the second of its restore.
@@ -73,11 +74,12 @@ fn row(cluster_id: ClusterId, listed: &Listed) -> Vec<String> {
                 until,
                 (head.round + 1).to_string(),
                 head.bytes.to_string(),
-                listed.damage.as_ref().map_or("ok".into(), |why| format!("damaged: {why}")),
+                damage.unwrap_or_else(|| "ok".into()),
             ]);
         }
         Err(error) => {
-            row.extend(std::iter::repeat_n("-".to_owned(), 6).chain([format!("{error:#}")]))
+            let state = damage.unwrap_or_else(|| format!("unreadable: {error:#}"));
+            row.extend(std::iter::repeat_n("-".to_owned(), 6).chain([state]));
         }
     }
     row

@@ -49,7 +49,13 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
     let begun = Instant::now();
     let state = match check(&target, &stored).await {
         Ok(state) => state,
-        Err(error) => return Ok(violation(&error)),
+        Err(error) => {
+            let code = violation(&error);
+            if args.backup.is_none() {
+                eprintln!("If the cluster still runs, run `boxoffice backup create` now.");
+            }
+            return Ok(code);
+        }
     };
     let speed = Speed::of(&state, &stored, begun);
     match args.output {

@@ -68,17 +68,19 @@ fn check_emails(samples: &[&Sample]) -> Finding {
 
 /// A failing webhook is only a warning: its receiver belongs to an organiser.
 fn check_webhooks(samples: &[&Sample]) -> Finding {
-    let failing = highest(samples, "webhook_failing_seconds");
-    let lines: Vec<String> = failing
-        .iter()
-        .map(|(webhook, seconds)| format!("{webhook} has been failing for {seconds:.0} s"))
-        .collect();
+    let states = [("webhook_failing_seconds", "failing"), ("webhook_disabled_seconds", "disabled")];
+    let lines = states.into_iter().flat_map(|(metric, state)| {
+        let line =
+            move |(webhook, seconds)| format!("{webhook} has been {state} for {seconds:.0} s");
+        highest(samples, metric).into_iter().map(line)
+    });
+    let lines: Vec<String> = lines.collect();
     let (verdict, detail) = if lines.is_empty() {
         (Verdict::Ok, "none is failing".to_owned())
     } else {
         (Verdict::Warn, lines.join("; "))
     };
-    Finding::new(verdict, Check::Webhooks, ALL, detail, "tell its owner")
+    Finding::new(verdict, Check::Webhooks, ALL, detail, "tell its owner to repair or delete it")
 }
 
 /// The highest value that any node reports, for each value of a metric's label.
@@ -123,6 +125,10 @@ mod tests {
         assert_eq!(
             found("boxoffice_webhook_failing_seconds{webhook=\"whk_7\"} 42")[1],
             "warn whk_7 has been failing for 42 s"
+        );
+        assert_eq!(
+            found("boxoffice_webhook_disabled_seconds{webhook=\"whk_7\"} 5")[1],
+            "warn whk_7 has been disabled for 5 s"
         );
     }
 }

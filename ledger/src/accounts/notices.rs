@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use core::ops::Bound::{Excluded, Included, Unbounded};
 
 use super::purchase::Purchase;
-use super::{Account, AccountLedger, Mail, NOTICE, Notices, hash_record};
+use super::{Account, AccountLedger, Mail, NOTICE, Notices, hash_record, third_level};
 use crate::command::{Delivery, Incident, OrderRecord, Role, Topics};
 use crate::cow::CowKey;
 use crate::ids::{
@@ -499,6 +499,19 @@ impl AccountLedger {
         }
         let to = (account.role != Role::Guest).then(|| account.email.to_string());
         self.queue(Notice { user, event: None, news, to });
+    }
+
+    /// The owner of a webhook may have no trusted address, or only an operator's token. The notice
+    /// then names no address, and goes to the house.
+    pub(super) fn queue_webhook_notice(&mut self, owner: UserId, webhook: WebhookId) {
+        let news = NoticeKind::WebhookDisabled(webhook);
+        if self.user(owner).is_some_and(Account::has_trusted_address)
+            || third_level::tells_only_owners_of_webhooks(self.level)
+        {
+            self.queue_access_notice(owner, news);
+        } else {
+            self.queue(Notice { user: owner, event: None, news, to: None });
+        }
     }
 
     /// The access that ends if all sessions of an account but `keep` end.

@@ -131,7 +131,8 @@ async fn gone_pauses_a_webhook_and_tells_its_owner_and_resuming_delivers_what_wa
 #[ignore = "campaign"]
 async fn until_the_upgrade_is_finalized_gone_is_retried_and_retry_after_is_not_stored() {
     let cluster = Cluster::prepare(Options { nodes: 1, ..at_third_level() }).expect("a node");
-    cluster.provider().spawn().and_then(|()| cluster.spawn(1)).expect("they start");
+    let house = [("BOXOFFICE_SITE__CONTACT_EMAIL", "office@example.org")];
+    cluster.provider().spawn().and_then(|()| cluster.spawn_with(1, &house)).expect("they start");
     bootstrap_by_route(&cluster).await;
     let staff = cluster.client(1, Role::Coordinator);
     let event = shop::put_on_sale(&staff, &Terms::free(2)).await;
@@ -149,4 +150,8 @@ async fn until_the_upgrade_is_finalized_gone_is_retried_and_retry_after_is_not_s
 
     cluster.json(&["cluster", "finalize", "--yes", "-o", "json"]).expect("it is finalized");
     gone.paused().await;
+    // The owner is an operator's token, which has no address.
+    cluster.email_with("office@example.org", "410 Gone").await.expect("the house is told");
+    let metrics = cluster.client(1, Role::Operator).get("/metrics").await.text;
+    assert!(metrics.contains("webhook_disabled_seconds{webhook="), "{metrics}");
 }

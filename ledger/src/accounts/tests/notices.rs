@@ -575,3 +575,19 @@ fn a_return_without_money_queues_a_notice_that_names_it() {
     assert_eq!(deliver(&mut ledger, unchanged(3, Some(1))), [(ADA, news)]);
     assert_eq!(deliver(&mut ledger, unchanged(3, Some(1))), []);
 }
+
+#[test]
+fn the_house_is_told_of_a_disabled_webhook_whose_owner_has_no_address() {
+    use crate::feature_level::FeatureLevel;
+
+    let request = Request { id: RequestId(5), fingerprint: 1 };
+    let webhook = WebhookId(9);
+    let command = AccountCommand::WebhookDisabled { request, user: UserId(77), webhook };
+    let told = [FeatureLevel::THIRD, FeatureLevel::FOURTH].map(|level| {
+        let mut ledger = AccountLedger::fresh_at(level);
+        apply_recorded(&mut ledger, Timestamp(9), &command, &mut vec![]);
+        ledger.check_invariants().unwrap();
+        emails(&ledger)
+    });
+    assert_eq!(told, [vec![], vec![(String::new(), NoticeKind::WebhookDisabled(webhook))]]);
+}

@@ -81,7 +81,7 @@ impl Service {
         unsent
     }
 
-    fn of_webhooks(&self) -> [Metric; 2] {
+    fn of_webhooks(&self) -> [Metric; 3] {
         let hooks: Vec<_> = {
             let catalog = self.replicas.catalog.read();
             let hooks = catalog.webhooks();
@@ -119,6 +119,10 @@ impl Service {
             }
         }
 
+        let disabled = hooks.iter().filter(|(hook, _)| !hook.active).filter_map(|(hook, _)| {
+            let seconds = now.since(hook.disabled_at?).0 as f64 / 1e3;
+            Some(labelled("webhook", &hook.id.to_string(), seconds))
+        });
         let states = [
             ("working", working),
             ("failing", failing.len()),
@@ -134,6 +138,11 @@ impl Service {
                 "webhook_failing_seconds",
                 "For how long the calls of an organiser's webhook have been failing",
                 failing,
+            ),
+            Metric::gauges(
+                "webhook_disabled_seconds",
+                "For how long a webhook has been disabled after a 410, or three days of failures",
+                disabled.collect(),
             ),
         ]
     }

@@ -8,7 +8,7 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{AccessEnded, Account, Mail, Notice, NoticeKind, TransferStep};
 use boxoffice_ledger::command::{Event, EventStatus, IncidentKind, Role};
-use boxoffice_ledger::ids::{EventId, TicketId};
+use boxoffice_ledger::ids::{EventId, TicketId, WebhookId};
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::tickets::{TicketOffer, TicketRecord};
@@ -92,6 +92,11 @@ impl Service {
         }
         if let (NoticeKind::Shortage(bundle), Some(date)) = (&notice.news, notice.event) {
             return Box::pin(self.shortage_email(date, *bundle)).await;
+        }
+        if let (NoticeKind::WebhookDisabled(webhook), None) = (&notice.news, &notice.to) {
+            let Some(to) = Box::pin(self.house_address()).await? else { return Ok(None) };
+            let texts = self.languages.house();
+            return Box::pin(self.webhook_email(context_of_system(), texts, to, *webhook)).await;
         }
 
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
@@ -501,13 +506,22 @@ impl Service {
                 texts.email(to, "factor-removed", &FluentArgs::new())
             }
             NoticeKind::WebhookDisabled(webhook) => {
-                let Some(hook) = self.disabled_webhook(cx, *webhook).await? else {
-                    return Ok(None);
-                };
-                let id = if hook.is_gone.is_some() { "webhook-gone" } else { "webhook-disabled" };
-                texts.email(to, id, &args!(webhook = webhook.to_string()))
+                return self.webhook_email(cx, texts, to, *webhook).await;
             }
             _ => return Ok(None),
+        }))
+    }
+
+    async fn webhook_email(
+        &self,
+        cx: Context,
+        texts: &Texts,
+        to: String,
+        webhook: WebhookId,
+    ) -> BackendResult<Option<Email>> {
+        Ok(self.disabled_webhook(cx, webhook).await?.map(|hook| {
+            let id = if hook.is_gone.is_some() { "webhook-gone" } else { "webhook-disabled" };
+            texts.email(to, id, &args!(webhook = webhook.to_string()))
         }))
     }
 

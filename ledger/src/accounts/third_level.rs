@@ -1,0 +1,9 @@
+//! The rules of feature level 3 that level 4 has changed. A group applies them until its upgrade is
+//! finalized, and whenever it replays its old log, so they must never change.
+
+use crate::feature_level::FeatureLevel;
+
+/// Whether nobody is told of a disabled webhook whose owner has no trusted address.
+pub(super) fn tells_only_owners_of_webhooks(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::FOURTH
+}
