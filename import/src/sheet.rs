@@ -1,7 +1,7 @@
 //! Reads any list that staff bring, as people and spreadsheets save it: in any encoding, with any
 //! separator, with empty rows, and with a title above its header. Callers only know their columns.
 //!
-//! A [`Source`] gives the rows one by one, as often as a caller needs. Only [`Source::keep`] holds
+//! A `Source` gives the rows one by one, as often as a caller needs. Only `Source::keep` holds
 //! many of them, and it counts them while it reads.
 
 mod delimited;

@@ -92,7 +92,7 @@ impl House {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
+#[ignore = "long campaign"]
 async fn a_late_write_of_a_deposed_leader_spoils_no_requested_backup() {
     let place = tempfile::tempdir().expect("a folder");
     let Some(house) = House::open(place.path(), 20).await else { return };
