@@ -26,8 +26,8 @@ pub struct Stored {
     pub manifest: Manifest,
     /// The stored head, advanced over the rounds that follow it.
     pub head: Head,
-    /// Why the head or a round after it cannot be read. `head` then sets no end, and only the rounds
-    /// tell how far the backup reaches.
+    /// Why the head or a round after it cannot be read. `head` then sets no end, and only the
+    /// rounds tell how far the backup reaches.
     head_damage: Option<anyhow::Error>,
 }
 

@@ -74,6 +74,7 @@ const HOMES: [(&str, &[&str]); 20] = [
             "node/src/convert",
             "node/src/service/responder/groups.rs",
             "node/src/service/backup/remote_history.rs",
+            "tests/it/backup/unattended.rs",
             "tests/it/cluster/traces.rs",
             "tests/src/sim/network.rs",
         ],

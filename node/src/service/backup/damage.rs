@@ -63,8 +63,8 @@ pub(super) async fn check_each(service: &Service, mut due: mpsc::Receiver<Conten
 }
 
 impl Service {
-    /// Reports new damage, and notes it in the backup for all nodes and for `backup list`. Fails only
-    /// if the target is not available.
+    /// Reports new damage, and notes it in the backup for all nodes and for `backup list`. Fails
+    /// only if the target is not available.
     pub(super) async fn check_backup(
         &self,
         target: &Target,

@@ -222,7 +222,8 @@ impl Maker {
             now.running = None;
             now.took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
         });
-        tracing::info!(%backup, bytes, until = format_time(until.0), ?took, "full backup completed");
+        let reaches = format_time(until.0);
+        tracing::info!(%backup, bytes, until = reaches, ?took, "full backup completed");
         let node = service.node.0;
         let ended_at = service.clock();
         let note =

@@ -1,6 +1,6 @@
 //! After each full backup, rereads the backups that the cluster keeps, and deletes the older ones.
-//! It runs on every node: one that has stopped making backups would otherwise keep erased people for
-//! ever. Of the nodes that see a backup, the one with the lowest number rereads it.
+//! It runs on every node: one that has stopped making backups would otherwise keep erased people
+//! for ever. Of the nodes that see a backup, the one with the lowest number rereads it.
 //!
 //! Only backups that a node reports as intact count as kept. So a node that is down or lost deletes
 //! nothing elsewhere. Everything that is deleted is older than a reported backup, so no leader
