@@ -3,13 +3,13 @@
 //! not sent again. It keeps its tickets, so the other tickets keep their worth.
 //!
 //! A try that the provider holds cannot be stopped. Both refunds are then recorded, and become one
-//! if that try ends unpaid.
+//! if that try ends unpaid, unless another refund has counted both meanwhile.
 
 use alloc::sync::Arc;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use super::{INSUFFICIENT_FUNDS, Order, Refund, RefundReport};
+use super::{Actor, INSUFFICIENT_FUNDS, Order, Refund, RefundReport};
 use crate::states::RefundState;
 
 /// How a refund relates to an equal one. From feature level 4 on.
@@ -88,12 +88,29 @@ impl Order {
         self.refunds.iter().filter(repeats).count()
     }
 
+    /// Whether another refund was quoted, or may have shrunk, while the two refunds at these
+    /// positions both counted. The buyer would be short if only one of the two were paid.
+    fn has_counted_both(&self, ours: usize, theirs: usize) -> bool {
+        let has_fixed_amount = |other: &Refund| {
+            let is_reported = other.amount == 0 || !other.reference.is_empty();
+            other.by == Actor::Provider && other.is_free_amount() && is_reported
+        };
+        self.refunds.iter().enumerate().any(|(position, other)| {
+            let may_have_shrunk = self.refundable() == 0
+                && (position > ours || other.is_unsent() || other.has_waited());
+            ![ours, theirs].contains(&position)
+                && !has_fixed_amount(other)
+                && (position > theirs || may_have_shrunk)
+        })
+    }
+
     /// Ends each pair of equal refunds of which one is no longer going to be paid.
     pub(crate) fn resolve_repeats(&mut self) {
         for index in 0..self.refunds.len() {
             let Some(DashboardMatch::Repeats(position)) = self.refunds[index].dashboard else {
                 continue;
             };
+            let has_counted_both = self.has_counted_both(position as usize, index);
             let Ok([ours, theirs]) = self.refunds.get_disjoint_mut([position as usize, index])
             else {
                 continue;
@@ -104,6 +121,7 @@ impl Order {
                 _ if is_undecided && theirs.is_at_provider() => continue,
                 // It has left nothing of the payment, and so has voided tickets of its own.
                 _ if !theirs.is_free_amount() => (),
+                _ if has_counted_both => (),
                 (_, RefundState::Failed) if ours.has_waited() => theirs.owed = 0,
                 (_, RefundState::Failed) => (),
                 (RefundState::Failed, _) => ours.owed = 0,
