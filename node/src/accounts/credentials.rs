@@ -91,8 +91,8 @@ impl Credentials {
         (blake3::hash(token.as_bytes()) == expected).then_some(id)
     }
 
-    /// The id of the guest for an imported buyer: an address, or what identifies somebody without
-    /// one. It is keyed, so that the id of an erased guest does not reveal who they were.
+    /// The id of the guest for a text that identifies an imported buyer, in the slot of that text.
+    /// It is keyed, so that the id of an erased guest does not reveal who they were.
     pub fn imported_guest(&self, buyer: &str, generation: u32) -> UserId {
         let mut hasher = blake3::Hasher::new_keyed(&self.follow);
         hasher.update(b"imported").update(&generation.to_le_bytes()).update(buyer.as_bytes());

@@ -570,7 +570,7 @@ pub(super) fn facts(texts: &Texts, event: &EventView) -> String {
 }
 
 /// When an event is. A cancelled one gets no new date, so people recognise it by its old one.
-pub(super) fn start(texts: &Texts, event: &EventView) -> String {
+pub fn start(texts: &Texts, event: &EventView) -> String {
     if event.event.is_undated && !is_cancelled(event) {
         texts.get("no-date")
     } else {

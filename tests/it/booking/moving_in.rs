@@ -1,6 +1,7 @@
 //! A house imports what another system has sold. These tests cover the wiring between the file,
 //! the groups, the gate and the e-mails. The rules are in the ledger's tables.
 
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use boxoffice_cluster_config::groups::GroupCounts;
@@ -67,7 +68,7 @@ async fn a_second_import_applies_the_changes_and_old_codes_admit_once() {
     assert_eq!((counts(&done), &done["reserved"]), (counts(&tried), &json!(1)));
     let [one, two] = [orders(&staff, &event, "a1").await, orders(&staff, &event, "A2").await];
     assert_eq!([&one[0]["in_person"], &one[0]["old_order"]], ["imported", "A1"]);
-    assert_eq!(one[0]["buyer"]["id"], two[0]["buyer"]["id"]);
+    assert_eq!(one[0]["buyer"]["email"], two[0]["buyer"]["email"]);
 
     // A name, a seat and a code change. One order is cancelled, one lacks, and one is new.
     let second = format!(
@@ -96,6 +97,54 @@ async fn a_second_import_applies_the_changes_and_old_codes_admit_once() {
     assert_eq!(uploaded["scans"][0]["ticket"], one[0]["tickets"][1], "{uploaded}");
     scan(&staff, at, "8", "cD-2").await.expect(409);
     assert_eq!(cluster().emails_to(&ada), [""; 0]);
+}
+
+#[tokio::test]
+async fn a_link_opens_one_imported_order_and_the_owner_of_the_address_reaches_all() {
+    const ORDERS: usize = 12;
+    let staff = coordinator();
+    let visitor = cluster().anonymous_client(1);
+    let ada = new_email("ada");
+    let [first, second] =
+        [tonight(&staff, 1, json!({})).await, tonight(&staff, 20, json!({})).await];
+    let row = |nth: usize| format!("A{nth},1,paid,{ada},,1,{nth},39,\n");
+    import(&staff, &first, "dry_run=false", &row(1)).await.expect(200);
+    import(&staff, &second, "dry_run=false", &String::from_iter((1..ORDERS).map(row)))
+        .await
+        .expect(200);
+    let opened_by = async |token: &str| {
+        let session = visitor.post("/user/guest/open", &json!({"token": token})).await.expect(201);
+        shop::tickets(&people::as_person(&visitor, &session)).await.0
+    };
+
+    staff.post(&format!("/event/{first}/order/import/mail"), &json!({})).await.expect(200);
+    let forwarded = opened_by(&people::link(cluster(), &ada, "guest").await).await;
+    assert_eq!(Vec::from_iter(forwarded.iter().map(|ticket| &ticket["event"])), [&json!(first)]);
+
+    eventually("all orders at the address", TIMEOUT, async || {
+        let found = staff.get(&format!("/order?q={ada}")).await.expect(200);
+        (found["data"].as_array()?.len() == ORDERS).then_some(())
+    })
+    .await;
+    let ask = async |purpose: &str| {
+        let asked = json!({"email": ada, "purpose": purpose});
+        assert_eq!(visitor.post("/user/password/reset", &asked).await.status, 202);
+    };
+    ask("tickets").await;
+    let message = cluster().email_with(&ada, "You requested the link").await.expect("the links");
+    let links = message.lines().take_while(|line| !line.contains("text/html"));
+    let mut reached = BTreeSet::new();
+    for token in links.filter_map(|line| people::token(line, "guest")) {
+        reached.extend(opened_by(&token).await.iter().map(id));
+    }
+    assert_eq!(reached.len(), ORDERS, "{message}");
+
+    ask("account").await;
+    let token = people::link(cluster(), &ada, "create").await;
+    let claim = json!({"token": token, "password": people::PASSWORD});
+    visitor.post("/user/guest/claim", &claim).await.expect(204);
+    let session = people::log_in(&visitor, &ada, people::PASSWORD).await.expect(201);
+    assert_eq!(shop::tickets(&people::as_person(&visitor, &session)).await.0.len(), ORDERS);
 }
 
 #[tokio::test]

@@ -1,11 +1,14 @@
 //! Guests: their accounts, the links that are mailed to them, and what these links do.
 
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, Guests, LinkPurpose, OpenedSession,
     Visitor, Written, unproved_session,
 };
 use boxoffice_ledger::accounts::Account;
-use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
+use boxoffice_ledger::command::{AccountCommand, GuestCommand, OrderRecord, Role, SessionCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SecretHash, SessionId, UserId};
 use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
@@ -26,12 +29,20 @@ use crate::texts::{Texts, args};
 /// Maximum number of a guest's orders in one e-mail.
 const ORDERS_MAX: usize = 100;
 
-/// Maximum number of guests with the same address whose links are mailed, newest first. Each
-/// purchase without a session creates another guest.
-const GUESTS_MAX: usize = 10;
+/// Maximum number of guests with the same address whose links are in one e-mail. Each purchase
+/// without a session and each imported order creates another guest.
+const GUESTS_MAX: usize = 500;
 
 /// A link that expires within this time is extended when it is mailed again.
 const RENEW_BEFORE: Millis = Millis::from_mins(90 * 24 * 60);
+
+/// The guests of an address whose links may be mailed to it.
+struct MailedGuests {
+    /// Each with their orders. The guest of the newest order is first.
+    guests: Vec<(Account, Vec<OrderRecord>)>,
+    /// Whether the address has more than [`GUESTS_MAX`].
+    is_cut: bool,
+}
 
 #[async_trait]
 impl Guests for Service {
@@ -133,9 +144,8 @@ impl Service {
     ) -> BackendResult<Option<Email>> {
         let wants_proof = purpose == LinkPurpose::Account;
         let Some(account) = self.account_at(cx, email).await? else {
-            let Some(guest) = self.newest_guests(cx, email, None).await?.into_iter().next() else {
-                return Ok(None);
-            };
+            let found = self.mailed_guests(cx, email, None).await?;
+            let Some((guest, _)) = found.guests.into_iter().next() else { return Ok(None) };
             if wants_proof {
                 return self.new_account_email(cx, &guest).await.map(Some);
             }
@@ -154,15 +164,15 @@ impl Service {
         let texts = self.languages.of(account.language);
         let link = format!("{}/{path}", self.base_url);
         let mut message = texts.email(email.into(), id, &args!(link));
-        let guests = self.newest_guests(cx, email, Some(account.id)).await?;
+        let guests = self.mailed_guests(cx, email, Some(account.id)).await?;
         message.text += &self.guest_links(cx, texts, "guest-links", &guests).await?;
         Ok(Some(message))
     }
 
     /// The e-mail for the notice that [`Self::recovery_email`] queues.
     pub async fn guest_recovery_email(&self, cx: Context, guest: &Account) -> BackendResult<Email> {
-        let mut others = self.newest_guests(cx, &guest.email, None).await?;
-        others.retain(|other| other.id != guest.id);
+        let mut others = self.mailed_guests(cx, &guest.email, None).await?;
+        others.guests.retain(|(other, _)| other.id != guest.id);
         let mut email = self.guest_email(cx, guest, "guest-asked").await?;
         let texts = self.languages.of(email.language);
         email.text += &self.guest_links(cx, texts, "earlier-guest-links", &others).await?;
@@ -171,19 +181,32 @@ impl Service {
 
     /// Those whose links may be mailed to an address, which now has this `account`. The guests of
     /// an account that has left the address are not among them.
-    async fn newest_guests(
+    async fn mailed_guests(
         &self,
         cx: Context,
         email: &str,
         account: Option<UserId>,
-    ) -> BackendResult<Vec<Account>> {
+    ) -> BackendResult<MailedGuests> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        let asked = self.ask(linearizable(cx), group).guests_at(email.into(), GUESTS_MAX);
-        let mut guests = asked.await?.value;
-        guests.retain(|guest| {
+        let ask = || self.ask(linearizable(cx), group);
+        let mut all = ask().guests_at(email.into(), GUESTS_MAX + 1).await?.value;
+        let is_cut = all.len() > GUESTS_MAX;
+        all.retain(|guest| {
             !guest.is_taken_over() && guest.joined_account().is_none_or(|to| Some(to) == account)
         });
-        Ok(guests)
+
+        let mut orders = BTreeMap::<UserId, Vec<OrderRecord>>::new();
+        for order in ask().orders_at(email.into(), None, None, 2 * GUESTS_MAX).await?.value {
+            orders.entry(order.user).or_default().push(order);
+        }
+        let mut guests = Vec::from_iter(all.into_iter().map(|guest| {
+            let own = orders.remove(&guest.id).unwrap_or_default();
+            (guest, own)
+        }));
+        // The ids of imported guests have no time in them.
+        guests.sort_by_key(|(_, orders)| Reverse(orders.first().map(|order| order.id)));
+        guests.truncate(GUESTS_MAX);
+        Ok(MailedGuests { guests, is_cut })
     }
 
     /// The command that creates a guest. It has their link, so that the e-mail about an order needs
@@ -247,7 +270,7 @@ impl Service {
         account: &Account,
         event: EventId,
     ) -> BackendResult<String> {
-        let guests: Vec<Account> = {
+        let guests = {
             let accounts = self.account_ledger(self.user_group(account.id))?.read();
             let owner = account.proved_recipient();
             let joined = owner.into_iter().flat_map(|owner| accounts.guests_of(owner));
@@ -255,31 +278,40 @@ impl Service {
             let others = joined
                 .chain(alone.filter(|_| owner.is_none()))
                 .filter(|guest| guest.id != account.id && !guest.is_taken_over());
-            let holders = others.filter(|guest| {
+            let mut holders = others.filter(|guest| {
                 let mut tickets = accounts.tickets_of(guest.id, None);
                 tickets.any(|ticket| ticket.event == event && !ticket.void && !ticket.moved)
             });
-            holders.take(GUESTS_MAX).cloned().collect()
+            let listed = holders.by_ref().take(GUESTS_MAX).map(|guest| (guest.clone(), Vec::new()));
+            MailedGuests { guests: listed.collect(), is_cut: holders.next().is_some() }
         };
         self.guest_links(cx, self.languages.of(account.language), "other-guest-links", &guests)
             .await
     }
 
-    /// A paragraph that starts with the text `title`; empty without guests.
+    /// A paragraph that starts with the text `title`; empty without guests. The events of a guest's
+    /// orders stand above their link.
     async fn guest_links(
         &self,
         cx: Context,
         texts: &Texts,
         title: &str,
-        guests: &[Account],
+        MailedGuests { guests, is_cut }: &MailedGuests,
     ) -> BackendResult<String> {
         if guests.is_empty() {
             return Ok(String::new());
         }
 
         let mut text = format!("\n{}\n", texts.get(title));
-        for guest in guests {
-            text += &format!("\n{}\n", self.guest_link(cx, guest).await?);
+        for (guest, orders) in guests {
+            for event in orders.iter().filter_map(|order| self.event_view(order.event)) {
+                text += &format!("\n{}, {}", event.event.name, notices::start(texts, &event));
+            }
+            text += &format!("\n{}\n", self.guest_link(cx.renewed(), guest).await?);
+        }
+        if *is_cut {
+            let link = format!("{}/tickets", self.base_url);
+            text += &format!("\n{}\n", texts.format("more-guest-links", &args!(link)));
         }
         Ok(text)
     }

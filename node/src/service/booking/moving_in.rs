@@ -3,7 +3,7 @@
 //! ```text
 //!  comparison   finds what a file changes, and what it lacks
 //!  orders       writes the difference
-//!  guests       gives each address one guest
+//!  guests       gives each order and each subscriber a guest
 //!  names        stores the names on imported tickets
 //!  subscribers  turns a list into renewals
 //! ```

@@ -154,6 +154,10 @@ joined-guest-link =
 other-guest-links = Deine weiteren Bestellungen für diese Veranstaltung haben eigene Links. Gib sie nicht weiter:
 earlier-guest-links = Deine früheren Bestellungen haben eigene Links. Gib sie nicht weiter:
 guest-links = Diese Links öffnen die Tickets, die du als Gast gekauft hast. Gib sie nicht weiter:
+more-guest-links =
+    Zu dieser Adresse gibt es mehr Bestellungen, als in eine E-Mail passen. In einem Konto findest du alle, sobald du die Adresse dafür bestätigt hast:
+
+    { $link }
 guest-tickets =
     { $reason }
 

@@ -140,6 +140,10 @@ joined-guest-link =
 other-guest-links = Your other orders for this event have their own links. Do not share them:
 earlier-guest-links = Your earlier orders have their own links. Do not share them:
 guest-links = These links open the tickets that you bought as a guest. Do not share them:
+more-guest-links =
+    This address has more orders than fit into an e-mail. An account has them all, once you have confirmed the address for it:
+
+    { $link }
 guest-tickets =
     { $reason }
 

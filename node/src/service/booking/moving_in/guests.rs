@@ -1,5 +1,5 @@
-//! The guests of imported orders and of listed subscribers. The id of a guest is derived from their
-//! address, so all imports find the same one without a look-up.
+//! The guests of imported orders and of listed subscribers. The id of a guest is derived from the
+//! file, so a repeat finds the same one without a look-up.
 
 use std::collections::BTreeMap;
 
@@ -9,27 +9,33 @@ use boxoffice_ledger::accounts::{AccountLedger, IMPORT_BATCH_MAX};
 use boxoffice_ledger::command::{AccountCommand, ImportCommand, NewGuest};
 use boxoffice_ledger::ids::{EventId, UserId};
 
+use crate::new_id;
 use crate::service::Service;
 use crate::service::base::groups::by_group;
 
-/// How often the id of an address can pass on, because its guest was erased or forgotten, or has
+/// How often the id of a buyer can pass on, because its guest was erased or forgotten, or has
 /// become an account with another address.
 const GENERATIONS_MAX: u32 = 64;
 
 impl Service {
-    /// The first id of a buyer. Without an address, they are known by their name within one `order`
-    /// of the event.
+    /// The first id of a buyer within one `order` of the event. A guest's link opens all that the
+    /// guest has, and people forward e-mails, so no two orders share a guest.
     pub(super) fn guest_key(&self, event: EventId, order: &str, buyer: &Buyer) -> UserId {
         let Buyer { email, name, .. } = buyer;
-        if email.is_empty() {
-            self.credentials.imported_guest(&format!("{event}\n{order}\n{name}"), 0)
-        } else {
-            self.credentials.imported_guest(email, 0)
+        let person = if email.is_empty() { name } else { email };
+        self.guest_id(&format!("{event}\n{order}\n{person}"), 0, buyer)
+    }
+
+    /// The first id of a subscriber. An address has the same one in all lists.
+    pub(super) fn subscriber_key(&self, event: EventId, buyer: &Buyer) -> UserId {
+        match buyer.email.as_str() {
+            "" => self.guest_key(event, "", buyer),
+            email => self.credentials.imported_guest(email, 0),
         }
     }
 
     /// Creates those of these buyers that do not exist. Returns the guest of each
-    /// [`Self::guest_key`].
+    /// [`Self::guest_key`] or [`Self::subscriber_key`].
     pub(super) async fn open_guests(
         &self,
         cx: Context,
@@ -37,10 +43,12 @@ impl Service {
     ) -> BackendResult<BTreeMap<UserId, UserId>> {
         let mut guests = BTreeMap::new();
         for generation in 0..GENERATIONS_MAX {
-            let id_of = |key: UserId, buyer: &Buyer| match (generation, buyer.email.as_str()) {
-                (0, _) => key,
-                (_, "") => self.credentials.imported_guest(&key.to_string(), generation),
-                (_, email) => self.credentials.imported_guest(email, generation),
+            let id_of = |key: UserId, buyer: &Buyer| match generation {
+                0 => key,
+                _ if key == self.credentials.imported_guest(&buyer.email, 0) => {
+                    self.credentials.imported_guest(&buyer.email, generation)
+                }
+                _ => self.guest_id(&key.to_string(), generation, buyer),
             };
             let tried = buyers.iter().map(|(&key, &buyer)| (key, id_of(key, buyer), buyer));
             for (group, tried) in by_group(tried, |(_, user, _)| self.user_group(*user)) {
@@ -65,6 +73,15 @@ impl Service {
             }
         }
         Err(Failure::Unknown)
+    }
+
+    /// A guest with an address is in the slot of that address.
+    fn guest_id(&self, identity: &str, generation: u32, buyer: &Buyer) -> UserId {
+        let id = self.credentials.imported_guest(identity, generation);
+        if buyer.email.is_empty() {
+            return id;
+        }
+        UserId(new_id::in_slot(id.0, new_id::slot_of_email(&buyer.email)))
     }
 
     fn imported(&self, user: UserId, buyer: &Buyer) -> NewGuest {

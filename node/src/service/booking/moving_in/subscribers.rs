@@ -35,7 +35,7 @@ impl Service {
     ) -> BackendResult<Read<ListedRenewals>> {
         let bundle = self.event_to_manage(write.cx, write.caller, event).await?;
         bundle.bundle().ok_or(Failure::NotFound("bundle"))?;
-        let with_key = |one: ListedPlace| (self.guest_key(event, "", &one.buyer), one);
+        let with_key = |one: ListedPlace| (self.subscriber_key(event, &one.buyer), one);
         let list = Arc::new(Vec::from_iter(places.into_iter().map(with_key)));
         let plan_now = async || {
             let cx = write.renewed().cx;
