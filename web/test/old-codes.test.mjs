@@ -200,3 +200,26 @@ test("the search finds the number of an old order", () => {
     assert.deepEqual(found, expected, query);
   }
 });
+
+test("the search finds the number under an old barcode, unless that code has ended", () => {
+  const place = { section: "Floor", row: "", seat: "", receipt: "K5F9QZ-1" };
+  const tickets = [
+    withCodes("004417290031", "aZy_7-q"),
+    withCodes("TK99X"),
+    { ...withCodes("transferred"), epoch: 1 },
+    { ...withCodes("refunded"), epoch: 1, state: "void" },
+  ].map((old, at) => listed(at, { ...place, ...old }));
+  for (const [query, expected] of [
+    ["004417290031", [0]],
+    [" 0044 1729 0031 ", [0]],
+    ["0044-1729-0031", [0]],
+    ["aZy_7-q", [0]],
+    ["tk99x", [1]],
+    ["0044172900", []],
+    ["transferred", []],
+    ["refunded", [3]],
+  ]) {
+    const found = search(tickets, query, "row seat").map((one) => tickets.indexOf(one));
+    assert.deepEqual(found, expected, query);
+  }
+});

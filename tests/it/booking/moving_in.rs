@@ -148,6 +148,39 @@ async fn a_link_opens_one_imported_order_and_the_owner_of_the_address_reaches_al
 }
 
 #[tokio::test]
+async fn staff_find_an_order_by_its_old_number_or_code_in_all_events() {
+    let staff = coordinator();
+    let number = format!("Q{}", new_key().replace('-', "").to_uppercase());
+    let code = format!("00{number}");
+    let mut events = Vec::new();
+    for code in [code.as_str(), ""] {
+        let event = tonight(&staff, 2, json!({})).await;
+        let rows = format!("{number},1,paid,,,1,1,39,{code}\n{number}X,1,paid,,,1,2,39,\n");
+        import(&staff, &event, "dry_run=false", &rows).await.expect(200);
+        events.insert(0, event);
+    }
+
+    let seller = cluster().client(2, Role::Seller);
+    let found = async |query: String| {
+        let page = seller.get(&format!("/order?q={query}")).await.expect(200);
+        let matches = page["data"].as_array().expect("a list").iter();
+        (Vec::from_iter(matches.map(|one| id(&one["event"]))), page["next_cursor"].clone())
+    };
+    for typed in [number.clone(), format!("%23+{}", number.to_lowercase()), format!("{number}-1")] {
+        assert_eq!(found(typed).await.0, events);
+    }
+    let (newest, cursor) = found(format!("{number}&limit=1")).await;
+    let cursor = cursor.as_str().expect("a second page");
+    assert_eq!(
+        [newest, found(format!("{number}&limit=1&cursor={cursor}")).await.0].concat(),
+        events
+    );
+    let spaced = format!("00+{}", number.to_lowercase());
+    assert_eq!(found(spaced.clone()).await.0, events[1..]);
+    assert_eq!(orders(&staff, &events[1], &spaced).await[0]["old_order"], number);
+}
+
+#[tokio::test]
 async fn imported_money_stays_out_of_the_takings_and_is_owed_at_a_cancellation() {
     let staff = coordinator();
     let event = tonight(&staff, 2, json!({"tax_ppm": 70_000})).await;

@@ -1,6 +1,8 @@
 // The search in the door list. Names are compared by the rules of search/src/names.rs, and
 // search/src/tests/names.txt tests both.
 
+import { hashOf } from "./claims.js";
+
 /** @import { Listed } from "./rules.js" */
 
 /** @param {string} pairs each is a letter, followed by what replaces it */
@@ -93,6 +95,22 @@ function byOldNumber(query) {
   return (/** @type {string} */ number) => number !== "" && typed.includes(number);
 }
 
+/**
+ * A test whether a query is a code that another system has issued. The line under a barcode often
+ * has gaps or hyphens that the code lacks. A code that a transfer or a new code has ended finds
+ * nothing, because the steward could admit its bearer.
+ * @param {string} query
+ * @returns {(ticket: Listed) => boolean}
+ */
+function byOldCode(query) {
+  const joined = query.replace(/\s/g, "");
+  const forms = [query, joined, joined.replaceAll("-", "")];
+  const cases = new Set(forms.flatMap((form) => [form, form.toUpperCase(), form.toLowerCase()]));
+  const hashes = new Set([...cases].map(hashOf));
+  return ({ old_codes: codes = [], old_code_epoch: codeEpoch, epoch, state }) =>
+    (codeEpoch === epoch || state === "void") && codes.some((hash) => hashes.has(hash));
+}
+
 /** @type {WeakMap<Listed, ReturnType<typeof prepare>>} */
 const prepared = new WeakMap();
 
@@ -125,6 +143,7 @@ export function search(tickets, query, labels) {
   const asName = query.split(/\s+/).map(spellings);
   const hasNumber = byNumber(query);
   const isOldNumber = byOldNumber(query);
+  const hasOldCode = byOldCode(query);
   /** @type {Listed[]} */
   const best = [];
   /** @type {Listed[]} */
@@ -133,13 +152,13 @@ export function search(tickets, query, labels) {
     const facts = prepared.get(ticket) ?? prepare(ticket);
     prepared.set(ticket, facts);
     const { names, text, oldNumber } = facts;
+    const isOld = isOldNumber(oldNumber) || hasOldCode(ticket);
     const isFound =
-      isOldNumber(oldNumber) ||
+      isOld ||
       asName.every((word) => word.some((spelling) => names.includes(spelling))) ||
       parts.every((part) => text.includes(part)) ||
       hasNumber(ticket);
-    if (isFound)
-      (isOldNumber(oldNumber) || text.includes(` ${words.join(" ")}`) ? best : others).push(ticket);
+    if (isFound) (isOld || text.includes(` ${words.join(" ")}`) ? best : others).push(ticket);
   }
   return [...best, ...others];
 }

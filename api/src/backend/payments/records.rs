@@ -19,8 +19,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::backend::{
-    BackendResult, Caller, Context, EventView, Page, PrintedNumber, Read, TicketView, WriteContext,
-    Written,
+    BackendResult, Caller, Context, EventView, Page, Read, TicketView, WriteContext, Written,
 };
 use crate::wire::Text;
 
@@ -68,7 +67,8 @@ impl<I: ToString> Found<I> {
 pub enum OrderSearch {
     /// The buyer's normalised address.
     Email(String),
-    Number(PrintedNumber),
+    /// As it was typed: a receipt number, an id, or the number or a code of an imported order.
+    Number(String),
 }
 
 /// An order that an [`OrderSearch`] found.

@@ -16,6 +16,9 @@ use crate::http::json::{Expand, ListOut};
 use crate::route::catalog::events::EventOut;
 use crate::state::App;
 
+/// Nobody types a longer number or code.
+const NUMBER_BYTES_MAX: usize = 300;
+
 pub fn routes(routes: &mut Routes) {
     routes
         .get("/order", SELLER, EVENTS, search)
@@ -36,7 +39,8 @@ pub fn routes(routes: &mut Routes) {
 #[derive(Deserialize, JsonSchema)]
 struct SearchQuery {
     /// Required. The buyer's whole e-mail address, a receipt number, or the id of an order or of
-    /// one of its tickets. Case and spaces are ignored, and an id needs no prefix.
+    /// one of its tickets. Case and spaces are ignored, and an id needs no prefix. For an imported
+    /// order, also its old number or an old code, unless its event is archived.
     q: Option<String>,
 }
 
@@ -55,11 +59,20 @@ async fn search(
     paging: Paging,
     Query(query): Query<SearchQuery>,
 ) -> HttpResult {
-    let search = query.q.as_deref().and_then(parse).ok_or_else(|| {
-        HttpProblem::field("?q", "invalid", "must be a whole e-mail address, receipt number or id")
-    })?;
+    let invalid = || {
+        let detail = "must be a whole e-mail address, receipt number or id, or the old number of \
+                      an imported order";
+        HttpProblem::field("?q", "invalid", detail)
+    };
+    let search = query.q.as_deref().and_then(parse).ok_or_else(invalid)?;
+    // Old numbers have any form, so only the result tells one from a name.
+    let is_unknown =
+        matches!(&search, OrderSearch::Number(text) if PrintedNumber::read(text).is_none());
     let after = paging.position(|text| text.parse().ok())?;
     let found = app.backend.search_orders(cx, search, after, paging.limit).await?;
+    if is_unknown && after.is_none() && found.value.items.is_empty() {
+        return Err(invalid());
+    }
     let buyers = found.value.items.iter().map(|one| one.order.user).collect();
     let people = app.backend.people(cx, buyers).await?;
     let page = JsonResponse::page(&found, &paging, |one| OrderMatchOut {
@@ -76,7 +89,8 @@ fn parse(text: &str) -> Option<OrderSearch> {
         let address = text.split_whitespace().collect::<String>().to_lowercase();
         return check::email(&address).map(OrderSearch::Email);
     }
-    PrintedNumber::read(text).map(OrderSearch::Number)
+    let text = text.trim();
+    (1..=NUMBER_BYTES_MAX).contains(&text.len()).then(|| OrderSearch::Number(text.into()))
 }
 
 #[cfg(test)]
@@ -88,7 +102,7 @@ mod tests {
         for text in ["ada@example.org", " Ada@Example.ORG ", "ada @ example.\u{a0}org"] {
             assert_eq!(parse(text), Some(OrderSearch::Email("ada@example.org".into())), "{text}");
         }
-        for text in [" ", "ada", "ada@", "ord_01k5", "evt_01k5xw3e9gq8r1m2n4p6s70000"] {
+        for text in [" ", "ada@", "1".repeat(NUMBER_BYTES_MAX + 1).as_str()] {
             assert_eq!(parse(text), None, "{text}");
         }
     }

@@ -73,6 +73,11 @@ impl EventSale {
         self.check_not_cancelled()
     }
 
+    /// Whether any ticket can be found by its position or its code in another system.
+    pub fn has_imports(&self) -> bool {
+        !self.imports.positions.is_empty() || self.has_old_codes()
+    }
+
     /// Whether any ticket has a code of another system.
     pub fn has_old_codes(&self) -> bool {
         !self.imports.codes.is_empty()

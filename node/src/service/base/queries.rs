@@ -239,6 +239,9 @@ queries! {
     136 fn order_record(order: OrderId) -> Read<Option<OrderRecord>>;
     /// The order that has this receipt number, from memory or from the archive.
     195 fn order_with_receipt(event: EventId, receipt: Receipt) -> Read<Option<OrderRecord>>;
+    /// A page of the imported orders in memory that had this number, or a ticket with this code.
+    250 fn orders_with_old_number(text: String, after: Option<OrderId>, limit: usize)
+        -> Read<Vec<OrderRecord>>;
     /// Those of these orders whose events are in memory.
     49 fn orders_in_memory(orders: Vec<(EventId, OrderId)>) -> Read<Vec<(EventId, Order)>>;
     /// The events that may have orders, from this one on.

@@ -1,5 +1,6 @@
 //! The responses to the queries for event groups.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -41,7 +42,7 @@ use crate::service::base::replies::{
 };
 use crate::service::base::wire::Streamed;
 use crate::service::views::records::unreadable;
-use crate::tickets::old_code::OldCode;
+use crate::tickets::old_code::{OldCode, OldNumber};
 
 /// How often the outbox is checked while a query waits for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -296,6 +297,36 @@ impl Local<'_> {
             Some(OrderRecord::new(event, sale.terms().currency, order))
         };
         self.service.scan_sale(self.cx, move || sale.map(find)).await
+    }
+
+    /// At most `limit` of each event.
+    pub async fn orders_with_old_number(
+        self,
+        text: String,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<OrderRecord>>> {
+        let freeze = |ledger: &SeatLedger| {
+            let imported = ledger.events().filter(|sale| sale.has_imports());
+            Vec::from_iter(imported.filter_map(|sale| ledger.frozen(sale.id())))
+        };
+        let sales = self.seats(freeze).await?;
+        let number = OldNumber::read(&text);
+        let find = move |sales: Vec<Arc<EventSale>>| {
+            let mut found = Vec::new();
+            for sale in sales {
+                let by_code = number.ticket_at(&sale).map(|ticket| order_of(ticket).0);
+                let fits = |order: &Order| {
+                    after.is_none_or(|after| order.id < after)
+                        && (by_code == Some(order.id) || number.is_order(order))
+                };
+                let record = |order| OrderRecord::new(sale.id(), sale.terms().currency, order);
+                let newest = sale.first_orders(limit, |order| Reverse(order.id), fits);
+                found.extend(newest.into_iter().map(record));
+            }
+            found
+        };
+        self.service.scan_sale(self.cx, move || sales.map(find)).await
     }
 
     pub async fn exchange_quote(

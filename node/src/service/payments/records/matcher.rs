@@ -9,18 +9,21 @@ use boxoffice_ledger::model::plan::{Plan, SeatIndex};
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_search::{NameQuery, letters};
 
+use crate::tickets::old_code::OldNumber;
+
 /// Words that people type between the parts of a seat's label.
 const FILLERS: [&str; 2] = ["row", "seat"];
 
 pub struct Matcher {
-    /// As it was typed, for the provider's ids and the numbers of imported orders.
+    /// As it was typed, for the provider's ids.
     text: String,
+    old_number: OldNumber,
     users: HashSet<UserId>,
     receipt: Option<Receipt>,
     order: Option<OrderId>,
     /// The id of a bundle's order or ticket finds the orders of its dates.
     bundle_order: Option<OrderId>,
-    /// By their id, or by the name on them.
+    /// By their id, their old code, or the name on them.
     tickets: HashSet<TicketId>,
     /// Ascending.
     seats: Vec<SeatIndex>,
@@ -56,7 +59,8 @@ impl Matcher {
             Some(PrintedNumber::Receipt(whole)) => receipt = receipt.or(Some(whole)),
             None => (),
         }
-        let mut tickets = HashSet::from_iter(ticket);
+        let old_number = OldNumber::read(text);
+        let mut tickets = HashSet::from_iter(ticket.into_iter().chain(old_number.ticket_at(sale)));
         if !answers.known.is_empty() {
             let all = sale.orders().flat_map(|order| order.tickets().map(|(id, _)| id));
             tickets.extend(
@@ -69,6 +73,7 @@ impl Matcher {
             .map(|(user, _)| user);
         Self {
             text: text.into(),
+            old_number,
             users: named.chain(UserId::parse(text).ok()).collect(),
             receipt,
             order,
@@ -98,7 +103,7 @@ impl Matcher {
             || self.order == Some(order.id)
             || order.bundle.as_ref().is_some_and(|origin| self.bundle_order == Some(origin.order))
             || self.receipt == Some(order.buyers_receipt())
-            || order.import.as_ref().is_some_and(|old| old.number.eq_ignore_ascii_case(&self.text))
+            || self.old_number.is_order(order)
             || order.attempts.iter().any(|attempt| *attempt.reference == *self.text)
     }
 }

@@ -1,15 +1,17 @@
 //! The search for a buyer's orders in all events. User groups have the orders of an address, an id
-//! names the group of its order, and a receipt number its event. So it scans one sale at most.
+//! names the group of its order, and a receipt number its event. Only a number that none of these
+//! finds is looked for in all sales in memory, as that of another system.
 
 use std::cmp::Reverse;
 
 use boxoffice_api::backend::{
-    BackendResult, Context, OrderMatch, OrderSearch, Page, PrintedNumber, Read,
+    BackendResult, Context, Failure, OrderMatch, OrderSearch, Page, PrintedNumber, Read,
 };
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, OrderRecord};
 use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::model::orders::{Receipt, order_of};
+use futures::future::try_join_all;
 
 use crate::new_id;
 use crate::service::Service;
@@ -25,8 +27,8 @@ impl Service {
     ) -> BackendResult<Read<Page<OrderMatch>>> {
         let Read { value: orders, revision, age_ms } = match search {
             OrderSearch::Email(email) => self.orders_at(cx, email, after, limit + 1).await?,
-            OrderSearch::Number(number) => {
-                self.order_with_number(cx, number).await?.map(Vec::from_iter)
+            OrderSearch::Number(text) => {
+                self.orders_with_number(cx, &text, after, limit + 1).await?
             }
         };
         let with_event =
@@ -34,6 +36,31 @@ impl Service {
         let matches = orders.into_iter().map(with_event).collect::<BackendResult<_>>()?;
         let value = page_of(matches, limit, |one: &OrderMatch| one.order.id.to_string());
         Ok(Read { value, revision, age_ms })
+    }
+
+    /// At least the `limit` newest orders. Several events can have one number of another system.
+    async fn orders_with_number(
+        &self,
+        cx: Context,
+        text: &str,
+        after: Option<OrderId>,
+        limit: usize,
+    ) -> BackendResult<Read<Vec<OrderRecord>>> {
+        if let Some(number) = PrintedNumber::read(text) {
+            let own = self.order_with_number(cx, number).await?;
+            if own.value.is_some() {
+                return Ok(own.map(Vec::from_iter));
+            }
+        }
+        let ask = |group| self.ask(cx, group).orders_with_old_number(text.into(), after, limit);
+        let reads = try_join_all(self.counts.event_groups().map(ask)).await?;
+        let joined = reads.into_iter().reduce(|mut all, read| {
+            all.value.extend(read.value);
+            all
+        });
+        let mut found = joined.ok_or(Failure::NotFound("group"))?;
+        found.value.sort_by_key(|order| Reverse(order.id));
+        Ok(found)
     }
 
     async fn order_with_number(
