@@ -77,6 +77,7 @@ fn collect() -> Routes {
             payments::report::routes,
             payments::journal::routes,
             payments::house_export::routes,
+            booking::off_sale::routes,
         ],
     );
     routes.tag(

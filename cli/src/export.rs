@@ -6,11 +6,13 @@
 //! plans/LAYOUT.json
 //! events/START-NAME-ID/   event.json  create.json
 //!                         orders.csv  tickets.csv  movements.csv  answers.csv
+//!                         off-sale.json  reservations.csv
 //! events.csv              written last: without it, the export is incomplete
 //! ```
 
 pub mod creation;
 mod folder;
+pub mod off_sale;
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -26,6 +28,7 @@ use crate::connection::Connection;
 use crate::terminal::list::{print_object, read};
 use crate::terminal::output::Output;
 use folder::{Folder, safe_name};
+use off_sale::Responses;
 
 pub const INDEX: &str = "events.csv";
 pub const VENUES: &str = "venues.json";
@@ -33,6 +36,8 @@ pub const EVENTS: &str = "events";
 pub const EVENT: &str = "event.json";
 pub const CREATION: &str = "create.json";
 pub const TICKETS: &str = "tickets.csv";
+pub const OFF_SALE: &str = "off-sale.json";
+pub const RESERVATIONS: &str = "reservations.csv";
 const PLANS: &str = "plans";
 
 const INDEX_TITLES: &[&str] =
@@ -186,18 +191,24 @@ impl Export {
         self.write_plan(&layout).await?;
         let has_sale = !event["sale"].is_null();
         let is_bundle = !event["bundle"].is_null();
+        // A reservation that is sold meanwhile is then in both files, and not in neither.
+        let mut places = Responses::read(&self.client, id, !has_sale).await?;
+        places.add_blocks_of_bundles(&self.client).await?;
+        let off_sale = serde_json::to_vec_pretty(&places.off_sale())?;
+        self.folder.write(&format!("{folder}/{OFF_SALE}"), &off_sale)?;
         if !is_bundle {
             let mut plan: Value = serde_json::from_slice(&self.folder.read(&plan_file(&layout))?)?;
             if has_sale {
                 let present = self.client.get(&format!("{path}/export/capacities")).await?;
                 creation::set_capacities(&mut plan, &present["areas"]);
             }
-            let body = creation::body(&event, plan, jiff::Timestamp::now());
+            let body = creation::body(&event, plan, &places.kept, jiff::Timestamp::now());
             self.folder.write(&format!("{folder}/{CREATION}"), &serde_json::to_vec(&body)?)?;
         }
 
         let (mut orders, mut tickets) = (0, 0);
         if has_sale {
+            self.folder.write(&format!("{folder}/{RESERVATIONS}"), &places.reservation_list()?)?;
             orders = self.download(&format!("{path}/order"), &folder, "orders.csv").await?;
             self.download(&format!("{path}/ticket"), &folder, "answers.csv").await?;
             self.download(&format!("{path}/export/movements"), &folder, "movements.csv").await?;

@@ -4,6 +4,7 @@ pub mod allocation;
 pub mod code;
 pub mod hold;
 pub mod member_links;
+pub mod off_sale;
 pub mod order_import;
 pub mod price_policy;
 pub mod prices;

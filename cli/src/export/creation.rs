@@ -28,8 +28,9 @@ const UNCHANGED: &[&str] = &[
 ];
 
 /// `event` has its venue and its performers expanded. The new sale does not open by itself, so
-/// that nobody buys a seat before the sold ones are imported.
-pub fn body(event: &Value, mut plan: Value, now: Timestamp) -> Value {
+/// that nobody buys a seat before the sold ones are imported. `off_sale` is the response of that
+/// name.
+pub fn body(event: &Value, mut plan: Value, off_sale: &Value, now: Timestamp) -> Value {
     let items = |name: &str| event[name].as_array().cloned().unwrap_or_default();
     let is_ahead = |time: &Value| time_of(time).is_some_and(|time| time > now);
     let mut performers: Vec<Value> = Vec::new();
@@ -56,14 +57,34 @@ pub fn body(event: &Value, mut plan: Value, now: Timestamp) -> Value {
         body["performers"] = Value::Array(performers);
     }
 
+    keep_start(&mut body, event, now);
+    // No request can block the seats of a draft later.
+    if event["state"] == "draft" {
+        for (list, field) in [("blocked", "blocked_seats"), ("killed", "killed_seats")] {
+            if let Some(seats) = off_sale[list].as_array().filter(|seats| !seats.is_empty()) {
+                body[field] = seats.iter().map(|seat| seat["index"].clone()).collect();
+            }
+        }
+    }
+
     // A new event cannot have these deadlines in the past.
-    if is_ahead(&event["exchange"]["until"]) {
+    let awaits_date = event["date_unknown"] == true && !event["exchange"].is_null();
+    if awaits_date || is_ahead(&event["exchange"]["until"]) {
         body["exchange"] = with_deadline(&event["exchange"], &["keep_fixed"]);
     }
     if is_ahead(&event["sales_end_at"]) && event["sales_end_at"] != event["starts_at"] {
         body["sales_end_at"] = event["sales_end_at"].clone();
     }
     body
+}
+
+/// Lets a body create an event that has started by now, or waits for a new date.
+pub fn keep_start(body: &mut Value, event: &Value, now: Timestamp) {
+    if event["date_unknown"] == true {
+        body["date_unknown"] = json!(true);
+    } else if time_of(&event["starts_at"]).is_some_and(|start| start <= now) {
+        body["allow_past_start"] = json!(true);
+    }
 }
 
 /// The body of `POST /venue`.
@@ -82,8 +103,10 @@ pub fn set_capacities(plan: &mut Value, capacities: &Value) {
 
 fn entry(event: &Value) -> Value {
     let read = &event["entry"];
-    let mut entry =
-        pick(read, &["reentry", "times", "doors_after_s", "transfer", "transfer_until"]);
+    let mut entry = pick(
+        read,
+        &["reentry", "times", "doors_before_s", "doors_after_s", "transfer", "transfer_until"],
+    );
     if let Some((start, doors)) = time_of(&event["starts_at"]).zip(time_of(&read["doors_open_at"]))
     {
         entry["doors_before_s"] = json!(start.as_second() - doors.as_second());

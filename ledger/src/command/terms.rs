@@ -69,7 +69,7 @@ pub struct SaleTerms {
     #[n(13)]
     pub offer_ttl: Option<Millis>,
     /// The seats that are blocked or killed when the sale is created, as ascending ranges of
-    /// indexes. Only copies of events have any.
+    /// indexes.
     #[n(15)]
     pub blocked: Vec<(Range<u32>, BlockAction)>,
     /// The rate for new orders.
@@ -163,6 +163,17 @@ impl SaleTerms {
     /// The ticket type with exactly this name.
     pub fn type_named(&self, name: &str) -> Option<TypeNumber> {
         TypeNumber::at(self.ticket_types.iter().position(|known| known.name == name)?)
+    }
+
+    /// Replaces [`Self::blocked`]. `seats` must be ascending.
+    pub fn set_blocked(&mut self, seats: impl IntoIterator<Item = (u32, BlockAction)>) {
+        self.blocked.clear();
+        for (seat, action) in seats {
+            match self.blocked.last_mut() {
+                Some((seats, last)) if (seats.end, *last) == (seat, action) => seats.end += 1,
+                _ => self.blocked.push((seat..seat + 1, action)),
+            }
+        }
     }
 
     /// Gives scarcity to the levels that follow demand. It is for terms without a sale: those of a

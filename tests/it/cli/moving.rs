@@ -1,6 +1,8 @@
 //! "A house can move in, and out again": one cluster exports everything, and a second, empty one
 //! imports it with the command line alone.
 
+mod left_behind;
+
 use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;

@@ -94,6 +94,7 @@ impl Script<'_, '_> {
             "listEventTickets",
             "getReport",
             "getShares",
+            "getOffSale",
             "listWaitingBuyers",
             "getSale",
         ] {

@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, HashMap};
 
 use boxoffice_ledger::command::Event;
-use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::ids::{EventId, PlanHash, TicketId, UserId};
+use boxoffice_ledger::model::bundles::Places;
 use boxoffice_ledger::model::language::Language;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -40,8 +42,28 @@ pub struct PaidPrice {
     pub less_refunds: u64,
 }
 
-/// The routes check that the caller is an admin. An export must be complete, so each call fails if
-/// a group does not respond.
+/// What an event keeps off sale, besides its holds, tickets and reservations. Seats are ascending.
+#[derive(Clone, Debug)]
+pub struct OffSale {
+    pub layout: PlanHash,
+    /// With the sold seats that would not go on sale after a refund.
+    pub blocked: Vec<SeatIndex>,
+    pub killed: Vec<SeatIndex>,
+    pub allocations: Vec<KeptPlaces>,
+    pub loans: Vec<KeptPlaces>,
+}
+
+/// The unsold places of an allocation or a loan.
+#[derive(Clone, Debug)]
+pub struct KeptPlaces {
+    /// That of the allocation, or of the bundle.
+    pub name: String,
+    pub bundle: Option<EventId>,
+    pub places: Places,
+}
+
+/// The routes check the caller's role. An export must be complete, so each call fails if a group
+/// does not respond.
 #[async_trait]
 pub trait HouseExport: Send + Sync + 'static {
     /// Accounts that were erased are missing.
@@ -66,6 +88,12 @@ pub trait HouseExport: Send + Sync + 'static {
         caller: Caller,
         event: EventId,
     ) -> BackendResult<Read<Vec<u32>>>;
+    async fn off_sale(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<OffSale>>;
     /// The customers after this one, group by group. Empty after the last.
     async fn next_customers(
         &self,

@@ -1,6 +1,7 @@
 //! The body of `POST /event` and `PATCH /event/{id}`. Both apply it to an event, a blank or an
 //! existing one, and collect all problems.
 
+mod blocks;
 mod bundle;
 mod deadlines;
 mod extract;
@@ -93,6 +94,11 @@ pub struct EventBody {
     starts_at: Option<String>,
     /// Instead of `starts_at`: the time at the venue, such as `2031-05-01T19:30`.
     starts_local: Option<String>,
+    /// Accepts that a new event has started, such as a festival that moves in from another system.
+    allow_past_start: Option<bool>,
+    /// Makes a new event wait for a date, like POST /event/{id}/postpone without one. Its start is
+    /// the old one, and can be past.
+    date_unknown: Option<bool>,
     /// When the event ends. By default, the doors and the box office close then, and tickets of an
     /// event that is longer than a day admit daily.
     #[serde(default, deserialize_with = "nullable")]
@@ -151,6 +157,13 @@ pub struct EventBody {
     #[serde(default, deserialize_with = "nullable")]
     #[schemars(transform = clearable)]
     exchange: Option<Option<terms::ExchangeBody>>,
+    /// For a new event: the indexes of the seats that are blocked from the beginning. They replace
+    /// those of `copy_of`.
+    #[schemars(length(min = 1))]
+    blocked_seats: Option<Vec<u32>>,
+    /// The same for seats that are never sold, as after `kill` in POST /event/{id}/block.
+    #[schemars(length(min = 1))]
+    killed_seats: Option<Vec<u32>>,
     /// Whether a new event is a draft. POST /event/{id}/publish publishes it.
     pub draft: Option<bool>,
     /// Accepts that the venue has another event at that time.
@@ -224,6 +237,7 @@ impl EventBody {
         {
             event.terms.blocked.clear();
         }
+        blocks::apply(&self, &mut check, &mut event, place.plan());
         self.apply_display(&mut check, &mut event);
         if let Some(bodies) = &self.questions {
             questions::apply(bodies, &mut check, &mut event);
@@ -243,11 +257,14 @@ impl EventBody {
             entry.check_doors(&mut check, [&read, &event]);
         }
         let earlier = deadlines::Earlier { read: &read, moved: &moved };
-        deadlines::apply(&self, &mut check, &mut event, earlier, app.now());
+        // No deadline passes while an event waits for a date.
+        let now = if self.date_unknown == Some(true) { Timestamp(0) } else { app.now() };
+        deadlines::apply(&self, &mut check, &mut event, earlier, now);
         if let Some(derived) = &derived {
             bundle::check_derived(&mut check, derived, &event, &self);
         }
-        self.check_sale_times(&mut check, &event, app.now());
+        self.check_sale_times(&mut check, &event, now);
+        event.is_undated |= self.date_unknown == Some(true);
         if self.copy_of.is_some() && self.pricing.is_none() {
             let from = event.terms.opens_at.unwrap_or(app.now());
             let until = event.starts_at;
@@ -286,6 +303,21 @@ impl EventBody {
             ("/prices", self.prices.is_some() || copies_prices),
             ("/bundle", self.bundle.is_some() || !is_bundle),
         ];
+        let only_for_new = [
+            ("/allow_past_start", self.allow_past_start.is_some()),
+            ("/date_unknown", self.date_unknown.is_some()),
+            ("/blocked_seats", self.blocked_seats.is_some()),
+            ("/killed_seats", self.killed_seats.is_some()),
+        ];
+        for (pointer, is_given) in only_for_new {
+            if is_given && (event.version != 0 || is_bundle) {
+                let detail = "is allowed only for a new event that is no bundle";
+                check.add_problem(pointer, "invalid", detail);
+            }
+        }
+        if self.date_unknown == Some(true) && self.draft == Some(true) {
+            check.add_problem("/date_unknown", "conflict", "a draft must have a date");
+        }
         if event.version == 0 {
             required
                 .iter()
@@ -376,7 +408,8 @@ impl EventBody {
             if start == event.starts_at && event.version != 0 {
                 event.planned_local = Some(zones::clock_time(start, zone));
             } else {
-                if start <= app.now() {
+                let may_be_past = [self.allow_past_start, self.date_unknown].contains(&Some(true));
+                if start <= app.now() && !may_be_past {
                     check.add_problem(pointer, "in_the_past", "must be in the future");
                 }
                 let old_zone = old_venue.map_or(zone, |venue| &venue.time_zone);

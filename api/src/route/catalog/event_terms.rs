@@ -20,6 +20,9 @@ pub struct EntryTermsOut {
     doors_open_at: Option<Rfc3339>,
     #[serde(skip_serializing_if = "Option::is_none")]
     doors_close_at: Option<Rfc3339>,
+    /// Only while the event has no date: how long before the new start the doors will open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    doors_before_s: Option<u64>,
     /// Absent if the doors close when the event ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     doors_after_s: Option<u64>,
@@ -39,6 +42,8 @@ impl EntryTermsOut {
             times,
             doors_open_at: shown(open),
             doors_close_at: shown(close),
+            doors_before_s: (event.is_undated && event.bundle().is_none())
+                .then_some(terms.doors_before.0 / 1000),
             doors_after_s: terms.doors_after.map(|after| after.0 / 1000),
             transfer: terms.transfer,
             transfer_until: event.known_deadline(Deadline::Transfers).map(Rfc3339),

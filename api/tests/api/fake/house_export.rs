@@ -42,6 +42,10 @@ impl HouseExport for Fake {
         self.stub()
     }
 
+    async fn off_sale(&self, _: Context, _: Caller, _: EventId) -> BackendResult<Read<OffSale>> {
+        self.stub()
+    }
+
     async fn next_customers(
         &self,
         _: Context,

@@ -206,6 +206,10 @@ pub(super) async fn create(args: CreateArgs) -> anyhow::Result<ExitCode> {
         Some(file) => crate::terminal::input::json(file)?,
         None => json!({}),
     };
+    if let Some(members) = body.as_object_mut().filter(|_| args.starts_at.is_some()) {
+        // These are about the start that an export has written.
+        members.retain(|name, _| name != "date_unknown" && name != "allow_past_start");
+    }
     let fields = [
         ("name", args.name.map(Value::from)),
         ("venue", args.venue.map(Value::from)),

@@ -1,9 +1,11 @@
 //! `boxoffice import house`: creates the venues and the coming events of an export, and imports
-//! their tickets.
+//! their tickets and the places that are off sale. It fails if any of these is left behind.
 //!
 //! Ids differ between clusters, so a venue is recognised by its name and city, and an event by its
 //! venue, name and start, or else by its tickets. The command can therefore be repeated, also
 //! with a newer export.
+
+mod off_sale;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -17,14 +19,17 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::connection::Connection;
-use crate::export::creation::{time_of, venue_body};
+use crate::export::creation::{keep_start, time_of, venue_body};
+use crate::export::off_sale::{OffSale, items};
 use crate::export::{
-    CREATION, EVENT, EVENTS, INDEX, RETRY_PAUSE, RETRY_TIME, TICKETS, VENUES, plan_file, read_all,
+    CREATION, EVENT, EVENTS, INDEX, OFF_SALE, RESERVATIONS, RETRY_PAUSE, RETRY_TIME, TICKETS,
+    VENUES, plan_file, read_all,
 };
 use crate::orders::{count, remarks, send_orders};
 use crate::terminal::list::{Columns, percent, print_list};
 use crate::terminal::output::{Output, cell};
 use crate::terminal::write::Consent;
+use off_sale::PlaceImport;
 
 const COLUMNS: Columns = &[
     ("id", "/id"),
@@ -55,8 +60,34 @@ struct Exported {
     folder: PathBuf,
     /// As the old cluster has shown it.
     event: Value,
-    /// Without a coming date, it cannot be created, but an earlier copy still gets its tickets.
-    has_coming_date: bool,
+}
+
+/// An event of the cluster that takes the house.
+struct Known {
+    id: String,
+    /// See [`identity`].
+    identity: Value,
+    is_draft: bool,
+    is_undated: bool,
+}
+
+/// What staff must know about the import of one event.
+#[derive(Default)]
+struct Remarks {
+    lines: Vec<String>,
+    /// Whether a valid ticket is left behind, or a place may wrongly go on sale.
+    is_incomplete: bool,
+}
+
+impl Remarks {
+    fn warn(&mut self, text: String) {
+        self.lines.push(format!("warning: {text}"));
+    }
+
+    fn fail(&mut self, text: String) {
+        self.lines.push(format!("error: {text}"));
+        self.is_incomplete = true;
+    }
 }
 
 /// The cluster that takes the house.
@@ -64,13 +95,13 @@ struct Destination {
     client: Client,
     /// The id of each venue here, by its id in the export.
     venues: BTreeMap<String, String>,
-    /// The ids and the [`identity`] of its events that no exported one has matched yet.
-    events: Vec<(String, Value)>,
+    /// Its events that no exported one has matched yet.
+    events: Vec<Known>,
 }
 
 /// # Errors
-/// When the export is incomplete, or the cluster refuses. An event that it refuses does not stop
-/// the others.
+/// When the export is incomplete, the cluster refuses, or an event has not come whole. Such an
+/// event does not stop the others.
 pub async fn import(args: &HouseArgs) -> anyhow::Result<ExitCode> {
     let dir = &args.dir;
     anyhow::ensure!(
@@ -81,10 +112,7 @@ pub async fn import(args: &HouseArgs) -> anyhow::Result<ExitCode> {
     let venues = read_json(&dir.join(VENUES))?.as_array().cloned().unwrap_or_default();
     let coming = coming_events(dir)?;
     let client = args.connection.client()?;
-    let known = read_all(&client, "/user/event", |event| {
-        (cell(&event["id"]), identity(event, &cell(&event["venue"]["id"])))
-    });
-    let events = known.await?;
+    let events = read_all(&client, "/user/event", known).await?;
     let what =
         format!("import {} venues, and {} events with their tickets", venues.len(), coming.len());
     if !args.consent.confirm(&what)? {
@@ -95,23 +123,28 @@ pub async fn import(args: &HouseArgs) -> anyhow::Result<ExitCode> {
     let venues = import_venues(&client, dir, &venues).await?;
     let mut destination = Destination { client, venues, events };
     let mut rows = Vec::new();
-    let mut refused = 0;
+    let mut incomplete = 0;
     for exported in &coming {
-        match destination.import_event(exported).await {
-            Ok(row) => rows.extend(row),
-            Err(error) if is_about_event(&error) => {
-                refused += 1;
-                eprintln!("{}: {error:#}", exported.folder.display());
-            }
-            Err(error) => {
-                return Err(error.context(format!("cannot import {}", exported.folder.display())));
-            }
+        let folder = exported.folder.display();
+        let mut remarks = Remarks::default();
+        let result = destination.import_event(exported, &mut remarks).await;
+        remarks.lines.iter().for_each(|line| eprintln!("{folder}: {line}"));
+        incomplete += usize::from(remarks.is_incomplete || result.is_err());
+        match result {
+            Ok(row) => rows.push(row),
+            Err(error) if is_about_event(&error) => eprintln!("{folder}: error: {error:#}"),
+            Err(error) => return Err(error.context(format!("cannot import {folder}"))),
         }
     }
 
     print_list(args.output, &json!({"object": "list", "data": rows}), COLUMNS);
-    anyhow::ensure!(refused == 0, "the cluster refused {refused} of {} events", coming.len());
-    eprintln!("next: check prices and blocked seats in the console, and open each sale");
+    anyhow::ensure!(
+        incomplete == 0,
+        "{incomplete} of {} events have not come whole: keep their sales closed, correct what the \
+         errors above name, and repeat the command",
+        coming.len()
+    );
+    eprintln!("next: check prices in the console, and open each sale");
     Ok(ExitCode::SUCCESS)
 }
 
@@ -133,17 +166,20 @@ fn coming_events(dir: &Path) -> anyhow::Result<Vec<Exported>> {
     for folder in folders {
         let event = read_json(&folder.join(EVENT))?;
         let is_undated = event["date_unknown"] == true;
-        let has_started = !is_ahead(&event["starts_at"]);
-        let is_running = is_ahead(&event["ends_at"]) || is_ahead(&event["entry"]["doors_close_at"]);
-        if has_started && !is_running && !is_undated {
+        let times = [&event["starts_at"], &event["ends_at"], &event["entry"]["doors_close_at"]];
+        if !is_undated && !times.into_iter().any(is_ahead) {
             continue;
         }
         let reason = if event["state"] == "cancelled" {
-            "it is cancelled; if an earlier import has created it here, cancel it here too"
+            "it is cancelled; if an earlier import has created it here, cancel it here too".into()
         } else if !event["bundle"].is_null() {
-            "it is a bundle; the tickets of its subscribers come with each date"
+            format!(
+                "it is a bundle; the tickets of its subscribers come with each date, and its \
+                 unsold places stay off sale there, in an allocation with its name; \
+                 {RESERVATIONS} has its open renewals"
+            )
         } else {
-            coming.push(Exported { folder, event, has_coming_date: !is_undated && !has_started });
+            coming.push(Exported { folder, event });
             continue;
         };
         eprintln!("{}: left out: {reason}", folder.display());
@@ -177,50 +213,34 @@ async fn import_venues(
 }
 
 impl Destination {
-    /// Returns the event's row of the report; `None` if it is left out.
-    async fn import_event(&mut self, exported: &Exported) -> anyhow::Result<Option<Value>> {
-        let Exported { folder, event, has_coming_date } = exported;
-        let venue = self.venues.get(&text_of(&event["venue"], "id")?).cloned();
-        let venue = venue.with_context(|| format!("{VENUES} lacks its venue"))?;
-        let tickets = folder.join(TICKETS);
-        let file = if event["sale"].is_null() { Vec::new() } else { read_file(&tickets)? };
-        let wanted = identity(event, &venue);
-        let mut known = self.events.iter().position(|(_, known)| *known == wanted);
-        if known.is_none() {
-            known = self.event_with_tickets(&wanted, &file).await?;
-            if let Some((id, _)) = known.map(|index| &self.events[index]) {
-                let folder = folder.display();
-                eprintln!(
-                    "{folder}: warning: {id} has its tickets, but another name or start; rename \
-                     or postpone it yourself"
-                );
-            }
-        } else if event["date_unknown"] == true {
-            eprintln!("{}: warning: it has no date; postpone it here too", folder.display());
-        }
-        let id = match known {
-            Some(index) => self.events.remove(index).0,
-            None if *has_coming_date => self.create_event(folder, venue).await?,
-            None => {
-                eprintln!(
-                    "{}: left out: it has started, or has no date; use `event create --file` with \
-                     --starts-at",
-                    folder.display()
-                );
-                return Ok(None);
-            }
-        };
+    /// Returns the event's row of the report.
+    async fn import_event(
+        &mut self,
+        exported: &Exported,
+        remarks: &mut Remarks,
+    ) -> anyhow::Result<Value> {
+        let Exported { folder, event } = exported;
+        let off_sale = read_off_sale(exported, remarks)?;
+        let is_draft = event["sale"].is_null();
+        let file = if is_draft { Vec::new() } else { read_file(&folder.join(TICKETS))? };
+        let here = self.find_or_create(exported, &file, remarks).await?;
+        let id = here.id.as_str();
 
         let mut report = Value::Null;
-        let has_rows = file.trim_ascii_end().contains(&b'\n');
-        if has_rows {
-            let query = [("dry_run", "false".to_owned())];
-            report = send_orders(&self.client, &id, &query, &file).await?;
-            forget_void_rows(&mut report);
-            for line in remarks(&report).lines() {
-                eprintln!("{}: {line}", tickets.display());
+        if here.is_draft {
+            if !is_draft {
+                remarks.fail(format!("{id} is a draft: publish it without opening its sale"));
             }
+        } else if let Some(exported) = &off_sale {
+            let mut places = PlaceImport { client: &self.client, event: id, exported, remarks };
+            places.before_tickets().await?;
+            let imported = self.import_tickets(id, &file, places.remarks).await;
+            places.after_tickets().await?;
+            report = imported?;
+        } else {
+            report = self.import_tickets(id, &file, remarks).await?;
         }
+
         let mut row = json!({
             "object": "imported_event",
             "id": id,
@@ -231,7 +251,61 @@ impl Destination {
         for name in ["added", "changed", "voided", "skipped_count"] {
             row[name] = json!(count(&report, name));
         }
-        Ok(Some(row))
+        Ok(row)
+    }
+
+    async fn find_or_create(
+        &mut self,
+        exported: &Exported,
+        tickets: &[u8],
+        remarks: &mut Remarks,
+    ) -> anyhow::Result<Known> {
+        let event = &exported.event;
+        let venue = self.venues.get(&text_of(&event["venue"], "id")?).cloned();
+        let venue = venue.with_context(|| format!("{VENUES} lacks its venue"))?;
+        let wanted = identity(event, &venue);
+        let is_undated = event["date_unknown"] == true;
+        if let Some(index) = self.events.iter().position(|known| known.identity == wanted) {
+            let here = self.events.remove(index);
+            if is_undated != here.is_undated {
+                let state = if is_undated { "no date" } else { "a date again" };
+                remarks.warn(format!("it has {state}; postpone {} too", here.id));
+            }
+            return Ok(here);
+        }
+        if let Some(index) = self.event_with_tickets(&wanted, tickets).await? {
+            let here = self.events.remove(index);
+            remarks.warn(format!(
+                "{} has its tickets, but another name or start; rename or postpone it yourself",
+                here.id
+            ));
+            return Ok(here);
+        }
+        self.create_event(exported, venue).await
+    }
+
+    /// Returns the report; `null` if the file has no ticket.
+    async fn import_tickets(
+        &self,
+        event: &str,
+        file: &[u8],
+        notes: &mut Remarks,
+    ) -> anyhow::Result<Value> {
+        if !file.trim_ascii_end().contains(&b'\n') {
+            return Ok(Value::Null);
+        }
+        let query = [("dry_run", "false".to_owned())];
+        let mut report = send_orders(&self.client, event, &query, file).await?;
+        forget_void_rows(&mut report);
+        notes.lines.extend(remarks(&report).lines().map(|line| format!("{TICKETS}: {line}")));
+
+        // A ticket that was changed here has come along, and is newer than the export.
+        let is_newer = |entry: &&Value| entry["message"]["reason"] == "changed_here";
+        let newer = items(&report["skipped"]).iter().filter(is_newer).count() as u64;
+        if count(&report, "skipped_count") > newer {
+            notes.fail("valid tickets were skipped: free their places and codes here".to_owned());
+        }
+        Ok(report)
     }
 
     /// Finds an event that was postponed or renamed since an earlier import, by its first order. It
@@ -245,7 +319,7 @@ impl Destination {
         let row = file.split(|byte| *byte == b'\n').nth(1).unwrap_or_default();
         let Some(order) = row.split(|byte| *byte == b',').nth(1) else { return Ok(None) };
         let order = String::from_utf8_lossy(order);
-        for (index, (id, known)) in self.events.iter().enumerate() {
+        for (index, Known { id, identity: known, .. }) in self.events.iter().enumerate() {
             if known[0] != wanted[0] || (known[1] != wanted[1] && known[2] != wanted[2]) {
                 continue;
             }
@@ -259,11 +333,13 @@ impl Destination {
         Ok(None)
     }
 
-    /// Returns the id once the event can take tickets.
-    async fn create_event(&self, folder: &Path, venue: String) -> anyhow::Result<String> {
-        let mut body = read_json(&folder.join(CREATION))?;
+    /// Returns once the event can take tickets.
+    async fn create_event(&self, exported: &Exported, venue: String) -> anyhow::Result<Known> {
+        let mut body = read_json(&exported.folder.join(CREATION))?;
         let fields = body.as_object_mut().context("the event must be a JSON object")?;
         fields.insert("venue".to_owned(), Value::String(venue));
+        // The event may start while the request is on its way.
+        keep_start(&mut body, &exported.event, jiff::Timestamp::now() + RETRY_TIME);
         let mut event = self.client.post("/event", &body, &new_key()).await?;
         let id = text_of(&event, "id")?;
 
@@ -273,7 +349,7 @@ impl Destination {
             tokio::time::sleep(RETRY_PAUSE).await;
             event = self.client.get(&format!("/event/{id}?consistency=linearizable")).await?;
         }
-        Ok(id)
+        Ok(known(&event))
     }
 }
 
@@ -288,6 +364,33 @@ fn forget_void_rows(report: &mut Value) {
         all = skipped.len() + unlisted;
     }
     report["skipped_count"] = all.into();
+}
+
+fn known(event: &Value) -> Known {
+    Known {
+        id: cell(&event["id"]),
+        identity: identity(event, &cell(&event["venue"]["id"])),
+        is_draft: event["state"] == "draft",
+        is_undated: event["date_unknown"] == true,
+    }
+}
+
+/// `None` for an export of version 0.2.0, which has no such file.
+fn read_off_sale(exported: &Exported, remarks: &mut Remarks) -> anyhow::Result<Option<OffSale>> {
+    let path = exported.folder.join(OFF_SALE);
+    if path.exists() {
+        let read = serde_json::from_slice(&read_file(&path)?);
+        return read.map(Some).with_context(|| format!("cannot read {}", path.display()));
+    }
+    let sale = &exported.event["sale"];
+    let known: u64 = ["available", "held", "sold"].into_iter().map(|name| count(sale, name)).sum();
+    if let kept @ 1.. = count(sale, "capacity").saturating_sub(known) {
+        remarks.fail(format!(
+            "{kept} places were reserved, blocked or set aside, but the export has no {OFF_SALE}: \
+             upgrade the old cluster, and export again"
+        ));
+    }
+    Ok(None)
 }
 
 /// What an event has in common with its copy at this venue.

@@ -17,6 +17,11 @@ use crate::seats::{hashes, second_level};
 use crate::states::{HoldEnd, SeatState};
 
 impl EventSale {
+    /// Whether a seat has a block, also while it is held, reserved, sold or lent.
+    pub fn is_blocked(&self, seat: SeatIndex) -> bool {
+        self.blocked.contains(seat)
+    }
+
     /// The record of a seat that nobody has: lent, blocked, kept for its allocation, or on sale.
     pub(crate) fn free_cell(&self, seat: SeatIndex) -> Cell {
         let is_blocked = self.blocked.contains(seat) || self.is_blocked_at_date(seat);

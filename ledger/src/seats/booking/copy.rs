@@ -26,18 +26,15 @@ impl EventSale {
                 levels.map(|now| (now.policy.opening_price(now.price), now.policy.clone())).unzip();
         }
 
-        for seat in 0..self.plan().seat_count() {
-            let action = match self.seat_state(SeatIndex(seat)) {
-                Some(SeatState::Killed) => BlockAction::Kill,
-                _ if self.blocked.contains(SeatIndex(seat)) => BlockAction::Block,
-                _ if self.promos.members.contains(&seat) => BlockAction::Block,
-                _ => continue,
-            };
-            match terms.blocked.last_mut() {
-                Some((seats, last)) if (seats.end, *last) == (seat, action) => seats.end += 1,
-                _ => terms.blocked.push((seat..seat + 1, action)),
+        terms.set_blocked((0..self.plan().seat_count()).filter_map(|seat| {
+            match self.seat_state(SeatIndex(seat)) {
+                Some(SeatState::Killed) => Some((seat, BlockAction::Kill)),
+                _ if self.is_blocked(SeatIndex(seat)) || self.promos.members.contains(&seat) => {
+                    Some((seat, BlockAction::Block))
+                }
+                _ => None,
             }
-        }
+        }));
         terms
     }
 }

@@ -1,15 +1,19 @@
-//! What the export of the whole house reads from other groups: holders, customers, and the prices
-//! that subscribers have paid.
+//! What the export of the whole house reads from other groups: holders, customers, the prices that
+//! subscribers have paid, and the places that are off sale.
 
 use std::collections::{BTreeMap, HashMap};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, ContactDetails, Context, ExportedCustomer, HouseExport, PaidPrice, Read,
-    WriteContext,
+    BackendResult, Caller, ContactDetails, Context, ExportedCustomer, HouseExport, KeptPlaces,
+    OffSale, PaidPrice, Read, WriteContext,
 };
-use boxoffice_ledger::command::{Event, Role};
+use boxoffice_ledger::command::{BlockAction, Event, EventStatus, Role};
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
+use boxoffice_ledger::model::bundles::Places;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::model::tickets::TicketRecord;
+use boxoffice_ledger::seats::EventSale;
+use boxoffice_ledger::states::SeatState;
 use boxoffice_macros::async_trait;
 
 use crate::new_id;
@@ -66,6 +70,26 @@ impl HouseExport for Service {
         Ok(terms.map(|terms| terms.area_capacities))
     }
 
+    async fn off_sale(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Read<OffSale>> {
+        let view = self.visible_event(cx, Some(caller), event).await?;
+        if view.value.event.status == EventStatus::Draft {
+            return Ok(view.map(|view| off_sale_in_draft(&view.event)));
+        }
+        let sale = self.frozen_sale(cx, event).await?;
+        let mut read = self.scan_sale(cx, move || sale.map(|sale| off_sale_in(&sale))).await?;
+        for loan in &mut read.value.loans {
+            if let Some(bundle) = loan.bundle.and_then(|id| self.event_view(id)) {
+                loan.name.clone_from(&bundle.event.name);
+            }
+        }
+        Ok(read)
+    }
+
     async fn next_customers(
         &self,
         cx: Context,
@@ -93,6 +117,53 @@ impl HouseExport for Service {
         check_role(caller, Role::Admin)?;
         let request = new_id::request(b"export", new_id::entropy(), &[]);
         self.audit_export(WriteContext { cx, caller, request }, None, what).await.map(drop)
+    }
+}
+
+fn off_sale_in_draft(draft: &Event) -> OffSale {
+    let seats = |wanted: BlockAction| {
+        let ranges = draft.terms.blocked.iter().filter(|(_, action)| *action == wanted);
+        ranges.flat_map(|(seats, _)| seats.clone().map(SeatIndex)).collect()
+    };
+    OffSale {
+        layout: draft.plan,
+        blocked: seats(BlockAction::Block),
+        killed: seats(BlockAction::Kill),
+        allocations: Vec::new(),
+        loans: Vec::new(),
+    }
+}
+
+/// A loan has the id of its bundle as its name.
+fn off_sale_in(sale: &EventSale) -> OffSale {
+    let is_in = |seat: SeatIndex, state: SeatState| sale.seat_state(seat) == Some(state);
+    let all = (0..sale.plan().seat_count()).map(SeatIndex);
+    let mut blocked = Vec::from_iter(all.clone().filter(|&seat| sale.is_blocked(seat)));
+    let mut allocations = Vec::new();
+    for allocation in sale.allocations() {
+        let members = allocation.seats.into_iter().filter(|&seat| !is_in(seat, SeatState::Killed));
+        let (sold, seats): (Vec<_>, Vec<_>) =
+            members.partition(|&seat| is_in(seat, SeatState::Sold));
+        blocked.extend(sold);
+        let places = Places { seats, areas: allocation.areas };
+        allocations.push(KeptPlaces { name: allocation.name.to_string(), bundle: None, places });
+    }
+    blocked.sort_unstable();
+    blocked.dedup();
+
+    // A bundle has killed all seats that it did not borrow.
+    let killed = all.filter(|&seat| sale.bundle().is_none() && is_in(seat, SeatState::Killed));
+    let loans = sale.loans().map(|loan| KeptPlaces {
+        name: loan.bundle.to_string(),
+        bundle: Some(loan.bundle),
+        places: sale.kept_places(loan),
+    });
+    OffSale {
+        layout: sale.plan_hash(),
+        blocked,
+        killed: killed.collect(),
+        allocations,
+        loans: loans.collect(),
     }
 }
 
