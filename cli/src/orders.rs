@@ -3,15 +3,18 @@
 //! The cluster reads the file. This command asks how it is read, shows a dry run, and imports after
 //! a confirmation. It can be repeated, also with a newer file.
 
+mod questions;
+
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{Context as _, bail};
+use anyhow::Context as _;
 use boxoffice_api::client::{Client, ClientError};
 use boxoffice_cluster_config::shell::quote;
 use clap::{Args, Subcommand};
-use serde_json::{Map, Value};
+use serde_json::Value;
 
+use self::questions::AnswerArgs;
 use crate::connection::Connection;
 use crate::terminal::list::percent;
 use crate::terminal::output::{Output, cell, table};
@@ -19,9 +22,6 @@ use crate::terminal::write::Consent;
 
 /// Stands for no column, or for no area.
 const NONE: &str = "none";
-
-/// The fields without which a file cannot be imported.
-const REQUIRED: [&str; 2] = ["order", "price"];
 
 /// The counts of a report that are changes.
 const CHANGES: [&str; 5] = ["added", "changed", "voided", "reserved", "released"];
@@ -48,21 +48,16 @@ pub struct ImportArgs {
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
     /// The column of a field: its heading, its number from 1, or "none". Can be given several
-    /// times. Fields: order, position, status, email, buyer, holder, name, product, variation,
-    /// ticket_type, price, currency, code, old_code_hash, section, row, seat, add_on, blocked,
-    /// language, quantity.
+    /// times. Fields: order, position, status, email, buyer, holder, name, first_name, product,
+    /// variation, ticket_type, price, currency, code, old_code_hash, section, row, seat, add_on,
+    /// blocked, language, quantity.
     #[arg(long, value_name = "FIELD=COLUMN", value_parser = first_equals)]
     column: Vec<(String, String)>,
     /// The column that names the event of a row, or "none" if all rows are of this event.
     #[arg(long, value_name = "COLUMN")]
     event_column: Option<String>,
-    /// What that column has in the rows of this event.
-    #[arg(long, value_name = "TEXT")]
-    event_value: Option<String>,
-    /// The area for a product whose rows have no seat, or "none" if it admits nobody. Can be given
-    /// several times.
-    #[arg(long, value_name = "PRODUCT=AREA", value_parser = last_equals)]
-    product: Vec<(String, String)>,
+    #[command(flatten)]
+    answers: AnswerArgs,
     /// Also void the imported tickets that the file lacks. Nobody is mailed or owed anything.
     #[arg(long)]
     void_missing: bool,
@@ -129,19 +124,24 @@ async fn import(args: &ImportArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let file = std::fs::read(&args.file)
         .with_context(|| format!("cannot read {}", args.file.display()))?;
-    let mut query = file_query(&client, args, &file).await?;
+    let list = client.post_csv("/order-list", &file).await?;
+    let mut query = column_query(args, &list)?;
+    query.extend(args.answers.query());
     let mut planned = send_orders(&client, &args.event, &query, &file).await?;
     let missing = count(&planned, "missing_count");
     if missing > 0 && args.void_missing {
         query.push(("void_missing", missing.to_string()));
         planned = send_orders(&client, &args.event, &query, &file).await?;
     }
+    let answered = questions::check_answered(&planned, &list);
     match args.output {
-        Output::Table => print!("{}", describe(&planned)),
+        Output::Table if answered.is_ok() => print!("{}", describe(&planned)),
+        Output::Table => {}
         output if args.consent.is_dry_run() => output.print_json(&planned),
-        _ => eprint!("{}", describe(&planned)),
+        _ if answered.is_ok() => eprint!("{}", describe(&planned)),
+        _ => {}
     }
-    check_products(&planned)?;
+    answered?;
 
     let [added, changed, voided] = ["added", "changed", "voided"].map(|name| count(&planned, name));
     let what = format!("add {added}, change {changed} and void {voided} tickets");
@@ -173,58 +173,18 @@ async fn import(args: &ImportArgs) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The parameters with which the file is read.
-///
-/// # Errors
-/// When it cannot be read without a further option. The message names that option.
-async fn file_query(client: &Client, args: &ImportArgs, file: &[u8]) -> anyhow::Result<Query> {
-    let mut list = client.post_csv("/order-list", file).await?;
+/// The parameters that assign columns. `list` has the file's headings.
+fn column_query(args: &ImportArgs, list: &Value) -> anyhow::Result<Query> {
     let mut query = Query::new();
     let mut columns = Vec::new();
     for (field, column) in &args.column {
-        columns.push(format!("{field}:{}", column_number(&list, column)?));
+        columns.push(format!("{field}:{}", column_number(list, column)?));
     }
     if !columns.is_empty() {
         query.push(("columns", columns.join(",")));
     }
     if let Some(column) = &args.event_column {
-        query.push(("event_column", column_number(&list, column)?.to_string()));
-    }
-    if !query.is_empty() {
-        list = client.post_csv(&target("/order-list", &query), file).await?;
-    }
-
-    if let Some(field) = REQUIRED.into_iter().find(|field| list["columns"][*field].is_null()) {
-        bail!(
-            "the file has no column for the {field}: name it with --column {field}=COLUMN\n{}",
-            headings(&list)
-        );
-    }
-    let events = items(&list["events"]);
-    match &args.event_value {
-        Some(_) if list["event_column"].is_null() => bail!(
-            "the file has no column for the event: name it with --event-column\n{}",
-            headings(&list)
-        ),
-        Some(value) => query.push(("event_value", value.clone())),
-        None if events.len() > 1 => {
-            let row = |event: &Value| vec![cell(&event["rows"]), cell(&event["value"])];
-            bail!(
-                "the file has several events: choose one with --event-value, or use \
-                 --event-column {NONE} if all rows are of this event\n{}",
-                table(&["rows", "event"], &Vec::from_iter(events.iter().map(row))).trim_end()
-            );
-        }
-        None => {}
-    }
-
-    let mut products = Map::new();
-    for (product, area) in &args.product {
-        let area = if area == NONE { Value::Null } else { Value::from(area.as_str()) };
-        products.insert(product.clone(), area);
-    }
-    if !products.is_empty() {
-        query.push(("products", Value::Object(products).to_string()));
+        query.push(("event_column", column_number(list, column)?.to_string()));
     }
     Ok(query)
 }
@@ -248,24 +208,6 @@ fn headings(list: &Value) -> String {
     table(&["column", "heading", "example"], &rows).trim_end().to_owned()
 }
 
-/// Refuses products for which staff must choose an area.
-fn check_products(report: &Value) -> anyhow::Result<()> {
-    let mut options = Vec::new();
-    for product in items(&report["products"]) {
-        if product["area"].is_null() && product["admits_nobody"] != true {
-            let choice = format!("{}=AREA", cell(&product["name"]));
-            options.push(format!("--product {}", quote(&choice)));
-        }
-    }
-    anyhow::ensure!(
-        options.is_empty(),
-        "some rows have no seat: add {}, with the name of an area, or {NONE} if the product \
-         admits nobody",
-        options.join(" ")
-    );
-    Ok(())
-}
-
 /// A report for people.
 fn describe(report: &Value) -> String {
     let mut text = remarks(report);
@@ -276,18 +218,13 @@ fn describe(report: &Value) -> String {
         text.push_str(&format!("not in the file: order {order}{position}: {place}\n"));
     }
     text.push_str(&unlisted(report, "missing", "missing_count", "not in the file"));
-    for product in items(&report["products"]) {
-        let meaning = match product["area"].as_str() {
-            Some(area) => format!("admits to {area}"),
-            None if product["admits_nobody"] == true => "admits nobody".to_owned(),
-            None => "has no area yet".to_owned(),
-        };
-        let (name, rows) = (cell(&product["name"]), cell(&product["rows"]));
-        text.push_str(&format!("product: {name} ({rows} rows) {meaning}\n"));
-    }
+    text.push_str(&questions::answered(report));
 
     for name in ["rows", "orders"].into_iter().chain(CHANGES).chain(["unchanged", "paid"]) {
         text.push_str(&format!("{name:<11}{}\n", cell(&report[name])));
+    }
+    if count(&report["unpaid"], "amount") > 0 {
+        text.push_str(&format!("{:<11}{}\n", "unpaid", cell(&report["unpaid"])));
     }
     for (label, name) in [("skipped", "skipped_count"), ("missing", "missing_count")] {
         text.push_str(&format!("{label:<11}{}\n", count(report, name)));
@@ -317,10 +254,4 @@ fn target(path: &str, query: &[(&str, String)]) -> String {
 fn first_equals(text: &str) -> Result<(String, String), String> {
     let (field, column) = text.split_once('=').ok_or("must be like price=7")?;
     Ok((field.to_owned(), column.to_owned()))
-}
-
-/// The name of a product may contain an equals sign.
-fn last_equals(text: &str) -> Result<(String, String), String> {
-    let (product, area) = text.rsplit_once('=').ok_or("must be like Standing=Floor")?;
-    Ok((product.to_owned(), area.to_owned()))
 }

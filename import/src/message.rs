@@ -136,15 +136,38 @@ pub enum Reason {
     NoRows,
     #[strum(message = "the file has no column {other}")]
     NoSuchColumn,
-    #[strum(message = "the column {value} names several events, such as {other}: choose one, or \
-                       state that all rows are of this event")]
-    SeveralEvents,
     #[strum(message = "{value} is not one of the file's events: choose one, such as {other}")]
     NoSuchEvent,
     #[strum(message = "no column names the event {value}: choose the column")]
     NoEventColumn,
     #[strum(message = "the seating plan has no area {value}")]
     NoSuchArea,
+    #[strum(message = "{value} is not a possible answer: choose one of {other}")]
+    NotChoice,
+
+    // Staff are asked about a list of orders.
+    #[strum(message = "the column {value} names several events, such as {other}: choose one, or \
+                       state that all rows are of this event")]
+    SeveralEvents,
+    #[strum(message = "the rows start at {value}, and this event at {other}: confirm that they \
+                       are for this event")]
+    OtherStart,
+    #[strum(message = "the column {value} may change who gets in: say what it means, or that it \
+                       is ignored. It has {other}")]
+    UnreadColumn,
+    #[strum(message = "{value} is not a known status: say what it means")]
+    NotStatus,
+    #[strum(message = "the product {value} has no seat: choose its area, or state that it admits \
+                       nobody")]
+    NoArea,
+    #[strum(message = "several rows of an order have the quantity {value}: say whether it is that \
+                       of each row, or of the order")]
+    RepeatedQuantity,
+    #[strum(message = "no column has the prices: assign one, or enter the price of a ticket")]
+    NoPrices,
+    #[strum(message = "{value} is beside a quantity: say whether it is the price of each ticket, \
+                       or of all")]
+    PriceOfSeveral,
 
     // An order or a subscriber is left out.
     #[strum(message = "{value} is not in the seating plan")]
@@ -155,9 +178,6 @@ pub enum Reason {
     AmbiguousSeats,
     #[strum(message = "the line has no seat: add its row and number")]
     NoSeat,
-    #[strum(message = "the product {value} has no seat: choose its area, or state that it admits \
-                       nobody")]
-    NoArea,
     #[strum(message = "the seat {value} is also in line {other}")]
     RepeatedSeat,
     #[strum(message = "the position {value} of this order is also in line {other}")]
@@ -166,11 +186,9 @@ pub enum Reason {
     RepeatedCode,
     #[strum(message = "{value} is not a position in an order, such as 1")]
     NotPosition,
-    #[strum(message = "{value} is not a known status: write paid, pending or cancelled")]
-    NotStatus,
     #[strum(message = "{value} is not in {other}, the currency of the event")]
     NotEventCurrency,
-    #[strum(message = "the quantity is {value}: give each ticket its own line")]
+    #[strum(message = "the quantity is {value}: list as many seats, or give each its own line")]
     NotOneTicket,
     #[strum(message = "{value} is not a number of places from 1 to {other}")]
     NotQuantity,
@@ -188,6 +206,9 @@ pub enum Reason {
     TooManyPlaces,
     #[strum(message = "the line has neither a name nor an e-mail address")]
     NoSubscriber,
+    #[strum(message = "the line has no order number, code, seat or person by which a later import \
+                       could know it")]
+    Unidentified,
 
     // A row of an order gives no ticket.
     #[strum(message = "the ticket is cancelled or expired: it is not imported, and is voided if \
@@ -198,6 +219,8 @@ pub enum Reason {
     Pending,
     #[strum(message = "{value} admits nobody, so it is not imported")]
     AdmitsNobody,
+    #[strum(message = "the line is a total, so it is not imported")]
+    Total,
 
     // The sale is in the way of a row.
     #[strum(message = "{value} is not free, so the order is not imported")]
@@ -238,7 +261,8 @@ pub enum Reason {
     NoCodes,
     #[strum(message = "only {other} of the ticket's old codes were kept")]
     CodesCut,
-    #[strum(message = "the ticket was checked in before the move, and will admit again")]
+    #[strum(message = "the ticket was checked in before this event's doors opened, so it will admit \
+                       again")]
     CheckedIn,
     #[strum(message = "the ticket was offered to a friend, and stays with its holder, who has no \
                        code for it: mail them their tickets")]

@@ -1,23 +1,35 @@
-//! Reads the tickets that another system has sold, from a list with one row for each ticket.
+//! Reads the tickets that another system has sold, from a list with a row for one or more tickets.
 //!
 //! ```text
-//!  table     finds the columns by their headings, or as staff have assigned them
-//!  events    chooses the rows of one event
-//!  seats     finds a seat by its section, row and number
-//!  products  finds the area for a row without a seat
-//!  buyers    reads names and addresses
-//!  rows      reads what one row says
-//!  orders    joins rows into orders, each with all its places or none
+//!  table, layout  find the columns by their headings, or as staff have assigned them
+//!  questions      what staff are asked, and what they have answered
+//!  dates, starts  find the columns with the start, by their content
+//!  events         chooses the rows of one event
+//!  unread         asks about the other columns, if they may change who gets in
+//!  statuses       decides whether a row admits
+//!  quantities     counts the tickets of a row, and divides its price
+//!  seats          finds a seat by its section, row and number
+//!  products       finds the area for a row without a seat
+//!  buyers         reads names and addresses
+//!  rows           reads what one row says
+//!  orders         joins rows into orders, each with all its places or none
 //! ```
 //! It knows nothing of earlier imports or of free seats: the ledger compares the result with those.
 
 pub(crate) mod buyers;
+mod dates;
 mod events;
+mod layout;
 mod orders;
 mod products;
+mod quantities;
+mod questions;
 mod rows;
 pub(crate) mod seats;
+mod starts;
+mod statuses;
 pub(crate) mod table;
+mod unread;
 
 #[cfg(test)]
 pub(crate) mod tests;
@@ -28,13 +40,21 @@ use boxoffice_ledger::model::language::Language;
 use boxoffice_ledger::model::orders::{CodeHash, OldKey, TicketPlace};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber};
+use boxoffice_ledger::model::tickets::Direction;
 use boxoffice_ledger::money::Currency;
-use strum::{EnumString, IntoStaticStr, VariantNames};
+use boxoffice_ledger::time::Timestamp;
+use jiff::tz::TimeZone;
 
 use crate::message::{Message, Reason};
 use crate::sheet::{File, ROWS_MAX, Source};
+use crate::zones;
 use events::{Events, Survey};
+pub use layout::Field;
+use layout::Layout;
+pub use questions::{Answers, Choice, Question, Topic};
 use rows::Reader;
+use seats::Seats;
+use starts::Calendar;
 use table::Table;
 
 /// The largest file, in bytes. An export of pretix has about 60 columns.
@@ -43,75 +63,6 @@ pub const FILE_BYTES_MAX: usize = 48 * 1024 * 1024;
 /// The most characters of a heading or an example in a [`Preview`].
 const PREVIEW_CHARS_MAX: usize = 100;
 
-/// The headings of each field: ours, pretix's in English and German, and common others. See
-/// [`Table::find`].
-const NAMES: [(Field, &str); 21] = [
-    (
-        Field::Order,
-        "order ordercode bestellnummer ordernumber orderno orderid orderreference bestellnr \
-         bestellung bestellcode auftragsnummer bookingnumber bookingreference buchungsnummer",
-    ),
-    (Field::Position, "position positionid positionsnummer pos"),
-    (Field::Status, "status ticketstatus orderstatus bestellstatus paymentstatus zahlungsstatus"),
-    (Field::Email, buyers::EMAIL_NAMES),
-    (
-        Field::Buyer,
-        "buyer buyername invoiceaddressname rechnungsadressename customername customer käufer \
-         käuferin kundenname kunde besteller",
-    ),
-    (Field::Holder, "holder"),
-    (
-        Field::Name,
-        "attendeename nameteilnehmerin namedesteilnehmers teilnehmername name attendee teilnehmer",
-    ),
-    (Field::Product, "product produkt productname item artikel"),
-    (Field::Variation, "variation variante variant"),
-    (Field::TicketType, "tickettype ticketart tickettyp"),
-    (Field::Price, "pricelessrefunds price preis ticketprice ticketpreis pricepaid"),
-    (Field::Currency, "currency währung"),
-    (Field::Code, "ticketsecret ticketcode barcode qrcode strichcode code secret"),
-    (Field::OldCodeHash, "oldcodehash"),
-    (Field::Section, seats::SECTION_NAMES),
-    (Field::Row, seats::ROW_NAMES),
-    (Field::Seat, seats::SEAT_NAMES),
-    (Field::AddOn, "addontopositionid zusatzproduktzuposition addon"),
-    (Field::Blocked, "blocked gesperrt"),
-    (Field::Language, buyers::LANGUAGE_NAMES),
-    (Field::Quantity, seats::QUANTITY_NAMES),
-];
-
-/// What a column can mean.
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, EnumString, IntoStaticStr, VariantNames,
-)]
-#[strum(serialize_all = "snake_case")]
-pub enum Field {
-    Order,
-    Position,
-    Status,
-    Email,
-    /// The buyer's name.
-    Buyer,
-    /// The name of the ticket's present holder. With it, each row has its own person.
-    Holder,
-    /// The name on the ticket.
-    Name,
-    Product,
-    Variation,
-    TicketType,
-    Price,
-    Currency,
-    Code,
-    OldCodeHash,
-    Section,
-    Row,
-    Seat,
-    AddOn,
-    Blocked,
-    Language,
-    Quantity,
-}
-
 /// What staff have decided about a file.
 #[derive(Clone, Debug, Default)]
 pub struct Choices {
@@ -119,22 +70,14 @@ pub struct Choices {
     pub columns: BTreeMap<Field, Option<usize>>,
     /// From 0; `Some(None)` = all rows are of one event.
     pub event_column: Option<Option<usize>>,
-    /// One of [`Preview::events`].
-    pub event_value: Option<String>,
-    /// The name of the area for each [`Product`]; `None` = it admits nobody.
-    pub products: BTreeMap<String, Option<String>>,
+    pub answers: Answers,
 }
 
 /// A file whose columns are assigned.
 #[derive(Debug)]
 pub struct OrderList {
-    table: Table<Field>,
+    layout: Layout,
     source: Source,
-    /// The number of rows of all events.
-    rows: usize,
-    /// The first text of each column.
-    examples: Vec<String>,
-    events: Events,
     choices: Choices,
 }
 
@@ -158,17 +101,26 @@ pub struct Target<'a> {
     pub plan: &'a Plan,
     pub ticket_types: &'a [TicketType],
     pub currency: Currency,
+    pub name: &'a str,
+    pub starts_at: Timestamp,
+    /// The IANA name of the venue's zone.
+    pub time_zone: &'a str,
+    pub are_doors_open: bool,
 }
 
-/// What a file has for one event.
+/// What a file has for one event. While a question is open, it has no orders and no notes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Orders {
     pub rows: usize,
+    /// The event's name and start, as the file has them.
+    pub event_name: Option<String>,
+    pub event_start: Option<String>,
+    /// Answers can lead to further questions.
+    pub questions: Vec<Question>,
     /// In the order of the file. Skipped orders are among them, without paid tickets.
     pub orders: Vec<SoldOrder>,
     /// They have signed the codes, if the file is the export of another boxoffice.
     pub keys: Vec<OldKey>,
-    pub products: Vec<Product>,
     /// First the mistakes, then the rows that rightly give no ticket.
     pub skipped: Vec<Note>,
     pub warnings: Vec<Note>,
@@ -179,17 +131,6 @@ pub struct Note {
     /// The old number, or empty.
     pub order: String,
     pub message: Message,
-}
-
-/// A product with rows that have no seat and are no add-ons. If it has no area and admits somebody,
-/// staff must choose.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Product {
-    /// With its variation and section, if it has them: "Day ticket / Balcony".
-    pub name: String,
-    pub rows: usize,
-    pub area: Option<String>,
-    pub admits_nobody: bool,
 }
 
 /// The rows with one order number. No position is listed twice.
@@ -217,9 +158,15 @@ pub struct SoldTicket {
     pub place: TicketPlace,
     /// In minor units.
     pub price: u64,
+    /// Whether it admits although its price is not paid yet.
+    pub is_unpaid: bool,
     pub ticket_type: Option<TypeNumber>,
     /// Ascending.
     pub codes: Vec<CodeHash>,
+    /// The code of an earlier ticket of its order, which admits this one too.
+    pub shared_code: Option<CodeHash>,
+    /// Its last scan in the old system, if this event's doors have opened.
+    pub scan: Option<Direction>,
 }
 
 /// Address and name may be empty. Both pass the ledger's check of a guest.
@@ -235,22 +182,8 @@ pub struct Buyer {
 /// # Errors
 /// If it is no list, or lacks a column that staff have chosen.
 pub fn read(file: File<'_>, choices: Choices) -> Result<OrderList, Message> {
-    let (table, source) = Table::open(file, FILE_BYTES_MAX, &NAMES, &choices.columns)?;
-    let mut rows = 0;
-    let mut examples = vec![String::new(); table.header.width()];
-    let mut survey = Survey::new(&table);
-    for row in source.rows(Some(&table.header)) {
-        let row = row?;
-        rows += 1;
-        for (example, cell) in examples.iter_mut().zip(row.cells()) {
-            if example.is_empty() {
-                *example = short(cell);
-            }
-        }
-        survey.add(&row, choices.event_value.as_deref());
-    }
-    let events = Events::new(&table, &source, &survey, &choices)?;
-    Ok(OrderList { table, source, rows, examples, events, choices })
+    let (layout, source) = Layout::open(file, &choices)?;
+    Ok(OrderList { layout, source, choices })
 }
 
 fn short(text: &str) -> String {
@@ -258,41 +191,93 @@ fn short(text: &str) -> String {
 }
 
 impl OrderList {
-    pub fn preview(self) -> Preview {
-        let Table { header, columns, warnings, .. } = self.table;
-        Preview {
-            rows: self.rows,
-            headings: header.cells().map(short).zip(self.examples).collect(),
-            columns,
-            event_column: self.events.column,
-            events: self.events.counts,
-            warnings,
+    /// # Errors
+    /// If a row cannot be read, or the file lacks the chosen column for events.
+    pub fn preview(self, now: Timestamp) -> Result<Preview, Message> {
+        let Self { layout, source, choices } = self;
+        let today = zones::local(now, "UTC").date();
+        let calendar = Calendar { start: None, today, zone: TimeZone::UTC };
+        let mut survey = Survey::new(&layout, &choices, &calendar, "");
+        let mut rows = 0;
+        let mut examples = vec![String::new(); layout.table.header.width()];
+        for row in source.rows(Some(&layout.table.header)) {
+            let row = row?;
+            rows += 1;
+            for (example, cell) in examples.iter_mut().zip(row.cells()) {
+                if example.is_empty() {
+                    *example = short(cell);
+                }
+            }
+            survey.add(&row);
         }
+
+        let Events { column: event_column, counts: events, .. } = Events::new(&source, &survey)?;
+        let Table { header, columns, warnings, .. } = layout.table;
+        let headings = header.cells().map(short).zip(examples).collect();
+        Ok(Preview { rows, headings, columns, event_column, events, warnings })
     }
 
-    /// The orders of the chosen event.
+    /// The orders of the chosen event, or else the questions that are open.
     ///
     /// # Errors
-    /// If the order number or the price has no column, if the file's event is not clear or has
-    /// too many rows, or if a chosen area is not in the plan.
-    pub fn orders(self, event: Target<'_>) -> Result<Orders, Message> {
-        let Self { table, source, events, choices, .. } = self;
-        let required = [Field::Order, Field::Price].into_iter();
-        let missing: Vec<&str> =
-            required.filter(|field| !table.has(*field)).map(Into::into).collect();
-        if !missing.is_empty() {
-            let error = Message::new(Reason::MissingColumns).at(table.header.line);
-            return Err(error.other(missing.join(", ")));
+    /// If a row cannot be read, if the event has too many, if an answer does not fit the file or
+    /// the plan, or if no column tells the tickets apart.
+    pub fn orders(self, event: Target<'_>, now: Timestamp) -> Result<Orders, Message> {
+        let Self { layout, source, choices } = self;
+        let table = &layout.table;
+        let calendar = Calendar {
+            start: Some(zones::local(event.starts_at, event.time_zone).datetime()),
+            today: zones::local(now, event.time_zone).date(),
+            zone: zones::find(event.time_zone).unwrap_or(TimeZone::UTC),
+        };
+        let mut survey = Survey::new(&layout, &choices, &calendar, event.name);
+        for row in source.rows(Some(&table.header)) {
+            survey.add(&row?);
+        }
+        let events = Events::new(&source, &survey)?;
+        let mut found = Orders::default();
+        found.questions.extend(events.question(table, &choices)?);
+        if found.has_open_question() {
+            return Ok(found);
         }
 
-        let is_chosen = events.filter(&table, &choices)?;
+        let chosen = choices.answers.get(Topic::EventValue, "");
         let all = source.rows(Some(&table.header));
-        let kept =
-            source.keep(all.filter(|row| row.as_ref().map_or(true, &is_chosen)), ROWS_MAX)?;
+        let all = all.filter(|row| row.as_ref().map_or(true, |row| events.is_chosen(row, chosen)));
+        let mut kept = source.keep(all, ROWS_MAX)?;
         drop(source);
+        found.rows = kept.len();
+        let totals = rows::take_totals(&layout, &mut kept, event.currency);
+        let mistake = |row| events.mistake(table, row).or_else(|| table.check_width(row).err());
+        let rows = Vec::from_iter(kept.iter().map(|row| (row, mistake(row))));
+        let sound = Vec::from_iter(rows.iter().filter(|one| one.1.is_none()).map(|one| one.0));
 
-        let rows = Vec::from_iter(kept.iter().map(|row| (row, events.mistake(&table, row))));
-        let reader = Reader::new(&table, &choices, event, &rows)?;
-        Ok(orders::join(&table, reader, &rows))
+        let seats = Seats::new(event.plan);
+        found.event_name = events.title(&sound);
+        found.event_start = sound.iter().find_map(|row| events.start(row));
+        found.questions.extend(events.other_start(&sound, &calendar, &choices));
+        found.questions.extend(unread::questions(&layout, &sound, &seats, &events.columns()));
+        if found.has_open_question() {
+            return Ok(found);
+        }
+        if !rows::IDENTITY.iter().any(|field| table.has(*field)) && layout.label_column.is_none() {
+            return Err(Message::new(Reason::MissingColumns).at(table.header.line).other("order"));
+        }
+
+        let mut reader = Reader::new(&layout, &choices.answers, event, seats, &sound)?;
+        let joined = orders::join(&layout, &mut reader, &rows);
+        found.keys = std::mem::take(&mut reader.keys);
+        found.questions.extend(reader.questions());
+        if !found.has_open_question() {
+            (found.orders, found.warnings) = (joined.orders, joined.warnings);
+            found.skipped = joined.skipped.into_iter().chain(totals).collect();
+        }
+        Ok(found)
+    }
+}
+
+impl Orders {
+    pub fn has_open_question(&self) -> bool {
+        self.questions.iter().any(Question::is_open)
     }
 }

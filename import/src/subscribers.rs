@@ -8,18 +8,15 @@ mod tests;
 use std::collections::BTreeMap;
 
 use boxoffice_ledger::model::orders::TicketPlace;
-use boxoffice_ledger::model::plan::{AreaIndex, Plan, SEATS_MAX, SeatIndex};
+use boxoffice_ledger::model::plan::{AreaIndex, Plan, SEATS_MAX};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
 use crate::listings::cells;
 use crate::message::{Message, Reason};
-use crate::sheet::{self, File, ROWS_MAX, Row};
-use crate::sold::seats::{self, SeatName, Seats};
+use crate::sheet::{File, ROWS_MAX, Row};
+use crate::sold::seats::{self, ROW_PLACES_MAX, Seats};
 use crate::sold::table::{self, Table};
 use crate::sold::{Buyer, FILE_BYTES_MAX, buyers};
-
-/// The most places of one row.
-const ROW_PLACES_MAX: usize = 100;
 
 /// The headings of each field. See [`Table::find`].
 const NAMES: [(Field, &str); 7] = [
@@ -35,7 +32,6 @@ const NAMES: [(Field, &str); 7] = [
     (Field::Quantity, seats::QUANTITY_NAMES),
     (Field::Language, buyers::LANGUAGE_NAMES),
 ];
-const FIRST_NAME_NAMES: &str = "firstname givenname forename vorname";
 
 /// What a column can mean.
 #[derive(
@@ -104,7 +100,7 @@ pub fn read(
     }
 
     let ignores_names = columns.get(&Field::Name) == Some(&None);
-    let first_name_column = table.find(FIRST_NAME_NAMES).filter(|_| !ignores_names);
+    let first_name_column = table.find(buyers::FIRST_NAME_NAMES).filter(|_| !ignores_names);
     Ok(SubscriberList { table, rows, first_name_column })
 }
 
@@ -160,20 +156,13 @@ impl SubscriberList {
     ) -> Result<(Buyer, Vec<TicketPlace>), Message> {
         self.table.check_width(row)?;
         let fields = [Field::Email, Field::Language];
-        let buyer = buyers::read(&self.table, row, &self.full_name(row), fields, warnings);
+        let first = table::text(row, self.first_name_column);
+        let name = buyers::full_name(first, self.table.cell(row, Field::Name));
+        let buyer = buyers::read(&self.table, row, &name, fields, warnings);
         if buyer.name.is_empty() && buyer.email.is_empty() {
             return Err(Message::new(Reason::NoSubscriber).at(row.line));
         }
         Ok((buyer, self.places(row, seats)?))
-    }
-
-    /// Beside a first name, "Name" may be the last name or the whole one.
-    fn full_name(&self, row: &Row) -> String {
-        let first = table::text(row, self.first_name_column);
-        let name = self.table.cell(row, Field::Name);
-        let words = Vec::from_iter(sheet::words(name));
-        let is_whole = words.len() > 1 && sheet::words(first).all(|word| words.contains(&word));
-        if is_whole { name.to_owned() } else { format!("{first} {name}") }
     }
 
     fn places(&self, row: &Row, seats: &mut Seats<'_>) -> Result<Vec<TicketPlace>, Message> {
@@ -195,7 +184,7 @@ impl SubscriberList {
             return Err(Message::new(reason).at(row.line).value(section));
         }
 
-        let found = listed_seats(name, row.line, seats)?;
+        let found = seats::listed(name, row.line, seats)?;
         if quantity.is_some_and(|quantity| quantity != found.len()) {
             return Err(self.table.message(row, Field::Quantity, Reason::Contradiction));
         }
@@ -216,51 +205,3 @@ impl SubscriberList {
     }
 }
 
-/// The seats of a cell. A seat's own name outranks its reading as a list.
-fn listed_seats(
-    name: SeatName<'_>,
-    line: u64,
-    seats: &mut Seats<'_>,
-) -> Result<Vec<SeatIndex>, Message> {
-    let unknown = match seats.find(name, line) {
-        Ok(seat) => return Ok(vec![seat]),
-        Err(unknown) => unknown,
-    };
-    let [section, row, numbers] = name;
-    let list = numbers.replace(" and ", ",").replace(" und ", ",").replace(" bis ", "-");
-    let parts = list.split([',', ';', '+', '&', '/', '\n']).map(str::trim);
-    let mut found = Vec::new();
-    for part in parts.filter(|part| !part.is_empty()) {
-        found.extend(run_of_seats([section, row, part], line, seats)?);
-        if found.len() > ROW_PLACES_MAX {
-            let error = Message::new(Reason::NotQuantity).at(line).value(numbers);
-            return Err(error.other(ROW_PLACES_MAX));
-        }
-    }
-    if found.is_empty() { Err(unknown) } else { Ok(found) }
-}
-
-/// One seat, or a run such as "5-8". The seats with a run's numbers must be adjacent: where odd and
-/// even numbers are on opposite sides, "5-9" may be three seats or five.
-fn run_of_seats(
-    name: SeatName<'_>,
-    line: u64,
-    seats: &mut Seats<'_>,
-) -> Result<Vec<SeatIndex>, Message> {
-    let [section, row, numbers] = name;
-    let ends = numbers.split_once(['-', '\u{2013}']).and_then(|(first, last)| {
-        Some((first.trim().parse::<usize>().ok()?, last.trim().parse::<usize>().ok()?))
-    });
-    let Some((first, last)) = ends else { return Ok(vec![seats.find(name, line)?]) };
-
-    let mut find = |number: usize| seats.find([section, row, &number.to_string()], line);
-    let span = find(first)?.0.abs_diff(find(last)?.0) as usize;
-    let between = (first..=last).take(2 * ROW_PLACES_MAX);
-    let run = Vec::from_iter(between.filter_map(|number| find(number).ok()));
-    let is_adjacent = run.windows(2).all(|pair| pair[0].0.abs_diff(pair[1].0) == 1);
-    if is_adjacent && run.len() == span + 1 {
-        Ok(run)
-    } else {
-        Err(Message::new(Reason::AmbiguousSeats).at(line).value(numbers))
-    }
-}

@@ -36,6 +36,7 @@ const LIST = [
   listed(5, { ...withCodes("offered"), state: "offered" }),
   listed(6, withCodes(` ${code(66, { event: 5 }).slice(9, 63)}`)),
   listed(8, withCodes("refunded")),
+  ...[21, 22, 23].map((number) => listed(number, withCodes("group"))),
 ];
 const phone = () =>
   offlinePhone((path) => [
@@ -81,6 +82,13 @@ test("offline, an old code admits once as it is written, and is one ticket with 
     admitted.map((scan) => scan.code),
     ["aZy_7-q\n", LONG, FOREIGN, code(3, { epoch: 1 })],
   );
+});
+
+test("offline, a shared code admits once for each of its tickets", async () => {
+  const { scanner } = await phone();
+  assert.equal(await verdict(scanner, code(22)), "admitted");
+  for (const expected of ["admitted", "admitted", "already_used"])
+    assert.equal(await verdict(scanner, "group"), expected);
 });
 
 test("offline, each signed code of another boxoffice's ticket admits it, once", async () => {

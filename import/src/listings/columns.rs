@@ -77,9 +77,16 @@ pub fn count(row: &Row) -> usize {
 /// The column with this name, and the position of the name in [`NAMES`].
 fn column(heading: &str) -> Option<(Column, usize)> {
     let name = name_of(heading);
-    NAMES.iter().find_map(|(column, names)| {
+    let is_name = |column| matches!(column, Column::Name | Column::Venue | Column::Performers);
+    let mut all = NAMES.iter().filter(|(column, _)| !(is_name(*column) && is_number(heading)));
+    all.find_map(|(column, names)| {
         Some((*column, names.split(' ').position(|known| known == name)?))
     })
+}
+
+/// Whether a heading such as "Event #" says that its column has numbers, and so no names.
+pub fn is_number(heading: &str) -> bool {
+    heading.contains(['#', '№'])
 }
 
 /// A heading in lower case, without its spaces, its punctuation and its currency.

@@ -8,11 +8,12 @@ use super::Buyer;
 use super::table::Table;
 use crate::members::addresses;
 use crate::message::{Message, Reason};
-use crate::sheet::Row;
+use crate::sheet::{self, Row};
 use crate::text::one_line;
 
 pub const EMAIL_NAMES: &str = "email emailaddress emailadresse mail mailadresse buyeremail \
     customeremail orderemail";
+pub const FIRST_NAME_NAMES: &str = "firstname givenname forename vorname";
 pub const LANGUAGE_NAMES: &str = "orderlocale bestellsprache language sprache locale";
 
 /// The person in a row, whose name the caller has read. A bad address is dropped with a warning.
@@ -30,6 +31,13 @@ pub fn read<F: Copy + Ord>(
     }
     let language = Language::parse(&table.cell(row, language_field).replace('_', "-"));
     Buyer { email, name: name(full_name, row, warnings), language }
+}
+
+/// Beside a first name, "Name" may be the last name or the whole one.
+pub fn full_name(first: &str, name: &str) -> String {
+    let words = Vec::from_iter(sheet::words(name));
+    let is_whole = words.len() > 1 && sheet::words(first).all(|word| words.contains(&word));
+    if is_whole { name.to_owned() } else { format!("{first} {name}") }
 }
 
 /// A person's name in one line. A long one is cut, with a warning.

@@ -6,21 +6,22 @@
 //!
 //! A season's file can have millions of rows, so each step reads them again, and keeps none.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
+use super::layout::{EVENT, Field, Layout, SLUG_NAMES, System};
+use super::questions::{self, Choice, Question, Topic};
+use super::starts::{self, Calendar, StartColumns};
 use super::table::Table;
-use super::{Choices, Field};
-use crate::message::{Message, Reason};
+use super::{Choices, dates};
+use crate::message::{Message, Reason, quoted};
 use crate::sheet::{ROWS_MAX, Row, Source};
 use crate::text::one_line;
 
-const START_NAMES: &str = "startdate beginn start startsat eventdate veranstaltungsdatum";
-/// In pretix, the name of a date in a series. Without a start, it may be the day of the order.
+/// In pretix, the name of a date in a series. Elsewhere, it may be the day of the order.
 const DATE_NAMES: &str = "termin date datum";
-const SLUG_NAMES: &str = "eventslug kurznamederveranstaltung";
 const TITLE_NAMES: &str = "eventname veranstaltungstitel veranstaltungsname";
-const EVENT_NAMES: &str = "event veranstaltung performance vorstellung";
+const EVENT_NAMES: &str = "# event veranstaltung performance vorstellung";
 
 /// The most events that a message names.
 const EXAMPLES_MAX: usize = 3;
@@ -31,19 +32,24 @@ const EXAMPLE_CHARS_MAX: usize = 200;
 const LISTED_MAX: usize = 1_000;
 
 /// What the rows have in the columns that may name events.
-pub struct Survey {
-    /// The likeliest first.
-    candidates: Vec<Candidate>,
-    /// The columns that can tell apart events with one value.
-    others: Vec<usize>,
+pub struct Survey<'a> {
+    layout: &'a Layout,
+    choices: &'a Choices,
+    /// The name of the event that takes the orders, or empty.
+    name: &'a str,
+    starts: starts::Survey<'a>,
+    /// One for each column.
+    texts: Vec<Texts>,
 }
 
-#[derive(Default)]
-struct Candidate {
-    column: usize,
-    first: Option<String>,
+#[derive(Clone, Default)]
+struct Texts {
+    /// The hash of the first.
+    first: Option<u64>,
     has_several: bool,
     has_chosen: bool,
+    /// Whether one is the name of the event that takes the orders.
+    has_name: bool,
 }
 
 #[derive(Debug, Default)]
@@ -54,72 +60,105 @@ pub struct Events {
     pub counts: Vec<(String, usize)>,
     /// Whether some row is of the event that staff have chosen.
     has_chosen: bool,
+    start: StartColumns,
+    /// The column with the event's name.
+    title: Option<usize>,
+    /// The columns that can tell apart events with one value.
     others: Vec<usize>,
     /// By the hash of a value in `column`, for each of `others`: the hash of the text that all rows
     /// with this value have there, or `None` if they differ.
     common: HashMap<u64, Vec<Option<u64>>>,
 }
 
-impl Survey {
-    pub fn new(table: &Table<Field>) -> Self {
-        let all @ [start, date, slug, title, event] =
-            [START_NAMES, DATE_NAMES, SLUG_NAMES, TITLE_NAMES, EVENT_NAMES]
-                .map(|names| table.find(names));
-        let candidate = |column| Candidate { column, ..Candidate::default() };
-        let others = [start, start.and(date), slug.or(title).or(event)];
-        Self {
-            candidates: all.into_iter().flatten().map(candidate).collect(),
-            others: others.into_iter().flatten().collect(),
-        }
+impl<'a> Survey<'a> {
+    pub fn new(
+        layout: &'a Layout,
+        choices: &'a Choices,
+        calendar: &'a Calendar,
+        name: &'a str,
+    ) -> Self {
+        let texts = vec![Texts::default(); layout.table.header.width()];
+        Self { layout, choices, name, starts: starts::Survey::new(layout, calendar), texts }
     }
 
-    pub fn add(&mut self, row: &Row, chosen: Option<&str>) {
-        for candidate in &mut self.candidates {
-            let cell = row.cell(candidate.column);
-            if !cell.is_empty() {
-                candidate.has_chosen |= chosen == Some(cell);
-                candidate.has_several |= candidate.first.get_or_insert_with(|| cell.into()) != cell;
+    pub fn add(&mut self, row: &Row) {
+        self.starts.add(row);
+        let chosen = self.choices.answers.get(Topic::EventValue, "");
+        for (texts, cell) in self.texts.iter_mut().zip(row.cells()).filter(|one| !one.1.is_empty()) {
+            texts.has_chosen |= chosen == Some(cell);
+            texts.has_name |= cell.eq_ignore_ascii_case(self.name);
+            if !texts.has_several {
+                texts.has_several = *texts.first.get_or_insert(hash(cell)) != hash(cell);
             }
         }
     }
 
+    /// The columns that name events, the likeliest first, and what is known without the rows.
+    fn candidates(&self) -> (Vec<usize>, Events) {
+        let Self { layout, texts, .. } = self;
+        let start = self.starts.columns();
+        let is_free = |at: &usize| layout.answered.get(at).is_none_or(|answer| answer == EVENT);
+        let [date, slug, title, event] = [DATE_NAMES, SLUG_NAMES, TITLE_NAMES, EVENT_NAMES]
+            .map(|names| layout.table.find(names).filter(is_free));
+        let is_known = layout.system != System::Unknown;
+        let is_date = |at: &usize| match layout.system {
+            System::Pretix => start.day.is_some(),
+            _ => texts[*at].has_chosen || !self.starts.has_other_days(*at),
+        };
+        let date = date.filter(|at| is_date(at) && Some(*at) != start.day);
+        let event = event.filter(|_| layout.system != System::Pretix);
+        let is_named = |at: &usize| texts[*at].has_name && !layout.known.contains(at) && !is_known;
+        let named = (0..texts.len()).filter(is_free).find(is_named);
+
+        // Two spellings of this event's start are not two events.
+        let starts = [start.day, start.time].map(|column| {
+            column.filter(|at| !start.are_all_own || !texts[*at].has_several || texts[*at].has_chosen)
+        });
+        let answered = || layout.answered_as(EVENT);
+        let all = starts.into_iter().chain([date, slug, title, event, named]).flatten();
+        let others = [start.day.and(date), slug.or(title).or(event).or(named)];
+        let mut others = Vec::from_iter(starts.into_iter().chain(others).flatten().chain(answered()));
+        let mut seen = HashSet::new();
+        others.retain(|column| seen.insert(*column));
+        let title = title.or(named).or(event).or(slug).or(answered().next());
+        (all.chain(answered()).collect(), Events { start, title, others, ..Events::default() })
+    }
+
     /// The first column that has the chosen value, or else the first that has several values.
-    fn propose(&self, chosen: Option<&str>) -> Option<usize> {
-        let all = || self.candidates.iter();
-        let found = all().find(|one| one.has_chosen).or_else(|| all().find(|one| one.has_several));
+    fn propose(&self, candidates: &[usize]) -> Option<usize> {
+        let find = |fits: fn(&Texts) -> bool| candidates.iter().find(|at| fits(&self.texts[**at]));
+        let found = find(|one| one.has_chosen).or_else(|| find(|one| one.has_several));
         // A value that no row has is refused with the file's own event as the example.
-        found.or_else(|| chosen.and(all().next())).map(|found| found.column)
+        let chosen = self.choices.answers.get(Topic::EventValue, "");
+        found.or_else(|| chosen.and(candidates.first())).copied()
     }
 }
 
 impl Events {
     /// # Errors
     /// If the file lacks the chosen column.
-    pub fn new(
-        table: &Table<Field>,
-        source: &Source,
-        survey: &Survey,
-        choices: &Choices,
-    ) -> Result<Self, Message> {
+    pub fn new(source: &Source, survey: &Survey<'_>) -> Result<Self, Message> {
+        let (table, choices) = (&survey.layout.table, survey.choices);
+        let (candidates, mut events) = survey.candidates();
         let column = match choices.event_column {
             Some(column) => column.map(|column| table.check_column(column)).transpose()?,
-            None => survey.propose(choices.event_value.as_deref()),
+            None => survey.propose(&candidates),
         };
-        let Some(column) = column else { return Ok(Self::default()) };
+        let Some(column) = column else { return Ok(events) };
 
-        let others = Vec::from_iter(survey.others.iter().copied().filter(|other| *other != column));
-        let mut events = Self { column: Some(column), others, ..Self::default() };
+        events.column = Some(column);
+        events.others.retain(|other| *other != column);
         if !events.others.is_empty() {
             for row in source.rows(Some(&table.header)) {
                 events.compare(&row?, column);
             }
         }
 
-        let chosen = choices.event_value.as_deref().map(one_line);
+        let chosen = choices.answers.get(Topic::EventValue, "");
         let mut indexes = HashMap::<u64, usize>::new();
         for row in source.rows(Some(&table.header)) {
             let Some(name) = events.name(&row?) else { continue };
-            events.has_chosen |= chosen.as_ref() == Some(&name);
+            events.has_chosen |= chosen == Some(&name);
             if let Some(&index) = indexes.get(&hash(&name)) {
                 events.counts[index].1 += 1;
             } else if events.counts.len() < LISTED_MAX {
@@ -130,34 +169,85 @@ impl Events {
         Ok(events)
     }
 
-    /// A function that says whether a row is of the chosen event. A row that names no event may be.
+    /// Asks for the event, if the file has several.
     ///
     /// # Errors
-    /// If the file has several events and none is chosen, or if it lacks the chosen one.
-    pub fn filter(
+    /// If the file lacks the chosen one.
+    pub fn question(
         &self,
         table: &Table<Field>,
         choices: &Choices,
-    ) -> Result<impl Fn(&Row) -> bool, Message> {
-        let value = choices.event_value.as_deref().filter(|_| choices.event_column != Some(None));
-        let chosen = value.map(one_line);
-        let error = match (&chosen, self.column) {
-            (Some(chosen), _) if self.counts.is_empty() => {
-                Message::new(Reason::NoEventColumn).value(chosen)
+    ) -> Result<Option<Question>, Message> {
+        let chosen = choices.answers.get(Topic::EventValue, "");
+        let chosen = chosen.filter(|_| choices.event_column != Some(None));
+        let message = |reason, value| Message::new(reason).value(value).other(self.examples());
+        match (chosen, self.column) {
+            (Some(chosen), _) if self.counts.is_empty() => Err(message(Reason::NoEventColumn, chosen)),
+            (Some(chosen), _) if !self.has_chosen => Err(message(Reason::NoSuchEvent, chosen)),
+            (_, Some(column)) if self.has_several() => {
+                let choice = |(value, rows): &(String, usize)| Choice {
+                    value: value.clone(),
+                    rows: Some(*rows),
+                };
+                let events = self.counts.iter().map(choice).collect();
+                let rows = self.counts.iter().map(|(_, rows)| rows).sum();
+                let message = message(Reason::SeveralEvents, table.header.cell(column));
+                let question = Question::new(Topic::EventValue, rows, events, message);
+                Ok(Some(Question { answer: chosen.map(str::to_owned), ..question }))
             }
-            (Some(chosen), _) if !self.has_chosen => {
-                Message::new(Reason::NoSuchEvent).value(chosen)
-            }
-            (None, Some(column)) if self.has_several() => {
-                Message::new(Reason::SeveralEvents).value(table.header.cell(column))
-            }
-            _ => {
-                return Ok(move |row: &Row| {
-                    !self.has_several() || self.name(row).is_none_or(|name| Some(name) == chosen)
-                });
-            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Whether a row is of the chosen event. A row that names no event may be.
+    pub fn is_chosen(&self, row: &Row, chosen: Option<&str>) -> bool {
+        !self.has_several() || self.name(row).is_none_or(|name| Some(&*name) == chosen)
+    }
+
+    /// The columns that are read to know a row's event.
+    pub fn columns(&self) -> Vec<usize> {
+        let single = [self.column, self.start.day, self.start.time, self.title];
+        single.into_iter().flatten().chain(self.others.iter().copied()).collect()
+    }
+
+    /// The name of the rows' event, as the file has it.
+    pub fn title(&self, rows: &[&Row]) -> Option<String> {
+        let mut titles = rows.iter().filter_map(|row| Some(row.cell(self.title?)));
+        titles.find(|title| !title.is_empty()).map(|title| one_line(quoted(title)))
+    }
+
+    /// The start of a row's event, as the file has it.
+    pub fn start(&self, row: &Row) -> Option<String> {
+        let cells = [self.start.day, self.start.time].into_iter().flatten().map(|at| row.cell(at));
+        Some(one_line(quoted(&Vec::from_iter(cells).join(" ")))).filter(|text| !text.is_empty())
+    }
+
+    /// Asks for a confirmation if the rows start at another time than the event, or at one that
+    /// cannot be read. Staff give it with that start, so it holds for no other file.
+    pub fn other_start(
+        &self,
+        rows: &[&Row],
+        calendar: &Calendar,
+        choices: &Choices,
+    ) -> Option<Question> {
+        let own = calendar.start.filter(|_| choices.event_column != Some(None))?;
+        let mut seen = HashSet::new();
+        let is_other = |cell: &str| {
+            !cell.is_empty() && !dates::find(cell, &calendar.zone).is_some_and(|one| one.fits(own))
         };
-        Err(error.other(self.examples()))
+        let columns = [self.start.day, self.start.time];
+        let row = rows.iter().find(|row| {
+            let mut cells = columns.into_iter().flatten().map(|at| row.cell(at));
+            cells.any(|cell| seen.insert(cell) && is_other(cell))
+        })?;
+
+        let start = self.start(row)?;
+        let message = Message::new(Reason::OtherStart).value(&start);
+        let message = message.other(own.strftime("%Y-%m-%d %H:%M"));
+        let offered = questions::choices([start.as_str()]);
+        let question = Question::new(Topic::ConfirmStart, rows.len(), offered, message);
+        let is_confirmed = choices.answers.get(Topic::ConfirmStart, "") == Some(&start);
+        Some(Question { answer: is_confirmed.then_some(start), ..question })
     }
 
     /// Among several events, it is a mistake to name none.

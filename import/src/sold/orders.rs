@@ -2,15 +2,18 @@
 //! cancelled and pending rows still count, so that a mistake neither keeps a cancelled ticket valid
 //! nor puts a reserved seat on sale.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use boxoffice_ledger::limits::PRICE_MAX;
 use boxoffice_ledger::model::orders::{
     CodeHash, IMPORT_TICKETS_MAX, OLD_NUMBER_CHARS_MAX, TicketPlace,
 };
 
-use super::rows::{self, Content, Reader};
+use super::layout::{Field, Layout, System};
+use super::quantities::share;
+use super::rows::{self, Content, POSITION_STEP, Reader};
 use super::table::Table;
-use super::{Field, Note, Orders, SoldOrder, SoldTicket};
+use super::{Note, SoldOrder, SoldTicket};
 use crate::message::{Message, Reason};
 use crate::sheet::Row;
 use crate::text::one_line;
@@ -25,9 +28,21 @@ enum Claim {
     Code(CodeHash),
 }
 
-struct Joiner<'a> {
+/// A row with its position. It has no content if it has a mistake, or if another row has the same
+/// position.
+type Positioned<'a> = (u32, &'a Row, Option<Content>);
+
+/// See [`Orders`](super::Orders).
+pub struct Joined {
+    pub orders: Vec<SoldOrder>,
+    pub skipped: Vec<Note>,
+    pub warnings: Vec<Note>,
+}
+
+struct Joiner<'a, 'r> {
     table: &'a Table<Field>,
-    reader: Reader<'a>,
+    system: System,
+    reader: &'r mut Reader<'a>,
     /// The line of the ticket that has each.
     claims: BTreeMap<Claim, u64>,
     mistakes: Vec<Note>,
@@ -36,9 +51,10 @@ struct Joiner<'a> {
     warnings: Vec<Note>,
 }
 
-pub fn join<'a>(table: &'a Table<Field>, reader: Reader<'a>, rows: &[Chosen<'_>]) -> Orders {
+pub fn join<'a>(layout: &'a Layout, reader: &mut Reader<'a>, rows: &[Chosen<'_>]) -> Joined {
+    let (table, system, claims) = (&layout.table, layout.system, BTreeMap::new());
     let [mistakes, others, warnings] = Default::default();
-    let mut joiner = Joiner { table, reader, claims: BTreeMap::new(), mistakes, others, warnings };
+    let mut joiner = Joiner { table, system, reader, claims, mistakes, others, warnings };
     let groups = joiner.group(rows);
     let orders =
         Vec::from_iter(groups.into_iter().map(|(number, rows)| joiner.order(number, &rows)));
@@ -48,31 +64,30 @@ pub fn join<'a>(table: &'a Table<Field>, reader: Reader<'a>, rows: &[Chosen<'_>]
         notes.sort_by_key(|note| note.message.line);
     }
     let tickets = orders.iter().flat_map(|order| &order.paid);
-    let without_code = tickets.filter(|ticket| ticket.codes.is_empty()).count();
+    let without_code = tickets.filter(|one| one.codes.is_empty() && one.shared_code.is_none()).count();
     let no_codes = (without_code > 0).then(|| Message::new(Reason::NoCodes).other(without_code));
     let general = table.warnings.iter().cloned().chain(reader.seats.warnings()).chain(no_codes);
     let warnings = notes("", general).chain(warnings).collect();
-    Orders {
-        rows: rows.len(),
-        orders,
-        keys: reader.keys,
-        products: reader.products.found.into_values().collect(),
-        skipped: mistakes.into_iter().chain(others).collect(),
-        warnings,
-    }
+    Joined { orders, skipped: mistakes.into_iter().chain(others).collect(), warnings }
 }
 
-impl Joiner<'_> {
+impl Joiner<'_, '_> {
     /// The rows of each order number, in the order of the file. Rows without a usable number are
     /// left out.
     fn group<'r, 'c>(&mut self, rows: &'c [Chosen<'r>]) -> Vec<(String, Vec<&'c Chosen<'r>>)> {
         let mut groups = Vec::<(String, Vec<_>)>::new();
         let mut indexes = HashMap::new();
         for chosen @ (row, _) in rows {
-            let number = one_line(self.table.cell(row, Field::Order));
+            let has_numbers = self.table.has(Field::Order);
+            let number = if has_numbers {
+                one_line(self.table.cell(row, Field::Order))
+            } else {
+                self.reader.identity(row).unwrap_or_default()
+            };
             let message = |reason| self.table.message(row, Field::Order, reason);
             let mistake = match number.chars().count() {
-                0 => Some(message(Reason::Empty)),
+                0 if has_numbers => Some(message(Reason::Empty)),
+                0 => Some(message(Reason::Unidentified)),
                 count if count > OLD_NUMBER_CHARS_MAX => {
                     Some(message(Reason::LongOrderNumber).other(OLD_NUMBER_CHARS_MAX))
                 }
@@ -88,6 +103,12 @@ impl Joiner<'_> {
             });
             groups[index].1.push(chosen);
         }
+        // A seat that was sold again has a cancelled row too, in any line.
+        if !self.table.has(Field::Order) {
+            for (_, rows) in &mut groups {
+                rows.sort_by_key(|(row, _)| self.reader.is_cancelled(row));
+            }
+        }
         groups
     }
 
@@ -95,29 +116,35 @@ impl Joiner<'_> {
         let mut order = SoldOrder { number, line: rows[0].0.line, ..SoldOrder::default() };
         let [mut mistakes, mut others, mut warnings]: [Vec<Message>; 3] = Default::default();
         let mut paid_rows = Vec::new();
-        for (position, row, content) in self.contents(rows, &mut mistakes) {
+        let mut contents = self.contents(rows, &mut mistakes);
+        self.add_extras(&mut contents);
+        for (position, row, content) in contents {
             let note = |reason| Message::new(reason).at(row.line);
+            let positions = self.reader.positions(row, position);
             match content {
-                Some(Content::Paid(ticket, mut own)) => {
-                    order.paid.push(ticket);
-                    paid_rows.push(row);
+                Some(Content::Paid(mut tickets, mut own)) => {
+                    paid_rows.extend(tickets.iter().map(|_| row));
+                    order.paid.append(&mut tickets);
                     warnings.append(&mut own);
                 }
-                Some(Content::Pending(place)) => {
-                    order.unpaid.push(position);
-                    order.pending.push(place);
-                    others.push(note(Reason::Pending).value(&self.reader.seats.label(place)));
+                Some(Content::Pending(mut places)) => {
+                    order.unpaid.extend(positions);
+                    others.push(note(Reason::Pending).value(&self.reader.seats.label(places[0])));
+                    order.pending.append(&mut places);
                 }
                 Some(Content::Cancelled) => {
-                    order.unpaid.push(position);
+                    order.unpaid.extend(positions);
                     others.push(note(Reason::Cancelled));
                 }
                 // If an earlier import has made a ticket of it, that counts as missing.
-                Some(Content::AdmitsNobody(product)) => {
+                Some(Content::AdmitsNobody(product, _)) => {
                     others.push(note(Reason::AdmitsNobody).value(&product));
                 }
-                None => order.left_out.push(position),
+                None => order.left_out.extend(positions),
             }
+        }
+        if self.system == System::Boxoffice {
+            share_repeated_codes(&mut order.paid);
         }
         order.pending.sort_unstable();
         order.pending.dedup_by(|left, right| left == right && matches!(left, TicketPlace::Seat(_)));
@@ -151,19 +178,21 @@ impl Joiner<'_> {
         order
     }
 
-    /// Each position of an order once, ascending, with its row. It has no content if the row has a
-    /// mistake, or if another row has the same position.
+    /// Each position of an order once, ascending.
     fn contents<'r>(
         &mut self,
         rows: &[&Chosen<'r>],
         mistakes: &mut Vec<Message>,
-    ) -> Vec<(u32, &'r Row, Option<Content>)> {
+    ) -> Vec<Positioned<'r>> {
         let table = self.table;
+        // Without an order number, a position would be the number of a line.
+        let has_positions = table.has(Field::Position) && table.has(Field::Order);
+        let has_quantity = rows.iter().any(|(row, _)| self.reader.positions(row, 0).count() > 1);
         let mut contents = BTreeMap::<u32, (&Row, Option<Content>)>::new();
-        for (nth, &&(row, ref mistake)) in (1..).zip(rows) {
+        for (nth, &&(row, ref mistake)) in (0..).zip(rows) {
             let written = table.cell(row, Field::Position).parse().ok();
-            let Some(position) = (if table.has(Field::Position) { written } else { Some(nth) })
-            else {
+            let written = written.filter(|position| !has_quantity || *position < POSITION_STEP);
+            let Some(position) = (if has_positions { written } else { Some(nth + 1) }) else {
                 mistakes.push(table.unreadable(row, Field::Position, Reason::NotPosition));
                 continue;
             };
@@ -173,10 +202,36 @@ impl Joiner<'_> {
                 *content = None;
                 continue;
             }
-            let content = mistake.clone().map_or_else(|| self.reader.content(row, position), Err);
+            let content = mistake.clone().map_or_else(|| self.reader.content(row, position, nth), Err);
             contents.insert(position, (row, content.map_err(|error| mistakes.push(error)).ok()));
         }
         contents.into_iter().map(|(position, (row, content))| (position, row, content)).collect()
+    }
+
+    /// A product and its add-ons are paid for together. So the price of those that admit nobody goes
+    /// to the product's tickets, or to the add-ons' if the product is a mere package.
+    fn add_extras(&self, contents: &mut [Positioned<'_>]) {
+        let mut families = BTreeMap::<u32, (u64, Vec<(u32, &mut SoldTicket)>)>::new();
+        for (position, row, content) in contents {
+            let parent = self.table.cell(row, Field::AddOn).parse().ok().filter(|at| *at > 0);
+            let (extra, tickets) = families.entry(parent.unwrap_or(*position)).or_default();
+            match content {
+                Some(Content::AdmitsNobody(_, paid)) => *extra = extra.saturating_add(*paid),
+                Some(Content::Paid(own, _)) => {
+                    tickets.extend(own.iter_mut().map(|ticket| (*position, ticket)));
+                }
+                _ => (),
+            }
+        }
+        for (parent, (extra, mut tickets)) in families {
+            if tickets.iter().any(|(position, _)| *position == parent) {
+                tickets.retain(|(position, _)| *position == parent);
+            }
+            let count = tickets.len() as u32;
+            for (nth, (_, ticket)) in (0..).zip(tickets) {
+                ticket.price = ticket.price.saturating_add(share(extra, count, nth)).min(PRICE_MAX);
+            }
+        }
     }
 
     /// Gives an order's tickets their seats and codes. If other tickets have any, they get none,
@@ -235,6 +290,17 @@ impl Joiner<'_> {
             }
             buyer.language = buyer.language.or_else(|| languages.get(&buyer.email).copied());
         }
+    }
+}
+
+/// Our export has the hash of a shared code in the row of each ticket that it admits.
+fn share_repeated_codes(tickets: &mut [SoldTicket]) {
+    let mut seen = BTreeSet::new();
+    for ticket in tickets {
+        if let Some(at) = ticket.codes.iter().position(|code| seen.contains(code)) {
+            ticket.shared_code = Some(ticket.codes.remove(at));
+        }
+        seen.extend(ticket.codes.iter().copied());
     }
 }
 

@@ -2,224 +2,258 @@
 
 use std::collections::BTreeSet;
 
-use boxoffice_ledger::limits::PRICE_MAX;
-use boxoffice_ledger::model::orders::{CodeHash, OLD_CODES_MAX, OldKey, TicketPlace};
+use boxoffice_ledger::model::orders::{
+    CodeHash, OLD_CODES_MAX, OLD_NUMBER_CHARS_MAX, OldKey, TicketPlace,
+};
 use boxoffice_ledger::model::ticket_types::TypeNumber;
 use boxoffice_ledger::money::Currency;
 
+use super::layout::{Field, Layout, System};
 use super::products::{Item, Products};
+use super::quantities::Quantities;
+use super::questions::{Answers, Question, folded};
 use super::seats::{self, SeatName, Seats};
+use super::statuses::{Meaning, Status, Statuses, is_marked};
 use super::table::{self, Table};
-use super::{Choices, Field, SoldTicket, Target, buyers};
-use crate::listings::{cells, columns};
+use super::{Note, SoldTicket, Target, buyers};
+use crate::listings::cells;
 use crate::message::{Message, Reason};
 use crate::sheet::{self, Row};
 
-/// The whole name of a seat in one cell.
-const LABEL_NAMES: &str = "seatname sitzbezeichnung seatlabel seatid sitzplatzid";
-const CHECK_IN_NAMES: &str = "checkinlists checkinlisten";
 const KEY_NAMES: &str = "codekeys";
 
-/// The words for each status, in lower case and without spaces.
-const STATUSES: [(Status, &str); 5] = [
-    (Status::Paid, "paid bezahlt issued valid gültig"),
-    (Status::Offered, "offered"),
-    (Status::CheckedIn, "checkedin checkedout"),
-    (
-        Status::Pending,
-        "pending ausstehend approvalpending freigabeausstehend pendingconfirmed \
-         ausstehendbestätigt unpaid unbezahlt reserved reserviert",
-    ),
-    (
-        Status::Cancelled,
-        "expired abgelaufen canceled cancelled storniert canceledpaidfee cancelledpaidfee \
-         storniertbezahltegebühr refunded erstattet void",
-    ),
+/// The fields by which a later import can know a row.
+pub const IDENTITY: [Field; 8] = [
+    Field::Order,
+    Field::Code,
+    Field::Seat,
+    Field::Email,
+    Field::Buyer,
+    Field::Holder,
+    Field::Name,
+    Field::FirstName,
 ];
 
-/// The texts that mean "no" in a column of marks.
-const NEGATIONS: [&str; 7] = ["", "-", "0", "no", "nein", "false", "falsch"];
+/// The further tickets of a row have its position, plus this for each.
+pub const POSITION_STEP: u32 = 1_000_000;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Status {
-    Paid,
-    /// Paid, and on its way to a friend. Neither of them has its code.
-    Offered,
-    /// Paid, and used in the old system.
-    CheckedIn,
-    Pending,
-    /// Also expired or refunded.
-    Cancelled,
-}
+/// The cells with which a row of sums begins, in lower case and without spaces.
+const TOTAL_WORDS: &str = "total totals subtotal grandtotal sum summe gesamt gesamtsumme \
+    zwischensumme totale totaal";
 
 /// What a row without a mistake says.
 pub enum Content {
     /// With the warnings that apply if it is imported.
-    Paid(SoldTicket, Vec<Message>),
-    Pending(TicketPlace),
+    Paid(Vec<SoldTicket>, Vec<Message>),
+    Pending(Vec<TicketPlace>),
     Cancelled,
-    /// With the name of its product.
-    AdmitsNobody(String),
+    /// With the name of its product, and what was paid for it.
+    AdmitsNobody(String, u64),
 }
 
 pub struct Reader<'a> {
+    layout: &'a Layout,
     table: &'a Table<Field>,
     event: Target<'a>,
-    label_column: Option<usize>,
-    check_in_column: Option<usize>,
-    /// The currency in the heading of the prices.
-    price_unit: Option<Currency>,
+    statuses: Statuses,
+    quantities: Quantities<'a>,
+    products: Products<'a>,
     pub seats: Seats<'a>,
     pub keys: Vec<OldKey>,
-    pub products: Products<'a>,
 }
 
 impl<'a> Reader<'a> {
     /// # Errors
-    /// If a chosen area is not in the plan.
+    /// If an answer is not valid, or the rows are too many tickets.
     pub fn new(
-        table: &'a Table<Field>,
-        choices: &Choices,
+        layout: &'a Layout,
+        answers: &'a Answers,
         event: Target<'a>,
-        rows: &[(&'a Row, Option<Message>)],
+        seats: Seats<'a>,
+        rows: &[&'a Row],
     ) -> Result<Self, Message> {
-        let ignores_seats = choices.columns.get(&Field::Seat) == Some(&None);
-        let label_column = table.find(LABEL_NAMES).filter(|_| !ignores_seats);
-        let seated =
-            rows.iter().filter(|(row, _)| !seat_name(table, row, label_column)[2].is_empty());
-        let seated = seated.map(|&(row, _)| table.cell(row, Field::Product)).collect();
-
-        let seats = Seats::new(event.plan);
-        let products = Products::new(&choices.products, seated, &seats)?;
-        let check_in_column = table.find(CHECK_IN_NAMES);
-        let keys = keys(table, rows)?;
-        let heading = table.columns.get(&Field::Price).map_or("", |&at| table.header.cell(at));
-        let price_unit = columns::split_unit(heading).1;
-        Ok(Self { table, event, label_column, check_in_column, price_unit, seats, products, keys })
+        let (mut seated, mut standing) = (BTreeSet::new(), BTreeSet::new());
+        for &row in rows {
+            let item = item(layout, event, &seats, row);
+            if seat_name(layout, row)[2].is_empty() || seats.area(item.section).is_some() {
+                standing.insert(item);
+            } else {
+                seated.insert(item.product);
+            }
+        }
+        Ok(Self {
+            layout,
+            table: &layout.table,
+            event,
+            statuses: Statuses::new(layout, rows, answers, event.are_doors_open)?,
+            quantities: Quantities::new(layout, rows, answers, event.currency)?,
+            products: Products::new(answers, seated, &standing, &seats)?,
+            seats,
+            keys: keys(&layout.table, rows)?,
+        })
     }
 
+    /// Those about products are complete once all rows are read.
+    pub fn questions(self) -> impl Iterator<Item = Question> {
+        let products = self.products.questions.into_values();
+        self.statuses.questions.into_iter().chain(products).chain(self.quantities.questions)
+    }
+
+    pub fn is_cancelled(&self, row: &Row) -> bool {
+        self.statuses.of(row).meaning == Meaning::Cancelled
+    }
+
+    /// The positions of a row's tickets, which begin with its own.
+    pub fn positions(&self, row: &Row, position: u32) -> impl Iterator<Item = u32> + use<> {
+        let count = self.quantities.count(row).unwrap_or(1).max(1);
+        (0..count).map(move |nth| position.wrapping_add(nth * POSITION_STEP))
+    }
+
+    /// What stands for the order number in a file that has none: the row's code, or else its seat,
+    /// or else its person. Staff see it, and it is stored, so only a seat is readable in it.
+    pub fn identity(&mut self, row: &Row) -> Option<String> {
+        let hashed = |text: &str| format!("#{:.16}", CodeHash::of(text).to_string());
+        let code = self.table.cell(row, Field::Code);
+        if !code.is_empty() {
+            return Some(hashed(code));
+        }
+        let name = seat_name(self.layout, row);
+        if !name[2].is_empty() && self.seats.area(name[0]).is_none() {
+            let seat = self.seats.find(name, row.line).map(TicketPlace::Seat);
+            let label = seat.map_or_else(|_| seats::written(name), |seat| self.seats.label(seat));
+            let is_short = label.chars().count() <= OLD_NUMBER_CHARS_MAX;
+            return Some(if is_short { label } else { hashed(&label) });
+        }
+        let person = [Field::Email, Field::Buyer, Field::Holder, Field::FirstName, Field::Name];
+        let person = folded(&person.map(|field| self.table.cell(row, field)).join(" "));
+        (!person.is_empty()).then(|| hashed(&person))
+    }
+
+    /// `nth` counts the rows of the order, from 0.
+    ///
     /// # Errors
     /// The row's first mistake. Cells that its status makes irrelevant are not read.
-    pub fn content(&mut self, row: &Row, position: u32) -> Result<Content, Message> {
+    pub fn content(&mut self, row: &Row, position: u32, nth: u32) -> Result<Content, Message> {
         let table = self.table;
-        table.check_width(row)?;
-        let status = self.status(row)?;
-        if status == Status::Cancelled {
+        let status @ Status { meaning, .. } = self.statuses.of(row);
+        if meaning == Meaning::Cancelled || self.quantities.count(row)? == 0 {
             return Ok(Content::Cancelled);
         }
-        let Some(place) = self.place(row)? else {
-            return Ok(Content::AdmitsNobody(self.item(row).name()));
-        };
-        let quantity = table.cell(row, Field::Quantity);
-        if !quantity.is_empty() && cells::amount(quantity, 0) != Ok(1) {
-            return Err(table.message(row, Field::Quantity, Reason::NotOneTicket));
+        let places = self.places(row, self.quantities.count(row)? as usize)?;
+        if places.is_empty() {
+            let prices = self.quantities.prices(row, nth).unwrap_or_default();
+            let paid = if meaning == Meaning::Pending { 0 } else { prices.iter().sum() };
+            let item = item(self.layout, self.event, &self.seats, row);
+            return Ok(Content::AdmitsNobody(self.products.name(item), paid));
         }
-        if status == Status::Pending || is_marked(table.cell(row, Field::Blocked)) {
-            return Ok(Content::Pending(place));
+        if meaning == Meaning::Pending || is_marked(table.cell(row, Field::Blocked)) {
+            return Ok(Content::Pending(places));
         }
 
         let mut warnings = Vec::new();
-        if status == Status::CheckedIn || !table::text(row, self.check_in_column).is_empty() {
+        let first = self.ticket(row, status, places[0], &mut warnings);
+        let prices = self.quantities.prices(row, nth)?;
+        let mut codes = self.codes(row, places.len(), &mut warnings)?.into_iter();
+        let mut tickets = Vec::<SoldTicket>::new();
+        for ((position, place), price) in self.positions(row, position).zip(places).zip(prices) {
+            let own = codes.next();
+            let shared = tickets.first().filter(|_| own.is_none()).and_then(|one| one.codes.first());
+            let (codes, shared_code) = (own.unwrap_or_default(), shared.copied());
+            tickets.push(SoldTicket { position, place, price, codes, shared_code, ..first.clone() });
+        }
+        Ok(Content::Paid(tickets, warnings))
+    }
+
+    /// What all tickets of a row have in common.
+    fn ticket(
+        &self,
+        row: &Row,
+        status: Status,
+        place: TicketPlace,
+        warnings: &mut Vec<Message>,
+    ) -> SoldTicket {
+        let table = self.table;
+        // The scan of a season card may be that of an earlier date.
+        if status.scan.is_some() && !self.event.are_doors_open {
             warnings.push(Message::new(Reason::CheckedIn).at(row.line));
         }
-        if status == Status::Offered {
+        if table.cell(row, Field::Status).eq_ignore_ascii_case("offered") {
             warnings.push(Message::new(Reason::Offered).at(row.line));
         }
         let person = if table.has(Field::Holder) { Field::Holder } else { Field::Buyer };
         let fields = [Field::Email, Field::Language];
-        let ticket = SoldTicket {
+        let [first, name] = [Field::FirstName, Field::Name].map(|field| table.cell(row, field));
+        SoldTicket {
             line: row.line,
-            position,
-            buyer: buyers::read(table, row, table.cell(row, person), fields, &mut warnings),
-            name: buyers::name(table.cell(row, Field::Name), row, &mut warnings),
+            position: 0,
+            buyer: buyers::read(table, row, table.cell(row, person), fields, warnings),
+            name: buyers::name(&buyers::full_name(first, name), row, warnings),
             place,
-            price: self.price(row)?,
-            ticket_type: self.ticket_type(row, &mut warnings),
-            codes: self.codes(row, &mut warnings)?,
-        };
-        Ok(Content::Paid(ticket, warnings))
-    }
-
-    fn status(&self, row: &Row) -> Result<Status, Message> {
-        if !self.table.has(Field::Status) {
-            return Ok(Status::Paid);
+            price: 0,
+            is_unpaid: status.meaning == Meaning::PaysLater,
+            ticket_type: self.ticket_type(row, warnings),
+            codes: Vec::new(),
+            shared_code: None,
+            scan: status.scan.filter(|_| self.event.are_doors_open),
         }
-        let word: String = sheet::words(self.table.cell(row, Field::Status)).collect();
-        let found = STATUSES.iter().find(|(_, words)| words.split(' ').any(|known| known == word));
-        let status = found.map(|(status, _)| *status);
-        status.ok_or_else(|| self.table.unreadable(row, Field::Status, Reason::NotStatus))
     }
 
-    /// `None` if the row admits nobody.
-    fn place(&mut self, row: &Row) -> Result<Option<TicketPlace>, Message> {
-        let name @ [section, row_name, number] = seat_name(self.table, row, self.label_column);
+    /// One for each of the row's `count` tickets; none if it admits nobody.
+    fn places(&mut self, row: &Row, count: usize) -> Result<Vec<TicketPlace>, Message> {
+        let name @ [section, row_name, number] = seat_name(self.layout, row);
         // Some systems number the places of an area.
         if self.seats.area(section).is_none() {
+            if !number.is_empty() && count == 1 {
+                return Ok(vec![TicketPlace::Seat(self.seats.find(name, row.line)?)]);
+            }
             if !number.is_empty() {
-                return Ok(Some(TicketPlace::Seat(self.seats.find(name, row.line)?)));
+                let found = seats::listed(name, row.line, &mut self.seats)?;
+                if found.len() != count {
+                    return Err(self.table.message(row, Field::Quantity, Reason::NotOneTicket));
+                }
+                return Ok(found.into_iter().map(TicketPlace::Seat).collect());
             }
             if !row_name.is_empty() {
                 return Err(Message::new(Reason::NoSeat).at(row.line));
             }
         }
-        if is_marked(self.table.cell(row, Field::AddOn)) {
-            return Ok(None);
-        }
 
-        let item = Item { section, ..self.item(row) };
-        match self.products.admit(item, &self.seats) {
-            Ok(area) => Ok(area.map(TicketPlace::Area)),
-            Err(reason) => Err(Message::new(reason).at(row.line).value(&item.name())),
-        }
-    }
-
-    /// A variation that is a ticket type, such as "Reduced", says nothing about the place.
-    fn item<'r>(&self, row: &'r Row) -> Item<'r> {
-        let [product, variation, section] = [Field::Product, Field::Variation, Field::Section]
-            .map(|field| self.table.cell(row, field));
-        let is_type = self.type_named(variation).is_some() && self.seats.area(variation).is_none();
-        Item { product, variation: if is_type { "" } else { variation }, section }
-    }
-
-    fn price(&self, row: &Row) -> Result<u64, Message> {
-        let (table, currency) = (self.table, self.event.currency);
-        let foreign =
-            |field| table.message(row, field, Reason::NotEventCurrency).other(currency.code());
-        let stated = table.cell(row, Field::Currency);
-        if !stated.is_empty() && cells::currency(stated) != Some(currency) {
-            return Err(foreign(Field::Currency));
-        }
-        if self.price_unit.is_some_and(|unit| unit != currency) {
-            return Err(foreign(Field::Price));
-        }
-
-        match cells::price(table.cell(row, Field::Price), currency) {
-            Ok(price) if price <= PRICE_MAX => Ok(price),
-            Ok(_) => Err(table.message(row, Field::Price, Reason::NotPrice)),
-            Err(Reason::OtherCurrency) => Err(foreign(Field::Price)),
-            Err(reason) => Err(table.unreadable(row, Field::Price, reason)),
-        }
+        let item = item(self.layout, self.event, &self.seats, row);
+        let area = self.products.admit(item, row.line, &self.seats)?;
+        Ok(area.map_or_else(Vec::new, |area| vec![TicketPlace::Area(area); count]))
     }
 
     fn ticket_type(&self, row: &Row, warnings: &mut Vec<Message>) -> Option<TypeNumber> {
         let names = [Field::TicketType, Field::Variation, Field::Product]
             .map(|field| self.table.cell(row, field));
-        let found = names.into_iter().find_map(|name| self.type_named(name));
+        let found = names.into_iter().find_map(|name| type_named(self.event, name));
         if found.is_none() && !names[0].is_empty() {
             warnings.push(self.table.message(row, Field::TicketType, Reason::UnknownTicketType));
         }
         found
     }
 
-    fn type_named(&self, name: &str) -> Option<TypeNumber> {
-        let types = || self.event.ticket_types.iter().map(|one| one.name.as_str());
-        let lower = |text: &str| text.to_lowercase();
-        let exact = types().position(|known| known == name);
-        TypeNumber::at(exact.or_else(|| types().position(|known| lower(known) == lower(name)))?)
+    /// The codes of the first ticket, or of each if the cell lists one for each of `count`.
+    fn codes(
+        &self,
+        row: &Row,
+        count: usize,
+        warnings: &mut Vec<Message>,
+    ) -> Result<Vec<Vec<CodeHash>>, Message> {
+        let cell = self.table.cell(row, Field::Code);
+        let parts = cell.split([',', ';', '|', ' ', '\n']).filter(|part| !part.is_empty());
+        if count > 1 && !is_mangled(cell) && parts.clone().count() == count {
+            return Ok(parts.map(|code| vec![CodeHash::of(code)]).collect());
+        }
+        Ok(vec![self.codes_of_ticket(row, warnings)?])
     }
 
     /// Of too many codes, the row's own is kept, and then the first of the older ones.
-    fn codes(&self, row: &Row, warnings: &mut Vec<Message>) -> Result<Vec<CodeHash>, Message> {
+    fn codes_of_ticket(
+        &self,
+        row: &Row,
+        warnings: &mut Vec<Message>,
+    ) -> Result<Vec<CodeHash>, Message> {
         let code = self.table.cell(row, Field::Code);
         if is_mangled(code) {
             return Err(self.table.message(row, Field::Code, Reason::Mangled));
@@ -244,11 +278,63 @@ impl<'a> Reader<'a> {
     }
 }
 
+/// A variation that is a ticket type, such as "Reduced", says nothing about the place. Where a
+/// system has no products, its ticket types are those, and one may be a T-shirt.
+fn item<'r>(layout: &Layout, event: Target<'_>, seats: &Seats<'_>, row: &'r Row) -> Item<'r> {
+    let cell = |field| layout.table.cell(row, field);
+    let is_type = |name| type_named(event, name).is_some() && seats.area(name).is_none();
+    let unless_type = |name| if is_type(name) { "" } else { name };
+    let has_products = layout.table.has(Field::Product) || layout.system != System::Unknown;
+    let product = if has_products { Field::Product } else { Field::TicketType };
+    Item {
+        product: cell(product),
+        variation: unless_type(cell(Field::Variation)),
+        section: seat_name(layout, row)[0],
+        is_add_on: is_marked(cell(Field::AddOn)),
+        is_ticket_type: is_type(cell(product)),
+    }
+}
+
+fn type_named(event: Target<'_>, name: &str) -> Option<TypeNumber> {
+    let types = || event.ticket_types.iter().map(|one| one.name.as_str());
+    let lower = |text: &str| text.to_lowercase();
+    let exact = types().position(|known| known == name);
+    TypeNumber::at(exact.or_else(|| types().position(|known| lower(known) == lower(name)))?)
+}
+
+/// Removes the rows that only add up others: they say so, or are the last and have the sum of the
+/// prices.
+pub fn take_totals(layout: &Layout, rows: &mut Vec<Row>, currency: Currency) -> Vec<Note> {
+    let table = &layout.table;
+    let price = |row: &Row| cells::price(table.cell(row, Field::Price), currency).ok();
+    let sum_line = rows.split_last().and_then(|(last, others)| {
+        let sum = others.iter().filter_map(price).fold(0, u64::saturating_add);
+        let has_number = table.cell(last, Field::Order).contains(|one: char| one.is_ascii_digit());
+        let is_sparse = others.len() > 1 && others.iter().all(|row| row.filled() > last.filled());
+        (is_sparse && !has_number && sum > 0 && price(last) == Some(sum)).then_some(last.line)
+    });
+    let is_total = |row: &mut Row| {
+        let says_total = || {
+            let first = row.cells().find(|cell| !cell.is_empty()).unwrap_or_default();
+            let word: String = sheet::words(first).collect();
+            TOTAL_WORDS.split(' ').any(|known| known == word)
+        };
+        let is_empty = |field| table.cell(row, field).is_empty();
+        let is_anonymous = [Field::Code, Field::Seat, Field::Email].into_iter().all(|field| {
+            let is_first = table.columns.get(&field) == Some(&0);
+            is_empty(field) || (is_first && says_total())
+        });
+        is_anonymous && (Some(row.line) == sum_line || says_total())
+    };
+    let note = |row: Row| Note { order: String::new(), message: Message::new(Reason::Total).at(row.line) };
+    rows.extract_if(.., is_total).map(note).collect()
+}
+
 /// The keys that any of the rows has, ascending.
-fn keys(table: &Table<Field>, rows: &[(&Row, Option<Message>)]) -> Result<Vec<OldKey>, Message> {
+fn keys(table: &Table<Field>, rows: &[&Row]) -> Result<Vec<OldKey>, Message> {
     let column = table.find(KEY_NAMES);
     let mut keys = BTreeSet::new();
-    for (row, _) in rows.iter().filter(|(_, mistake)| mistake.is_none()) {
+    for row in rows {
         let cell = table::text(row, column);
         let mistake = || Message::new(Reason::NotCodeHash).at(row.line).value(cell);
         for text in cell.split_whitespace() {
@@ -267,17 +353,13 @@ pub fn is_mangled(text: &str) -> bool {
     has_exponent || matches!(text, "#NAME?" | "#ERROR!")
 }
 
-fn is_marked(cell: &str) -> bool {
-    !NEGATIONS.iter().any(|negation| negation.eq_ignore_ascii_case(cell))
-}
-
 /// The seat of a row, from its three columns, or else from one cell: "Stalls, Row 3, Seat 5" as in
 /// pretix, or our label "Stalls-3-5".
-fn seat_name<'a>(table: &Table<Field>, row: &'a Row, label_column: Option<usize>) -> SeatName<'a> {
+fn seat_name<'a>(Layout { table, label_column, .. }: &Layout, row: &'a Row) -> SeatName<'a> {
     let name @ [section, row_name, number] =
         [Field::Section, Field::Row, Field::Seat].map(|field| seats::part(table.cell(row, field)));
     let label = match number {
-        "" => seats::part(table::text(row, label_column)),
+        "" => seats::part(table::text(row, *label_column)),
         _ if section.is_empty() && row_name.is_empty() => number,
         _ => "",
     };

@@ -9,11 +9,15 @@ use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, Plan, SeatIndex};
 use crate::message::{Message, Reason};
 use crate::sheet;
 
-pub const SECTION_NAMES: &str = "seatzone sitzbereich section block zone bereich area platzgruppe";
-pub const ROW_NAMES: &str = "seatrow sitzreihe row reihe rownumber";
-pub const SEAT_NAMES: &str = "seatnumber sitzplatznummer seat seats seatno seatnumbers platz \
+pub const SECTION_NAMES: &str =
+    "# seatzone sitzbereich section block zone bereich area platzgruppe";
+pub const ROW_NAMES: &str = "# seatrow sitzreihe row reihe rownumber";
+pub const SEAT_NAMES: &str = "# seatnumber sitzplatznummer seat seats seatno seatnumbers platz \
     plätze platznummer platznr sitzplatz sitzplätze sitz sitznummer";
-pub const QUANTITY_NAMES: &str = "quantity qty anzahl menge";
+pub const QUANTITY_NAMES: &str = "# quantity qty anzahl menge";
+
+/// The most places that one cell lists.
+pub const ROW_PLACES_MAX: usize = 100;
 
 /// Words that do not tell one row or seat from another.
 const FILLERS: [&str; 6] = ["row", "reihe", "seat", "platz", "sitz", "nr"];
@@ -35,6 +39,9 @@ pub struct Seats<'a> {
     by_zone: ByKey,
     /// The keys of sections and zones.
     sections: HashSet<String>,
+    /// The keys of all rows, and of all seats.
+    rows: HashSet<String>,
+    numbers: HashSet<String>,
     /// By their keys; `None` if several areas have one.
     areas: HashMap<String, Option<AreaIndex>>,
     /// A warning for each unknown section whose seats were found without it.
@@ -50,6 +57,8 @@ impl<'a> Seats<'a> {
             by_section: HashMap::new(),
             by_zone: HashMap::new(),
             sections: HashSet::new(),
+            rows: HashSet::new(),
+            numbers: HashSet::new(),
             areas: HashMap::new(),
             assumed: BTreeMap::new(),
         };
@@ -103,6 +112,19 @@ impl<'a> Seats<'a> {
         self.sections.contains(&key(name))
     }
 
+    pub fn has_row(&self, name: &str) -> bool {
+        self.rows.contains(&key(name))
+    }
+
+    /// Whether this is the name of some seat, or has that of a row and ends with that of a seat.
+    pub fn may_be_seat(&self, name: &str) -> bool {
+        let runs = runs(name);
+        self.numbers.contains(&key(name))
+            || runs.split_last().is_some_and(|(number, others)| {
+                self.numbers.contains(&key(number)) && others.iter().any(|run| self.has_row(run))
+            })
+    }
+
     /// The label of a seat, or the name of an area, that this lookup has returned.
     pub fn label(&self, place: TicketPlace) -> String {
         match place {
@@ -140,6 +162,57 @@ impl<'a> Seats<'a> {
             self.sections.insert(key(zone));
         }
         self.sections.insert(section_key);
+        self.rows.insert(row_key);
+        self.numbers.insert(seat_key);
+    }
+}
+
+/// The seats of a cell. A seat's own name outranks its reading as a list.
+pub fn listed(
+    name: SeatName<'_>,
+    line: u64,
+    seats: &mut Seats<'_>,
+) -> Result<Vec<SeatIndex>, Message> {
+    let unknown = match seats.find(name, line) {
+        Ok(seat) => return Ok(vec![seat]),
+        Err(unknown) => unknown,
+    };
+    let [section, row, numbers] = name;
+    let list = numbers.replace(" and ", ",").replace(" und ", ",").replace(" bis ", "-");
+    let parts = list.split([',', ';', '+', '&', '/', '\n']).map(str::trim);
+    let mut found = Vec::new();
+    for part in parts.filter(|part| !part.is_empty()) {
+        found.extend(run_of_seats([section, row, part], line, seats)?);
+        if found.len() > ROW_PLACES_MAX {
+            let error = Message::new(Reason::NotQuantity).at(line).value(numbers);
+            return Err(error.other(ROW_PLACES_MAX));
+        }
+    }
+    if found.is_empty() { Err(unknown) } else { Ok(found) }
+}
+
+/// One seat, or a run such as "5-8". The seats with a run's numbers must be adjacent: where odd and
+/// even numbers are on opposite sides, "5-9" may be three seats or five.
+fn run_of_seats(
+    name: SeatName<'_>,
+    line: u64,
+    seats: &mut Seats<'_>,
+) -> Result<Vec<SeatIndex>, Message> {
+    let [section, row, numbers] = name;
+    let ends = numbers.split_once(['-', '\u{2013}']).and_then(|(first, last)| {
+        Some((first.trim().parse::<usize>().ok()?, last.trim().parse::<usize>().ok()?))
+    });
+    let Some((first, last)) = ends else { return Ok(vec![seats.find(name, line)?]) };
+
+    let mut find = |number: usize| seats.find([section, row, &number.to_string()], line);
+    let span = find(first)?.0.abs_diff(find(last)?.0) as usize;
+    let between = (first..=last).take(2 * ROW_PLACES_MAX);
+    let run = Vec::from_iter(between.filter_map(|number| find(number).ok()));
+    let is_adjacent = run.windows(2).all(|pair| pair[0].0.abs_diff(pair[1].0) == 1);
+    if is_adjacent && run.len() == span + 1 {
+        Ok(run)
+    } else {
+        Err(Message::new(Reason::AmbiguousSeats).at(line).value(numbers))
     }
 }
 
@@ -156,12 +229,7 @@ pub fn part(cell: &str) -> &str {
 /// A name without its letter case, punctuation, leading zeros and [`FILLERS`]. Only two numbers
 /// keep a space between them: seats "5, 6" are not seat 56.
 fn key(name: &str) -> String {
-    let mut words = Vec::<String>::new();
-    for word in sheet::words(name) {
-        let letters = Vec::from_iter(word.chars());
-        let runs = letters.chunk_by(|left, right| left.is_ascii_digit() == right.is_ascii_digit());
-        words.extend(runs.map(String::from_iter));
-    }
+    let mut words = runs(name);
     if words.iter().any(|word| !FILLERS.contains(&word.as_str())) {
         words.retain(|word| !FILLERS.contains(&word.as_str()));
     }
@@ -177,4 +245,15 @@ fn key(name: &str) -> String {
         );
     }
     if key.is_empty() { name.to_owned() } else { key }
+}
+
+/// The words of a name in lower case, with digits apart from letters.
+fn runs(name: &str) -> Vec<String> {
+    let mut words = Vec::<String>::new();
+    for word in sheet::words(name) {
+        let letters = Vec::from_iter(word.chars());
+        let runs = letters.chunk_by(|left, right| left.is_ascii_digit() == right.is_ascii_digit());
+        words.extend(runs.map(String::from_iter));
+    }
+    words
 }

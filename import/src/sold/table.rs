@@ -1,10 +1,9 @@
-//! A list whose columns are assigned to fields, by their headings or by hand. Columns that no field
-//! has are ignored without a warning, because exports have dozens of them.
+//! A list whose columns are assigned to fields, by their headings or by hand.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::listings::columns::name_of;
+use crate::listings::columns::{is_number, name_of};
 use crate::message::{Message, Reason};
 use crate::sheet::{File, Row, Sheet, Source};
 
@@ -62,9 +61,12 @@ impl<F: Copy + Ord> Table<F> {
     }
 
     /// The column with one of these headings, which are in the form of [`name_of`] and separated by
-    /// spaces. An earlier one outranks a later one.
+    /// spaces. An earlier one outranks a later one. A heading such as "Attendee #" fits only if the
+    /// names begin with `#`.
     pub fn find(&self, names: &str) -> Option<usize> {
-        names.split(' ').find_map(|name| self.names.iter().position(|known| known == name))
+        let may_fit = |at: usize| names.starts_with('#') || !is_number(self.header.cell(at));
+        let find = |name| (0..self.names.len()).find(|&at| self.names[at] == name && may_fit(at));
+        names.split(' ').find_map(find)
     }
 
     /// Checks a column that staff have chosen.

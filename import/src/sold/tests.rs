@@ -1,9 +1,13 @@
 //! Lists of orders, as other systems export them.
 
+mod dates;
 mod events;
 mod files;
 mod places;
+mod quantities;
+mod statuses;
 mod tickets;
+mod unread;
 
 use boxoffice_ledger::model::plan::{Area, LevelIndex, Point, Row, Seat, SeatKind, Section};
 use boxoffice_ledger::model::ticket_types::TypePrice;
@@ -37,7 +41,21 @@ pub fn reasons<'a>(messages: impl IntoIterator<Item = &'a Message>) -> Vec<(u64,
     messages.into_iter().map(|message| (message.line.unwrap_or(0), message.reason)).collect()
 }
 
+/// When the event of these tests starts, in Berlin.
+const START: &str = "2031-05-01T19:30+02:00";
+/// When its tickets are imported.
+const NOW: &str = "2031-03-20T12:00+01:00";
+
+fn at(text: &str) -> Timestamp {
+    Timestamp(text.parse::<jiff::Timestamp>().unwrap().as_microsecond().unsigned_abs())
+}
+
 fn import(bytes: &[u8], plan: &Plan, choices: Choices) -> Result<Orders, Message> {
+    import_at(NOW, bytes, plan, choices)
+}
+
+/// The doors open an hour before [`START`].
+fn import_at(now: &str, bytes: &[u8], plan: &Plan, choices: Choices) -> Result<Orders, Message> {
     let reduced = TicketType {
         name: "Reduced".into(),
         price: TypePrice::Percent(5_000),
@@ -46,8 +64,37 @@ fn import(bytes: &[u8], plan: &Plan, choices: Choices) -> Result<Orders, Message
         gate_note: String::new(),
         is_active: true,
     };
-    let currency = Currency::parse("EUR").unwrap();
-    read(bytes.into(), choices)?.orders(Target { plan, ticket_types: &[reduced], currency })
+    let event = Target {
+        plan,
+        ticket_types: &[reduced],
+        currency: Currency::parse("EUR").unwrap(),
+        name: "Quartets",
+        starts_at: at(START),
+        time_zone: "Europe/Berlin",
+        are_doors_open: at(now).0 + 3_600_000_000 >= at(START).0,
+    };
+    read(bytes.into(), choices)?.orders(event, at(now))
+}
+
+fn preview(text: &str) -> Preview {
+    read(text.as_bytes().into(), Choices::default()).unwrap().preview(at(NOW)).unwrap()
+}
+
+/// A room without seats.
+fn club() -> Plan {
+    Plan { sections: Vec::new(), ..hall(&["Floor"]) }
+}
+
+/// Each answer has its topic and key.
+fn answers(all: &[(Topic, &str, &str)]) -> Choices {
+    let mut choices = Choices::default();
+    all.iter().for_each(|&(topic, key, answer)| choices.answers.insert(topic, key, answer));
+    choices
+}
+
+/// The orders of a file for the [`club`].
+fn answered(text: &str, all: &[(Topic, &str, &str)]) -> Orders {
+    import(text.as_bytes(), &club(), answers(all)).unwrap()
 }
 
 /// The orders of a file for a hall with one area.
@@ -56,6 +103,22 @@ fn orders(text: &str) -> Orders {
 }
 
 impl Orders {
+    /// The topic and the key of each open question.
+    fn open(&self) -> Vec<(Topic, &str)> {
+        let open = self.questions.iter().filter(|question| question.is_open());
+        open.map(|question| (question.topic, question.key.as_str())).collect()
+    }
+
+    /// The numbers of the orders with tickets.
+    fn admitted(&self) -> String {
+        let paid = self.orders.iter().filter(|order| !order.paid.is_empty());
+        paid.map(|order| order.number.as_str()).collect()
+    }
+
+    fn prices(&self) -> Vec<u64> {
+        self.tickets().iter().map(|ticket| ticket.price).collect()
+    }
+
     fn tickets(&self) -> Vec<&SoldTicket> {
         self.orders.iter().flat_map(|order| &order.paid).collect()
     }

@@ -34,7 +34,7 @@ pub fn of(date: Date) -> impl Iterator<Item = &'static str> {
 }
 
 /// 1 to 12.
-pub(super) fn month(word: &str) -> Option<i8> {
+pub(crate) fn month(word: &str) -> Option<i8> {
     number(&MONTHS, word)
 }
 

@@ -7,7 +7,7 @@
 
 use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
-    ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, IncidentKind, KeyCommand,
+    ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, ImportAction, IncidentKind, KeyCommand,
     OrderRecord, PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction,
     Scope, SeatCommand, SessionCommand,
 };
@@ -16,7 +16,7 @@ use crate::limits::BLOCK_SEATS_MAX;
 use crate::model::backup::BackupCommand;
 use crate::model::bundles::BundleTerms;
 use crate::model::members::MemberCommand;
-use crate::model::orders::{Tender, failure};
+use crate::model::orders::{ListedOrder, Tender, failure};
 use crate::model::promos::PromoAction;
 use crate::model::questions::Question;
 use crate::model::queue::QueueAction;
@@ -50,7 +50,6 @@ levels!(SeatCommand {
     1: Pulse Raise;
     2: PlanChunk CreateEvent SetTerms SetPolicy SetDates Reprice SetCapacity SetTypes Hold Extend
        Release PayBegin PayFail PayUnknown Confirm Captured Void OutboxAck ExpireReservations;
-    3: Import;
 } else {
     Self::PayBegin { expect_total: Some(_), .. } => FeatureLevel::THIRD,
     Self::PayFail { code, .. } if code == failure::METHODS_CHANGED => FeatureLevel::FOURTH,
@@ -71,6 +70,7 @@ levels!(SeatCommand {
     Self::Ticket { action, .. } => action.feature_level(),
     Self::Promo { action, .. } => action.feature_level(),
     Self::Bundle { action, .. } => action.feature_level(),
+    Self::Import { action, .. } => action.feature_level(),
     Self::Queue(command) => command.feature_level(),
     Self::Archive(command) => command.feature_level(),
     Self::Audited(audited) => audited.command.feature_level(),
@@ -131,6 +131,13 @@ levels!(ReservationAction { 2: Create Release; 3: Extend; });
 levels!(TicketAction {
     2: SetGate SetGateSections AddScanner Scan UndoScan Offer Withdraw Claim Decline Reissue
        ChangeSeats EraseReasons;
+} else {
+    Self::Scan(scan) if scan.shared_code.is_some() => FeatureLevel::FOURTH,
+});
+levels!(ImportAction { 3: RecordPaid Keys; } else {
+    Self::Orders { orders, .. } => {
+        orders.iter().map(ListedOrder::feature_level).fold(FeatureLevel::THIRD, Ord::max)
+    }
 });
 levels!(PromoAction { 2: Create Change Allocate; 3: Duplicate; });
 levels!(QueueCommand {

@@ -50,7 +50,7 @@ pub use funds::{INSUFFICIENT_FUNDS, REFUND_TRIES_MAX};
 pub(crate) use import::position_key;
 pub use import::{
     CodeHash, IMPORT_TICKETS_MAX, Import, ImportObstacle, ImportResult, ImportedSums, ListedOrder,
-    ListedTicket, OLD_CODES_MAX, OLD_KEYS_MAX, OLD_NUMBER_CHARS_MAX, OldKey, OldTicket,
+    ListedTicket, OLD_CODES_MAX, OLD_KEYS_MAX, OLD_NUMBER_CHARS_MAX, OldKey, OldScan, OldTicket,
 };
 pub use journal::{JournalKind, JournalLine};
 pub use movements::{MonthSum, Movement, Takings};

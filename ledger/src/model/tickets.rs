@@ -221,6 +221,10 @@ pub struct Scan {
     /// Present if the event's series has a gate of this name.
     #[n(10)]
     pub series: Option<SeriesGrant>,
+    /// The code of another system that was shown, if several tickets share it. The scan then counts
+    /// for one of those that it admits, and not for the claim. From feature level 4 on.
+    #[n(11)]
+    pub shared_code: Option<super::orders::CodeHash>,
 }
 
 /// Other seats and places for tickets, at the same price levels.

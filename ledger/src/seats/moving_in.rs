@@ -9,6 +9,7 @@
 //!  batches    divides a file into commands, and tries them on a copy of the sale
 //!  known      voids and changes the tickets of earlier imports
 //!  new        adds orders
+//!  news       records that a ticket was paid or has entered in the other system
 //!  pending    reserves the places of orders that are not paid yet
 //! ```
 
@@ -16,6 +17,7 @@ mod batches;
 pub(super) mod index;
 mod known;
 mod new;
+mod news;
 mod pending;
 
 use alloc::vec::Vec;
@@ -67,7 +69,9 @@ impl Transaction<'_> {
             result.voided += self.drop_tickets(order);
             released.push(self.release_pending(order));
         }
-        self.change_tickets(orders, &mut result)?;
+        let mut changed = self.change_tickets(orders, &mut result)?;
+        changed.extend(orders.iter().flat_map(|order| self.record_news(order)));
+        result.changed = changed.len() as u32;
 
         let mut ids = (0..).map(|nth| OrderId::of_import(seed, nth));
         for ((index, order), released) in (0..).zip(orders).zip(&mut released) {
@@ -76,6 +80,7 @@ impl Transaction<'_> {
                     result.orders += u32::from(!places.is_empty());
                     result.added += places.len() as u32;
                     *released = without(released, &places);
+                    self.record_news(order);
                 }
                 Err((position, obstacle)) => result.obstacles.push((index, position, obstacle)),
             }

@@ -446,6 +446,7 @@ fn ticket_scenario() -> Vec<SeatCommand> {
             is_by_hand: false,
             is_refused: false,
             series: None,
+            shared_code: None,
         })
     };
     let email = || "b@example.com".to_string();

@@ -282,6 +282,7 @@ fn hostile_action(
             is_by_hand: a % 2 == 1,
             is_refused: a % 5 == 4,
             series: None,
+            shared_code: None,
         }),
     }
 }

@@ -2,11 +2,12 @@
 //!
 //! `import N1/1:A1:3900:c1 N1/2:- N2/1:?A3 [id=o5]` has a row for each old number and position. A
 //! paid row has a seat or an area. Its price (default: 3900), its codes (`c1+c2`), its buyer
-//! (default: `u1`) and its type follow in any order. `-` is a cancelled row, and `?A3` a pending
+//! (default: `u1`) and its type follow in any order, and so do a shared code (`&c1`), `later` if it
+//! is not paid yet, and its last scan (`in` or `out`). `-` is a cancelled row, and `?A3` a pending
 //! one. New orders get the first free names from `id` on (default: `o1`).
 //!
-//! `importpaid o1 o2` records that their debts are paid. `scanold c1` scans an old code at the
-//! entrance, with the words of `scan`. `importkeys 1 3` adds the first three keys of old clusters.
+//! `importpaid o1 o2` records that their debts are paid. `scanold c1 [out]` scans an old code,
+//! with the words of `scan`. `importkeys 1 3` adds the first three keys of old clusters.
 //!
 //! Queries: `tryimport ...` (the orders and the result of each command of a dry run), `imported`,
 //! `report`, `pending`, `oldcodes` (each as the ticket for which it stands), `mails` (what user
@@ -19,10 +20,10 @@ use boxoffice_ledger::ids::{Request, TicketId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::bundles::Renewal;
 use boxoffice_ledger::model::orders::{
-    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, OldKey, Receipt,
+    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, OldKey, OldScan, Receipt,
     TicketPlace,
 };
-use boxoffice_ledger::model::tickets::{Scan, TicketAction};
+use boxoffice_ledger::model::tickets::{Direction, Scan, TicketAction};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 
@@ -48,9 +49,11 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
             orders: names.iter().copied().map(order_id).collect(),
         },
         _ => {
-            let unread = Words { plain: vec!["scan", "in", "bad"], named: words.named.clone() };
-            let claim = sale.claim_of(CodeHash::of(names[0]));
-            let scan = Scan { claim, ..script::scan(&unread, request.id.0) };
+            let unread = Words { plain: vec!["scan", names.get(1).copied().unwrap_or("in"), "bad"], named: words.named.clone() };
+            let code = CodeHash::of(names[0]);
+            let claim = sale.claims_of(code).next();
+            let shared_code = (!sale.sharers_of(code).is_empty()).then_some(code);
+            let scan = Scan { claim, shared_code, ..script::scan(&unread, request.id.0) };
             return SeatCommand::Ticket { request, event, action: TicketAction::Scan(scan) };
         }
     };
@@ -136,11 +139,15 @@ fn paid_row(sale: &EventSale, position: u32, parts: &[&str]) -> ListedTicket {
     let place = place_named(sale, parts[0]);
     let buyer = user_id(1);
     let mut row =
-        ListedTicket { position, buyer, place, price: 3900, ticket_type: None, codes: Vec::new() };
+        ListedTicket { position, buyer, place, price: 3900, ticket_type: None, codes: Vec::new(), shared_code: None, is_unpaid: None, last_scan: None };
     for part in &parts[1..] {
         match part.as_bytes()[0] {
             b'0'..=b'9' => row.price = part.parse().unwrap(),
             b'c' => row.codes = part.split('+').map(CodeHash::of).collect(),
+            b'&' => row.shared_code = Some(CodeHash::of(&part[1..])),
+            b'l' => row.is_unpaid = Some(true),
+            b'i' => row.last_scan = Some(OldScan { direction: Direction::In, at: START }),
+            b'o' => row.last_scan = Some(OldScan { direction: Direction::Out, at: START }),
             b'u' => row.buyer = user_id(number(part) as u64),
             _ => row.ticket_type = Some(sale.terms().type_named(part).unwrap()),
         }
@@ -220,6 +227,18 @@ fn everything_about_imports_needs_the_third_level() {
     let action = BundleAction::Renew { renewals, expires_at: START, extended: Vec::new() };
     let renew = SeatCommand::Bundle { event: house::event(), action };
     assert_eq!(SeatLedger::needed_level(&renew), FeatureLevel::THIRD);
+}
+
+#[test]
+fn shared_codes_late_payments_and_entries_need_the_fourth_level() {
+    let mut script = script_on("Floor*4");
+    script.run("import N1/1:Floor:c1 N1/2:Floor:&c1");
+    for line in
+        ["import N2/1:Floor:&c1", "import N2/1:Floor:later", "import N2/1:Floor:in", "scanold c1"]
+    {
+        let command = script.parse(line, &Words::of(line));
+        assert_eq!(SeatLedger::needed_level(&command), FeatureLevel::FOURTH, "{line}");
+    }
 }
 
 #[test]

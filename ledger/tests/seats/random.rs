@@ -216,6 +216,7 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             is_by_hand: seat.is_multiple_of(7),
             is_refused: false,
             series: None,
+            shared_code: None,
         }),
         36 | 37 => TicketAction::Offer {
             ticket,

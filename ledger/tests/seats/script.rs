@@ -673,6 +673,7 @@ pub fn scan(words: &Words<'_>, next_key: u128) -> Scan {
         is_by_hand: words.has("hand"),
         is_refused: words.has("refused"),
         series: staff::series_grant(words),
+        shared_code: None,
     }
 }
 

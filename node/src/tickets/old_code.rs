@@ -2,7 +2,6 @@
 
 use boxoffice_ledger::ids::TicketId;
 use boxoffice_ledger::model::orders::{CodeHash, Order};
-use boxoffice_ledger::model::tickets::Claim;
 use boxoffice_ledger::seats::EventSale;
 
 use super::keys::{from_keyboard_input, is_signed_by};
@@ -27,11 +26,12 @@ impl OldCode {
         }
     }
 
-    /// The scan decides whether that ticket still admits.
-    pub fn claim_at(&self, sale: &EventSale) -> Option<Claim> {
-        self.hashes.iter().find_map(|hash| sale.claim_of(*hash)).or_else(|| {
+    /// The reading that some ticket of a sale has. The scan decides whether that still admits.
+    pub fn hash_at(&self, sale: &EventSale) -> Option<CodeHash> {
+        let is_known = |hash: &CodeHash| sale.claims_of(*hash).next().is_some();
+        self.hashes.iter().copied().find(is_known).or_else(|| {
             let (hash, code) = self.signed.as_ref()?;
-            sale.claim_of(*hash).filter(|_| is_signed_by(code, sale.old_keys()))
+            (is_known(hash) && is_signed_by(code, sale.old_keys())).then_some(*hash)
         })
     }
 }

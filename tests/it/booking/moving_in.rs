@@ -235,6 +235,66 @@ async fn a_season_card_admits_once_at_each_open_date_and_a_retry_uses_no_other()
 }
 
 #[tokio::test]
+async fn an_import_waits_for_its_answers_and_a_shared_code_admits_for_each_ticket() {
+    let staff = coordinator();
+    let event = tonight(&staff, 9, json!({})).await;
+    let file = "Order;Day;Row;Seat;Persons;Price;Code;Fate\n\
+        A;1.4.2020 20:00;1;1-3;3;30;group;fine\nB;1.4.2020 20:00;1;4;1;10;gone;returned";
+    let send = async |query: &str| {
+        let path = format!("/event/{event}/order/import?columns=quantity:5&{query}");
+        send_list(&staff, &path, file).await.expect("a response")
+    };
+    let open = |report: &Value| {
+        let all = report["questions"].as_array().expect("a list").iter();
+        let open = all.filter(|question| question["answer"].is_null());
+        Value::from_iter(open.map(|question| question["parameter"].clone()))
+    };
+    let tried = send("").await.expect(200);
+    assert_eq!(open(&tried), json!(["confirm_start", "headings"]));
+    assert_eq!((&tried["file_start"], counts(&tried)), (&json!("1.4.2020 20:00"), [0; 5]));
+    let query = r#"confirm_start=1.4.2020 20:00&headings={"Fate":"status"}"#;
+    assert_eq!(open(&send(query).await.expect(200)), json!(["statuses", "statuses", "price_for"]));
+    let refusal = send(&format!("{query}&dry_run=false")).await.expect(422);
+    assert_eq!(refusal["errors"][2]["pointer"], "?price_for");
+    let statuses = r#"statuses={"fine":"paid","Fate: returned":"cancelled"}"#;
+    let done = send(&format!("{query}&{statuses}&price_for=all&dry_run=false")).await.expect(200);
+    assert_eq!([&done["added"], &done["paid"]["amount"]], [3, 3_000]);
+
+    let at = Some(event.as_str());
+    refused(scan(&staff, at, "0", "gone").await, "bad_code");
+    for (nonce, seat) in [("1", "1"), ("1", "1"), ("2", "2")] {
+        assert_eq!(scan(&staff, at, nonce, "group").await.expect(200)["seat"]["name"], seat);
+    }
+    let offline = ["2", "3", "4"].map(|nonce| json!({"code": "group", "nonce": nonce, "at": at_second(0)}));
+    let upload = json!({"gate": "North", "scans": offline});
+    let uploaded = staff.post(&format!("/event/{event}/scan/offline"), &upload).await.expect(200);
+    let conflicts = [0, 1, 2].map(|nth| uploaded["scans"][nth]["conflict"].as_str());
+    assert_eq!(conflicts, [None, None, Some("already_used")]);
+    let listed = staff.get(&format!("/event/{event}/gate/ticket")).await.expect(200);
+    assert_eq!(listed["data"][2]["old_codes"], listed["data"][0]["old_codes"]);
+}
+
+#[tokio::test]
+async fn a_ticket_that_has_entered_stays_in_and_an_unpaid_one_admits() {
+    let staff = coordinator();
+    let event = tonight(&staff, 9, json!({})).await;
+    let rows = "A,1,checked_in,,Ivy,1,1,39,used\nB,1,pending (confirmed),,,1,2,8,school\n";
+    let done = import(&staff, &event, "dry_run=false", rows).await.expect(200);
+    assert_eq!([&done["paid"]["amount"], &done["unpaid"]["amount"]], [3_900, 800]);
+    refused(scan(&staff, Some(&event), "1", "used").await, "already_used");
+    scan(&staff, Some(&event), "2", "school").await.expect(200);
+    assert!(csv(&staff, &event, "ticket").await.contains("Ivy"));
+    let again = import(&staff, &event, "dry_run=false", rows).await.expect(200);
+    assert_eq!((counts(&again), &again["warning_count"]), ([0, 0, 2, 0, 0], &json!(0)));
+
+    let paid = rows.replace("pending (confirmed)", "paid");
+    let done = import(&staff, &event, "dry_run=false", &paid).await.expect(200);
+    assert_eq!((counts(&done), &done["warning_count"]), ([0, 1, 1, 0, 0], &json!(0)));
+    let report = staff.get(&format!("/event/{event}/report")).await.expect(200);
+    assert_eq!(report["imported"]["paid"]["amount"], 4_700);
+}
+
+#[tokio::test]
 async fn listed_subscribers_get_one_link_and_a_repeated_list_is_matched_by_seat() {
     let staff = coordinator();
     let Season { bundle, .. } = Season::on_sale(&staff).await;

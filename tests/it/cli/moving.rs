@@ -177,22 +177,23 @@ async fn code_of(holder: &Client, order: &Value) -> String {
     .await
 }
 
-/// Imports one row of a file that has two events, and a heading that needs an option.
+/// Imports one row of a file that has two events, and a heading and a status that need options.
 fn import_old_order(cluster: &Cluster, club: &str, scratch: &Path) {
     let file = scratch.join("sold.csv").display().to_string();
     let text = format!(
-        "event,order,position,email,section,Takings,code\n\
-         Club,ABC12,1,eve@example.org,Floor,18.00,{OLD_CODE}\n\
-         Other,XYZ89,1,joe@example.org,Floor,18.00,another\n"
+        "event,order,position,email,section,Takings,status,code\n\
+         Club,ABC12,1,eve@example.org,Floor,18.00,ok,{OLD_CODE}\n\
+         Other,XYZ89,1,joe@example.org,Floor,18.00,ok,another\n"
     );
     std::fs::write(&file, text).expect("the file is written");
 
     let staff = caller(cluster, Role::Coordinator);
     let mut words = vec!["order", "import", club, &file, "--yes"];
-    assert!(staff.refused(1, &words).contains("--column price="));
-    words.extend(["--column", "price=Takings"]);
     assert!(staff.refused(1, &words).contains("--event-value"));
     words.extend(["--event-value", "Club"]);
+    let asked = staff.refused(1, &words);
+    assert!(asked.contains("--column price=") && asked.contains("--status 'status: ok=paid'"), "{asked}");
+    words.extend(["--column", "price=Takings", "--status", "status: ok=paid"]);
     let report = staff.json(&words);
     assert_eq!([&report["added"], &report["paid"]["amount"]], [1, 1800], "{report}");
 }

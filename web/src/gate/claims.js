@@ -56,7 +56,12 @@ function listedWith(dates, code) {
     const exact = date.oldCodes.get(hash);
     const listed = exact ?? (pass && date.oldCodes.get(signedHashOf(code)));
     const oldPass = exact ? undefined : pass;
-    return listed ? [{ date, ticket: listed.id, epoch: listed.old_code_epoch ?? 0, oldPass }] : [];
+    return (listed ?? []).map(({ id, old_code_epoch: epoch = 0 }) => ({
+      date,
+      ticket: id,
+      epoch,
+      oldPass,
+    }));
   });
 }
 
@@ -108,9 +113,10 @@ export function claimsOf(scanner, code, direction) {
 }
 
 /**
- * A season card has one code on all of its dates. These are the tickets that would pass: the
- * unused ones first, each group from the earliest date. If none would, it is the one whose
- * refusal tells the steward most.
+ * A season card has one code on all of its dates, and a group may have one for all its tickets.
+ * These are the tickets that would pass: the unused ones first, each group from the earliest date.
+ * A node chooses among those of a date itself, so each date has one. If none would pass, it is the
+ * one whose refusal tells the steward most.
  * @param {Scanner} scanner
  * @param {Claim[]} claims
  * @param {"in" | "out"} direction
@@ -126,8 +132,11 @@ function inOrderOfUse(scanner, claims, direction) {
     return { claim, used, reason: result && "reason" in result ? result.reason : "" };
   });
   const passing = tried.filter(({ reason }) => !reason);
-  if (passing.length > 0)
-    return passing.toSorted((a, b) => Number(!b.used) - Number(!a.used)).map(({ claim }) => claim);
+  if (passing.length > 0) {
+    const sorted = passing.toSorted((a, b) => Number(!b.used) - Number(!a.used));
+    const all = sorted.map(({ claim }) => claim);
+    return all.filter((claim) => claim === all.find(({ date }) => date === claim.date));
+  }
   const telling =
     tried.find(({ reason }) => reason === "wrong_gate") ?? tried.findLast(({ used }) => used);
   return [(telling ?? tried[0]).claim];

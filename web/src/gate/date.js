@@ -14,8 +14,8 @@ export class StoredDate {
    */
   tickets = new Map();
   /**
-   * Its tickets by the hashes of their old codes.
-   * @type {Map<string, Listed>}
+   * Its tickets by the hashes of their old codes. Several can share one.
+   * @type {Map<string, Listed[]>}
    */
   oldCodes = new Map();
   /** When the reads began, by the phone's clock; 0 if there is none. */
@@ -114,8 +114,13 @@ export class StoredDate {
   takeList(tickets, at) {
     this.tickets = new Map(tickets.map((ticket) => [ticket.id, ticket]));
     this.oldCodes = new Map();
-    for (const ticket of tickets)
-      for (const hash of ticket.old_codes ?? []) this.oldCodes.set(hash, ticket);
+    for (const ticket of tickets) {
+      for (const hash of ticket.old_codes ?? []) {
+        const sharers = this.oldCodes.get(hash);
+        if (sharers) sharers.push(ticket);
+        else this.oldCodes.set(hash, [ticket]);
+      }
+    }
     this.readAt.list = at;
   }
 

@@ -41,7 +41,8 @@ pub struct ImportCounts {
     /// The orders of the file that have new tickets.
     pub orders: u32,
     pub added: u32,
-    /// Tickets of earlier imports that get another seat, code or name.
+    /// Tickets of earlier imports that get another seat, code or name, are paid now, or have
+    /// entered.
     pub changed: u32,
     /// The other tickets of earlier imports that the file lists as paid.
     pub unchanged: u32,

@@ -1,24 +1,27 @@
 //! Imports the tickets that another system has sold, and what staff do with them afterwards.
 
+mod questions;
+
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use axum::extract::State;
-use boxoffice_import::sold::{self, Choices, FILE_BYTES_MAX, Note, Orders, Product, Target};
+use boxoffice_import::sold::{self, FILE_BYTES_MAX, Note, Orders, Question, Target, Topic};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::EventId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use self::questions::{AnswerQuery, FileQuery, ImportQuestionOut};
 use crate::backend::{
-    Caller, ImportCounts, ImportedBuyers, MissingTicket, OrderImport, OrderImportReport,
+    Caller, EventView, Failure, ImportCounts, ImportedBuyers, MissingTicket, OrderImport, OrderImportReport,
     WriteContext,
 };
 use crate::endpoint::extract::{Linearizable, Number, Path, Query};
-use crate::endpoint::list_file::{self, FileMessageOut, LISTED_MAX, ListFile, SkippedEntryOut};
-use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::list_file::{FileMessageOut, LISTED_MAX, ListFile, SkippedEntryOut};
+use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::step_up::StepUp;
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
-use crate::http::error::Code::WrongState;
+use crate::http::error::Code::{Upgrading, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json::{MoneyOut, money};
 use crate::state::App;
@@ -43,6 +46,8 @@ pub fn routes(routes: &mut Routes) {
             "The body is a CSV file with one row for each ticket: pretix's order positions, or \
              the `tickets.csv` of an export. It is a dry run unless you send `dry_run=false`. The \
              event must be published, but its sale need not be open. No e-mail is sent.\n\n\
+             A dry run lists `questions` about what may change who gets in. While one is open, it \
+             counts nothing, and a real import is refused.\n\n\
              A ticket is identified by its old order number and position, so a repeat changes \
              only what has changed in the file. A request that fails may have imported a part: \
              send it again.",
@@ -75,23 +80,7 @@ pub fn routes(routes: &mut Routes) {
 }
 
 #[derive(Deserialize, JsonSchema)]
-struct FileQuery {
-    /// Assigns fields to columns, from 1, as in `order:1,price:7,name:0`. 0 is no column. Other
-    /// fields keep the column of their heading. The fields are order, position, status, email,
-    /// buyer, holder, name, product, variation, ticket_type, price, currency, code, old_code_hash,
-    /// section, row, seat, add_on, blocked, language and quantity.
-    columns: Option<String>,
-    /// The column that tells events apart, from 1; 0 if all rows are of one event.
-    event_column: Option<Number<u32>>,
-    /// The text in that column of the rows to import. It is required if the file has several.
-    event_value: Option<String>,
-}
-
-#[derive(Deserialize, JsonSchema)]
 struct ImportQuery {
-    /// A JSON object that gives products without seats their area, or null if they admit nobody,
-    /// as in `{"Early bird": "Floor", "Parking": null}`.
-    products: Option<String>,
     /// Default: true.
     dry_run: Option<bool>,
     /// The `missing_count` of the dry run, to void those tickets and release those pending orders.
@@ -99,24 +88,13 @@ struct ImportQuery {
     void_missing: Option<Number<u32>>,
 }
 
-impl FileQuery {
-    fn choices(self, products: Option<&str>) -> HttpResult<Choices> {
-        let products = products.map(serde_json::from_str).transpose().map_err(|_invalid| {
-            let detail = "must be a JSON object whose values are names of areas, or null";
-            HttpProblem::field("?products", "invalid", detail)
-        })?;
-        Ok(Choices {
-            columns: list_file::columns(self.columns.as_deref())?,
-            event_column: self.event_column.map(|column| (column.0 as usize).checked_sub(1)),
-            event_value: self.event_value,
-            products: products.unwrap_or_default(),
-        })
-    }
-}
-
-async fn preview(Query(query): Query<FileQuery>, body: ListFile) -> JsonResult<SoldListOut> {
-    let choices = query.choices(None)?;
-    let list = body.parse(move |file| Ok(sold::read(file, choices)?.preview())).await?;
+async fn preview(
+    State(app): State<App>,
+    Query(query): Query<FileQuery>,
+    body: ListFile,
+) -> JsonResult<SoldListOut> {
+    let (choices, now) = (query.choices(AnswerQuery::default())?, app.now());
+    let list = body.parse(move |file| sold::read(file, choices)?.preview(now)).await?;
     let headings = list.headings.into_iter();
     Ok(JsonResponse::new(SoldListOut {
         object: "order_list",
@@ -136,31 +114,54 @@ async fn import(
     Linearizable(cx): Linearizable,
     caller: Caller,
     Path(id): Path<EventId>,
-    (Query(file), Query(query)): (Query<FileQuery>, Query<ImportQuery>),
+    (Query(file), Query(answers), Query(query)): (
+        Query<FileQuery>,
+        Query<AnswerQuery>,
+        Query<ImportQuery>,
+    ),
     body: ListFile,
 ) -> JsonResult<OrderImportOut> {
-    let choices = file.choices(query.products.as_deref())?;
+    let choices = file.choices(answers)?;
     let is_dry_run = query.dry_run != Some(false);
     // The upload may have used up the time of the request.
     let cx = cx.renewed();
-    let event = app.backend.event(cx, Some(caller), id).await?.value.event;
+    let EventView { event, venue, .. } = app.backend.event(cx, Some(caller), id).await?.value;
     let layout = app.price_lists.layout(&*app.backend, cx, event.plan).await?;
-    let (currency, target) = (event.terms.currency, Arc::clone(&event));
+    let (currency, now) = (event.terms.currency, app.now());
     let read = body.parse(move |file| {
-        let ticket_types = &target.terms.ticket_types;
-        sold::read(file, choices)?.orders(Target { plan: layout.plan(), ticket_types, currency })
+        let target = Target {
+            plan: layout.plan(),
+            ticket_types: &event.terms.ticket_types,
+            currency,
+            name: &event.name,
+            starts_at: event.starts_at,
+            time_zone: &venue.time_zone,
+            are_doors_open: !event.is_undated && event.doors().open <= now,
+        };
+        sold::read(file, choices)?.orders(target, now)
     });
-    let Orders { rows, orders, keys, products, mut skipped, mut warnings } = read.await?;
+    let Orders { rows, event_name, event_start, questions, orders, keys, mut skipped, mut warnings } =
+        read.await?;
+    let open_questions = questions.iter().filter(|question| question.is_open()).count();
+    if !is_dry_run {
+        questions::check_answered(&questions)?;
+    }
 
     let mut tickets = orders.iter().flat_map(|order| &order.paid);
     if !is_dry_run && tickets.any(|ticket| !ticket.name.is_empty()) {
         app.backend.keep_names(cx.renewed(), caller, id).await?;
     }
-    let void_missing = query.void_missing.map(|most| most.0 as usize);
+    let unpaid = orders.iter().flat_map(|order| &order.paid).filter(|ticket| ticket.is_unpaid);
+    let unpaid: u64 = unpaid.map(|ticket| ticket.price).sum();
+    let void_missing = query.void_missing.filter(|_| open_questions == 0);
+    let void_missing = void_missing.map(|most| most.0 as usize);
     let import = OrderImport { orders, keys, is_dry_run, void_missing };
-    let done = app.backend.import_orders(cx.renewed(), caller, id, import).await?;
+    let done = app.backend.import_orders(cx.renewed(), caller, id, import).await;
+    let done = done.map_err(with_cause)?;
 
     let OrderImportReport { counts, paid, missing, .. } = &done.value;
+    // Without the file's orders, everything would be missing.
+    let missing = if open_questions == 0 { &missing[..] } else { &[] };
     skipped.extend_from_slice(&done.value.skipped);
     warnings.extend_from_slice(&done.value.warnings);
     let out = OrderImportOut {
@@ -169,7 +170,12 @@ async fn import(
         rows,
         counts: *counts,
         paid: money(*paid, currency),
-        products: products.into_iter().take(LISTED_MAX).map(ProductOut::new).collect(),
+        unpaid: money(unpaid, currency),
+        file_event: event_name,
+        file_start: event_start,
+        open_questions,
+        questions: ImportQuestionOut::first_of(&questions),
+        products: questions.iter().filter_map(ProductOut::new).take(LISTED_MAX).collect(),
         skipped_count: skipped.len(),
         skipped: NoteOut::first_of(skipped),
         warning_count: warnings.len(),
@@ -178,6 +184,17 @@ async fn import(
         missing: missing.iter().take(LISTED_MAX).cloned().collect(),
     };
     Ok(JsonResponse::read(&done, out))
+}
+
+/// Says what in a file needs the upgrade.
+fn with_cause(failure: Failure) -> HttpProblem {
+    if !matches!(failure, Failure::Upgrading(FeatureLevel::FOURTH)) {
+        return failure.into();
+    }
+    let detail = "The file has a code for several tickets, an unpaid ticket that admits, or a \
+                  ticket that has entered. Those can be imported once the operator has finalized \
+                  the upgrade to version 0.3.0.";
+    HttpProblem::new(Upgrading, detail).after_ms(10_000)
 }
 
 async fn count_buyers(
@@ -256,6 +273,18 @@ struct OrderImportOut {
     counts: ImportCounts,
     /// What the added tickets have cost.
     paid: MoneyOut,
+    /// The prices of the file's tickets that admit, although they are not paid yet.
+    unpaid: MoneyOut,
+    /// The name of the rows' event, as the file has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    file_event: Option<String>,
+    /// Their start, as the file has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    file_start: Option<String>,
+    /// The number of `questions` without an answer. Unless it is 0, nothing else is counted.
+    open_questions: usize,
+    /// Answers can lead to further questions.
+    questions: Vec<ImportQuestionOut>,
     /// The products that have rows without a seat.
     products: Vec<ProductOut>,
     skipped_count: usize,
@@ -279,8 +308,13 @@ struct ProductOut {
 }
 
 impl ProductOut {
-    fn new(Product { name, rows, area, admits_nobody }: Product) -> Self {
-        Self { name, rows, area, admits_nobody }
+    fn new(Question { topic, key, rows, answer, .. }: &Question) -> Option<Self> {
+        (*topic == Topic::Products).then(|| Self {
+            name: key.clone(),
+            rows: *rows,
+            area: answer.clone().filter(|area| !area.is_empty()),
+            admits_nobody: answer.as_deref() == Some(""),
+        })
     }
 }
 

@@ -62,7 +62,7 @@ async fn list(
     let data = tickets.iter().map(|StaffTicket { record, state, last_scan, name, lacks_name }| {
         let order = sale.order_ref(record.order);
         let old = order.and_then(|order| order.old_ticket(record.id));
-        let old = old.filter(|old| !old.codes.is_empty());
+        let old = old.filter(|old| old.all_codes().next().is_some());
         DoorListEntryOut {
             id: Text(record.id),
             epoch: record.epoch,
@@ -74,7 +74,7 @@ async fn list(
             lacks_name: *lacks_name,
             receipt: Text(order.map(Order::buyers_receipt).unwrap_or_default()),
             old_order: order.and_then(|order| Some(&*order.import.as_ref()?.number)),
-            old_codes: old.iter().flat_map(|old| &old.codes).map(ToString::to_string).collect(),
+            old_codes: old.iter().flat_map(|old| old.all_codes()).map(ToString::to_string).collect(),
             old_code_epoch: old.map(|old| old.epoch),
             bundle_order: record.bundle.as_ref().map(|origin| Text(origin.order)),
             section: &record.section,

@@ -14,15 +14,17 @@ fn numbers(
     column: Option<Option<usize>>,
     value: Option<&str>,
 ) -> Result<String, Message> {
-    let event_value = value.map(str::to_owned);
-    let choices = Choices { event_column: column, event_value, ..Choices::default() };
-    let found = import(text.as_bytes(), &hall(&["Floor"]), choices)?.orders.into_iter();
-    Ok(found.filter(|order| !order.paid.is_empty()).map(|order| order.number).collect())
+    let chosen = Vec::from_iter(value.map(|value| (Topic::EventValue, "", value)));
+    let mut choices = Choices { event_column: column, ..answers(&chosen) };
+    choices.answers.insert(Topic::ConfirmStart, "", "2031-05-02 19:30");
+    let found = import(text.as_bytes(), &hall(&["Floor"]), choices)?;
+    let open = found.questions.iter().find(|question| question.is_open());
+    open.map_or_else(|| Ok(found.admitted()), |question| Err(question.message.clone()))
 }
 
 #[test]
 fn events_that_share_a_date_or_a_name_are_told_apart() {
-    let preview = read(SEASON.as_bytes().into(), Choices::default()).unwrap().preview();
+    let preview = preview(SEASON);
     assert_eq!(preview.event_column, Some(2));
     let expected = [
         ("2031-05-01 19:30", "AD"),
@@ -55,10 +57,26 @@ fn the_event_is_never_guessed() {
 }
 
 #[test]
-fn a_date_of_purchase_can_be_overruled() {
-    let text = "Date,Event,Order,Price\n1 May,Gala,A,1\n2 May,Gala,B,1\n2 May,Ball,C,1";
+fn staff_can_choose_the_column_or_none() {
+    let text = "Day,Event,Order,Price\n1 May,Gala,A,1\n1 May,Gala,B,1\n2 May,Ball,C,1";
     assert_eq!(numbers(text, Some(None), None).unwrap(), "ABC");
     assert_eq!(numbers(text, Some(Some(1)), Some("Gala")).unwrap(), "AB");
+}
+
+#[test]
+fn a_column_that_has_the_name_of_the_event_tells_events_apart() {
+    let text = "order,status,price,Spectacle\nA,paid,1,Solo\nB,paid,1,QUARTETS";
+    assert_eq!(numbers(text, None, None).unwrap_err().reason, Reason::SeveralEvents);
+    assert_eq!(numbers(text, None, Some("QUARTETS")).unwrap(), "B");
+}
+
+#[test]
+fn staff_say_that_a_column_names_events() {
+    let text = "order,price,Spectacle\nA,1,Solo\nB,1,Quatuors";
+    let mut said = vec![(Topic::Headings, "Spectacle", "event")];
+    assert_eq!(answered(text, &said).open(), [(Topic::EventValue, "")]);
+    said.push((Topic::EventValue, "", "Quatuors"));
+    assert_eq!(answered(text, &said).admitted(), "B");
 }
 
 #[test]

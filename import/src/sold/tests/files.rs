@@ -20,7 +20,7 @@ Sitzreihe;Sitzplatz-Nummer;Gesperrt;Zusatzprodukt zu Position;Rechnungsadresse: 
 gala;K7X2M;1;bezahlt;zoe@example.org;02.01.2031;Ticket;;39,50;Zoë Müller;Zoë;aB3x;s1;Stalls;A;1;;;\
 Jörg Müller;de
 gala;K7X2M;2;bezahlt;zoe@example.org;02.01.2031;Programme;;4;;;c4;;;;;;1;Jörg Müller;de
-gala;P9QRS;1;ausstehend (bestätigt);max@example.org;03.01.2031;Ticket;Reduced;20;;;d5;s2;Stalls;A;2
+gala;P9QRS;1;ausstehend;max@example.org;03.01.2031;Ticket;Reduced;20;;;d5;s2;Stalls;A;2
 ";
 
 #[test]
@@ -32,12 +32,12 @@ fn an_export_of_pretix_is_read_in_both_languages() {
         language: Language::parse("de"),
     };
     let ticket = found.tickets()[0];
-    assert_eq!((&ticket.buyer, ticket.name.as_str(), ticket.price), (&buyer, "Zoë Müller", 3_950));
+    assert_eq!((&ticket.buyer, ticket.name.as_str(), ticket.price), (&buyer, "Zoë Müller", 4_350));
     assert_eq!(ticket.codes, [CodeHash::of("aB3x")]);
     assert_eq!(found.labels(&hall(&[])), ["Stalls-A-1"]);
     assert_eq!(found.skips(), [(3, Reason::AdmitsNobody), (4, Reason::Pending)]);
     assert_eq!(found.warns(), []);
-    assert_eq!(orders(PRETIX_GERMAN), found);
+    assert_eq!(orders(PRETIX_GERMAN).orders, found.orders);
 }
 
 #[test]
@@ -72,31 +72,90 @@ fn a_file_that_cannot_be_used_is_refused_with_the_cause() {
     for (text, reason) in [
         ("", Reason::NoRows),
         ("PK\x03\x04", Reason::Workbook),
-        ("order,email\nA,ann@example.org", Reason::MissingColumns),
+        ("product,price\nFloor,12", Reason::MissingColumns),
         ("order,price,name\nA,1,\"Ann\nB,1,Max\n", Reason::OpenQuote),
     ] {
         let error = import(text.as_bytes(), &hall(&[]), Choices::default()).unwrap_err();
         assert_eq!(error.reason, reason, "{text}");
     }
     assert_eq!(orders("order,price\nA,39,50").skips(), [(2, Reason::ExtraCells)]);
-    assert_eq!(orders("order,price,code,price\nA,1,x,2").warns(), [(1, Reason::FirstColumnUsed)]);
+    assert_eq!(orders("order,price,code,price\nA,1,x,25").warns(), [(1, Reason::FirstColumnUsed)]);
 }
 
 #[test]
 fn staff_assign_the_columns_that_have_unknown_headings() {
-    let text = "Ventes 2031\n\nCommande;Nom;Tarif\n17;;12\n18;Léa;14".as_bytes();
-    let preview = read(text.into(), Choices::default()).unwrap().preview();
+    let text = "Ventes 2031\n\nCommande;Nom;Tarif\n17;;12\n18;Léa;14";
+    let preview = preview(text);
     assert_eq!((preview.rows, preview.columns.len()), (2, 0));
     assert_eq!(preview.headings[1], ("Nom".into(), "Léa".into()));
     assert_eq!(reasons(&preview.warnings), [(3, Reason::HeaderAssumed)]);
 
     let with = |price| {
-        let columns = [(Field::Order, Some(0)), (Field::Price, price)].into();
-        import(text, &hall(&["Floor"]), Choices { columns, ..Choices::default() })
+        let columns = [(Field::Order, Some(0)), (Field::Name, Some(1)), (Field::Price, price)].into();
+        import(text.as_bytes(), &hall(&["Floor"]), Choices { columns, ..Choices::default() })
     };
     assert_eq!(with(Some(2)).unwrap().tickets()[1].price, 1_400);
     assert_eq!(with(Some(3)).unwrap_err().detail(), "the file has no column 4");
-    assert_eq!(with(None).unwrap_err().detail(), "these columns are missing: price");
+}
+
+#[test]
+fn a_heading_with_a_number_sign_has_no_names() {
+    let found = orders(
+        "Order #,First Name,Last Name,Attendee #,Customer #,Barcode #,Price\n\
+         51,Ivy,Stone,801,7731,x1,9",
+    );
+    let ticket = found.tickets()[0];
+    assert_eq!([&ticket.name, &ticket.buyer.name], ["Ivy Stone"; 2]);
+    assert_eq!((found.admitted(), &ticket.codes[..]), ("51".into(), &[CodeHash::of("x1")][..]));
+    for (headings, cells) in [("Vorname,Name", "Ivy,Stone"), ("First name,Name", "Ivy,Ivy Stone")] {
+        let found = orders(&format!("order,price,{headings}\nA,1,{cells}"));
+        assert_eq!(found.tickets()[0].name, "Ivy Stone");
+    }
+}
+
+#[test]
+fn what_pretix_has_asked_buyers_is_no_field() {
+    let found = answered(
+        "Event slug,Order code,Position ID,Status,Product,Price,Position,Quantity,Row,Currency,\
+         Date,Arrival,Event,Invoice address name\n\
+         fair,A,1,paid,Pass,9,Nurse,3,front,gold,2031-06-01,2031-06-01,Talk,Ivy\n\
+         fair,B,1,paid,Pass,9,,2,,,2031-06-02,2031-06-02,Lunch,Max",
+        &[],
+    );
+    assert_eq!((found.open(), found.prices()), (vec![], vec![900, 900]));
+}
+
+#[test]
+fn staff_enter_the_price_of_a_list_that_has_none() {
+    let text = "Name,Ticket type,Ticket code,Order ID,Checked-in\nIvy,Entry,k1,A,No\nMax,Entry,k2,B,No";
+    assert_eq!(answered(text, &[]).open(), [(Topic::Price, "")]);
+    assert_eq!(answered(text, &[(Topic::Price, "", "12,50")]).prices(), [1_250; 2]);
+    let wrong = import(text.as_bytes(), &club(), answers(&[(Topic::Price, "", "dear")]));
+    assert_eq!(wrong.unwrap_err().reason, Reason::NotPrice);
+}
+
+#[test]
+fn a_row_without_an_order_number_is_known_in_any_line() {
+    let mut rows = vec![
+        "1,paid,1,secret-1,B,1,",
+        "2,void,1,,B,2,Ann",
+        "3,paid,1,,b,02,Max",
+        "4,paid,1,,,,Ivy",
+        "5,paid,1,,,,",
+    ];
+    let known = |rows: &[&str]| {
+        let found = orders(&format!("pos,status,price,code,row,seat,name\n{}", rows.join("\n")));
+        assert!(found.skips().iter().any(|(_, reason)| *reason == Reason::Unidentified));
+        let keys = found.orders.iter().map(|order| {
+            (order.number.clone(), (order.paid[0].position, order.paid[0].name.clone()))
+        });
+        BTreeMap::from_iter(keys)
+    };
+    let first = known(&rows);
+    rows.reverse();
+    assert_eq!(known(&rows), first);
+    assert_eq!((first.len(), &first["Stalls-B-2"]), (3, &(1, "Max".to_owned())));
+    assert!(first.keys().all(|number| !number.contains("secret") && !number.contains("vy")));
 }
 
 #[test]
@@ -119,6 +178,23 @@ fn our_own_export_is_read_again() {
         found.warns(),
         [(2, Reason::Offered), (3, Reason::CheckedIn), (3, Reason::UnknownTicketType)]
     );
+}
+
+#[test]
+fn our_own_export_asks_nothing_and_keeps_a_shared_code() {
+    let old = CodeHash::of("old");
+    let found = answered(
+        &format!(
+            "order,position,ticket,status,section,ticket_type,price_less_refunds,code,\
+             old_code_hash,kind,since\n\
+             R,1,tkt_1,issued,Floor,Child,5,X1,{old},2,2031-06-01\n\
+             R,2,tkt_2,issued,Floor,Senior,9,X2,{old},void,2031-06-02"
+        ),
+        &[],
+    );
+    let [first, second] = found.tickets()[..] else { panic!("{found:?}") };
+    assert!(first.codes.contains(&old) && first.shared_code.is_none());
+    assert_eq!((&second.codes[..], second.shared_code), (&[CodeHash::of("X2")][..], Some(old)));
 }
 
 #[test]

@@ -6,7 +6,8 @@ use super::*;
 fn place(plan: &Plan, header: &str, row: &str) -> Result<String, Reason> {
     let text = format!("order;price;{header}\nA;1;{row}");
     let found = import(text.as_bytes(), plan, Choices::default()).unwrap();
-    found.labels(plan).pop().ok_or_else(|| found.skips()[0].1)
+    let open = found.questions.iter().find(|question| question.is_open());
+    found.labels(plan).pop().ok_or_else(|| open.map_or_else(|| found.skips()[0].1, |one| one.message.reason))
 }
 
 #[test]
@@ -76,26 +77,59 @@ fn staff_choose_the_area_of_a_product() {
     let plan = hall(&["Floor", "Deck"]);
     let text = "order,price,product,variation\n\
         A,1,Early bird,\nA,1,Early bird,Reduced\nA,1,Shirt,M\nB,1,Pass,Upstairs";
-    let with = |products: &[(&str, Option<&str>)]| {
-        let products = products.iter().map(|&(name, area)| (name.into(), area.map(Into::into)));
-        import(
-            text.as_bytes(),
-            &plan,
-            Choices { products: products.collect(), ..Choices::default() },
-        )
+    let with = |products: &[(&str, &str)]| {
+        let said = Vec::from_iter(products.iter().map(|&(name, area)| (Topic::Products, name, area)));
+        import(text.as_bytes(), &plan, answers(&said))
     };
-    let open = with(&[]).unwrap().products;
-    let names = Vec::from_iter(open.iter().map(|product| (product.name.as_str(), product.rows)));
+    let open = with(&[]).unwrap().questions;
+    let names = Vec::from_iter(open.iter().map(|product| (product.key.as_str(), product.rows)));
     assert_eq!(names, [("Early bird", 2), ("Pass / Upstairs", 1), ("Shirt / M", 1)]);
-    assert!(open.iter().all(|product| product.area.is_none() && !product.admits_nobody));
+    assert!(open.iter().all(Question::is_open));
 
     let chosen =
-        [("Early bird", Some("Floor")), ("Shirt", None), ("Pass / Upstairs", Some("Deck"))];
+        [("Early bird", "Floor"), ("Shirt", ""), ("Pass / Upstairs", "deck")];
     let found = with(&chosen).unwrap();
     assert_eq!(found.labels(&plan), ["Floor", "Floor", "Deck"]);
     assert_eq!(found.tickets()[1].ticket_type, TypeNumber::at(0));
     assert!(found.orders[0].left_out.is_empty(), "an earlier ticket for the shirt is missing");
-    assert_eq!(found.products[1].area.as_deref(), Some("Deck"));
-    assert!(found.products[2].admits_nobody);
-    assert_eq!(with(&[("Pass", Some("Roof"))]).unwrap_err().reason, Reason::NoSuchArea);
+    let said = Vec::from_iter(found.questions.iter().map(|one| one.answer.as_deref().unwrap()));
+    assert_eq!(said, ["Floor", "Deck", ""]);
+    assert_eq!(with(&[("Pass", "Roof")]).unwrap_err().reason, Reason::NoSuchArea);
+}
+
+#[test]
+fn staff_confirm_each_of_several_products_in_a_room_without_seats() {
+    for heading in ["product", "Ticket type"] {
+        let text = format!("order,price,{heading}\nA,20,Entry\nB,9,Reduced\nC,15,Cap\nD,50,Voucher");
+        let open = ["Cap", "Entry", "Voucher"].map(|name| (Topic::Products, name));
+        assert_eq!(answered(&text, &[]).open(), open);
+        let said = open.map(|(topic, name)| (topic, name, if name == "Entry" { "Floor" } else { "" }));
+        assert_eq!(answered(&text, &said).admitted(), "AB");
+    }
+    let one = "order,price,product,variation\nA,20,Entry,Early\nB,25,Entry,Late";
+    assert_eq!(answered(one, &[]).admitted(), "AB");
+}
+
+#[test]
+fn the_add_ons_of_a_package_can_admit_and_share_its_price() {
+    let members = (2..6).map(|position| format!("\nA,{position},0,Member,1"));
+    let text = format!("order,position,price,product,add_on\nA,1,50.01,Family,{}", String::from_iter(members));
+    let unanswered = answered(&text, &[]);
+    let listed = unanswered.questions.iter().map(|one| (one.key.as_str(), one.answer.as_deref()));
+    assert_eq!(Vec::from_iter(listed), [("Family", Some("Floor")), ("Member", Some(""))]);
+
+    let mut said = vec![(Topic::Products, "Member", "Floor")];
+    assert_eq!(answered(&text, &said).open(), [(Topic::Products, "Family")]);
+    said.push((Topic::Products, "Family", ""));
+    assert_eq!(answered(&text, &said).prices(), [1_251, 1_250, 1_250, 1_250]);
+}
+
+#[test]
+fn an_add_on_that_admits_nobody_is_part_of_the_price() {
+    let text = "order,position,status,price,product,add_on\n\
+        A,1,paid,25,Entry,\nA,2,paid,5,Fare,1\nA,3,paid,25,Entry,\nA,4,canceled,5,Fare,3\n\
+        A,5,paid,2,Entry,3";
+    let found = answered(text, &[(Topic::Products, "Entry", "Floor")]);
+    assert_eq!(found.prices(), [3_000, 2_700]);
+    assert!(found.questions.iter().any(|one| one.key == "Entry (add-on)"));
 }

@@ -11,8 +11,11 @@ use ring::digest::{SHA256, digest};
 
 use super::{Movement, Order, Takings, Ticket, TicketPlace, order_of};
 use crate::digest::RecordHasher;
+use crate::feature_level::FeatureLevel;
 use crate::ids::{EventId, Hex, HoldId, OrderId, TicketId, UserId, hex_bytes};
 use crate::model::ticket_types::TypeNumber;
+use crate::model::tickets::Direction;
+use crate::time::Timestamp;
 
 /// The longest number of an order in another system, in characters.
 pub const OLD_NUMBER_CHARS_MAX: usize = 64;
@@ -68,6 +71,15 @@ pub struct OldTicket {
     /// Whether an import has voided it. Its row can then be imported again, as a new ticket.
     #[n(4)]
     pub is_dropped: bool,
+    /// See [`ListedTicket::shared_code`].
+    #[n(5)]
+    pub shared_code: Option<CodeHash>,
+    /// `Some(true)` while its price is 0 because its row is not paid yet.
+    #[n(6)]
+    pub is_unpaid: Option<bool>,
+    /// `Some(true)` once an import has recorded its entry. No later import does that again.
+    #[n(7)]
+    pub has_entered: Option<bool>,
 }
 
 /// The rows of a file that have one order number.
@@ -86,7 +98,7 @@ pub struct ListedOrder {
     pub pending: Vec<TicketPlace>,
 }
 
-/// The row of a paid ticket.
+/// The row of a ticket that admits.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct ListedTicket {
     #[n(0)]
@@ -103,6 +115,25 @@ pub struct ListedTicket {
     /// Ascending. If it is empty, a known ticket keeps its codes.
     #[n(5)]
     pub codes: Vec<CodeHash>,
+    /// The code of another ticket, which admits this one too. From feature level 4 on, like the
+    /// following fields.
+    #[n(6)]
+    pub shared_code: Option<CodeHash>,
+    /// `Some(true)` if its price is not paid yet. Nothing is owed for it until a row says that.
+    #[n(7)]
+    pub is_unpaid: Option<bool>,
+    /// Present if the ticket has entered this event.
+    #[n(8)]
+    pub last_scan: Option<OldScan>,
+}
+
+/// A scan in another system.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct OldScan {
+    #[n(0)]
+    pub direction: Direction,
+    #[n(1)]
+    pub at: Timestamp,
 }
 
 /// Why an import leaves something as it is.
@@ -221,7 +252,29 @@ impl HoldId {
     }
 }
 
+impl OldTicket {
+    /// Its own codes, and the one that it shares.
+    pub fn all_codes(&self) -> impl Iterator<Item = &CodeHash> {
+        self.codes.iter().chain(&self.shared_code)
+    }
+}
+
+impl ListedTicket {
+    /// What was paid for it, in minor units.
+    pub fn paid(&self) -> u64 {
+        if self.is_unpaid == Some(true) { 0 } else { self.price }
+    }
+}
+
 impl ListedOrder {
+    /// The lowest feature level that can import it.
+    pub fn feature_level(&self) -> FeatureLevel {
+        let is_new = |row: &ListedTicket| {
+            row.shared_code.is_some() || row.is_unpaid.is_some() || row.last_scan.is_some()
+        };
+        if self.paid.iter().any(is_new) { FeatureLevel::FOURTH } else { FeatureLevel::THIRD }
+    }
+
     /// The number of its rows.
     pub fn size(&self) -> usize {
         self.paid.len() + self.unpaid.len() + self.pending.len()

@@ -73,10 +73,17 @@ impl EventSale {
         (0..).zip(batches).map(try_batch).collect()
     }
 
+    /// Whether an import of a row has something to change in its ticket, other than the name.
+    pub fn differs_from_row(&self, id: TicketId, row: &ListedTicket) -> bool {
+        self.old_ticket(id).is_none_or(|old| old.differs_from(row))
+            || self.is_paid_now(id, row)
+            || self.new_scan(id, row).is_some()
+    }
+
     fn differs(&self, order: &ListedOrder) -> bool {
         let is_same = order.paid.iter().all(|row| {
             let known = self.imported_ticket(&order.number, row.position);
-            known.and_then(|id| self.old_ticket(id)).is_some_and(|old| !old.differs_from(row))
+            known.is_some_and(|id| !self.differs_from_row(id, row))
         });
         !is_same || !self.to_drop(order).is_empty() || self.pending_of(order) != order.pending
     }

@@ -21,6 +21,8 @@ pub(crate) struct ImportIndex {
     positions: CowMap<u128, TicketId>,
     /// By [`CodeHash::key`].
     codes: CowMap<u128, TicketId>,
+    /// The tickets that share the code of another, ascending, by [`CodeHash::key`].
+    sharers: CowMap<u128, Vec<TicketId>>,
     /// The number of valid tickets.
     pub(crate) valid: u32,
 }
@@ -34,17 +36,29 @@ impl ImportIndex {
                 self.positions.insert(position_key(&import.number, old.position), id);
             }
             old.codes.iter().for_each(|code| _ = self.codes.insert(code.key(), id));
+            if let Some(code) = old.shared_code {
+                let mut all = self.sharers.remove(&code.key()).unwrap_or_default();
+                all.insert(all.partition_point(|other| *other < id), id);
+                self.sharers.insert(code.key(), all);
+            }
         }
     }
 
     pub(crate) fn remove(&mut self, order: &Order) {
         let Some(import) = &order.import else { return };
-        for (_, ticket, old) in order.old_tickets() {
+        for (id, ticket, old) in order.old_tickets() {
             self.valid -= u32::from(!ticket.void);
             if !old.is_dropped {
                 self.positions.remove(&position_key(&import.number, old.position));
             }
             old.codes.iter().for_each(|code| _ = self.codes.remove(&code.key()));
+            if let Some(code) = old.shared_code {
+                let mut all = self.sharers.remove(&code.key()).unwrap_or_default();
+                all.retain(|other| *other != id);
+                if !all.is_empty() {
+                    self.sharers.insert(code.key(), all);
+                }
+            }
         }
     }
 
@@ -62,6 +76,7 @@ impl PartialEq for ImportIndex {
     fn eq(&self, other: &Self) -> bool {
         (self.valid, self.positions.sorted(), self.codes.sorted())
             == (other.valid, other.positions.sorted(), other.codes.sorted())
+            && self.sharers.sorted() == other.sharers.sorted()
     }
 }
 
@@ -80,7 +95,7 @@ impl EventSale {
 
     /// Whether any ticket has a code of another system.
     pub fn has_old_codes(&self) -> bool {
-        !self.imports.codes.is_empty()
+        !self.imports.codes.is_empty() || !self.imports.sharers.is_empty()
     }
 
     /// The keys of the clusters that its tickets have come from.
@@ -104,7 +119,21 @@ impl EventSale {
 
     /// What a code of another system stands for. The scan decides whether it still admits.
     pub fn claim_of(&self, code: CodeHash) -> Option<Claim> {
-        let ticket = *self.imports.codes.get(&code.key())?;
+        self.old_claim(*self.imports.codes.get(&code.key())?)
+    }
+
+    /// The same, followed by the tickets that share the code.
+    pub fn claims_of(&self, code: CodeHash) -> impl Iterator<Item = Claim> + '_ {
+        let sharers = self.sharers_of(code).iter().filter_map(|ticket| self.old_claim(*ticket));
+        self.claim_of(code).into_iter().chain(sharers)
+    }
+
+    /// The tickets that a code admits beside the one that has it.
+    pub fn sharers_of(&self, code: CodeHash) -> &[TicketId] {
+        self.imports.sharers.get(&code.key()).map_or(&[], Vec::as_slice)
+    }
+
+    fn old_claim(&self, ticket: TicketId) -> Option<Claim> {
         Some(Claim { event: self.id, ticket, epoch: self.old_ticket(ticket)?.epoch })
     }
 

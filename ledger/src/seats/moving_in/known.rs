@@ -39,12 +39,13 @@ impl OldTicket {
     }
 
     fn has_other_codes_than(&self, row: &ListedTicket) -> bool {
-        !row.codes.is_empty() && self.codes != row.codes
+        let has_codes = !row.codes.is_empty() || row.shared_code.is_some();
+        has_codes && (self.codes != row.codes || self.shared_code != row.shared_code)
     }
 }
 
 impl Order {
-    fn change_old_ticket(&mut self, ticket: TicketId, change: impl FnOnce(&mut OldTicket)) {
+    pub(super) fn change_old_ticket(&mut self, ticket: TicketId, change: impl FnOnce(&mut OldTicket)) {
         let ordinal = usize::from(order_of(ticket).1);
         let old = self.import.as_mut().and_then(|old| Arc::make_mut(old).tickets.get_mut(ordinal));
         old.map(change);
@@ -63,6 +64,16 @@ impl EventSale {
         let epochs = self.issued(id).zip(self.old_ticket(id));
         self.book.entries.contains(&id)
             || epochs.is_none_or(|((_, ticket), old)| ticket.epoch != old.epoch)
+    }
+
+    /// Whether an imported ticket gets the name of its row. An entry that came with an import is no
+    /// change here.
+    pub fn takes_imported_name(&self, id: TicketId) -> bool {
+        let both = self.issued(id).zip(self.old_ticket(id));
+        !self.was_changed_here(id)
+            || both.is_some_and(|((_, ticket), old)| {
+                old.has_entered.is_some() && ticket.epoch == old.epoch
+            })
     }
 
     /// The ticket that has this code, unless an import has voided it.
@@ -100,12 +111,14 @@ impl Transaction<'_> {
         }
     }
 
-    /// Gives known tickets the places and codes of their rows. They can swap both.
+    /// Gives known tickets the places and codes of their rows. They can swap both. Returns those
+    /// that have changed.
     pub(super) fn change_tickets(
         &mut self,
         orders: &[ListedOrder],
         result: &mut ImportResult,
-    ) -> Result<(), Rejection> {
+    ) -> Result<BTreeSet<TicketId>, Rejection> {
+        let mut changed = BTreeSet::new();
         let mut differences = self.differences(orders, result);
         self.cancel_impossible_moves(&mut differences);
         self.cancel_impossible_codes(&mut differences);
@@ -126,10 +139,10 @@ impl Transaction<'_> {
             }
             if moves || recodes {
                 self.change_ticket(ticket, row, moves, recodes)?;
-                result.changed += 1;
+                changed.insert(ticket);
             }
         }
-        Ok(())
+        Ok(changed)
     }
 
     fn differences<'a>(
@@ -250,6 +263,7 @@ impl Transaction<'_> {
                 old.epoch = epoch;
                 if recodes {
                     old.codes.clone_from(&row.codes);
+                    old.shared_code = row.shared_code;
                 }
             });
         });

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use crate::ids::{HoldId, OrderId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::model::orders::{
-    Import, ImportObstacle, InPerson, ListedOrder, ListedTicket, OldTicket, Order, Tender, Ticket,
+    CodeHash, Import, ImportObstacle, InPerson, ListedOrder, ListedTicket, OldTicket, Order, Tender, Ticket,
     TicketPlace,
 };
 use crate::model::plan::SeatIndex;
@@ -95,12 +95,13 @@ impl Transaction<'_> {
             let ticket = TicketId::of_order(id, ordinal);
             self.occupy_imported(row.place, ticket);
             self.take_codes(&row.codes, ticket);
+            row.shared_code.inspect(|code| self.take_shared_entry(*code, ticket));
         }
         let receipt = self.next_receipt();
         let ticket = |row: &&ListedTicket| Ticket {
             place: row.place,
             level: self.sale.level_of(row.place),
-            price: row.price,
+            price: row.paid(),
             epoch: 1,
             void: false,
             ticket_type: row.ticket_type,
@@ -111,10 +112,13 @@ impl Transaction<'_> {
             codes: row.codes.clone(),
             epoch: 1,
             is_dropped: false,
+            shared_code: row.shared_code,
+            is_unpaid: row.is_unpaid.filter(|is_unpaid| *is_unpaid),
+            has_entered: None,
         };
         let import = Import { number: number.into(), tickets: rows.iter().map(old).collect() };
         self.add_order(Order {
-            total: rows.iter().map(|row| row.price).sum(),
+            total: rows.iter().map(|row| row.paid()).sum(),
             state: OrderState::Confirmed,
             receipt,
             revision: 1,
@@ -125,6 +129,16 @@ impl Transaction<'_> {
             ..Order::new(id, HoldId(id.0), rows[0].buyer)
         });
         self.deliver_sale(id).map(drop)
+    }
+
+    /// Gives `heir` the entry of a ticket that shared its code until an import voided it, so that
+    /// the code does not admit more often.
+    fn take_shared_entry(&mut self, code: CodeHash, heir: TicketId) {
+        let is_dropped = |id| self.sale.old_ticket(id).is_some_and(|old| old.is_dropped);
+        let mut sharers = self.sale.sharers_of(code).iter().copied();
+        if let Some(used) = sharers.find(|&id| self.sale.entries(id) > 0 && is_dropped(id)) {
+            self.move_entry(used, heir);
+        }
     }
 
     pub(super) fn occupy_imported(&mut self, place: TicketPlace, ticket: TicketId) {

@@ -145,6 +145,7 @@ fn doors_open_and_close_by_the_clock() {
             is_by_hand: false,
             is_refused: false,
             series: None,
+            shared_code: None,
         };
         SeatCommand::Ticket {
             request: request(300 + u128::from(nonce)),

@@ -76,6 +76,7 @@ fn corrections() -> Vec<SeatCommand> {
             is_by_hand: true,
             is_refused,
             series: None,
+            shared_code: None,
         })
     };
     let promo = |number, action| SeatCommand::Promo { request: request(number), event, action };

@@ -43,6 +43,7 @@ fn scan(number: u64, direction: Direction, offline_at: Option<Timestamp>) -> Sea
         is_by_hand: false,
         is_refused: false,
         series: None,
+        shared_code: None,
     };
     SeatCommand::Ticket {
         request: request(u128::from(number) + 1000),

@@ -14,6 +14,7 @@ use super::{
 use crate::ids::{TicketId, UserId};
 use crate::model::change::TicketChange;
 use crate::model::gates::{GATES_MAX, Gate, GateAccess, GateChange, OTHER_GATES, is_admitted};
+use crate::model::orders::OldScan;
 use crate::model::tickets::{
     Claim, Direction, Doors, Reentry, Scan, ScanReason, Scanned, TicketOutcome,
 };
@@ -26,12 +27,17 @@ use crate::time::{Millis, Timestamp};
 /// How far the clock of an offline gate may be ahead.
 const CLOCK_AHEAD_MAX: Millis = Millis::from_mins(5);
 
+/// The gate of the entries that an import records.
+const OLD_GATE: &str = "old system";
+
 impl Transaction<'_> {
     /// Scans a ticket. A scan that was recorded before, perhaps while its gate was offline, is not
     /// counted again.
     pub(crate) fn scan(&mut self, scan: &Scan) -> Decision {
         let gate = self.gate_of(scan)?;
         let at = scan.offline_at.unwrap_or(self.now.at);
+        let chosen = self.among_sharers(scan, gate, at);
+        let scan = chosen.as_ref().unwrap_or(scan);
         let known = scan
             .claim
             .map(|claim| claim.ticket)
@@ -96,6 +102,42 @@ impl Transaction<'_> {
                 let used = known.filter(|_| used).and_then(|ticket| self.sale.last_scan(ticket));
                 Err(Rejection::TicketRefused { reason, used })
             }
+        }
+    }
+
+    /// The scan of a shared code, with the claim of one of its tickets: the one for which it has
+    /// counted already, or else one that passes, unused if possible, or else a valid one.
+    fn among_sharers(&self, scan: &Scan, gate: u16, at: Timestamp) -> Option<Scan> {
+        let claims = self.sale.claims_of(scan.shared_code?);
+        let mut tried = scan.clone();
+        let claim = claims.min_by_key(|&claim| {
+            tried.claim = Some(claim);
+            match self.check_scan(&tried, gate, at) {
+                _ if self.sale.book.scans.contains(&tried.key()) => (0, 0),
+                Ok((_, entry)) => (1, entry.entries),
+                Err(ScanReason::Void | ScanReason::Transferred) => (3, 0),
+                Err(_) => (2, 0),
+            }
+        })?;
+        Some(Scan { claim: Some(claim), ..tried })
+    }
+
+    /// Records the entry of an imported ticket, at a closed gate that stands for the other system.
+    pub(crate) fn record_old_scan(&mut self, ticket: TicketId, OldScan { direction, at }: OldScan) {
+        let gate = self.sale.book.gate(OLD_GATE).unwrap_or_else(|| {
+            let gate = self.add_gate(OLD_GATE);
+            self.change_gate(gate, |gate| gate.set_users(&[], &*gate.name == OLD_GATE));
+            gate
+        });
+        let inside = direction == Direction::In;
+        self.set_entry(ticket, Entry { inside, entries: 1, at, gate, is_by_hand: false });
+        self.change_gate(gate, |gate| {
+            gate.ins = gate.ins.saturating_add(1);
+            gate.outs = gate.outs.saturating_add((!inside).into());
+        });
+        if let Some((order, _)) = self.sale.issued(ticket) {
+            let what = if inside { TicketChange::CheckedIn } else { TicketChange::CheckedOut };
+            self.emit_ticket(ticket, self.sale.holder_of(order, ticket), what);
         }
     }
 

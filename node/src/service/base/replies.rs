@@ -8,7 +8,7 @@ use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, RefundId, TicketId, User
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::gates::Gate;
 use boxoffice_ledger::model::language::Language;
-use boxoffice_ledger::model::orders::{Order, Takings, TaxRate, Tender};
+use boxoffice_ledger::model::orders::{CodeHash, Order, Takings, TaxRate, Tender};
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::TierOutlook;
 use boxoffice_ledger::model::questions::AnswersKey;
@@ -443,7 +443,10 @@ pub enum StepOutcome {
 pub struct OldClaim {
     #[n(0)]
     pub claim: Claim,
-    /// Whether it has admitted.
+    /// Whether all tickets of the code have admitted.
     #[n(1)]
     pub is_used: bool,
+    /// The code's hash, if it admits further tickets of the event.
+    #[n(2)]
+    pub shared_code: Option<CodeHash>,
 }

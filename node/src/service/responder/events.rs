@@ -208,8 +208,11 @@ impl Local<'_> {
     ) -> BackendResult<Read<Vec<OldClaim>>> {
         let code = OldCode::read(&text);
         let of_sale = |sale: &EventSale| {
-            let claim = code.claim_at(sale)?;
-            Some(OldClaim { claim, is_used: sale.entries(claim.ticket) > 0 })
+            let hash = code.hash_at(sale)?;
+            let claim = sale.claims_of(hash).next()?;
+            let is_used = sale.claims_of(hash).all(|claim| sale.entries(claim.ticket) > 0);
+            let shared_code = (!sale.sharers_of(hash).is_empty()).then_some(hash);
+            Some(OldClaim { claim, is_used, shared_code })
         };
         let Some(event) = event else {
             return self.seats(|ledger| ledger.events().filter_map(of_sale).collect()).await;

@@ -5,7 +5,7 @@ use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, ScanInput, ScanMethod, ScanView, Written,
 };
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::tickets::{Claim, Direction, ScanReason};
+use boxoffice_ledger::model::tickets::{Direction, ScanReason};
 use boxoffice_ledger::outcome::Rejection;
 use futures::future::join_all;
 
@@ -27,8 +27,9 @@ impl Service {
         named: Option<DoorEvent>,
     ) -> BackendResult<Written<ScanView>> {
         let Some(door) = named else { return self.scan_at_any_date(cx, caller, input).await };
-        if let Some(claim) = self.old_claim_at(cx, &input.shown, door.view.event.id).await? {
-            return self.scan_claim(cx, GateScan::online(&door, input, claim), claim).await;
+        if let Some(old) = self.old_claim_at(cx, &input.shown, door.view.event.id).await? {
+            let scan = GateScan::online(&door, input, old.claim).sharing(old.shared_code);
+            return self.scan_claim(cx, scan, old.claim).await;
         }
         let (elsewhere, _) = self.old_claims(in_a_hurry(cx), &input.shown).await;
         Err(elsewhere.first().map_or(BAD_CODE, |old| self.wrong_event(&door, old.claim.event)))
@@ -40,10 +41,10 @@ impl Service {
         cx: Context,
         shown: &ScanMethod,
         event: EventId,
-    ) -> BackendResult<Option<Claim>> {
+    ) -> BackendResult<Option<OldClaim>> {
         let ScanMethod::Code(text) = shown else { return Ok(None) };
         let found = self.ask_event(cx, event).old_claims(text.clone(), Some(event)).await?;
-        Ok(found.value.first().map(|old| old.claim))
+        Ok(found.value.first().copied())
     }
 
     /// Takes the earliest unused ticket among the dates whose doors are open, or for an exit the
@@ -70,8 +71,8 @@ impl Service {
 
         // A retry must find the date of its first attempt, whose ticket is used by now.
         let mut ranked = Vec::new();
-        for (door, OldClaim { claim, is_used }) in &dates {
-            let scan = GateScan::online(door, input, *claim);
+        for (door, OldClaim { claim, is_used, shared_code }) in &dates {
+            let scan = GateScan::online(door, input, *claim).sharing(*shared_code);
             let asked = self.ask_event(linearizable(cx), claim.event);
             let is_new = dates.len() == 1 || asked.request_is_new(scan.request()).await?.value;
             let fits = *is_used == (input.direction == Direction::Out);

@@ -14,7 +14,7 @@ use boxoffice_ledger::catalog::SeriesDate;
 use boxoffice_ledger::command::SeatCommand;
 use boxoffice_ledger::ids::{EventId, Hex, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::gates::{DateGate, GateAccess, GateChange};
-use boxoffice_ledger::model::orders::OldKey;
+use boxoffice_ledger::model::orders::{CodeHash, OldKey};
 use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{
     Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome, TicketRecord,
@@ -131,10 +131,14 @@ impl Gates for Service {
     ) -> BackendResult<Written<Vec<Uploaded>>> {
         let door = self.door_event(cx, caller, event, GateAccess::Upload).await?;
         let claims = scans.iter().map(async |scan| match self.claim(&scan.shown, Some(event)) {
-            None => self.old_claim_at(cx, &scan.shown, event).await,
-            ours => Ok(ours),
+            None => {
+                let found = self.old_claim_at(cx, &scan.shown, event).await;
+                found.map(|old| old.map_or((None, None), |old| (Some(old.claim), old.shared_code)))
+            }
+            ours => Ok((ours, None)),
         });
-        let claims = futures::future::try_join_all(claims).await?;
+        let (claims, shared_codes): (Vec<_>, Vec<_>) =
+            futures::future::try_join_all(claims).await?.into_iter().unzip();
         let mut uploaded = Vec::with_capacity(scans.len());
         let mut last: Option<(Revision, bool)> = None;
         while uploaded.len() < scans.len() {
@@ -156,6 +160,7 @@ impl Gates for Service {
                     direction: *direction,
                     shown,
                     claim,
+                    shared_code: shared_codes[at],
                     offline_at,
                 };
                 let scan = Scan {
@@ -293,7 +298,7 @@ impl Service {
             Ok(applied) => applied,
             Err(failure) => return Err(self.with_right_gates(cx, door, claim, failure).await),
         };
-        let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else {
+        let TicketOutcome::Scanned(Scanned { ticket, user, entries, at, .. }) = applied.outcome else {
             return Err(applied.failure());
         };
 
@@ -301,7 +306,7 @@ impl Service {
         // even if it is slightly behind.
         let TypedTicket { ticket, ticket_type } = self
             .ask_event(cx, claim.event)
-            .ticket(claim.event, claim.ticket)
+            .ticket(claim.event, ticket.unwrap_or(claim.ticket))
             .await?
             .value
             .ok_or(Failure::Unknown)?;
@@ -437,6 +442,7 @@ pub(super) struct GateScan<'a> {
     direction: Direction,
     shown: &'a ScanMethod,
     claim: Option<Claim>,
+    shared_code: Option<CodeHash>,
     offline_at: Option<Timestamp>,
 }
 
@@ -450,8 +456,14 @@ impl<'a> GateScan<'a> {
             direction: *direction,
             shown,
             claim: Some(claim),
+            shared_code: None,
             offline_at: None,
         }
+    }
+
+    /// See [`Scan::shared_code`].
+    pub fn sharing(self, shared_code: Option<CodeHash>) -> Self {
+        Self { shared_code, ..self }
     }
 
     /// The same for every retry of this scan, on any node. Another code with the same nonce gives
@@ -482,6 +494,7 @@ impl<'a> GateScan<'a> {
             nonce: self.hash(&[self.gate.as_bytes(), self.nonce.as_bytes()]) as u64,
             direction: self.direction,
             claim: self.claim,
+            shared_code: self.shared_code,
             doors: self.door.view.event.doors(),
             offline_at: self.offline_at,
             by: self.door.by,

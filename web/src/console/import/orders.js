@@ -6,35 +6,32 @@ import { t } from "../../shared/texts.js";
 import { announce, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { refresh, useRead, write } from "../data.js";
-import { Ask, Fields, Figures, Input, Problems, Section } from "../parts.js";
+import { Ask, Fields, Figures, Input, Section } from "../parts.js";
 import {
   AssignColumns,
   ChooseList,
   columnsParameter,
   headingOptions,
-  lackText,
   Refused,
   RowMessages,
   sendFile,
   useReading,
   withQuery,
 } from "./file.js";
-import { itemOf } from "./messages.js";
+import { isFor, parametersOf, Questions } from "./questions.js";
 
 /** @import { FullEvent, OrderFile, Schema } from "../../types.js" */
 /** @import { Read } from "../data.js" */
 /** @import { Changed, Columns, ListFile } from "./file.js" */
+/** @import { Answer, SetAnswer } from "./questions.js" */
 /** @typedef {Schema<"OrderImport">} Result */
 /** @typedef {Record<string, string | number | undefined>} Query */
 
 const FIELDS = [
   ["order", "position", "status", "price", "currency", "quantity", "code", "old_code_hash"],
-  ["email", "buyer", "name", "holder", "language", "product", "variation", "ticket_type"],
-  ["section", "row", "seat", "add_on", "blocked"],
+  ["email", "buyer", "name", "first_name", "holder", "language", "product", "variation"],
+  ["ticket_type", "section", "row", "seat", "add_on", "blocked"],
 ].flat();
-const REQUIRED = ["order", "price"];
-/** The value of a product that admits nobody. The others are the indexes of areas. */
-const NOBODY = "nobody";
 
 /** @param {{event: FullEvent}} props */
 export function ImportOrders({ event }) {
@@ -61,76 +58,64 @@ export function ImportOrders({ event }) {
 }
 
 /**
- * How the node reads the file: its columns, and the rows of this event.
+ * How the node reads the file: its columns, and what staff have answered.
  * @param {{event: FullEvent, file: ListFile, finish: (result: Result) => void}} props
  */
 function Reading({ event, file, finish }) {
   const [columns, setColumns] = useState(/** @type {Columns} */ ({}));
-  const [eventColumn, setEventColumn] = useState(/** @type {string | undefined} */ (undefined));
-  const [chosen, setChosen] = useState(/** @type {string | undefined} */ (undefined));
-  const query = { columns: columnsParameter(columns), event_column: eventColumn };
+  const [eventColumn, setEventColumn] = useState("");
+  const [answers, setAnswers] = useState(/** @type {Answer[]} */ ([]));
+  const answered = parametersOf(answers);
+  const assigned = { columns: columnsParameter(columns), event_column: eventColumn || undefined };
+  const path = withQuery("/order-list", { ...assigned, headings: answered.headings });
   /** @type {Read<OrderFile>} */
-  const { data: list, error, isFresh, reload } = useReading(file, withQuery("/order-list", query));
+  const { data: list, error, isFresh, reload } = useReading(file, path);
   const failure = html`<${Refused} error=${error} retry=${reload} />`;
   if (!list)
     return error ? failure : html`<p class="soft" role="status">${t("c-list-reading")}</p>`;
 
-  const { events } = list;
-  const lacking = REQUIRED.filter((field) => !list.columns[field]);
-  const at = events.length === 1 ? 0 : events.findIndex(({ value }) => value === chosen);
-  const isComplete = lacking.length === 0 && (events.length === 0 || at >= 0);
-  const rowsOfEvent = { event_column: list.event_column ?? 0, event_value: events[at]?.value };
+  // With other columns, the file's events have other names.
+  const withoutEvent = answers.filter(({ parameter }) => parameter !== "event_value");
+  /** @type {SetAnswer} */
+  const setAnswer = (question, value) => {
+    const { parameter, key, answer } = question;
+    const isAboutEvents = parameter === "headings" && [answer, value].includes("event");
+    const others = (isAboutEvents ? withoutEvent : answers).filter((one) => !isFor(question)(one));
+    setAnswers(value === undefined ? others : [...others, { parameter, key, value }]);
+  };
+  const chooseEventColumn = (/** @type {Changed} */ { currentTarget: { value } }) => {
+    setEventColumn(value);
+    setAnswers(withoutEvent);
+  };
   const headings = headingOptions(list.headings);
-  const eventOptions = events.map(({ value, rows }, index) => [
-    `${index}`,
-    t("c-takeover-rows", { name: value || t("c-no-name"), count: rows }),
-  ]);
-  const chooseEvent = (/** @type {Changed} */ { currentTarget: { value } }) =>
-    setChosen(value ? events[Number(value)].value : undefined);
-  const chooseEventColumn = (/** @type {Changed} */ { currentTarget: { value } }) => (
-    setEventColumn(value),
-    setChosen(undefined)
-  );
+  const ofEvents = [["", t("c-takeover-find-event")], ["0", t("c-takeover-one-event")]];
   return html`
     ${failure}
-    ${lacking.length > 0 && html`<${Failure} error=${lackText(lacking)} />`}
     <${AssignColumns}
       fields=${FIELDS}
       options=${[["0", t("c-list-no-column")], ...headings]}
       columns=${{ ...list.columns, ...columns }}
       unset="0"
-      isNeeded=${lacking.length > 0}
+      isNeeded=${false}
       set=${(/** @type {string} */ field, /** @type {string} */ value) =>
         setColumns({ ...columns, [field]: Number(value) })}
     >
       <${Input}
         name="event_column"
         label=${t("c-event")}
-        options=${[["0", t("c-takeover-one-event")], ...headings]}
-        value=${eventColumn ?? `${list.event_column ?? 0}`}
+        options=${[...ofEvents, ...headings]}
+        value=${eventColumn}
         onChange=${chooseEventColumn}
       />
     <//>
-    ${events.length > 0 && html`
-      <${Input}
-        name="event_value"
-        label=${t("c-takeover-event")}
-        hint=${at < 0 && t("c-takeover-event-text")}
-        options=${events.length > 1 ? [["", ""], ...eventOptions] : eventOptions}
-        value=${at < 0 ? "" : `${at}`}
-        onChange=${chooseEvent}
-      />
-    `}
-    ${isComplete
-      ? html`
-          <${DryRun}
-            event=${event}
-            file=${file}
-            query=${isFresh && !error ? { ...query, ...rowsOfEvent } : null}
-            finish=${finish}
-          />
-        `
-      : html`<${Problems} items=${list.warnings.map(itemOf)} />`}
+    <${DryRun}
+      event=${event}
+      file=${file}
+      query=${isFresh && !error ? { ...assigned, ...answered } : null}
+      answers=${answers}
+      setAnswer=${setAnswer}
+      finish=${finish}
+    />
   `;
 }
 
@@ -139,16 +124,16 @@ function Reading({ event, file, finish }) {
  *   event: FullEvent,
  *   file: ListFile,
  *   query: Query | null,
+ *   answers: Answer[],
+ *   setAnswer: SetAnswer,
  *   finish: (result: Result) => void,
  * }} props `query` is null while the columns are not known
  */
-function DryRun({ event, file, query, finish }) {
-  const [areas, setAreas] = useState(/** @type {Map<string, string | null>} */ (new Map()));
+function DryRun({ event, file, query, answers, setAnswer, finish }) {
   const [hasChanged, setChanged] = useState(false);
   const [isImporting, setImporting] = useState(false);
-  const products = areas.size > 0 ? JSON.stringify(Object.fromEntries(areas)) : undefined;
   const pathWith = (/** @type {Query} */ more) =>
-    withQuery(`/event/${event.id}/order/import`, { ...query, products, ...more });
+    withQuery(`/event/${event.id}/order/import`, { ...query, ...more });
   /** @type {Read<Result>} */
   const { data, error, isFresh, reload } = useReading(file, query && pathWith({}));
   const send = async (/** @type {Record<string, string>} */ values) => {
@@ -172,58 +157,23 @@ function DryRun({ event, file, query, finish }) {
     label: t("c-takeover-void", { count: data.missing_count }),
     hint: t("c-takeover-void-text"),
   };
+  const open = data?.open_questions ?? 0;
+  const state = open > 0 ? t("c-takeover-open", { count: open }) : t("c-takeover-dry-run");
+  const inFile = [data?.file_event, data?.file_start].filter(Boolean).join(", ");
   return html`
-    ${data && data.products.length > 0 && html`
-      <${Products} event=${event} products=${data.products} areas=${areas} set=${setAreas} />
-    `}
+    ${inFile && html`<p>${t("c-takeover-in-file", { event: inFile })}</p>`}
+    <${Questions} questions=${data?.questions ?? []} answers=${answers} set=${setAnswer} />
     <${Refused} error=${error} retry=${reload} />
     <p class="soft" role="status">
-      ${isFresh ? !error && !isImporting && t("c-takeover-dry-run") : query && t("c-list-reading")}
+      ${isFresh ? !error && !isImporting && state : query && t("c-list-reading")}
     </p>
-    ${data && isFresh && !error && html`
+    ${data && isFresh && !error && open === 0 && html`
       <${Outcome} result=${data} />
       <${Missing} result=${data} />
       <${Failure} error=${hasChanged && t("c-takeover-changed-meanwhile")} />
       <${Fields} look="button" submit=${t("c-takeover-send")} fields=${[voiding]} send=${send} />
       <p class="soft" role="status">${isImporting && t("c-takeover-importing")}</p>
     `}
-  `;
-}
-
-/**
- * Asks where the tickets without a seat admit.
- * @param {{
- *   event: FullEvent,
- *   products: Result["products"],
- *   areas: Map<string, string | null>,
- *   set: (areas: Map<string, string | null>) => void,
- * }} props `areas` has the choices of staff, with null for a product that admits nobody
- */
-function Products({ event, products, areas, set }) {
-  /** @type {Read<Schema<"CompactLayout">>} */
-  const { data: layout, error, reload } = useRead(`/layout/${event.layout}/compact`);
-  if (!layout) return html`<${Failure} error=${error} retry=${reload} />`;
-  const names = (layout.areas ?? []).map(({ name }) => name);
-  const options = [...names.map((name, at) => [`${at}`, name]), [NOBODY, t("c-takeover-nobody")]];
-  const select = (/** @type {Result["products"][0]} */ { name, rows, ...read }) => {
-    const area = areas.has(name) ? areas.get(name) : read.admits_nobody ? null : read.area;
-    const isOpen = area === undefined;
-    const onChange = (/** @type {Changed} */ { currentTarget: { value } }) =>
-      value && set(new Map(areas).set(name, value === NOBODY ? null : names[Number(value)]));
-    return html`
-      <${Input}
-        key=${name}
-        label=${t("c-takeover-rows", { name: name || t("c-takeover-no-product"), count: rows })}
-        error=${isOpen && t("c-takeover-choose-area")}
-        options=${isOpen ? [["", ""], ...options] : options}
-        value=${isOpen ? "" : area === null ? NOBODY : `${names.indexOf(area)}`}
-        onChange=${onChange}
-      />
-    `;
-  };
-  return html`
-    <h3>${t("c-takeover-products")}</h3>
-    <div class="fields assigned">${products.map(select)}</div>
   `;
 }
 
@@ -256,6 +206,11 @@ function Outcome({ result }) {
   ];
   return html`
     <${Figures} items=${figures} />
+    ${result.unpaid.amount > 0 && html`
+      <p class="notice">
+        ${t("c-takeover-unpaid", { amount: money(result.unpaid, { exact: true }) })}
+      </p>
+    `}
     <${RowMessages}
       title=${t("c-takeover-skipped", { count: skipped })}
       entries=${result.skipped}

@@ -73,10 +73,16 @@ c-file-edited = „{ $value }“ weicht von der Datei ab, und bleibt so, wie es 
 
 c-file-no_rows = Die Datei ist leer.
 c-file-no_such_column = Die Datei hat keine Spalte { $other }.
-c-file-several_events = Die Spalte „{ $value }“ nennt mehrere Veranstaltungen, etwa { $other }. Wähle eine, oder gib an, dass alle Zeilen zu dieser Veranstaltung gehören.
+c-file-several_events = Die Spalte „{ $value }“ nennt mehrere Veranstaltungen. Wähle die, die du hier importierst.
 c-file-no_such_event = „{ $value }“ ist keine Veranstaltung dieser Datei. Wähle eine, etwa { $other }.
 c-file-no_event_column = Keine Spalte nennt die Veranstaltung „{ $value }“. Wähle die Spalte.
 c-file-no_such_area = Der Saalplan hat keinen Bereich „{ $value }“.
+c-file-not_choice = „{ $value }“ ist keine mögliche Antwort. Wähle eine von diesen: { $other }.
+c-file-other_start = Die Zeilen haben den Beginn „{ $value }“, aber diese Veranstaltung beginnt { $other }.
+c-file-unread_column = Die Spalte „{ $value }“ kann ändern, wer Einlass bekommt. Gib an, was sie bedeutet. Sie enthält: { $other }.
+c-file-repeated_quantity = Mehrere Zeilen einer Bestellung haben die Anzahl „{ $value }“.
+c-file-no_prices = Keine Spalte enthält die Preise. Gib einen ein, oder wähle die Spalte unter „Spalten zuordnen“.
+c-file-price_of_several = Der Preis „{ $value }“ steht in einer Zeile mit einer Anzahl.
 
 ## An order or a subscriber is left out
 
@@ -89,9 +95,9 @@ c-file-repeated_seat = Der Platz „{ $value }“ steht auch in Zeile { $other }
 c-file-repeated_position = Die Position „{ $value }“ dieser Bestellung steht auch in Zeile { $other }.
 c-file-repeated_code = Das Ticket hat denselben Code wie das in Zeile { $other }.
 c-file-not_position = „{ $value }“ ist keine Position einer Bestellung wie 1.
-c-file-not_status = „{ $value }“ ist kein bekannter Status. Schreibe bezahlt, ausstehend oder storniert.
+c-file-not_status = „{ $value }“ ist kein bekannter Status. Gib an, was er bedeutet.
 c-file-not_event_currency = „{ $value }“ ist nicht in { $other }, der Währung der Veranstaltung.
-c-file-not_one_ticket = Die Anzahl ist „{ $value }“. Gib jedem Ticket eine eigene Zeile.
+c-file-not_one_ticket = Die Anzahl ist „{ $value }“. Nenne ebenso viele Plätze, oder gib jedem eine eigene Zeile.
 c-file-not_quantity = „{ $value }“ ist keine Anzahl von Plätzen zwischen 1 und { $other }.
 c-file-not_code_hash = „{ $value }“ ist keine Liste von Hashes mit je 64 Hexadezimalziffern.
 c-file-mangled = Eine Tabellenkalkulation hat aus dem Text „{ $value }“ gemacht. Exportiere die Datei erneut, und importiere sie, ohne sie dort zu speichern.
@@ -99,12 +105,14 @@ c-file-long_order_number = Die Bestellnummer hat mehr als { $other } Zeichen.
 c-file-large_order = Die Bestellung hat mehr als { $other } Tickets. Verteile sie auf mehrere Bestellnummern.
 c-file-too_many_places = Die Liste hat mehr als { $other } Plätze. Teile sie auf.
 c-file-no_subscriber = Die Zeile hat weder einen Namen noch eine E-Mail-Adresse.
+c-file-unidentified = Die Zeile hat keine Bestellnummer, keinen Code, keinen Platz und keine Person, an der ein späterer Import sie erkennt.
 
 ## A row of an order gives no ticket
 
 c-file-cancelled = Das Ticket ist storniert oder abgelaufen. Es wird nicht importiert. Wurde es früher importiert, wird es ungültig.
 c-file-pending = Das Ticket ist unbezahlt oder gesperrt. Es gewährt keinen Einlass, und „{ $value }“ wird nicht verkauft.
 c-file-admits_nobody = „{ $value }“ gewährt keinen Einlass, und wird deshalb nicht importiert.
+c-file-total = Die Zeile ist eine Summe und wird nicht importiert.
 
 ## The sale is in the way of a row
 
@@ -128,7 +136,7 @@ c-file-unknown_ticket_type = Die Veranstaltung hat keine Ticketart „{ $value }
 c-file-no_codes = Tickets ohne Code: { $other }. Für den Einlass werden dafür neue Tickets gebraucht.
 c-file-codes_cut = Nur { $other } der alten Codes des Tickets wurden übernommen.
 c-file-offered = Das Ticket wurde jemandem angeboten und bleibt bei der bisherigen Person, die keinen Code dafür hat. Schick ihr die Tickets.
-c-file-checked_in = Das Ticket wurde vor dem Umzug schon eingelöst, und gewährt erneut Einlass.
+c-file-checked_in = Das Ticket wurde vor dem Einlass dieser Veranstaltung eingecheckt. Es gilt deshalb noch einmal.
 c-file-voided = Das Ticket für „{ $value }“ wird ungültig, weil seine Zeile nicht bezahlt ist oder fehlt.
 c-file-voided_though_changed = Das Ticket für „{ $value }“ wird ungültig, obwohl es hier benutzt oder geändert wurde.
 c-file-price_differs = Die Datei nennt den Preis „{ $value }“, aber das Ticket behält den importierten Preis von { $other }.

@@ -22,6 +22,7 @@ c-list-field-old_code_hash = Hash eines älteren Codes
 c-list-field-email = E-Mail-Adresse
 c-list-field-buyer = Gekauft von
 c-list-field-name = Name
+c-list-field-first_name = Vorname
 c-list-field-holder = Gehört jetzt
 c-list-field-language = Sprache
 c-list-field-product = Produkt
@@ -38,16 +39,41 @@ c-list-field-blocked = Gesperrt
 c-takeover-import = Verkaufte Tickets importieren
 c-takeover-import-text = Wähle eine CSV-Datei aus deinem alten Ticketsystem, mit einer Zeile pro Ticket. Vor dem Import siehst du, was passieren würde. Niemand bekommt eine E-Mail, und die alten Codes gelten am Einlass. Bis zum Umzug kannst du das mit einer neueren Datei wiederholen.
 c-takeover-one-event = Alle Zeilen gehören hierher
-c-takeover-event = Diese Veranstaltung in der Datei
-c-takeover-event-text = Die Datei enthält mehrere Veranstaltungen. Wähle die, die du hier importierst.
 c-takeover-rows = { $name } ({ $count ->
     [one] 1 Zeile
    *[other] { $count } Zeilen
 })
-c-takeover-products = Bereiche für Zeilen ohne Sitzplatz
 c-takeover-no-product = Kein Produkt
 c-takeover-nobody = Kein Einlass
-c-takeover-choose-area = Wähle etwas, sonst werden diese Bestellungen ausgelassen.
+c-takeover-find-event = In der Datei suchen
+c-takeover-in-file = In der Datei: { $event }
+c-takeover-open = { $count ->
+    [one] 1 Frage ist offen.
+   *[other] { $count } Fragen sind offen.
+} Beantworte sie, um den Probelauf zu sehen.
+c-takeover-choose = Wähle eine Antwort.
+c-takeover-ask-event_value = Diese Veranstaltung in der Datei
+c-takeover-ask-confirm_start = Diese Tickets gelten für diese Veranstaltung
+c-takeover-ask-headings = Was bedeuten diese Spalten?
+c-takeover-ask-statuses = Was bedeutet jeder Status?
+c-takeover-ask-products = Wo gewähren diese Produkte Einlass?
+c-takeover-ask-quantity_for = Eine Anzahl gilt für
+c-takeover-ask-price = Preis je Ticket
+c-takeover-ask-price_for = Ein Preis gilt für
+c-takeover-ignore = Ignorieren
+c-takeover-any-value = { $heading }: ausgefüllt
+c-takeover-no-value = { $heading }: leer
+c-takeover-statuses-paid = Bezahlt: gültig
+c-takeover-statuses-checked_in = Ist eingelassen
+c-takeover-statuses-checked_out = War da und ist gegangen
+c-takeover-statuses-pays_later = Zahlt später: gültig
+c-takeover-statuses-pending = Unbezahlt: nur reserviert
+c-takeover-statuses-cancelled = Storniert oder erstattet
+c-takeover-quantity_for-row = ihre Zeile: so viele Tickets
+c-takeover-quantity_for-order = die Bestellung: ein Ticket je Zeile
+c-takeover-price_for-each = jedes Ticket
+c-takeover-price_for-all = alle Tickets zusammen
+c-takeover-unpaid = Tickets für { $amount } sind gültig, aber noch nicht bezahlt. Bei einer Absage schuldest du dafür nichts, bis ein Import sie als bezahlt zeigt.
 c-takeover-dry-run = Das ist ein Probelauf. Noch wurde nichts importiert.
 c-takeover-added = Neue Tickets
 c-takeover-added-note = { $orders ->

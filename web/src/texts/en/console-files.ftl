@@ -73,10 +73,16 @@ c-file-edited = “{ $value }” differs from the file, and stays as it was edit
 
 c-file-no_rows = The file is empty.
 c-file-no_such_column = The file has no column { $other }.
-c-file-several_events = The column “{ $value }” names several events, such as { $other }. Choose one, or state that all rows are of this event.
+c-file-several_events = The column “{ $value }” names several events. Choose the one to import here.
 c-file-no_such_event = “{ $value }” is not one of the file’s events. Choose one, such as { $other }.
 c-file-no_event_column = No column names the event “{ $value }”. Choose the column.
 c-file-no_such_area = The seating plan has no area “{ $value }”.
+c-file-not_choice = “{ $value }” is not a possible answer. Choose one of: { $other }.
+c-file-other_start = The rows start at “{ $value }”, but this event starts at { $other }.
+c-file-unread_column = The column “{ $value }” may change who gets in. Say what it means. It has: { $other }.
+c-file-repeated_quantity = Several rows of an order have the quantity “{ $value }”.
+c-file-no_prices = No column has the prices. Enter one, or choose the column under “Assign columns”.
+c-file-price_of_several = The price “{ $value }” is in a row with a quantity.
 
 ## An order or a subscriber is left out
 
@@ -89,9 +95,9 @@ c-file-repeated_seat = The seat “{ $value }” is also in line { $other }.
 c-file-repeated_position = The position “{ $value }” of this order is also in line { $other }.
 c-file-repeated_code = The ticket has the same code as that in line { $other }.
 c-file-not_position = “{ $value }” is not a position in an order, such as 1.
-c-file-not_status = “{ $value }” is not a known status. Write paid, pending or cancelled.
+c-file-not_status = “{ $value }” is not a known status. Say what it means.
 c-file-not_event_currency = “{ $value }” is not in { $other }, the currency of the event.
-c-file-not_one_ticket = The quantity is “{ $value }”. Give each ticket its own line.
+c-file-not_one_ticket = The quantity is “{ $value }”. List as many seats, or give each its own line.
 c-file-not_quantity = “{ $value }” is not a number of places from 1 to { $other }.
 c-file-not_code_hash = “{ $value }” is not a list of hashes with 64 hexadecimal digits each.
 c-file-mangled = A spreadsheet has turned the text into “{ $value }”. Export the file again, and import it without saving it in a spreadsheet.
@@ -99,12 +105,14 @@ c-file-long_order_number = The order number has more than { $other } characters.
 c-file-large_order = The order has more than { $other } tickets. Divide it among several order numbers.
 c-file-too_many_places = The list has more than { $other } places. Split it.
 c-file-no_subscriber = The line has neither a name nor an e-mail address.
+c-file-unidentified = The line has no order number, code, seat or person by which a later import could know it.
 
 ## A row of an order gives no ticket
 
 c-file-cancelled = The ticket is cancelled or expired. It is not imported, and is voided if it was imported before.
 c-file-pending = The ticket is unpaid or blocked. It admits nobody, and “{ $value }” is kept off sale.
 c-file-admits_nobody = “{ $value }” admits nobody, so it is not imported.
+c-file-total = The line is a total, so it is not imported.
 
 ## The sale is in the way of a row
 
@@ -128,7 +136,7 @@ c-file-unknown_ticket_type = The event has no ticket type “{ $value }”, so t
 c-file-no_codes = Tickets without a code: { $other }. Their buyers need new tickets to get in.
 c-file-codes_cut = Only { $other } of the ticket’s old codes were kept.
 c-file-offered = The ticket was offered to a friend, and stays with its holder, who has no code for it. Send them their tickets.
-c-file-checked_in = The ticket was checked in before the move, and will admit again.
+c-file-checked_in = The ticket was checked in before this event’s doors opened, so it will admit again.
 c-file-voided = The ticket for “{ $value }” is voided, because its row is not paid, or missing.
 c-file-voided_though_changed = The ticket for “{ $value }” is voided, although it was used or changed here.
 c-file-price_differs = The file has the price “{ $value }”, but the ticket keeps its imported price of { $other }.

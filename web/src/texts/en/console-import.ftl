@@ -22,6 +22,7 @@ c-list-field-old_code_hash = Hash of an older code
 c-list-field-email = E-mail address
 c-list-field-buyer = Buyer’s name
 c-list-field-name = Name
+c-list-field-first_name = First name
 c-list-field-holder = Present holder
 c-list-field-language = Language
 c-list-field-product = Product
@@ -38,16 +39,41 @@ c-list-field-blocked = Blocked
 c-takeover-import = Import sold tickets
 c-takeover-import-text = Choose a CSV file from your old ticket system, with one row for each ticket. You see what would happen before anything is imported. Nobody gets an e-mail, and the old codes admit. Until the day of the move, you can repeat this with a newer file.
 c-takeover-one-event = All rows are for this event
-c-takeover-event = This event in the file
-c-takeover-event-text = The file has several events. Choose the one to import here.
 c-takeover-rows = { $name } ({ $count ->
     [one] 1 row
    *[other] { $count } rows
 })
-c-takeover-products = Areas for rows without a seat
 c-takeover-no-product = No product
 c-takeover-nobody = Admits nobody
-c-takeover-choose-area = Choose, or these orders are skipped.
+c-takeover-find-event = Find it in the file
+c-takeover-in-file = In the file: { $event }
+c-takeover-open = { $count ->
+    [one] 1 question is open. Answer it
+   *[other] { $count } questions are open. Answer them
+} to see the dry run.
+c-takeover-choose = Choose one.
+c-takeover-ask-event_value = This event in the file
+c-takeover-ask-confirm_start = These tickets are for this event
+c-takeover-ask-headings = What do these columns mean?
+c-takeover-ask-statuses = What does each status mean?
+c-takeover-ask-products = Where do these products admit?
+c-takeover-ask-quantity_for = A quantity is that of
+c-takeover-ask-price = Price of each ticket
+c-takeover-ask-price_for = A price is that of
+c-takeover-ignore = Ignore it
+c-takeover-any-value = { $heading }: filled in
+c-takeover-no-value = { $heading }: empty
+c-takeover-statuses-paid = Paid: admits
+c-takeover-statuses-checked_in = Has entered
+c-takeover-statuses-checked_out = Has entered and left
+c-takeover-statuses-pays_later = Pays later: admits
+c-takeover-statuses-pending = Unpaid: only keeps its place
+c-takeover-statuses-cancelled = Cancelled or refunded
+c-takeover-quantity_for-row = its row, which is that many tickets
+c-takeover-quantity_for-order = its order: each row is one ticket
+c-takeover-price_for-each = each ticket
+c-takeover-price_for-all = all tickets together
+c-takeover-unpaid = Tickets for { $amount } admit, but are not paid yet. A cancellation owes nothing for them until an import shows them as paid.
 c-takeover-dry-run = This is a dry run. Nothing has been imported yet.
 c-takeover-added = New tickets
 c-takeover-added-note = { $orders ->

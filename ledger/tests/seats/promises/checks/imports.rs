@@ -5,7 +5,7 @@
 use boxoffice_ledger::command::{Delivery, ImportAction, SeatCommand};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{CodeHash, ImportResult, ListedOrder, Order, Takings};
-use boxoffice_ledger::model::tickets::{AllDates, TicketAction};
+use boxoffice_ledger::model::tickets::{AllDates, Claim, TicketAction};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::EventSale;
 use boxoffice_ledger::states::SaleState;
@@ -27,13 +27,19 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
         check_no_sale(step)?;
         return check_used_codes(step);
     }
-    check_replaced_codes(step)
+    check_replaced_codes(step)?;
+    check_shared_code(step)
 }
 
 pub fn check_settled(theatre: &Theatre, date: Date) -> Checked {
     let sale = theatre.dates.sale(date);
     for order in sale.orders().filter(|order| order.import.is_some()) {
         let name = order_name(order.id);
+        require!(
+            order.old_tickets().all(|(_, ticket, old)| old.is_unpaid.is_none() || ticket.price == 0),
+            "nothing is owed for an unpaid ticket",
+            "{name}"
+        );
         let Takings { tickets, refunded_tickets, .. } = order.takings();
         require!(
             order.takings() == Takings { tickets, refunded_tickets, ..Takings::default() }
@@ -167,7 +173,7 @@ fn check_replaced_codes(step: &Step<'_>) -> Checked {
         require!(step.before.claim_of(code) == claim, "an old code keeps its epoch", "{claim:?}");
     }
     if let SeatCommand::Ticket { action: TicketAction::Scan(scan), .. } = step.command
-        && let Some(claim) = scan.claim.filter(|_| !scan.is_by_hand)
+        && let Some(claim) = scan.claim.filter(|_| !scan.is_by_hand && scan.shared_code.is_none())
         && step.after.entries(claim.ticket) > step.before.entries(claim.ticket)
     {
         let ticket = step.before.ticket(claim.ticket).unwrap();
@@ -177,5 +183,26 @@ fn check_replaced_codes(step: &Step<'_>) -> Checked {
             "{claim:?}"
         );
     }
+    Ok(())
+}
+
+/// A scan of a shared code counts once, for a valid ticket.
+fn check_shared_code(step: &Step<'_>) -> Checked {
+    let SeatCommand::Ticket { action: TicketAction::Scan(scan), .. } = step.command else {
+        return Ok(());
+    };
+    let Some(code) = scan.shared_code else { return Ok(()) };
+    let claims = Vec::from_iter(step.before.claims_of(code));
+    let gain = |claim: &Claim| step.after.entries(claim.ticket) - step.before.entries(claim.ticket);
+    let is_valid = |claim: &Claim| {
+        step.before.ticket(claim.ticket).is_some_and(|one| !one.void && one.epoch == claim.epoch)
+    };
+    let counted: u32 = claims.iter().map(gain).sum();
+    require!(
+        counted == u32::from(!step.is_refused())
+            && claims.iter().all(|claim| gain(claim) == 0 || is_valid(claim)),
+        "a shared code admits one valid ticket at a time",
+        "it counts {counted}"
+    );
     Ok(())
 }

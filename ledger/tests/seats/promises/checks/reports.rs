@@ -69,6 +69,8 @@ pub fn check_settled(theatre: &Theatre, date: Date) -> Checked {
 fn check_entries(step: &Step<'_>) -> Checked {
     let SeatCommand::Ticket { action, .. } = step.command else { return Ok(()) };
     let (ticket, change) = match action {
+        // `imports.rs` checks those.
+        TicketAction::Scan(Scan { shared_code: Some(_), .. }) => return Ok(()),
         TicketAction::Scan(Scan { claim: Some(claim), direction: Direction::In, .. }) => {
             (claim.ticket, 1)
         }

@@ -68,8 +68,10 @@ fn row(turn: &mut Turn<'_>, number: &str, position: u32) -> String {
     let codes = match turn.rng.u8(..5) {
         0 => String::new(),
         1 if codes[0] != codes[1] => format!(":c{}+c{}", codes[0], codes[1]),
+        2 => format!(":&c{}", codes[0]),
         _ => format!(":c{}", codes[0]),
     };
+    let codes = format!("{codes}{}", turn.pick(["", "", "", ":later", ":later", ":in"]));
     match turn.rng.u8(..6) {
         0 => "-".into(),
         1 => format!("?{place}"),

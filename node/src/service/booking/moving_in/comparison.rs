@@ -8,15 +8,18 @@ use boxoffice_api::lists::message::{Message, Reason};
 use boxoffice_api::lists::sold::{Note, SoldOrder, SoldTicket};
 use boxoffice_ledger::ids::{TicketId, UserId};
 use boxoffice_ledger::model::orders::{
-    ImportObstacle, ImportResult, ListedOrder, ListedTicket, Order, order_of,
+    ImportObstacle, ImportResult, ListedOrder, ListedTicket, OldScan, Order, order_of,
 };
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::seats::EventSale;
+use boxoffice_ledger::time::Timestamp;
 
 /// A file, and the sale as it was before its import.
 pub(super) struct Comparison {
     pub sale: Arc<EventSale>,
     pub file: Vec<SoldOrder>,
+    /// Stands for the time of each scan in the other system.
+    pub doors_open: Timestamp,
 }
 
 impl Comparison {
@@ -76,6 +79,9 @@ impl Comparison {
                 price: row.price,
                 ticket_type: row.ticket_type,
                 codes: row.codes.clone(),
+                shared_code: row.shared_code,
+                is_unpaid: row.is_unpaid.then_some(true),
+                last_scan: row.scan.map(|direction| OldScan { direction, at: self.doors_open }),
             });
             let missing = unlisted.remove(sold.number.as_str()).unwrap_or_default();
             ListedOrder {
@@ -100,8 +106,10 @@ impl Comparison {
         for (sold, row, order, id) in self.known() {
             let mut warn = |message: Message| warnings.push(note(sold, message.at(row.line)));
             let ticket = &order.tickets[usize::from(order_of(id).1)];
-            if ticket.price != row.price && !ticket.void {
-                let differs = Message::new(Reason::PriceDiffers).value(&amount(row.price));
+            let paid = if row.is_unpaid { 0 } else { row.price };
+            let is_awaited = order.old_ticket(id).is_some_and(|old| old.is_unpaid.is_some());
+            if ticket.price != paid && !ticket.void && !is_awaited {
+                let differs = Message::new(Reason::PriceDiffers).value(&amount(paid));
                 warn(differs.other(amount(ticket.price)));
             }
             let email = &row.buyer.email;
@@ -140,15 +148,12 @@ impl Comparison {
             }
             for (index, order) in (0..).zip(orders) {
                 if !refused.contains(&index) {
-                    report.paid += self.sale.new_tickets(order).map(|row| row.price).sum::<u64>();
+                    report.paid += self.sale.new_tickets(order).map(ListedTicket::paid).sum::<u64>();
                 }
                 report.warnings.extend(self.voids(order));
                 for row in &order.paid {
-                    let known = known_ticket(&self.sale, &order.number, row.position);
-                    let differs = |(order, id): &(&Order, TicketId)| {
-                        order.old_ticket(*id).is_some_and(|old| old.differs_from(row))
-                    };
-                    known.filter(differs).map(|(_, id)| renamed.remove(&id));
+                    let known = self.sale.imported_ticket(&order.number, row.position);
+                    known.filter(|id| self.sale.differs_from_row(*id, row)).map(|id| renamed.remove(&id));
                 }
             }
         }

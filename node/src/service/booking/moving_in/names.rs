@@ -24,7 +24,7 @@ pub(super) fn listed(sale: &EventSale, question: QuestionId, file: &[SoldOrder])
     for sold in file {
         for row in sold.paid.iter().filter(|row| !row.name.is_empty()) {
             let ticket = sale.imported_ticket(&sold.number, row.position);
-            let Some(ticket) = ticket.filter(|id| !sale.was_changed_here(*id)) else { continue };
+            let Some(ticket) = ticket.filter(|id| sale.takes_imported_name(*id)) else { continue };
             let (id, ordinal) = order_of(ticket);
             let Some(order) = sale.order_ref(id) else { continue };
             let set = sets.entry(id).or_insert_with(|| AnswerSet {

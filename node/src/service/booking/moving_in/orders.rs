@@ -7,8 +7,10 @@ use std::sync::Arc;
 use boxoffice_api::backend::{
     BackendResult, Context, Failure, OrderImport, OrderImportReport, Read, Revision, WriteContext,
 };
+use boxoffice_api::lists::sold::SoldTicket;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{EventStatus, ImportAction, SeatCommand};
+use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{ImportResult, ListedOrder, OldKey};
 use boxoffice_ledger::model::questions::QuestionId;
@@ -43,7 +45,12 @@ impl Service {
         sale.check_takes_import().map_err(|refusal| Failure::Rejected(refusal, revision))?;
         let keys = sale.new_old_keys(&keys).map_err(|why| Failure::Rejected(why, revision))?;
 
-        let before = Arc::new(Comparison { sale, file });
+        let is_new = |row: &SoldTicket| row.shared_code.is_some() || row.is_unpaid || row.scan.is_some();
+        if file.iter().any(|order| order.paid.iter().any(is_new)) {
+            self.check_supported(cx, FeatureLevel::FOURTH).await?;
+        }
+
+        let before = Arc::new(Comparison { sale, file, doors_open: known.doors().open });
         let (mut report, renamed) =
             self.report_on_known(cx, &before, known.name_question()).await?;
         if void_missing.is_some_and(|most| report.missing.len() > most) {
@@ -106,7 +113,7 @@ impl Service {
     async fn buyers_of(
         &self,
         cx: Context,
-        Comparison { sale, file }: &Comparison,
+        Comparison { sale, file, .. }: &Comparison,
         is_dry_run: bool,
     ) -> BackendResult<Vec<UserId>> {
         let mut new = BTreeMap::new();
