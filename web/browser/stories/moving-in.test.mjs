@@ -122,7 +122,7 @@ async function importHall(page, event) {
   await check(page);
   await page.getByText("Assign columns", { exact: true }).click();
   await fill(page, { "columns/price": "0" });
-  await see(page, "choose the column for: Price paid");
+  await see(page, "No column has the prices");
   await check(page);
   await fill(page, { "columns/price": { label: "Price (39.00)" } });
   await figure(page, "New tickets", "6");
@@ -135,6 +135,7 @@ async function importClub(page, event) {
   page.setDefaultTimeout(4 * TIMEOUT);
   const poster = inClub("C0000", 7, { product: "Poster", price: "5.00" });
   await chooseExport(page, event, [...HALL, ...CLUB, poster]);
+  await page.getByLabel("Entry (9,000 rows)").selectOption({ index: 1 });
   await page.getByLabel("Poster (1 row)").selectOption({ label: "Admits nobody" });
   await see(page, "“Poster” admits nobody");
   await figure(page, "New tickets", "9,000");
@@ -268,6 +269,45 @@ async function cancelAndPay(page, event) {
   await figure(page, "Owed", "€0.00");
 }
 
+/** A list with none of our headings, which has two dates, a refund, a cap and a group. */
+async function importForeignList(page, phone) {
+  const starts_at = new Date(Date.now() + 3_600_000).toISOString();
+  const plan = { standing: { capacity: 50 } };
+  const event = await createEvent({ name: "Trio", plan, prices: 2500, starts_at });
+  await page.goto(`/console/e/${event.id}/orders`);
+  await press(page, "Import sold tickets");
+  await upload(page, "ventes.csv", [
+    "Commande;Séance;Article;Nombre;Billet;État",
+    "C-301;4 avril 2020 20h00;Entrée;3;77120045;Valide",
+    "C-302;4 avril 2020 20h00;Entrée;1;77120046;Annulé",
+    "C-303;4 avril 2020 20h00;Casquette;1;77120047;Valide",
+    "C-304;5 avril 2020 20h00;Entrée;1;77120048;Valide",
+  ]);
+  const choose = (name, label) => page.locator(`[name="${name}"]`).selectOption({ label });
+  await choose("event_value", "4 avril 2020 20h00 (3 rows)");
+  await see(page, "6 questions are open");
+  await check(page);
+  await page.getByLabel("These tickets are for this event").check();
+  await choose("headings/Commande", "Order number");
+  await choose("headings/Article", "Product");
+  await choose("headings/Nombre", "Quantity");
+  await choose("headings/Billet", "Ticket code");
+  await choose("headings/État", "Status");
+  await choose("statuses/État: Valide", "Paid: admits");
+  await choose("statuses/État: Annulé", "Cancelled or refunded");
+  await page.getByLabel("Entrée (1 row)").selectOption({ index: 1 });
+  await choose("products/Casquette", "Admits nobody");
+  await page.getByLabel("Price of each ticket").fill("12,50");
+  await see(page, "1 order, €37.50 paid");
+  await check(page);
+  await confirmImport(page);
+
+  await phone.goto(await gateLink(event, "Door"));
+  await see(phone, "0 of 3");
+  for (const verdict of ["Come in", "Come in", "Come in", "Already in since"])
+    await present(phone, "77120045", verdict);
+}
+
 async function renewFromList(page) {
   const bundle = await createBundle("Next season", await createPlays(), { open_sale: false });
   await page.goto(`/console/e/${bundle.id}/sell`);
@@ -315,4 +355,8 @@ scenario("a house moves in with its sold tickets and its subscribers", async (de
   await admitOffline(await device(PHONE), club);
   await cancelAndPay(page, play);
   await renewFromList(page);
+});
+
+scenario("staff answer the questions about another system's list", async (device) => {
+  await importForeignList(await office(device), await device(PHONE));
 });

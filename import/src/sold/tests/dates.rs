@@ -100,6 +100,9 @@ fn other_dates_ask_nothing() {
     let text = file("Date;Event date", &["2031-04-30;2031-05-01", "2031-05-01;2031-05-01"]);
     let tonight = import_at(START, text.as_bytes(), &club(), Choices::default()).unwrap();
     assert_eq!(tonight.admitted(), "AB");
+    let text = format!("{text}\nC;1;2031-04-29;2031-05-02");
+    let chosen = answers(&[(Topic::EventValue, "", "2031-05-01")]);
+    assert_eq!(import_at(START, text.as_bytes(), &club(), chosen).unwrap().admitted(), "AB");
 }
 
 #[test]
