@@ -160,8 +160,10 @@ pub enum Reason {
     #[strum(message = "the product {value} has no seat: choose its area, or state that it admits \
                        nobody")]
     NoArea,
-    #[strum(message = "several rows of an order have the quantity {value}: say whether it is that \
-                       of each row, or of the order")]
+    #[strum(
+        message = "several rows of an order have the quantity {value}: say whether it is that \
+                       of each row, or of the order"
+    )]
     RepeatedQuantity,
     #[strum(message = "no column has the prices: assign one, or enter the price of a ticket")]
     NoPrices,
@@ -206,8 +208,10 @@ pub enum Reason {
     TooManyPlaces,
     #[strum(message = "the line has neither a name nor an e-mail address")]
     NoSubscriber,
-    #[strum(message = "the line has no order number, code, seat or person by which a later import \
-                       could know it")]
+    #[strum(
+        message = "the line has no order number, code, seat or person by which a later import \
+                       could know it"
+    )]
     Unidentified,
 
     // A row of an order gives no ticket.
@@ -261,8 +265,10 @@ pub enum Reason {
     NoCodes,
     #[strum(message = "only {other} of the ticket's old codes were kept")]
     CodesCut,
-    #[strum(message = "the ticket was checked in before this event's doors opened, so it will admit \
-                       again")]
+    #[strum(
+        message = "the ticket was checked in before this event's doors opened, so it will admit \
+                       again"
+    )]
     CheckedIn,
     #[strum(message = "the ticket was offered to a friend, and stays with its holder, who has no \
                        code for it: mail them their tickets")]

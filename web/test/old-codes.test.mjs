@@ -91,6 +91,17 @@ test("offline, a shared code admits once for each of its tickets", async () => {
     assert.equal(await verdict(scanner, "group"), expected);
 });
 
+test("an undo names the ticket for which a node has counted a shared code", async () => {
+  const { scanner, node, writes } = await phone();
+  const { line } = await scanner.scan({ code: "group" }, "in");
+  await scanner.undo(line);
+  await scanner.syncing;
+  node.answer = (path, body) =>
+    path.endsWith("/offline") ? [200, { scans: [{ ticket: id(23) }] }] : working()(path, body);
+  await scanner.sync();
+  assert.deepEqual([line.ticket, writes.at(-1).ticket], [id(21), id(23)]);
+});
+
 test("offline, each signed code of another boxoffice's ticket admits it, once", async () => {
   const { scanner } = await phone();
   const signed = code(66, { event: 5, key: 3 });

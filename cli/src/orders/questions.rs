@@ -73,7 +73,9 @@ pub fn check_answered(report: &Value, list: &Value) -> anyhow::Result<()> {
                 let events = table(&["rows", "event"], &Vec::from_iter(choices.iter().map(row)));
                 format!("--event-value EVENT, or --event-column {NONE}\n{}", events.trim_end())
             }
-            Some("price") => format!("--price AMOUNT, or --column price=COLUMN\n{}", headings(list)),
+            Some("price") => {
+                format!("--price AMOUNT, or --column price=COLUMN\n{}", headings(list))
+            }
             _ => {
                 let options = choices.iter().map(|choice| option(question, &choice["value"]));
                 Vec::from_iter(options).join("\n   or ")
@@ -88,7 +90,8 @@ pub fn check_answered(report: &Value, list: &Value) -> anyhow::Result<()> {
 /// The file's event, and the answers by which it is read, one in each line.
 pub fn answered(report: &Value) -> String {
     let mut text = String::new();
-    for (label, name) in [("event in the file", "file_event"), ("start in the file", "file_start")] {
+    for (label, name) in [("event in the file", "file_event"), ("start in the file", "file_start")]
+    {
         if !report[name].is_null() {
             text.push_str(&format!("{label}: {}\n", cell(&report[name])));
         }

@@ -85,7 +85,9 @@ pub fn find(text: &str, zone: &TimeZone) -> Option<Mention> {
 
     let whole = days.first().and_then(|day| day.date()).filter(|_| days.len() == 1);
     if let (Some(day), Some((time, Some(offset)))) = (whole, clock) {
-        return Some(Mention::at(zone.to_datetime(offset.to_timestamp(day.to_datetime(time)).ok()?)));
+        return Some(Mention::at(
+            zone.to_datetime(offset.to_timestamp(day.to_datetime(time)).ok()?),
+        ));
     }
     // Spreadsheets add midnight to a date, and their day zero to a time.
     let time = clock.map(|(time, _)| time).filter(|time| *time != Time::midnight());
@@ -251,7 +253,11 @@ fn month_first(tokens: &[Token<'_>]) -> Found {
 /// A short year counts only after the mark that day and month have between them.
 fn named_day(day: i8, month: i8, rest: &[Token<'_>], gap: &str) -> Found {
     let year = rest.first().and_then(|next| {
-        if next.has_mark() && next.gap == gap && gap.len() == 1 { next.year() } else { next.long_year() }
+        if next.has_mark() && next.gap == gap && gap.len() == 1 {
+            next.year()
+        } else {
+            next.long_year()
+        }
     });
     days(&[(year, month, day)], 2 + usize::from(year.is_some()))
 }

@@ -84,7 +84,8 @@ impl<'a> Survey<'a> {
     pub fn add(&mut self, row: &Row) {
         self.starts.add(row);
         let chosen = self.choices.answers.get(Topic::EventValue, "");
-        for (texts, cell) in self.texts.iter_mut().zip(row.cells()).filter(|one| !one.1.is_empty()) {
+        for (texts, cell) in self.texts.iter_mut().zip(row.cells()).filter(|one| !one.1.is_empty())
+        {
             texts.has_chosen |= chosen == Some(cell);
             texts.has_name |= cell.eq_ignore_ascii_case(self.name);
             if !texts.has_several {
@@ -112,12 +113,14 @@ impl<'a> Survey<'a> {
 
         // Two spellings of this event's start are not two events.
         let starts = [start.day, start.time].map(|column| {
-            column.filter(|at| !start.are_all_own || !texts[*at].has_several || texts[*at].has_chosen)
+            column
+                .filter(|at| !start.are_all_own || !texts[*at].has_several || texts[*at].has_chosen)
         });
         let answered = || layout.answered_as(EVENT);
         let all = starts.into_iter().chain([date, slug, title, event, named]).flatten();
         let others = [start.day.and(date), slug.or(title).or(event).or(named)];
-        let mut others = Vec::from_iter(starts.into_iter().chain(others).flatten().chain(answered()));
+        let mut others =
+            Vec::from_iter(starts.into_iter().chain(others).flatten().chain(answered()));
         let mut seen = HashSet::new();
         others.retain(|column| seen.insert(*column));
         let title = title.or(named).or(event).or(slug).or(answered().next());
@@ -182,7 +185,9 @@ impl Events {
         let chosen = chosen.filter(|_| choices.event_column != Some(None));
         let message = |reason, value| Message::new(reason).value(value).other(self.examples());
         match (chosen, self.column) {
-            (Some(chosen), _) if self.counts.is_empty() => Err(message(Reason::NoEventColumn, chosen)),
+            (Some(chosen), _) if self.counts.is_empty() => {
+                Err(message(Reason::NoEventColumn, chosen))
+            }
             (Some(chosen), _) if !self.has_chosen => Err(message(Reason::NoSuchEvent, chosen)),
             (_, Some(column)) if self.has_several() => {
                 let choice = |(value, rows): &(String, usize)| Choice {

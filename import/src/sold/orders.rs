@@ -64,7 +64,8 @@ pub fn join<'a>(layout: &'a Layout, reader: &mut Reader<'a>, rows: &[Chosen<'_>]
         notes.sort_by_key(|note| note.message.line);
     }
     let tickets = orders.iter().flat_map(|order| &order.paid);
-    let without_code = tickets.filter(|one| one.codes.is_empty() && one.shared_code.is_none()).count();
+    let without_code =
+        tickets.filter(|one| one.codes.is_empty() && one.shared_code.is_none()).count();
     let no_codes = (without_code > 0).then(|| Message::new(Reason::NoCodes).other(without_code));
     let general = table.warnings.iter().cloned().chain(reader.seats.warnings()).chain(no_codes);
     let warnings = notes("", general).chain(warnings).collect();
@@ -202,7 +203,8 @@ impl Joiner<'_, '_> {
                 *content = None;
                 continue;
             }
-            let content = mistake.clone().map_or_else(|| self.reader.content(row, position, nth), Err);
+            let content =
+                mistake.clone().map_or_else(|| self.reader.content(row, position, nth), Err);
             contents.insert(position, (row, content.map_err(|error| mistakes.push(error)).ok()));
         }
         contents.into_iter().map(|(position, (row, content))| (position, row, content)).collect()

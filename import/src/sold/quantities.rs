@@ -67,11 +67,13 @@ impl<'a> Quantities<'a> {
             let order = table.cell(row, group);
             !order.is_empty() && !seen.insert((order, *quantity))
         });
-        let priced = several.iter().find(|(row, _)| found.written_price(row).is_ok_and(|at| at > 0));
+        let priced =
+            several.iter().find(|(row, _)| found.written_price(row).is_ok_and(|at| at > 0));
 
         let mut ask = |topic, (row, _): &(&Row, u32), field, reason, choices: [&str; 2]| {
             let message = table.message(row, field, reason);
-            let question = Question::new(topic, several.len(), questions::choices(choices), message);
+            let question =
+                Question::new(topic, several.len(), questions::choices(choices), message);
             let question = question.answered(answers)?;
             let is_second = question.answer.as_deref() == Some(choices[1]);
             found.questions.push(question);
@@ -79,7 +81,8 @@ impl<'a> Quantities<'a> {
         };
         if let Some(row) = repeated {
             let reason = Reason::RepeatedQuantity;
-            found.is_for_order = ask(Topic::QuantityFor, row, Field::Quantity, reason, [ROW, ORDER])?;
+            found.is_for_order =
+                ask(Topic::QuantityFor, row, Field::Quantity, reason, [ROW, ORDER])?;
         }
         if let Some(row) = priced {
             let reason = Reason::PriceOfSeveral;

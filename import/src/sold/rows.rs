@@ -157,9 +157,17 @@ impl<'a> Reader<'a> {
         let mut tickets = Vec::<SoldTicket>::new();
         for ((position, place), price) in self.positions(row, position).zip(places).zip(prices) {
             let own = codes.next();
-            let shared = tickets.first().filter(|_| own.is_none()).and_then(|one| one.codes.first());
+            let shared =
+                tickets.first().filter(|_| own.is_none()).and_then(|one| one.codes.first());
             let (codes, shared_code) = (own.unwrap_or_default(), shared.copied());
-            tickets.push(SoldTicket { position, place, price, codes, shared_code, ..first.clone() });
+            tickets.push(SoldTicket {
+                position,
+                place,
+                price,
+                codes,
+                shared_code,
+                ..first.clone()
+            });
         }
         Ok(Content::Paid(tickets, warnings))
     }
@@ -326,7 +334,8 @@ pub fn take_totals(layout: &Layout, rows: &mut Vec<Row>, currency: Currency) -> 
         });
         is_anonymous && (Some(row.line) == sum_line || says_total())
     };
-    let note = |row: Row| Note { order: String::new(), message: Message::new(Reason::Total).at(row.line) };
+    let note =
+        |row: Row| Note { order: String::new(), message: Message::new(Reason::Total).at(row.line) };
     rows.extract_if(.., is_total).map(note).collect()
 }
 

@@ -149,9 +149,8 @@ impl<'a> Survey<'a> {
             (is_sure, one.has_own_day, !one.is_product, has_several, is_named, one.has_own_time)
         };
         let all = || self.columns.iter().rev();
-        let unreadable = |one: &&Column| {
-            Some(one.index) == self.named && one.cells > 0 && !one.has_times_only()
-        };
+        let unreadable =
+            |one: &&Column| Some(one.index) == self.named && one.cells > 0 && !one.has_times_only();
         let day = all().filter(|one| one.has_starts(self.orders)).max_by_key(rank);
         let day = day.or_else(|| all().find(unreadable));
 

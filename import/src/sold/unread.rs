@@ -55,7 +55,12 @@ struct Content<'a> {
 
 /// A question for each column that staff have explained, or must explain. `used` are the columns
 /// that tell events apart.
-pub fn questions(layout: &Layout, rows: &[&Row], seats: &Seats<'_>, used: &[usize]) -> Vec<Question> {
+pub fn questions(
+    layout: &Layout,
+    rows: &[&Row],
+    seats: &Seats<'_>,
+    used: &[usize],
+) -> Vec<Question> {
     let table = &layout.table;
     let is_unread = |column: &usize| {
         let is_free = !layout.known.contains(column) && !used.contains(column);
@@ -94,7 +99,10 @@ impl Judge<'_> {
         let others = [
             (Field::Name, content.has_words()),
             (Field::Order, content.most(|cell| !cell.contains('@') && has_digit(cell))),
-            (Field::Price, content.most(|cell| cell.len() < 10 && cells::split_price(cell).is_ok())),
+            (
+                Field::Price,
+                content.most(|cell| cell.len() < 10 && cells::split_price(cell).is_ok()),
+            ),
         ];
         let others = others.into_iter().filter(|&(field, fits)| fits && self.lacks(field, column));
         let event = content.has_words().then_some(EVENT);
@@ -132,7 +140,8 @@ impl Judge<'_> {
                     && !is_number(cell)
             }) && content.sample.iter().any(|cell| has_digit(cell))
         };
-        let is_distinct = || 2 * HashSet::<_>::from_iter(&content.sample).len() > content.sample.len();
+        let is_distinct =
+            || 2 * HashSet::<_>::from_iter(&content.sample).len() > content.sample.len();
 
         let fits = |field| match field {
             Field::Status => self.may_be_status(content),
@@ -177,7 +186,8 @@ impl Judge<'_> {
         let is_valid = |value: &str| {
             statuses::known(value) == Some(Meaning::Paid) || AFFIRMATIONS.contains(&&*folded(value))
         };
-        let has_amounts = || content.most(|cell| cell.len() > 1 && !is_date(cell) && has_digit(cell));
+        let has_amounts =
+            || content.most(|cell| cell.len() > 1 && !is_date(cell) && has_digit(cell));
 
         if any(&|value| statuses::known(value).is_some_and(|meaning| meaning != Meaning::Paid)) {
             true
@@ -258,7 +268,8 @@ impl<'a> Content<'a> {
     fn has_words(&self) -> bool {
         let is_repeated = 2 * self.values.len() <= self.sample.len();
         let is_word = |value: &&String| {
-            let is_label = (is_repeated || value.contains(' ')) && value.contains(char::is_alphabetic);
+            let is_label =
+                (is_repeated || value.contains(' ')) && value.contains(char::is_alphabetic);
             (is_label || !has_digit(value))
                 && *value != ANY
                 && !value.contains('@')

@@ -7,9 +7,9 @@
 
 use super::{
     AccessCommand, AccountCommand, ArchiveCommand, BlockAction, BundleAction, CatalogCommand,
-    ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, ImportAction, IncidentKind, KeyCommand,
-    OrderRecord, PasswordCommand, PaymentCommand, QueueCommand, ReservationAction, SaleAction,
-    Scope, SeatCommand, SessionCommand,
+    ClusterCommand, Delivery, EmailCommand, ErasureCommand, GuestCommand, ImportAction,
+    IncidentKind, KeyCommand, OrderRecord, PasswordCommand, PaymentCommand, QueueCommand,
+    ReservationAction, SaleAction, Scope, SeatCommand, SessionCommand,
 };
 use crate::feature_level::FeatureLevel;
 use crate::limits::BLOCK_SEATS_MAX;

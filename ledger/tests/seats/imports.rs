@@ -20,8 +20,8 @@ use boxoffice_ledger::ids::{Request, TicketId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::bundles::Renewal;
 use boxoffice_ledger::model::orders::{
-    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, OldKey, OldScan, Receipt,
-    TicketPlace,
+    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, OldKey, OldScan,
+    Receipt, TicketPlace,
 };
 use boxoffice_ledger::model::tickets::{Direction, Scan, TicketAction};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
@@ -49,7 +49,10 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
             orders: names.iter().copied().map(order_id).collect(),
         },
         _ => {
-            let unread = Words { plain: vec!["scan", names.get(1).copied().unwrap_or("in"), "bad"], named: words.named.clone() };
+            let unread = Words {
+                plain: vec!["scan", names.get(1).copied().unwrap_or("in"), "bad"],
+                named: words.named.clone(),
+            };
             let code = CodeHash::of(names[0]);
             let claim = sale.claims_of(code).next();
             let shared_code = (!sale.sharers_of(code).is_empty()).then_some(code);
@@ -138,8 +141,17 @@ fn listed(sale: &EventSale, rows: &[&str]) -> Vec<ListedOrder> {
 fn paid_row(sale: &EventSale, position: u32, parts: &[&str]) -> ListedTicket {
     let place = place_named(sale, parts[0]);
     let buyer = user_id(1);
-    let mut row =
-        ListedTicket { position, buyer, place, price: 3900, ticket_type: None, codes: Vec::new(), shared_code: None, is_unpaid: None, last_scan: None };
+    let mut row = ListedTicket {
+        position,
+        buyer,
+        place,
+        price: 3900,
+        ticket_type: None,
+        codes: Vec::new(),
+        shared_code: None,
+        is_unpaid: None,
+        last_scan: None,
+    };
     for part in &parts[1..] {
         match part.as_bytes()[0] {
             b'0'..=b'9' => row.price = part.parse().unwrap(),

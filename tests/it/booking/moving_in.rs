@@ -265,7 +265,8 @@ async fn an_import_waits_for_its_answers_and_a_shared_code_admits_for_each_ticke
     for (nonce, seat) in [("1", "1"), ("1", "1"), ("2", "2")] {
         assert_eq!(scan(&staff, at, nonce, "group").await.expect(200)["seat"]["name"], seat);
     }
-    let offline = ["2", "3", "4"].map(|nonce| json!({"code": "group", "nonce": nonce, "at": at_second(0)}));
+    let offline =
+        ["2", "3", "4"].map(|nonce| json!({"code": "group", "nonce": nonce, "at": at_second(0)}));
     let upload = json!({"gate": "North", "scans": offline});
     let uploaded = staff.post(&format!("/event/{event}/scan/offline"), &upload).await.expect(200);
     let conflicts = [0, 1, 2].map(|nth| uploaded["scans"][nth]["conflict"].as_str());

@@ -192,7 +192,10 @@ fn import_old_order(cluster: &Cluster, club: &str, scratch: &Path) {
     assert!(staff.refused(1, &words).contains("--event-value"));
     words.extend(["--event-value", "Club"]);
     let asked = staff.refused(1, &words);
-    assert!(asked.contains("--column price=") && asked.contains("--status 'status: ok=paid'"), "{asked}");
+    assert!(
+        asked.contains("--column price=") && asked.contains("--status 'status: ok=paid'"),
+        "{asked}"
+    );
     words.extend(["--column", "price=Takings", "--status", "status: ok=paid"]);
     let report = staff.json(&words);
     assert_eq!([&report["added"], &report["paid"]["amount"]], [1, 1800], "{report}");

@@ -24,6 +24,7 @@ import { ApiError } from "../shared/api.js";
  * @property {string} [undoes] the nonce of a scan
  * @property {number} [sentAt] when a node confirmed it, by the phone's clock
  * @property {string} [conflict] why the node did not count it
+ * @property {string} [countedFor] the node's choice among the tickets that share the code
  */
 
 /**
@@ -158,10 +159,10 @@ export class Log {
       if (lines.length === 0) return;
       const undo = lines.findIndex(({ kind }) => kind === "undo");
       const batch = undo < 0 ? lines : lines.slice(0, Math.max(1, undo));
-      const conflicts =
-        undo === 0 ? [await this.sendUndo(api, batch[0])] : await sendScans(api, batch);
+      const results =
+        undo === 0 ? [{ conflict: await this.sendUndo(api, batch[0]) }] : await sendScans(api, batch);
       for (const [index, line] of batch.entries())
-        Object.assign(line, { sentAt: Date.now(), conflict: conflicts[index] });
+        Object.assign(line, { sentAt: Date.now() }, results[index]);
       // If this fails, the lines are sent again after a reload, and count once.
       await this.store.put(batch).catch(() => {});
     }
@@ -174,10 +175,10 @@ export class Log {
    */
   async sendUndo(api, { event, gate, ticket, nonce, undoes }) {
     // A conflict is no entry. The undo would take back the entry of someone else.
-    const conflict = this.lines.find((line) => line.nonce === undoes)?.conflict;
+    const { conflict, countedFor = ticket } = this.lines.find((line) => line.nonce === undoes) ?? {};
     if (conflict) return conflict;
     try {
-      await api.post(`/event/${event}/scan/undo`, { ticket, gate }, { key: nonce });
+      await api.post(`/event/${event}/scan/undo`, { ticket: countedFor, gate }, { key: nonce });
     } catch (error) {
       if (!isRefusal(error) || error.status === 401) throw error;
       return error.code;
@@ -201,5 +202,8 @@ async function sendScans(api, lines) {
   const uploaded = await api.request("POST", `/event/${event}/scan/offline`, {
     body: { gate, scans },
   });
-  return lines.map((_, index) => uploaded.scans[index].conflict ?? undefined);
+  return lines.map((_, index) => {
+    const { conflict, ticket } = uploaded.scans[index];
+    return { conflict: conflict ?? undefined, countedFor: ticket ?? undefined };
+  });
 }

@@ -273,9 +273,11 @@ export class Scanner {
   async check(claim, line) {
     const { ticket, date, pass } = claim;
     // No node knows what this phone has not uploaded.
+    const isSame = (/** @type {Line} */ other) =>
+      other.ticket === ticket ||
+      (!!line.code && other.code === line.code && other.event === line.event);
     const isAlone =
-      this.isOffline ||
-      this.log.unsent().some((other) => other.ticket === ticket && other.kind !== "refused");
+      this.isOffline || this.log.unsent().some((other) => isSame(other) && other.kind !== "refused");
     const asked = isAlone ? null : this.ask(line);
     const reply = asked && (await within(PATIENCE, asked));
     if (asked && !reply) this.isOffline = true;

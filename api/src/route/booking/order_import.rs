@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 
 use self::questions::{AnswerQuery, FileQuery, ImportQuestionOut};
 use crate::backend::{
-    Caller, EventView, Failure, ImportCounts, ImportedBuyers, MissingTicket, OrderImport, OrderImportReport,
-    WriteContext,
+    Caller, EventView, Failure, ImportCounts, ImportedBuyers, MissingTicket, OrderImport,
+    OrderImportReport, WriteContext,
 };
 use crate::endpoint::extract::{Linearizable, Number, Path, Query};
 use crate::endpoint::list_file::{FileMessageOut, LISTED_MAX, ListFile, SkippedEntryOut};
@@ -140,8 +140,16 @@ async fn import(
         };
         sold::read(file, choices)?.orders(target, now)
     });
-    let Orders { rows, event_name, event_start, questions, orders, keys, mut skipped, mut warnings } =
-        read.await?;
+    let Orders {
+        rows,
+        event_name,
+        event_start,
+        questions,
+        orders,
+        keys,
+        mut skipped,
+        mut warnings,
+    } = read.await?;
     let open_questions = questions.iter().filter(|question| question.is_open()).count();
     if !is_dry_run {
         questions::check_answered(&questions)?;

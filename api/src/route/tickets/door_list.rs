@@ -74,7 +74,11 @@ async fn list(
             lacks_name: *lacks_name,
             receipt: Text(order.map(Order::buyers_receipt).unwrap_or_default()),
             old_order: order.and_then(|order| Some(&*order.import.as_ref()?.number)),
-            old_codes: old.iter().flat_map(|old| old.all_codes()).map(ToString::to_string).collect(),
+            old_codes: old
+                .iter()
+                .flat_map(|old| old.all_codes())
+                .map(ToString::to_string)
+                .collect(),
             old_code_epoch: old.map(|old| old.epoch),
             bundle_order: record.bundle.as_ref().map(|origin| Text(origin.order)),
             section: &record.section,

@@ -91,7 +91,8 @@ fn staff_assign_the_columns_that_have_unknown_headings() {
     assert_eq!(reasons(&preview.warnings), [(3, Reason::HeaderAssumed)]);
 
     let with = |price| {
-        let columns = [(Field::Order, Some(0)), (Field::Name, Some(1)), (Field::Price, price)].into();
+        let columns =
+            [(Field::Order, Some(0)), (Field::Name, Some(1)), (Field::Price, price)].into();
         import(text.as_bytes(), &hall(&["Floor"]), Choices { columns, ..Choices::default() })
     };
     assert_eq!(with(Some(2)).unwrap().tickets()[1].price, 1_400);
@@ -127,7 +128,8 @@ fn what_pretix_has_asked_buyers_is_no_field() {
 
 #[test]
 fn staff_enter_the_price_of_a_list_that_has_none() {
-    let text = "Name,Ticket type,Ticket code,Order ID,Checked-in\nIvy,Entry,k1,A,No\nMax,Entry,k2,B,No";
+    let text =
+        "Name,Ticket type,Ticket code,Order ID,Checked-in\nIvy,Entry,k1,A,No\nMax,Entry,k2,B,No";
     assert_eq!(answered(text, &[]).open(), [(Topic::Price, "")]);
     assert_eq!(answered(text, &[(Topic::Price, "", "12,50")]).prices(), [1_250; 2]);
     let wrong = import(text.as_bytes(), &club(), answers(&[(Topic::Price, "", "dear")]));

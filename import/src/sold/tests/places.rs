@@ -7,7 +7,10 @@ fn place(plan: &Plan, header: &str, row: &str) -> Result<String, Reason> {
     let text = format!("order;price;{header}\nA;1;{row}");
     let found = import(text.as_bytes(), plan, Choices::default()).unwrap();
     let open = found.questions.iter().find(|question| question.is_open());
-    found.labels(plan).pop().ok_or_else(|| open.map_or_else(|| found.skips()[0].1, |one| one.message.reason))
+    found
+        .labels(plan)
+        .pop()
+        .ok_or_else(|| open.map_or_else(|| found.skips()[0].1, |one| one.message.reason))
 }
 
 #[test]
@@ -78,7 +81,8 @@ fn staff_choose_the_area_of_a_product() {
     let text = "order,price,product,variation\n\
         A,1,Early bird,\nA,1,Early bird,Reduced\nA,1,Shirt,M\nB,1,Pass,Upstairs";
     let with = |products: &[(&str, &str)]| {
-        let said = Vec::from_iter(products.iter().map(|&(name, area)| (Topic::Products, name, area)));
+        let said =
+            Vec::from_iter(products.iter().map(|&(name, area)| (Topic::Products, name, area)));
         import(text.as_bytes(), &plan, answers(&said))
     };
     let open = with(&[]).unwrap().questions;
@@ -86,8 +90,7 @@ fn staff_choose_the_area_of_a_product() {
     assert_eq!(names, [("Early bird", 2), ("Pass / Upstairs", 1), ("Shirt / M", 1)]);
     assert!(open.iter().all(Question::is_open));
 
-    let chosen =
-        [("Early bird", "Floor"), ("Shirt", ""), ("Pass / Upstairs", "deck")];
+    let chosen = [("Early bird", "Floor"), ("Shirt", ""), ("Pass / Upstairs", "deck")];
     let found = with(&chosen).unwrap();
     assert_eq!(found.labels(&plan), ["Floor", "Floor", "Deck"]);
     assert_eq!(found.tickets()[1].ticket_type, TypeNumber::at(0));
@@ -100,10 +103,12 @@ fn staff_choose_the_area_of_a_product() {
 #[test]
 fn staff_confirm_each_of_several_products_in_a_room_without_seats() {
     for heading in ["product", "Ticket type"] {
-        let text = format!("order,price,{heading}\nA,20,Entry\nB,9,Reduced\nC,15,Cap\nD,50,Voucher");
+        let text =
+            format!("order,price,{heading}\nA,20,Entry\nB,9,Reduced\nC,15,Cap\nD,50,Voucher");
         let open = ["Cap", "Entry", "Voucher"].map(|name| (Topic::Products, name));
         assert_eq!(answered(&text, &[]).open(), open);
-        let said = open.map(|(topic, name)| (topic, name, if name == "Entry" { "Floor" } else { "" }));
+        let said =
+            open.map(|(topic, name)| (topic, name, if name == "Entry" { "Floor" } else { "" }));
         assert_eq!(answered(&text, &said).admitted(), "AB");
     }
     let one = "order,price,product,variation\nA,20,Entry,Early\nB,25,Entry,Late";
@@ -113,7 +118,10 @@ fn staff_confirm_each_of_several_products_in_a_room_without_seats() {
 #[test]
 fn the_add_ons_of_a_package_can_admit_and_share_its_price() {
     let members = (2..6).map(|position| format!("\nA,{position},0,Member,1"));
-    let text = format!("order,position,price,product,add_on\nA,1,50.01,Family,{}", String::from_iter(members));
+    let text = format!(
+        "order,position,price,product,add_on\nA,1,50.01,Family,{}",
+        String::from_iter(members)
+    );
     let unanswered = answered(&text, &[]);
     let listed = unanswered.questions.iter().map(|one| (one.key.as_str(), one.answer.as_deref()));
     assert_eq!(Vec::from_iter(listed), [("Family", Some("Floor")), ("Member", Some(""))]);

@@ -18,7 +18,8 @@ fn staff_say_whether_a_price_is_for_each_ticket_or_for_all() {
 #[test]
 fn the_tickets_of_a_row_share_its_code_unless_it_has_one_for_each() {
     let found = answered("order;price;quantity;code\nA;0;3;k1\nB;0;2;k2, k3", &[]);
-    let codes = found.tickets().into_iter().map(|one| (one.codes.first().copied(), one.shared_code));
+    let codes =
+        found.tickets().into_iter().map(|one| (one.codes.first().copied(), one.shared_code));
     let [one, two, three] = ["k1", "k2", "k3"].map(|code| Some(CodeHash::of(code)));
     let expected = [(one, None), (None, one), (None, one), (two, None), (three, None)];
     assert_eq!((Vec::from_iter(codes), found.warns()), (expected.into(), vec![]));

@@ -12,9 +12,15 @@ fn staff_name_the_column_of_the_status_and_say_what_its_values_mean() {
     let mut said = vec![(Topic::Headings, "attendee status", "status")];
     let keys = ["Attendee Status: Attending", "Attendee Status: Not Attending"];
     let found = answered(REFUNDED, &said);
-    assert_eq!((found.open(), found.orders.len()), (keys.map(|key| (Topic::Statuses, key)).into(), 0));
+    assert_eq!(
+        (found.open(), found.orders.len()),
+        (keys.map(|key| (Topic::Statuses, key)).into(), 0)
+    );
 
-    said.extend([(Topic::Statuses, keys[0], "paid"), (Topic::Statuses, "Not Attending", "cancelled")]);
+    said.extend([
+        (Topic::Statuses, keys[0], "paid"),
+        (Topic::Statuses, "Not Attending", "cancelled"),
+    ]);
     let found = answered(REFUNDED, &said);
     assert_eq!((found.admitted(), &found.orders[1].unpaid[..]), ("AC".into(), &[1][..]));
 

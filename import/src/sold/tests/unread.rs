@@ -67,7 +67,8 @@ fn a_file_with_none_of_our_headings_is_explained_by_answers_alone() {
         C-302;luc@example.org;77120046;B;12;Annulé;12,50";
     let meanings = ["order", "email", "code", "row", "seat", "status", "price"];
     let headings = text.lines().next().unwrap().split(';');
-    let mut said = Vec::from_iter(headings.zip(meanings).map(|(key, to)| (Topic::Headings, key, to)));
+    let mut said =
+        Vec::from_iter(headings.zip(meanings).map(|(key, to)| (Topic::Headings, key, to)));
     let plan = hall(&["Floor"]);
     let first = import(text.as_bytes(), &plan, Choices::default()).unwrap();
     for (question, (_, key, meaning)) in first.questions.iter().zip(&said) {

@@ -45,7 +45,11 @@ impl OldTicket {
 }
 
 impl Order {
-    pub(super) fn change_old_ticket(&mut self, ticket: TicketId, change: impl FnOnce(&mut OldTicket)) {
+    pub(super) fn change_old_ticket(
+        &mut self,
+        ticket: TicketId,
+        change: impl FnOnce(&mut OldTicket),
+    ) {
         let ordinal = usize::from(order_of(ticket).1);
         let old = self.import.as_mut().and_then(|old| Arc::make_mut(old).tickets.get_mut(ordinal));
         old.map(change);

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use crate::ids::{HoldId, OrderId, TicketId, UserId};
 use crate::limits::ORDER_TICKETS_MAX;
 use crate::model::orders::{
-    CodeHash, Import, ImportObstacle, InPerson, ListedOrder, ListedTicket, OldTicket, Order, Tender, Ticket,
-    TicketPlace,
+    CodeHash, Import, ImportObstacle, InPerson, ListedOrder, ListedTicket, OldTicket, Order,
+    Tender, Ticket, TicketPlace,
 };
 use crate::model::plan::SeatIndex;
 use crate::outcome::Rejection;

@@ -29,7 +29,9 @@ impl Transaction<'_> {
     pub(super) fn record_news(&mut self, listed: &ListedOrder) -> Vec<TicketId> {
         let mut changed = Vec::new();
         for row in &listed.paid {
-            let Some(id) = self.sale.imported_ticket(&listed.number, row.position) else { continue };
+            let Some(id) = self.sale.imported_ticket(&listed.number, row.position) else {
+                continue;
+            };
             if self.sale.is_paid_now(id, row) {
                 self.record_payment(id, row.price);
                 changed.push(id);

@@ -298,7 +298,8 @@ impl Service {
             Ok(applied) => applied,
             Err(failure) => return Err(self.with_right_gates(cx, door, claim, failure).await),
         };
-        let TicketOutcome::Scanned(Scanned { ticket, user, entries, at, .. }) = applied.outcome else {
+        let TicketOutcome::Scanned(Scanned { ticket, user, entries, at, .. }) = applied.outcome
+        else {
             return Err(applied.failure());
         };
 

@@ -155,7 +155,9 @@ impl ImportQuestionOut {
             parameter: Named(topic),
             key,
             rows,
-            choices: choices.map(|one| ImportChoiceOut { value: one.value, rows: one.rows }).collect(),
+            choices: choices
+                .map(|one| ImportChoiceOut { value: one.value, rows: one.rows })
+                .collect(),
             answer,
             detail: message.detail(),
             message: FileMessageOut::new(&message),

@@ -36,7 +36,9 @@ pub fn check_settled(theatre: &Theatre, date: Date) -> Checked {
     for order in sale.orders().filter(|order| order.import.is_some()) {
         let name = order_name(order.id);
         require!(
-            order.old_tickets().all(|(_, ticket, old)| old.is_unpaid.is_none() || ticket.price == 0),
+            order
+                .old_tickets()
+                .all(|(_, ticket, old)| old.is_unpaid.is_none() || ticket.price == 0),
             "nothing is owed for an unpaid ticket",
             "{name}"
         );

@@ -148,12 +148,15 @@ impl Comparison {
             }
             for (index, order) in (0..).zip(orders) {
                 if !refused.contains(&index) {
-                    report.paid += self.sale.new_tickets(order).map(ListedTicket::paid).sum::<u64>();
+                    report.paid +=
+                        self.sale.new_tickets(order).map(ListedTicket::paid).sum::<u64>();
                 }
                 report.warnings.extend(self.voids(order));
                 for row in &order.paid {
                     let known = self.sale.imported_ticket(&order.number, row.position);
-                    known.filter(|id| self.sale.differs_from_row(*id, row)).map(|id| renamed.remove(&id));
+                    known
+                        .filter(|id| self.sale.differs_from_row(*id, row))
+                        .map(|id| renamed.remove(&id));
                 }
             }
         }

@@ -45,7 +45,8 @@ impl Service {
         sale.check_takes_import().map_err(|refusal| Failure::Rejected(refusal, revision))?;
         let keys = sale.new_old_keys(&keys).map_err(|why| Failure::Rejected(why, revision))?;
 
-        let is_new = |row: &SoldTicket| row.shared_code.is_some() || row.is_unpaid || row.scan.is_some();
+        let is_new =
+            |row: &SoldTicket| row.shared_code.is_some() || row.is_unpaid || row.scan.is_some();
         if file.iter().any(|order| order.paid.iter().any(is_new)) {
             self.check_supported(cx, FeatureLevel::FOURTH).await?;
         }
