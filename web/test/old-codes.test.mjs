@@ -86,7 +86,7 @@ test("offline, an old code admits once as it is written, and is one ticket with 
 
 test("offline, a shared code admits once for each of its tickets", async () => {
   const { scanner } = await phone();
-  assert.equal(await verdict(scanner, code(22)), "admitted");
+  assert.equal(await verdict(scanner, { ticket: id("tkt", 22) }), "admitted");
   for (const expected of ["admitted", "admitted", "already_used"])
     assert.equal(await verdict(scanner, "group"), expected);
 });
@@ -97,9 +97,11 @@ test("an undo names the ticket for which a node has counted a shared code", asyn
   await scanner.undo(line);
   await scanner.syncing;
   node.answer = (path, body) =>
-    path.endsWith("/offline") ? [200, { scans: [{ ticket: id(23) }] }] : working()(path, body);
+    path.endsWith("/offline")
+      ? [200, { scans: [{ ticket: id("tkt", 23) }] }]
+      : working()(path, body);
   await scanner.sync();
-  assert.deepEqual([line.ticket, writes.at(-1).ticket], [id(21), id(23)]);
+  assert.deepEqual([line.ticket, writes.at(-1).ticket], [id("tkt", 21), id("tkt", 23)]);
 });
 
 test("offline, each signed code of another boxoffice's ticket admits it, once", async () => {

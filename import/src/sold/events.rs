@@ -104,7 +104,7 @@ impl<'a> Survey<'a> {
         let is_known = layout.system != System::Unknown;
         let is_date = |at: &usize| match layout.system {
             System::Pretix => start.day.is_some(),
-            _ => (texts[*at].has_chosen && start.day.is_none()) || !self.starts.has_other_days(*at),
+            _ => (texts[*at].has_chosen && start.day.is_none()) || !self.starts.has_days(*at),
         };
         let date = date.filter(|at| is_date(at) && Some(*at) != start.day);
         let event = event.filter(|_| layout.system != System::Pretix);

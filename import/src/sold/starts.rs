@@ -135,10 +135,8 @@ impl<'a> Survey<'a> {
         }
     }
 
-    /// Whether a column has days that are no starts.
-    pub fn has_other_days(&self, index: usize) -> bool {
-        let mut all = self.columns.iter();
-        all.any(|one| one.index == index && one.has_days() && !one.has_starts(self.orders))
+    pub fn has_days(&self, index: usize) -> bool {
+        self.columns.iter().any(|one| one.index == index && one.has_days())
     }
 
     pub fn columns(&self) -> StartColumns {

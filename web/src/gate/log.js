@@ -160,7 +160,9 @@ export class Log {
       const undo = lines.findIndex(({ kind }) => kind === "undo");
       const batch = undo < 0 ? lines : lines.slice(0, Math.max(1, undo));
       const results =
-        undo === 0 ? [{ conflict: await this.sendUndo(api, batch[0]) }] : await sendScans(api, batch);
+        undo === 0
+          ? [{ conflict: await this.sendUndo(api, batch[0]) }]
+          : await sendScans(api, batch);
       for (const [index, line] of batch.entries())
         Object.assign(line, { sentAt: Date.now() }, results[index]);
       // If this fails, the lines are sent again after a reload, and count once.
@@ -175,7 +177,8 @@ export class Log {
    */
   async sendUndo(api, { event, gate, ticket, nonce, undoes }) {
     // A conflict is no entry. The undo would take back the entry of someone else.
-    const { conflict, countedFor = ticket } = this.lines.find((line) => line.nonce === undoes) ?? {};
+    const { conflict, countedFor = ticket } =
+      this.lines.find((line) => line.nonce === undoes) ?? {};
     if (conflict) return conflict;
     try {
       await api.post(`/event/${event}/scan/undo`, { ticket: countedFor, gate }, { key: nonce });

@@ -277,7 +277,8 @@ export class Scanner {
       other.ticket === ticket ||
       (!!line.code && other.code === line.code && other.event === line.event);
     const isAlone =
-      this.isOffline || this.log.unsent().some((other) => isSame(other) && other.kind !== "refused");
+      this.isOffline ||
+      this.log.unsent().some((other) => isSame(other) && other.kind !== "refused");
     const asked = isAlone ? null : this.ask(line);
     const reply = asked && (await within(PATIENCE, asked));
     if (asked && !reply) this.isOffline = true;

@@ -88,7 +88,10 @@ function Reading({ event, file, finish }) {
     setAnswers(withoutEvent);
   };
   const headings = headingOptions(list.headings);
-  const ofEvents = [["", t("c-takeover-find-event")], ["0", t("c-takeover-one-event")]];
+  const ofEvents = [
+    ["", t("c-takeover-find-event")],
+    ["0", t("c-takeover-one-event")],
+  ];
   return html`
     ${failure}
     <${AssignColumns}

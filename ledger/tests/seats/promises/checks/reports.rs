@@ -16,9 +16,15 @@ pub fn check_step(step: &Step<'_>) -> Checked {
         let movements: Vec<_> = order.movements().filter(|one| one.at < step.now.at).collect();
         (order.receipt, order.total, order.tax, movements)
     };
+    let unpaid =
+        |order: &Order| order.old_tickets().filter(|one| one.2.is_unpaid.is_some()).count();
     for (old, new) in step.changed_orders() {
+        // A late payment in another system raises an imported order's total, which no report books.
+        let is_paid_there = unpaid(new) < unpaid(old)
+            && old.receipt == new.receipt
+            && old.takings() == new.takings();
         require!(
-            past(old) == past(new),
+            past(old) == past(new) || is_paid_there,
             "no receipt and no past movement changes",
             "{}",
             order_name(old.id)

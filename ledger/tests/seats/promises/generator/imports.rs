@@ -65,16 +65,16 @@ fn row(turn: &mut Turn<'_>, number: &str, position: u32) -> String {
     let place = own.filter(|_| turn.rng.bool()).unwrap_or(place);
 
     let codes = [(); 2].map(|()| turn.rng.u8(1..=OLD_CODES));
+    let news = ["", ":later", "", ":in", ":later", ""][usize::from(codes[1]) % 6];
     let codes = match turn.rng.u8(..5) {
         0 => String::new(),
         1 if codes[0] != codes[1] => format!(":c{}+c{}", codes[0], codes[1]),
         2 => format!(":&c{}", codes[0]),
         _ => format!(":c{}", codes[0]),
     };
-    let codes = format!("{codes}{}", turn.pick(["", "", "", ":later", ":later", ":in"]));
     match turn.rng.u8(..6) {
         0 => "-".into(),
         1 => format!("?{place}"),
-        _ => format!("{place}:{}:u{}{codes}", turn.pick([3900, 1999, 0]), turn.pick(BUYERS)),
+        _ => format!("{place}:{}:u{}{codes}{news}", turn.pick([3900, 1999, 0]), turn.pick(BUYERS)),
     }
 }
