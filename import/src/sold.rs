@@ -223,7 +223,10 @@ impl OrderList {
     /// If a row cannot be read, if the event has too many, if an answer does not fit the file or
     /// the plan, or if no column tells the tickets apart.
     pub fn orders(self, event: Target<'_>, now: Timestamp) -> Result<Orders, Message> {
-        let Self { layout, source, choices } = self;
+        let Self { mut layout, source, choices } = self;
+        if event.plan.sections.is_empty() {
+            layout.doubt_seats(&choices)?;
+        }
         let table = &layout.table;
         let calendar = Calendar {
             start: Some(zones::local(event.starts_at, event.time_zone).datetime()),

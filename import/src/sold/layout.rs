@@ -1,6 +1,7 @@
 //! Which column has what: by the headings of the file's system, and as staff have said.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
@@ -191,6 +192,22 @@ impl Layout {
         self.answered.iter().filter(move |(_, own)| *own == meaning).map(|(column, _)| *column)
     }
 
+    /// For a room without seats, where a column "Seats" may count its places. It becomes unread.
+    ///
+    /// # Errors
+    /// Those of [`Self::open`].
+    pub fn doubt_seats(&mut self, choices: &Choices) -> Result<(), Message> {
+        let Some(column) = self.table.find("# seats plätze sitzplätze") else { return Ok(()) };
+        let is_chosen =
+            |(field, own): (&Field, &Option<usize>)| *field == Field::Seat || *own == Some(column);
+        let is_seat = self.table.columns.get(&Field::Seat) == Some(&column);
+        if is_seat && !choices.columns.iter().any(is_chosen) {
+            self.table.columns.remove(&Field::Seat);
+            self.known.remove(&column);
+        }
+        self.take_answers(choices)
+    }
+
     fn take_answers(&mut self, choices: &Choices) -> Result<(), Message> {
         let meanings = [Field::VARIANTS, &[EVENT, IGNORE]].concat();
         if let Some(wrong) = choices.answers.of(Topic::Headings).find(|one| !meanings.contains(one))
@@ -238,7 +255,7 @@ fn assign_names(table: &mut Table<Field>, choices: &Choices) {
 
 fn keys(table: &Table<Field>) -> Vec<String> {
     let mut seen = BTreeSet::new();
-    let key = |(column, heading): (usize, &std::sync::Arc<str>)| {
+    let key = |(column, heading): (usize, &Arc<str>)| {
         let is_own = !heading.is_empty() && seen.insert(questions::folded(heading));
         if is_own { one_line(heading) } else { format!("column {}", column + 1) }
     };

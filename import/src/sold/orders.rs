@@ -210,8 +210,8 @@ impl Joiner<'_, '_> {
         contents.into_iter().map(|(position, (row, content))| (position, row, content)).collect()
     }
 
-    /// A product and its add-ons are paid for together. So the price of those that admit nobody goes
-    /// to the product's tickets, or to the add-ons' if the product is a mere package.
+    /// A product and its add-ons are paid for together. So the price of those that admit nobody
+    /// goes to the product's tickets, or to the add-ons' if the product is a mere package.
     fn add_extras(&self, contents: &mut [Positioned<'_>]) {
         let mut families = BTreeMap::<u32, (u64, Vec<(u32, &mut SoldTicket)>)>::new();
         for (position, row, content) in contents {

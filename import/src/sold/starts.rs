@@ -1,11 +1,11 @@
 //! Finds the columns with the start of each row's event, among all that have dates and times.
 //!
 //! Their content decides: nobody has bought a ticket in the future, purchases are scattered over
-//! days and minutes, and events begin at a few round times. A heading settles what that leaves open.
+//! days and minutes, and events begin at a few round times. A heading settles what is left.
 
 use std::collections::HashSet;
 
-use jiff::civil::{Date, DateTime};
+use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 
 use super::dates::{self, Mention};
@@ -82,7 +82,7 @@ struct Column {
     times: usize,
     /// Times such as 14:07:31.
     odd_times: usize,
-    clocks: HashSet<jiff::civil::Time>,
+    clocks: HashSet<Time>,
     /// Cells that may as well be numbers.
     numbers: usize,
     has_own_day: bool,
@@ -149,7 +149,8 @@ impl<'a> Survey<'a> {
         let all = || self.columns.iter().rev();
         let unreadable =
             |one: &&Column| Some(one.index) == self.named && one.cells > 0 && !one.has_times_only();
-        let day = all().filter(|one| one.has_starts(self.orders)).max_by_key(rank);
+        let has_clock = all().any(|one| one.has_times_only() && one.has_few_times(self.orders));
+        let day = all().filter(|one| one.has_starts(self.orders, has_clock)).max_by_key(rank);
         let day = day.or_else(|| all().find(unreadable));
 
         let is_time = |one: &&Column| {
@@ -221,10 +222,16 @@ impl Column {
         self.days == 0 && 2 * self.times > self.cells && may_be_start && !self.has_stamps()
     }
 
-    fn has_starts(&self, orders: usize) -> bool {
-        let is_scattered = |count: usize| count > 1 && 2 * count > orders.min(TEXTS_MAX);
-        let has_few_days = !is_scattered(self.texts.len());
-        let has_few_times = self.times > 0 && orders > 1 && !is_scattered(self.clocks.len());
+    fn has_few_times(&self, orders: usize) -> bool {
+        self.times > 0
+            && self.numbers == 0
+            && orders > 1
+            && !is_scattered(self.clocks.len(), orders)
+    }
+
+    /// `has_clock` says that another column has only the times at which events start.
+    fn has_starts(&self, orders: usize, has_clock: bool) -> bool {
+        let has_few_days = !is_scattered(self.texts.len(), orders);
         match self.hint {
             _ if !self.has_days() => false,
             Some(Hint::End) => false,
@@ -234,9 +241,18 @@ impl Column {
             _ if self.has_stamps() => false,
             _ if self.has_later => true,
             Some(Hint::Purchase) => self.has_own_day && self.has_future && has_few_days,
-            None => self.has_own_day || has_few_times || (self.has_future && has_few_days),
+            None => {
+                self.has_own_day
+                    || self.has_few_times(orders)
+                    || ((self.has_future || has_clock) && has_few_days)
+            }
         }
     }
+}
+
+/// Whether most orders have their own of `count` values.
+fn is_scattered(count: usize, orders: usize) -> bool {
+    count > 1 && 2 * count > orders.min(TEXTS_MAX)
 }
 
 /// Whether a word of a heading begins with one of the stems, or ends with a long one, as German

@@ -42,8 +42,8 @@ const WORDS: [(Meaning, &str); 6] = [
 const NEGATIONS: [&str; 9] = ["", "-", "0", "no", "nein", "non", "nee", "false", "falsch"];
 
 /// Stems in the heading of a column whose marks end a ticket. See [`has_stem`].
-const ENDING_STEMS: &str = "cancel refund void delet revok checkin checked scan redeem storn erstatt \
-    eingecheckt entwert annul anul rembours reembols rimbors";
+const ENDING_STEMS: &str = "cancel refund void delet revok checkin checked scan redeem storn \
+    erstatt eingecheckt entwert annul anul rembours reembols rimbors";
 
 /// A later one admits less.
 #[derive(

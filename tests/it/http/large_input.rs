@@ -5,14 +5,17 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use boxoffice_import::message::Reason;
-use boxoffice_import::sold::{self, Choices, Orders, Target};
+use boxoffice_import::sold::{self, Choices, Orders, Target, Topic};
 use boxoffice_import::{Fix, listings, members, read_plan, subscribers};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::time::Timestamp;
 
 use crate::meter::peak_of;
 
 const MB: usize = 1 << 20;
+/// These files have no dates.
+const NOW: Timestamp = Timestamp(0);
 
 fn plan(shape: &str) -> Plan {
     let order = format!(r#"{{"{shape}": {{"capacity": 200}}}}"#);
@@ -27,11 +30,20 @@ fn rows(header: &str, count: usize, row: impl Fn(usize) -> String) -> String {
 }
 
 fn import(file: &str, event: Option<&str>) -> Result<Orders, Reason> {
-    let choices = Choices { event_value: event.map(String::from), ..Choices::default() };
+    let mut choices = Choices::default();
+    event.inspect(|event| choices.answers.insert(Topic::EventValue, "", event));
     let currency = Currency::parse("EUR").expect("a currency");
-    let target = Target { plan: &plan("standing"), ticket_types: &[], currency };
+    let target = Target {
+        plan: &plan("standing"),
+        ticket_types: &[],
+        currency,
+        name: "Opening",
+        starts_at: NOW,
+        time_zone: "UTC",
+        are_doors_open: false,
+    };
     let list = sold::read(file.as_bytes().into(), choices);
-    list.and_then(|list| list.orders(target)).map_err(|error| error.reason)
+    list.and_then(|list| list.orders(target, NOW)).map_err(|error| error.reason)
 }
 
 #[track_caller]
@@ -91,7 +103,8 @@ fn the_rows_of_other_events_are_dropped_while_reading() {
     assert_eq!(chosen.map(|read| read.orders.len()), Ok(110));
 
     let list = sold::read(file.as_bytes().into(), Choices::default()).expect("a list");
-    assert_eq!(list.preview().events, [("Ball".into(), 109_890), ("Gala".into(), 110)]);
+    let events = list.preview(NOW).expect("a preview").events;
+    assert_eq!(events, [("Ball".into(), 109_890), ("Gala".into(), 110)]);
 }
 
 #[test]

@@ -55,6 +55,8 @@ fn a_time_in_its_own_column_tells_a_matinee_from_the_evening() {
         let found = answered(&text, &[(Topic::EventValue, "", "2031-05-01 / 19:30:00")]);
         assert_eq!(found.admitted(), "A");
         assert_eq!(topics(&answered(&file(headings, &rows[..2]), &[])), [Topic::EventValue]);
+        let past = file(headings, &["2031-02-01;19:30"; 2]);
+        assert_eq!(topics(&answered(&past, &[])), [Topic::ConfirmStart]);
     }
 }
 

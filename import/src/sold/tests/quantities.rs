@@ -27,7 +27,8 @@ fn the_tickets_of_a_row_share_its_code_unless_it_has_one_for_each() {
 
 #[test]
 fn a_quantity_changes_no_position_of_another_row() {
-    let text = "order,status,price,quantity\nA,paid,0,2\nA,paid,0,1\nA,void,0,3\nA,pending,0,4\nA,paid,0,0";
+    let text = "order,status,price,quantity\n\
+        A,paid,0,2\nA,paid,0,1\nA,void,0,3\nA,pending,0,4\nA,paid,0,0";
     let SoldOrder { paid, unpaid, pending, .. } = &answered(text, &[]).orders[0];
     assert_eq!(Vec::from_iter(paid.iter().map(|ticket| ticket.position)), [1, 1_000_001, 2]);
     assert_eq!((&unpaid[..3], unpaid.len(), pending.len()), (&[3, 1_000_003, 2_000_003][..], 8, 4));
@@ -57,6 +58,13 @@ fn a_row_with_seats_lists_as_many_as_its_quantity() {
     let found = orders("order;price;quantity;row;seat\nA;0;3;B;1-3\nB;0;2;B;7");
     assert_eq!(found.labels(&hall(&[])), ["Stalls-B-1", "Stalls-B-2", "Stalls-B-3"]);
     assert_eq!(found.skips(), [(3, Reason::NotOneTicket)]);
+}
+
+#[test]
+fn the_seats_of_a_room_without_any_may_be_a_quantity() {
+    let text = "order,price,area,Seats\nA,0,Floor,3";
+    assert_eq!(answered(text, &[]).open(), [(Topic::Headings, "Seats")]);
+    assert_eq!(answered(text, &[(Topic::Headings, "Seats", "quantity")]).tickets().len(), 3);
 }
 
 #[test]
