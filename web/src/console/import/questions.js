@@ -50,17 +50,21 @@ export function Questions({ questions, answers, set }) {
       set=${set}
     />
   `;
-  const group = (/** @type {Parameter} */ name) => {
-    const own = questions.filter(({ parameter }) => parameter === name);
-    if (!KEYED.includes(name)) return html`<div key=${name}>${own.map(control)}</div>`;
-    return html`
-      <div key=${name}>
-        <h3>${t(`c-takeover-ask-${name}`)}</h3>
-        <div class="fields assigned">${own.map(control)}</div>
-      </div>
-    `;
-  };
+  const group = (/** @type {Parameter} */ name) => html`
+    <${Group} key=${name} parameter=${name}>
+      ${questions.filter(({ parameter }) => parameter === name).map(control)}
+    <//>
+  `;
   return [...new Set(questions.map(({ parameter }) => parameter))].map(group);
+}
+
+/** @param {{parameter: Parameter, children: unknown}} props */
+function Group({ parameter, children }) {
+  if (!KEYED.includes(parameter)) return children;
+  return html`
+    <h3>${t(`c-takeover-ask-${parameter}`)}</h3>
+    <div class="fields assigned">${children}</div>
+  `;
 }
 
 /** @param {{question: Question, answer?: string, set: SetAnswer}} props */
