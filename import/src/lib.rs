@@ -18,6 +18,7 @@ pub mod bowl;
 pub mod days;
 mod draft;
 mod floors;
+pub mod formulas;
 pub mod hall;
 mod ignored;
 mod json;

@@ -63,11 +63,12 @@ pub struct Row {
 }
 
 impl Row {
-    pub fn new<'a>(line: u64, cells: impl IntoIterator<Item = &'a str>) -> Self {
+    pub fn new(line: u64, cells: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
         let mut text = String::new();
         let mut ends = Vec::new();
         let mut width = 0;
-        for cell in cells.into_iter().map(str::trim) {
+        for cell in cells {
+            let cell = cell.as_ref().trim();
             if cell.is_ascii() || is_nfc(cell) {
                 text.push_str(cell);
             } else {

@@ -3,7 +3,6 @@
 
 mod xlsx;
 
-use std::borrow::Cow;
 use std::fmt::Display;
 use std::io;
 use std::sync::Arc;
@@ -14,6 +13,7 @@ use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, header};
 use axum::response::Response;
+use boxoffice_import::formulas;
 use boxoffice_ledger::ids::{OrderId, UserId};
 use boxoffice_ledger::model::questions::{Per, Question};
 use boxoffice_ledger::money::{Decimal, Money};
@@ -54,10 +54,6 @@ const PAUSE_MAX: Duration = Duration::from_millis(50);
 
 /// How long the names of one piece may take to load.
 pub const PIECE_TIME: Duration = Duration::from_secs(10);
-
-/// The first characters of a formula. Source: OWASP, "CSV Injection".
-const FORMULA: [char; 10] =
-    ['=', '+', '-', '@', '\t', '\r', '\u{ff1d}', '\u{ff0b}', '\u{ff0d}', '\u{ff20}'];
 
 /// The columns with which a workbook names its event, before all others. CSV lacks them, so that
 /// its columns stay where programs expect them.
@@ -212,8 +208,8 @@ impl Cell {
         Self::Number(number.to_string())
     }
 
-    /// `other` is the separator that the file does not use.
-    fn into_csv(self, dialect: Dialect, other: &str) -> String {
+    /// Buyers choose their names, so no text may become a formula.
+    fn into_csv(self, dialect: Dialect, separator: u8) -> String {
         let text = match self {
             Self::Verbatim(text) => return text,
             Self::Number(digits) if dialect == Dialect::Semicolon => digits.replace('.', ","),
@@ -221,7 +217,7 @@ impl Cell {
             Self::Time(at) => at.strftime("%Y-%m-%d %H:%M:%S").to_string(),
             Self::Start(at) => at.strftime("%Y-%m-%d %H:%M").to_string(),
         };
-        escape_formula(&text, other).into_owned()
+        formulas::escape(&text, separator.into()).into_owned()
     }
 }
 
@@ -448,36 +444,18 @@ impl Writer {
 }
 
 fn write_csv(dialect: Dialect, rows: impl IntoIterator<Item = Row>) -> io::Result<Bytes> {
-    let (separator, other) = match dialect {
-        Dialect::Comma => (b',', ";"),
-        Dialect::Semicolon => (b';', ","),
+    let separator = match dialect {
+        Dialect::Comma => b',',
+        Dialect::Semicolon => b';',
     };
     let mut writer = csv::WriterBuilder::new()
         .delimiter(separator)
         .terminator(csv::Terminator::CRLF)
         .from_writer(Vec::new());
     for row in rows {
-        writer.write_record(row.into_iter().map(|cell| cell.into_csv(dialect, other)))?;
+        writer.write_record(row.into_iter().map(|cell| cell.into_csv(dialect, separator)))?;
     }
     writer.into_inner().map(Bytes::from).map_err(|error| error.into_error())
-}
-
-/// Puts an apostrophe before text that a spreadsheet would run as a formula: buyers choose their
-/// names. A spreadsheet may split cells at either separator, so each part between them counts as a
-/// cell. `other` is the one that the file does not use.
-fn escape_formula<'a>(cell: &'a str, other: &str) -> Cow<'a, str> {
-    let is_formula = |part: &str| part.trim_start_matches([' ', '"']).starts_with(FORMULA);
-    let is_number = cell.strip_prefix('-').is_some_and(|rest| {
-        rest.bytes().all(|byte| byte.is_ascii_digit() || b".,".contains(&byte))
-    });
-    if is_number || !cell.split(other).any(is_formula) {
-        return cell.into();
-    }
-    let parts: Vec<String> = cell
-        .split(other)
-        .map(|part| if is_formula(part) { format!("'{part}") } else { part.to_owned() })
-        .collect();
-    parts.join(other).into()
 }
 
 #[cfg(test)]
@@ -486,21 +464,6 @@ mod tests {
 
     #[test]
     fn no_cell_becomes_a_formula() {
-        for (cell, expected) in [
-            ("=HYPERLINK(\"x\")", "'=HYPERLINK(\"x\")"),
-            ("+49 170", "'+49 170"),
-            ("-1+A1", "'-1+A1"),
-            ("-25.00", "-25.00"),
-            ("@home", "'@home"),
-            ("\t=1", "'\t=1"),
-            ("\u{ff1d}1", "'\u{ff1d}1"),
-            ("Ada;=1+1; @x", "Ada;'=1+1;' @x"),
-            ("Anne-Marie", "Anne-Marie"),
-            ("ada@example.org", "ada@example.org"),
-            ("25.00", "25.00"),
-        ] {
-            assert_eq!(escape_formula(cell, ";"), expected);
-        }
         let row = ["-25,00", "Ada,=1", "a;b"].map(Cell::from).to_vec();
         assert_eq!(write_csv(Dialect::Semicolon, [row]).unwrap(), "-25,00;Ada,'=1;\"a;b\"\r\n");
     }

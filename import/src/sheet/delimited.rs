@@ -7,7 +7,7 @@ use csv::ByteRecord;
 
 use super::{CELLS_MAX, File, Row, SAMPLE_ROWS};
 use crate::message::{Message, Reason};
-use crate::text;
+use crate::{formulas, text};
 
 /// Most bytes of a row.
 const ROW_BYTES_MAX: usize = 1024 * 1024;
@@ -142,7 +142,7 @@ fn records(text: &str, separator: u8) -> impl Iterator<Item = (Row, Option<Messa
         let end = reader.position().byte() as usize;
         let written = &text.as_bytes()[start..end];
         let texts = cells.iter().map(|cell| unquoted(str::from_utf8(cell).unwrap_or_default()));
-        let row = Row::new(line, texts);
+        let row = Row::new(line, texts.map(formulas::unescape));
         let is_long = written.len() > ROW_BYTES_MAX;
         let fault = match () {
             () if row.width() > CELLS_MAX => {

@@ -7,9 +7,6 @@ use crate::listings::columns::{is_number, name_of};
 use crate::message::{Message, Reason};
 use crate::sheet::{File, Row, Sheet, Source};
 
-/// The first characters of a formula. Exports put an apostrophe before them.
-const FORMULA: [char; 4] = ['=', '+', '-', '@'];
-
 #[derive(Debug)]
 pub struct Table<F> {
     pub header: Row,
@@ -123,9 +120,7 @@ impl<F: Copy + Ord> Table<F> {
     }
 }
 
-/// The text of a cell; empty if there is no such column. The apostrophe before a formula is
-/// dropped, also from codes: those in Base64 can begin with `=` or `+`, but not with an apostrophe.
+/// The text of a cell; empty if there is no such column.
 pub fn text(row: &Row, column: Option<usize>) -> &str {
-    let cell = column.map_or("", |column| row.cell(column));
-    cell.strip_prefix('\'').filter(|rest| rest.starts_with(FORMULA)).unwrap_or(cell)
+    column.map_or("", |column| row.cell(column))
 }

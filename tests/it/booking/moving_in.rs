@@ -181,6 +181,23 @@ async fn staff_find_an_order_by_its_old_number_or_code_in_all_events() {
 }
 
 #[tokio::test]
+async fn a_name_with_a_formula_is_escaped_in_the_export_and_survives_its_import() {
+    let admin = cluster().client(1, Role::Admin);
+    let terms = json!({"questions": [{"label": "Name", "kind": "name"}]});
+    let old = tonight(&admin, 1, terms.clone()).await;
+    let new = tonight(&admin, 1, terms).await;
+    import(&admin, &old, "dry_run=false", "A1,1,paid,,x;=7,1,1,39,\n").await.expect(200);
+    let file = csv(&admin, &old, "export/tickets").await;
+    assert!(file.contains(",x;'=7,") && !file.contains(";="), "{file}");
+
+    let path = format!("/event/{new}/order/import?dry_run=false");
+    send_list(&admin, &path, &file).await.expect("a response").expect(200);
+    let tickets = admin.get(&format!("/event/{new}/ticket")).await.expect(200);
+    let ticket = &tickets["data"][0];
+    assert_eq!([&ticket["name"], &ticket["holder"]["name"]], ["x;=7", "x;=7"], "{ticket}");
+}
+
+#[tokio::test]
 async fn imported_money_stays_out_of_the_takings_and_is_owed_at_a_cancellation() {
     let staff = coordinator();
     let event = tonight(&staff, 2, json!({"tax_ppm": 70_000})).await;
