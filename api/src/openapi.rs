@@ -10,6 +10,7 @@ use std::sync::OnceLock;
 
 use serde_json::{Map, Value, json};
 
+use crate::endpoint::export::XLSX;
 use crate::endpoint::schemas::Schemas;
 use crate::endpoint::step_up::StepUp;
 use crate::endpoint::{Access, BodyKind, Key, Route, Verb};
@@ -109,10 +110,11 @@ fn request_body(schemas: &mut Schemas, route: &Route) -> Option<Value> {
                 json!({"application/json": {"schema": schema, "example": route.operation.example}});
             if route.body_kind == BodyKind::JsonOrCsv {
                 content["text/csv"] = json!({});
+                content[XLSX] = json!({});
             }
             (schemas.requires_something(&schema), content)
         }
-        BodyKind::Csv => (true, json!({"text/csv": {}})),
+        BodyKind::Csv => (true, json!({"text/csv": {}, XLSX: {}})),
         BodyKind::Form => (true, json!({"application/x-www-form-urlencoded": {}})),
         BodyKind::Image => (true, json!({"image/jpeg": {}, "image/png": {}, "image/webp": {}})),
     };

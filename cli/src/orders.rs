@@ -1,4 +1,4 @@
-//! `boxoffice order import`: imports the sold tickets of another ticket system from a CSV file.
+//! `boxoffice order import`: imports the sold tickets of another ticket system from a list.
 //!
 //! The cluster reads the file. This command asks how it is read, shows a dry run, and imports after
 //! a confirmation. It can be repeated, also with a newer file.
@@ -29,7 +29,7 @@ const CHANGES: [&str; 5] = ["added", "changed", "voided", "reserved", "released"
 /// Works with orders.
 #[derive(Subcommand)]
 pub enum OrderCommand {
-    /// Import sold tickets from a CSV file. Needs a coordinator's token.
+    /// Import sold tickets from a CSV or .xlsx file. Needs a coordinator's token.
     #[command(after_help = "Examples:\n  boxoffice order import evt_01k8... positions.csv\n  \
                             boxoffice order import evt_01k8... season.csv --event-value Hamlet \
                             --dry-run\n  \
@@ -47,6 +47,9 @@ pub struct ImportArgs {
     /// How to print the report.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
+    /// The sheet with the list, if a workbook has several that fit.
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
     /// The column of a field: its heading, its number from 1, or "none". Can be given several
     /// times. Fields: order, position, status, email, buyer, holder, name, first_name, product,
     /// variation, ticket_type, price, currency, code, old_code_hash, section, row, seat, add_on,
@@ -65,7 +68,7 @@ pub struct ImportArgs {
     consent: Consent,
     /// The event's id.
     event: String,
-    /// The CSV file, with one row for each ticket.
+    /// The list, with one row for each ticket.
     file: PathBuf,
 }
 
@@ -124,8 +127,9 @@ async fn import(args: &ImportArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let file = std::fs::read(&args.file)
         .with_context(|| format!("cannot read {}", args.file.display()))?;
-    let list = client.post_csv("/order-list", &file).await?;
-    let mut query = column_query(args, &list)?;
+    let mut query = Query::from_iter(args.sheet.clone().map(|name| ("sheet", name)));
+    let list = client.post_csv(&target("/order-list", &query), &file).await?;
+    query.extend(column_query(args, &list)?);
     query.extend(args.answers.query());
     let mut planned = send_orders(&client, &args.event, &query, &file).await?;
     let missing = count(&planned, "missing_count");

@@ -19,11 +19,19 @@ pub enum Reason {
     // A whole file is refused.
     #[strum(message = "the file is too large: split it")]
     TooLarge,
-    #[strum(message = "the file is a workbook, such as .xlsx, .xls or .ods: save it as CSV")]
+    #[strum(message = "the workbook is damaged, has a password, or is of a kind such as .xls or \
+                       .ods: save it as .xlsx")]
     Workbook,
+    #[strum(
+        message = "the workbook has several sheets that may be the list: set the sheet to one \
+                       of {other}"
+    )]
+    SeveralSheets,
+    #[strum(message = "the workbook has no sheet {value}: it has {other}")]
+    NoSuchSheet,
     #[strum(message = "the file is not text in a known encoding: save it as CSV in UTF-8")]
     NotText,
-    #[strum(message = "the file is not CSV with a header line, such as name,start,venue,price")]
+    #[strum(message = "the file is no list with a header line, such as name,start,venue,price")]
     NoHeader,
     #[strum(message = "a quotation mark is never closed")]
     OpenQuote,
@@ -111,6 +119,8 @@ pub enum Reason {
     #[strum(message = "some characters of the file cannot be read: check the names, and save it \
                        as UTF-8")]
     LostCharacters,
+    #[strum(message = "only the sheet {value} was read, of {other}")]
+    SheetUsed,
     #[strum(message = "{value} was left out, because it is above the header")]
     AboveHeader,
     #[strum(message = "unknown columns were ignored: {other}")]

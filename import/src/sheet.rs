@@ -1,12 +1,15 @@
-//! Reads any list that staff bring, as people and spreadsheets save it: in any encoding, with any
-//! separator, with empty rows, and with a title above its header. Callers only know their columns.
+//! Reads any list that staff bring, as people and spreadsheets save it: as a workbook, in any
+//! encoding, with any separator, with empty rows, and with a title above its header. Callers only
+//! know their columns.
 //!
 //! A `Source` gives the rows one by one, as often as a caller needs. Only `Source::keep` holds
 //! many of them, and it counts them while it reads.
 
 mod delimited;
+mod shown;
 #[cfg(test)]
 mod tests;
+mod workbook;
 
 use std::sync::Arc;
 
@@ -16,11 +19,16 @@ use crate::UPLOAD_BYTES_MAX;
 use crate::message::{Message, Reason, quoted};
 use crate::text::{Encoding, one_line};
 use delimited::Delimited;
+use workbook::Workbook;
 
 /// Most rows that a caller uses, without the header.
 pub(crate) const ROWS_MAX: usize = 100_000;
 /// Most cells of a row, without the empty ones at its end.
 const CELLS_MAX: usize = 500;
+/// Most bytes of a row.
+const ROW_BYTES_MAX: usize = 1024 * 1024;
+/// Most bytes of a file's text. In UTF-8, Cyrillic takes twice the bytes of Windows-1251.
+const TEXT_BYTES_MAX: usize = 2 * crate::sold::FILE_BYTES_MAX;
 /// Most memory for the text of a file and the rows that are kept, in bytes. It is enough for the
 /// largest file with 150 cells in each of [`ROWS_MAX`] rows.
 const MEMORY_MAX: usize = 160 * 1024 * 1024;
@@ -33,11 +41,13 @@ pub struct File<'a> {
     pub bytes: &'a [u8],
     /// The encoding that its sender has stated.
     pub charset: Option<&'static Encoding>,
+    /// The name of the sheet to read, if the file is a workbook.
+    pub sheet: Option<&'a str>,
 }
 
 impl<'a> From<&'a [u8]> for File<'a> {
     fn from(bytes: &'a [u8]) -> Self {
-        Self { bytes, charset: None }
+        Self { bytes, charset: None, sheet: None }
     }
 }
 
@@ -116,7 +126,10 @@ impl Row {
 
 /// A file whose rows can be read.
 #[derive(Debug)]
-pub(crate) struct Source(Delimited);
+pub(crate) enum Source {
+    Delimited(Delimited),
+    Workbook(Workbook),
+}
 
 impl Source {
     /// Also returns the beginning of the list: its header, and the first rows below it. `headings`
@@ -124,7 +137,8 @@ impl Source {
     /// row with the most of them. There is none if no row has any.
     ///
     /// # Errors
-    /// If the file is no text, or is too large. Those of [`Source::rows`] for its first rows.
+    /// If the file is no list, is too large, or has several sheets that fit. Those of
+    /// [`Source::rows`] for its first rows.
     pub fn open(
         file: File<'_>,
         bytes_max: usize,
@@ -134,7 +148,11 @@ impl Source {
             return Err(Message::new(Reason::TooLarge));
         }
         let mut warnings = Vec::new();
-        let source = Self(Delimited::open(file, &headings, &mut warnings)?);
+        let source = if Workbook::is_one(file.bytes) {
+            Self::Workbook(Workbook::open(file, &headings, &mut warnings)?)
+        } else {
+            Self::Delimited(Delimited::open(file, &headings, &mut warnings)?)
+        };
         let rows = source.keep(source.rows(None).take(SAMPLE_ROWS), SAMPLE_ROWS)?;
         let header = header_in(&rows, &headings);
         let mut start = Sheet { header: None, rows, warnings };
@@ -152,7 +170,11 @@ impl Source {
         let is_below = move |row: &Row| {
             header.is_none_or(|header| row.line > header.line && !row.has_cells_of(header))
         };
-        self.0.rows().filter(move |row| row.as_ref().map_or(true, is_below))
+        let all: Box<dyn Iterator<Item = _>> = match self {
+            Self::Delimited(file) => Box::new(file.rows()),
+            Self::Workbook(sheet) => Box::new(sheet.rows().map(Ok)),
+        };
+        all.filter(move |row| row.as_ref().map_or(true, is_below))
     }
 
     /// Collects rows.
@@ -165,7 +187,10 @@ impl Source {
         rows_max: usize,
     ) -> Result<Vec<Row>, Message> {
         let mut kept = Vec::new();
-        let mut bytes = self.0.bytes();
+        let mut bytes = match self {
+            Self::Delimited(file) => file.bytes(),
+            Self::Workbook(sheet) => sheet.bytes(),
+        };
         for row in rows {
             let row = row?;
             bytes += row.text.len() + size_of_val(&*row.ends);

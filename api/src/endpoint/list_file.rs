@@ -12,12 +12,13 @@ use boxoffice_import::sheet::File;
 use boxoffice_import::text::Encoding;
 use bytes::Bytes;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 use strum::VariantNames;
 
-use super::Describe;
-use super::extract::RawBody;
+use super::export::XLSX;
+use super::extract::{Query, RawBody};
+use super::{Describe, Route};
 use crate::bugs;
 use crate::http::error::HttpProblem;
 use crate::http::json::Named;
@@ -30,13 +31,27 @@ pub const LISTED_MAX: usize = 1_000;
 pub struct ListFile {
     bytes: Bytes,
     charset: Option<&'static Encoding>,
-    /// Whether it was sent as text, and not as JSON.
-    pub is_text: bool,
+    sheet: Option<String>,
+    /// Whether it was sent as a list, and not as JSON.
+    pub is_list: bool,
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct SheetQuery {
+    /// For a workbook: the name of the sheet with the list. It is required if several sheets fit.
+    sheet: Option<String>,
+}
+
+/// Whether a media type without parameters is that of a list. The content decides how it is read.
+pub fn is_list(kind: &str) -> bool {
+    ["text/csv", "text/tab-separated-values", XLSX]
+        .iter()
+        .any(|list| kind.eq_ignore_ascii_case(list))
 }
 
 impl ListFile {
     pub fn file(&self) -> File<'_> {
-        File { bytes: &self.bytes, charset: self.charset }
+        File { bytes: &self.bytes, charset: self.charset, sheet: self.sheet.as_deref() }
     }
 
     /// Parses on another thread: a large file would block one that serves other requests.
@@ -49,7 +64,11 @@ impl ListFile {
     }
 }
 
-impl Describe for ListFile {}
+impl Describe for ListFile {
+    fn describe(route: &mut Route) {
+        Query::<SheetQuery>::describe(route);
+    }
+}
 
 impl FromRequestParts<App> for ListFile {
     type Rejection = HttpProblem;
@@ -63,7 +82,9 @@ impl FromRequestParts<App> for ListFile {
             Encoding::for_label_no_replacement(label.trim_matches('"').as_bytes())
                 .ok_or_else(|| refused(&Message::new(Reason::NotText)))
         });
-        Ok(Self { bytes, charset: charset.transpose()?, is_text: kind.starts_with("text/") })
+        let Query(SheetQuery { sheet }) = Query::from_request_parts(parts, app).await?;
+        let is_list = is_list(kind.split(';').next().unwrap_or_default().trim());
+        Ok(Self { bytes, charset: charset.transpose()?, sheet, is_list })
     }
 }
 

@@ -21,6 +21,7 @@ use super::{body, cors, forward};
 use crate::backend::{Context, Owner};
 use crate::endpoint::authenticate::{self, Proof};
 use crate::endpoint::extract::{self, Checked};
+use crate::endpoint::list_file::is_list;
 use crate::endpoint::payer::{self, Payer};
 use crate::endpoint::response::HttpResult;
 use crate::endpoint::{Access, BodyKind, Class, Key, Route, Verb, step_up};
@@ -238,19 +239,18 @@ fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {
     let kind = kind.split_once(';').map_or(kind, |(kind, _)| kind).trim_ascii();
     let is_plain =
         headers.get(header::CONTENT_ENCODING).is_none_or(|encoding| encoding == "identity");
-    let is_csv = || {
-        ["text/csv", "text/tab-separated-values"].iter().any(|csv| kind.eq_ignore_ascii_case(csv))
-    };
     let (is_expected, detail) = match expected {
         BodyKind::Json => (
             kind.eq_ignore_ascii_case("application/json"),
             "Send Content-Type: application/json, without compression.",
         ),
         BodyKind::JsonOrCsv => (
-            kind.eq_ignore_ascii_case("application/json") || is_csv(),
-            "Send Content-Type: application/json or text/csv, without compression.",
+            kind.eq_ignore_ascii_case("application/json") || is_list(kind),
+            "Send Content-Type: application/json, text/csv or that of .xlsx, without compression.",
         ),
-        BodyKind::Csv => (is_csv(), "Send Content-Type: text/csv, without compression."),
+        BodyKind::Csv => {
+            (is_list(kind), "Send Content-Type: text/csv or that of .xlsx, without compression.")
+        }
         BodyKind::Form => (
             kind.eq_ignore_ascii_case("application/x-www-form-urlencoded"),
             "Send Content-Type: application/x-www-form-urlencoded, without compression.",

@@ -86,6 +86,16 @@ impl TestApp {
 
     /// Sends a request. Headers are lines `name: value`; a body is sent as JSON.
     pub async fn send(&self, method: &str, path: &str, headers: &[&str], body: &str) -> Reply {
+        self.send_bytes(method, path, headers, body.as_bytes()).await
+    }
+
+    pub async fn send_bytes(
+        &self,
+        method: &str,
+        path: &str,
+        headers: &[&str],
+        body: &[u8],
+    ) -> Reply {
         let mut request = Request::builder().method(method).uri(path);
         for line in headers {
             let (name, value) = line.split_once(": ").unwrap();

@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use anyhow::Context as _;
 use boxoffice_api::client::{IMPORT_BATCH, ImportTerms};
 use boxoffice_import::listings::{self, HalfOfDay, Listing, Options, Shift, skip_code};
+use boxoffice_import::sheet::File;
 use boxoffice_import::written::DateOrder;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
@@ -27,7 +28,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// Works with events.
 #[derive(Subcommand)]
 pub enum EventCommand {
-    /// Import events from CSV files, as drafts.
+    /// Import events from CSV or .xlsx files, as drafts.
     #[command(after_help = "Examples:\n  boxoffice event import season.csv\n  \
                             boxoffice event import --publish season.csv\n  \
                             boxoffice event import --price 5000 --currency USD --time-zone \
@@ -76,6 +77,9 @@ pub enum EventCommand {
 pub struct ImportArgs {
     #[command(flatten)]
     connection: Connection,
+    /// The sheet with the list, if a workbook has several that fit.
+    #[arg(long, value_name = "NAME")]
+    sheet: Option<String>,
     /// The price of every seat, in minor units, for lines without one.
     #[arg(long)]
     price: Option<u64>,
@@ -221,8 +225,9 @@ fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(Str
     for path in &args.files {
         let name = path.display().to_string();
         let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
-        let mut found = listings::read(bytes[..].into(), &options)
-            .with_context(|| format!("cannot read {name}"))?;
+        let file = File { sheet: args.sheet.as_deref(), ..bytes[..].into() };
+        let mut found =
+            listings::read(file, &options).with_context(|| format!("cannot read {name}"))?;
         report.read += found.total;
         report.unusable.extend(found.listings.is_empty().then(|| name.clone()));
         found.warnings.iter().for_each(|warning| eprintln!("{name}: {warning}"));

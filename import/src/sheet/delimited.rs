@@ -5,22 +5,16 @@ use std::io::Read;
 
 use csv::ByteRecord;
 
-use super::{CELLS_MAX, File, Row, SAMPLE_ROWS};
+use super::{CELLS_MAX, File, ROW_BYTES_MAX, Row, SAMPLE_ROWS, TEXT_BYTES_MAX};
 use crate::message::{Message, Reason};
 use crate::{formulas, text};
 
-/// Most bytes of a row.
-const ROW_BYTES_MAX: usize = 1024 * 1024;
-/// Most bytes of the decoded text. In UTF-8, Cyrillic takes twice the bytes of Windows-1251.
-const TEXT_BYTES_MAX: usize = 2 * crate::sold::FILE_BYTES_MAX;
 /// The bytes that are decoded at a time.
 const PIECE_BYTES: usize = 64 * 1024;
 /// Of equally good separators, the last is used.
 const SEPARATORS: [u8; 4] = *b"|,;\t";
 /// The separator of a list with one column. No text contains it.
 const NO_SEPARATOR: u8 = 0;
-/// The first bytes of ZIP archives (.xlsx, .ods, .numbers), and of .xls files.
-const WORKBOOKS: [&[u8]; 2] = [b"PK\x03\x04", b"\xD0\xCF\x11\xE0"];
 
 #[derive(Debug)]
 pub struct Delimited {
@@ -61,9 +55,6 @@ impl Delimited {
 
 /// Decodes and cleans a file piece by piece, so that there is only one copy of it.
 fn text_of(file: File<'_>, warnings: &mut Vec<Message>) -> Result<String, Message> {
-    if WORKBOOKS.iter().any(|start| file.bytes.starts_with(start)) {
-        return Err(Message::new(Reason::Workbook));
-    }
     let encoding = text::encoding_of(file.bytes, file.charset);
     let mut decoder = encoding.new_decoder();
     let mut text = String::with_capacity(file.bytes.len());

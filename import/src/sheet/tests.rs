@@ -1,5 +1,7 @@
 //! One list, saved in many ways.
 
+mod workbooks;
+
 use super::*;
 
 const LIST: &str = "Name;Town;Fee\nHélène;Tromsø;£25\n\"Lee; Ann\";\"Bonn, Beuel\";\n";
@@ -45,7 +47,7 @@ fn every_way_to_save_a_list_gives_the_same_rows() {
 #[test]
 fn a_stated_encoding_is_used_and_a_detected_one_is_reported() {
     let charset = Encoding::for_label(b"windows-1250");
-    assert_eq!(cells(File { bytes: b"Dvo\xF8\xE1k", charset }), [["Dvořák"]]);
+    assert_eq!(cells(File { bytes: b"Dvo\xF8\xE1k", charset, sheet: None }), [["Dvořák"]]);
 
     let (russian, ..) = encoding_rs::WINDOWS_1251.encode("Name;Town\nЛебединое озеро;Москва");
     let sheet = read(russian[..].into(), ROWS_MAX, known).unwrap();

@@ -13,7 +13,7 @@ const { logIn } = await import("../devices.mjs");
 const { assertAccessible, DESKTOP, PHONE, press, scenario } = await import("../harness.mjs");
 const { becomeAdmin, fill, inMinutes, newEvent, see, startSelling, typeRows } =
   await import("./steps.mjs");
-const { downloadWorkbook } = await import("./workbook.mjs");
+const { downloadWorkbook, uploadWorkbook } = await import("./workbook.mjs");
 
 const YEAR = new Date().getFullYear() + 1;
 
@@ -143,4 +143,53 @@ scenario("an export keeps the zeros of a seat, and names its date", async (devic
     [row.event, row.start, row.seat, row.name, typeof row.price],
     ["Zeros", days, "001", "=Ada", "number"],
   );
+});
+
+scenario("every picker of lists takes a workbook, and asks for its sheet", async (device) => {
+  const event = await createEvent({ plan: hall(1, 4) });
+  await asStaff("POST", `/event/${event.id}/promo`, { code: "FRIENDS", personal: true });
+  const page = await device(PHONE);
+  const choose = async (sheet) => {
+    await see(page, "Several sheets of this workbook may have the list.");
+    await assertAccessible(page);
+    await page.selectOption("[name=sheet]", sheet);
+  };
+
+  await logIn(page, ADMIN, `/console/e/${event.id}/codes`);
+  await press(page, "Create links");
+  await uploadWorkbook(page, {
+    Spring: [["E-mail"], ["ann@example.org"]],
+    Autumn: [["E-mail"], ["max@example.org"]],
+  });
+  await choose("Autumn");
+  await page.locator("[name=heading]").waitFor();
+  const { rows } = await downloadWorkbook(page, "Download as a spreadsheet");
+  assert.deepEqual([rows.length, rows[0]["E-mail"]], [1, "max@example.org"]);
+
+  await page.goto(`/console/e/${event.id}/orders`);
+  await press(page, "Import sold tickets");
+  const header = ["Order", "Row", "Seat", "Price", "Barcode"];
+  await uploadWorkbook(page, {
+    Friday: [header, [7000, 1, 1, 20, "1"]],
+    Saturday: [header, [7001, 1, 2, 20.5, "004417290031"]],
+  });
+  await choose("Saturday");
+  await press(page, "Import");
+  await see(page.locator(".notice.good"), "The file is imported.");
+  const { data } = await asStaff("GET", `/event/${event.id}/order`);
+  assert.deepEqual([data.length, data[0].old_order, data[0].total.amount], [1, "7001", 2050]);
+
+  await page.goto("/console");
+  await press(page, "Import a list");
+  const month = (name, start) => [
+    ["Name", "Start", "Venue", "City", "Time zone", "Capacity", "Price"],
+    [name, `${YEAR}-${start} 19:30`, "Barn", "Bonn", "Europe/Berlin", 80, "12 EUR"],
+  ];
+  await uploadWorkbook(page, { May: month("Folk", "05-09"), June: month("Swing", "06-09") });
+  await choose("June");
+  await press(page, "Import again");
+  await see(page, "1 draft created.");
+  const { data: drafts } = await asStaff("GET", "/user/event?when=upcoming");
+  const names = drafts.map(({ name }) => name).filter((name) => ["Folk", "Swing"].includes(name));
+  assert.deepEqual(names, ["Swing"]);
 });

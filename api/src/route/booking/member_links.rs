@@ -44,7 +44,7 @@ pub fn routes(routes: &mut Routes) {
         .description(
             "A member always gets the same link, so you can repeat the request, or send a list in \
              parts. The audit trail records only the number of links.\n\n\
-             The body can also be a CSV file. If `Accept` then asks for a file, the response is \
+             The body can also be a file. If `Accept` then asks for a file, the response is \
              that list with a column `link`.",
         )
         .request(json!({"members": ["ada@example.com", "bob@example.com"]}))
@@ -138,7 +138,7 @@ async fn create(
     Export(format): Export,
     (body, json): (ListFile, HttpResult<Json<MemberLinksBody>>),
 ) -> HttpResult {
-    let Wanted { members, file } = if body.is_text {
+    let Wanted { members, file } = if body.is_list {
         let chosen = column.map(|column| identity_of(column.0 as usize));
         read(body, first_row, move |list| Wanted::of(list, chosen)).await?
     } else {

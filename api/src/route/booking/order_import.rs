@@ -43,7 +43,7 @@ pub fn routes(routes: &mut Routes) {
         .body_kind(BodyKind::Csv)
         .summary("importOrders", "Import the tickets that another system has sold")
         .description(
-            "The body is a CSV file with one row for each ticket: pretix's order positions, or \
+            "The body is a list with one row for each ticket: pretix's order positions, or \
              the `tickets.csv` of an export. It is a dry run unless you send `dry_run=false`. The \
              event must be published, but its sale need not be open. No e-mail is sent.\n\n\
              A dry run lists `questions` about what may change who gets in. While one is open, it \

@@ -25,7 +25,7 @@ pub fn routes(routes: &mut Routes) {
         .body_kind(BodyKind::Csv)
         .summary("renewListed", "Reserve the seats of a bundle for a list of subscribers")
         .description(
-            "Like POST /event/{id}/renewals, with a CSV file in place of the earlier bundle. It is \
+            "Like POST /event/{id}/renewals, with a list in place of the earlier bundle. It is \
              a dry run unless you send `dry_run=false`. The rows of one address become one \
              reservation. A repeated list is matched by seat.",
         )

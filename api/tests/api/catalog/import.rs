@@ -115,7 +115,7 @@ async fn a_csv_file_is_imported_line_by_line() {
 
     let workbook = app.send("POST", "/event/import", &headers, "PK\u{3}\u{4}\u{14}\0").await;
     assert_eq!(workbook.json["errors"][0]["message"]["reason"], "workbook", "{}", workbook.text);
-    assert!(workbook.text.contains("save it as CSV"));
+    assert!(workbook.text.contains("save it as .xlsx"));
     assert_eq!(app.fake.writes(), ["import csv:a"]);
 }
 
@@ -124,4 +124,31 @@ async fn json_may_begin_with_a_byte_order_mark() {
     let body = format!("\u{feff}{:#}", json!({"events": [event("new")]}));
     let done = TestApp::new().staff("POST", "/event/import", &body).await;
     assert_eq!(done.json["created"], 1, "{}", done.text);
+}
+
+#[tokio::test]
+async fn a_workbook_is_a_list_whose_sheet_can_be_chosen() {
+    let app = TestApp::new();
+    let mut book = rust_xlsxwriter::Workbook::new();
+    for (month, start) in [("May", "2031-05-01 19:30"), ("June", "2031-06-01 19:30")] {
+        let sheet = book.add_worksheet().set_name(month).unwrap();
+        sheet
+            .write_row(0, 0, ["Key", "Name", "Start", "Venue", "City", "Capacity", "Price"])
+            .unwrap();
+        sheet.write_row(1, 0, [month, "Jazz", start, "Hall", "Bonn", "500", "25 EUR"]).unwrap();
+    }
+    let file = book.save_to_buffer().unwrap();
+    let token = app.token(boxoffice_ledger::command::Role::Coordinator, 1);
+    let token = format!("authorization: Bearer {token}");
+    let kind = "content-type: application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+    let send = async |query: &str| {
+        let path = format!("/event/import?time_zone=Europe/Berlin{query}");
+        app.send_bytes("POST", &path, &[&token, "idempotency-key: a-workbook", kind], &file).await
+    };
+
+    let asked = send("").await;
+    let message = &asked.json["errors"][0]["message"];
+    assert_eq!([&message["reason"], &message["other"]], ["several_sheets", "May / June"]);
+    assert_eq!(send("&sheet=June").await.json["created"], 1);
+    assert_eq!(app.fake.writes(), ["import csv:June"]);
 }

@@ -6,15 +6,17 @@ import { download } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { XLSX } from "../export.js";
 import { itemOf, messagesIn } from "../import/messages.js";
+import { ChooseSheet, LIST_ENDINGS, notingSheets } from "../import/sheets.js";
 import { Action, Copy, Drop, Fields, Input, Problems } from "../parts.js";
 import { Invalid } from "../values.js";
 
 /** @import { Schema } from "../../types.js" */
 /** @typedef {{currentTarget: HTMLInputElement}} Typed */
 /**
- * @typedef {{text: string, file?: File, first_row?: string, column?: string}} Form a file replaces
- *   the text
+ * @typedef {{text: string, file?: File, sheet?: string, first_row?: string, column?: string}} Form
+ *   a file replaces the text
  */
+/** @import { Sheets } from "../import/sheets.js" */
 
 /** How long typing must pause before the node reads the list, in milliseconds. */
 const TYPING_PAUSE = 300;
@@ -35,8 +37,9 @@ export function SharedLink({ event, code }) {
  * @param {Record<string, string>} [query]
  * @param {string} [accept]
  */
-function sendList(path, { text, file, first_row }, query, accept) {
-  const parameters = new URLSearchParams({ ...query, ...(first_row && { first_row }) });
+function sendList(path, { text, file, sheet, first_row }, query, accept) {
+  const chosen = { ...(sheet && { sheet }), ...(first_row && { first_row }) };
+  const parameters = new URLSearchParams({ ...query, ...chosen });
   const body = new Blob([file ?? text], { type: "text/csv" });
   return api.request("POST", `${path}?${parameters}`, { body, accept });
 }
@@ -49,18 +52,20 @@ function usePreview(form) {
   const [result, setResult] = useState(
     /** @type {{list?: Schema<"MemberList">, error?: unknown}} */ ({}),
   );
+  const [sheets, setSheets] = useState(/** @type {Sheets | undefined} */ (undefined));
+  useEffect(() => setSheets(undefined), [form.file]);
   useEffect(() => {
     if (!form.file && !form.text.trim()) return setResult({});
     let isCurrent = true;
     const read = () =>
-      sendList("/member-list", form).then(
+      notingSheets(sendList("/member-list", form), (found) => isCurrent && setSheets(found)).then(
         (list) => isCurrent && setResult({ list }),
         (error) => isCurrent && setResult({ error }),
       );
     const timer = setTimeout(read, form.file ? 0 : TYPING_PAUSE);
     return () => ((isCurrent = false), clearTimeout(timer));
-  }, [form.text, form.file, form.first_row]);
-  return result;
+  }, [form.text, form.file, form.sheet, form.first_row]);
+  return { ...result, sheets };
 }
 
 /**
@@ -78,7 +83,7 @@ const columnOptions = ({ columns }) => [
 /** @param {{event: string, code: string}} props */
 export function MemberLinks({ event, code }) {
   const [form, setForm] = useState(/** @type {Form} */ ({ text: "" }));
-  const { list, error } = usePreview(form);
+  const { list, error, sheets } = usePreview(form);
   const column = form.column || `${list?.column ?? ""}`;
 
   const save = async (/** @type {string} */ ending) => {
@@ -150,8 +155,13 @@ export function MemberLinks({ event, code }) {
       />
       <${Drop}
         label=${form.file?.name ?? t("c-drop-csv")}
-        accept=".csv,.tsv,.txt"
+        accept=${LIST_ENDINGS}
         take=${(/** @type {File} */ file) => setForm({ text: "", file })}
+      />
+      <${ChooseSheet}
+        sheets=${sheets}
+        chosen=${form.sheet}
+        choose=${(/** @type {string} */ sheet) => setForm({ text: "", file: form.file, sheet })}
       />
     <//>
     <div><${Action} run=${() => save("xlsx")}>${t("c-members-save-workbook")}<//></div>

@@ -9,8 +9,10 @@ import { Drop, fieldErrors, Input, ownZone, Problems, zoneOptions } from "../par
 import { currencies } from "../standards.js";
 import { Invalid, Parser } from "../values.js";
 import { itemOf, messagesIn, refusalsOf } from "./messages.js";
+import { ChooseSheet, LIST_ENDINGS, notingSheets } from "./sheets.js";
 
 /** @import { Schema } from "../../types.js" */
+/** @import { Sheets } from "./sheets.js" */
 /** @typedef {Record<string, string>} Values what was entered for the file, by the field's name */
 
 const EXAMPLE =
@@ -41,6 +43,7 @@ export function Import() {
   const [values, setValues] = useState(/** @type {Values} */ ({}));
   const [insists, setInsists] = useState(false);
   const [file, setFile] = useState(/** @type {File | null} */ (null));
+  const [sheets, setSheets] = useState(/** @type {Sheets | undefined} */ (undefined));
   const [result, setResult] = useState(
     /** @type {(Schema<"Import"> & {isPublished: boolean}) | null} */ (null),
   );
@@ -48,12 +51,14 @@ export function Import() {
     run(async () => {
       const path = `/event/import?${queryOf(entered)}`;
       setResult(null);
-      const done = await write("POST", path, new Blob([chosen], { type: "text/csv" }));
+      const body = new Blob([chosen], { type: "text/csv" });
+      const done = await notingSheets(write("POST", path, body), setSheets);
       setResult({ ...done, isPublished: Boolean(entered.publish) });
     });
   const take = (/** @type {File} */ chosen) => {
-    // Hours are confirmed for one file.
-    const kept = { ...values, half_of_day: "" };
+    // Hours and the sheet are chosen for one file.
+    const kept = { ...values, half_of_day: "", sheet: "" };
+    setSheets(undefined);
     setFile(chosen);
     setValues(kept);
     setInsists(false);
@@ -73,7 +78,7 @@ export function Import() {
   return html`
     <p>${t("c-import-text")}</p>
     <pre tabindex="0"><code>${EXAMPLE}</code></pre>
-    <${Drop} label=${t("c-drop-csv")} accept=".csv,.tsv,.txt,.json" take=${take} isBusy=${isBusy} />
+    <${Drop} label=${t("c-drop-csv")} accept="${LIST_ENDINGS},.json" take=${take} isBusy=${isBusy} />
     <div class="stack" role="status">
       <${Failure} error=${problems.length === 0 && !(error instanceof Invalid) && error} />
       ${result && result.created + result.existing > 0 && html`
@@ -89,6 +94,11 @@ export function Import() {
     </div>
     ${file && html`
       <form class="form" onSubmit=${onSubmit}>
+        <${ChooseSheet}
+          sheets=${sheets}
+          chosen=${values.sheet || undefined}
+          choose=${(/** @type {string} */ sheet) => setValues({ ...values, half_of_day: "", sheet })}
+        />
         <p>${t("c-import-missing")}</p>
         <${Defaults}
           values=${values}

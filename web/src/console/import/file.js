@@ -6,9 +6,19 @@ import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { Drop, Input, Problems, reasonOf } from "../parts.js";
 import { itemOf, messagesIn } from "./messages.js";
+import { ChooseSheet, LIST_ENDINGS, notingSheets } from "./sheets.js";
 
 /** @import { OrderFile, Schema } from "../../types.js" */
-/** @typedef {{name: string, body: Blob, number: number}} ListFile `number` counts the choices */
+/** @import { Sheets } from "./sheets.js" */
+/**
+ * @typedef {{
+ *   name: string,
+ *   body: Blob,
+ *   number: number,
+ *   sheet?: string,
+ *   report?: (sheets: Sheets) => void,
+ * }} ListFile `number` counts the choices of files and sheets
+ */
 /** @typedef {Record<string, number>} Columns by their fields, from 1; 0 is no column */
 /** @typedef {{currentTarget: HTMLInputElement}} Changed */
 
@@ -35,7 +45,10 @@ export const columnsParameter = (columns) =>
  * @param {ListFile} file
  * @param {string} path
  */
-export const sendFile = ({ body }, path) => api.request("POST", path, { body });
+export function sendFile({ body, sheet, report }, path) {
+  const ofSheet = sheet ? `${path.includes("?") ? "&" : "?"}${new URLSearchParams({ sheet })}` : "";
+  return notingSheets(api.request("POST", path + ofSheet, { body }), report);
+}
 
 /**
  * The response to a request that stores nothing. The last one stays while the next is under way,
@@ -73,15 +86,25 @@ export function useReading(file, path) {
  */
 export function ChooseList({ file, take }) {
   const [hasFailed, setFailed] = useState(false);
+  // A late response about the previous file names other sheets.
+  const [found, setFound] = useState(/** @type {{body?: Blob, sheets?: Sheets}} */ ({}));
+  const number = (file?.number ?? 0) + 1;
   const copy = async (/** @type {File} */ chosen) => {
     const bytes = await chosen.arrayBuffer().catch(() => null);
     setFailed(!bytes);
     if (!bytes) return;
     const body = new Blob([bytes], { type: "text/csv" });
-    take({ name: chosen.name, body, number: (file?.number ?? 0) + 1 });
+    take({ name: chosen.name, body, number, report: (sheets) => setFound({ body, sheets }) });
   };
   return html`
-    <${Drop} label=${file?.name ?? t("c-drop-csv")} accept=".csv,.tsv,.txt" take=${copy} />
+    <${Drop} label=${file?.name ?? t("c-drop-csv")} accept=${LIST_ENDINGS} take=${copy} />
+    ${file && found.body === file.body && html`
+      <${ChooseSheet}
+        sheets=${found.sheets}
+        chosen=${file.sheet}
+        choose=${(/** @type {string} */ sheet) => take({ ...file, sheet, number })}
+      />
+    `}
     <${Failure} error=${hasFailed && t("c-list-unreadable")} />
   `;
 }

@@ -16,7 +16,11 @@ c-file-key = Kennung
 ## A file is refused
 
 c-file-too_large = Die Datei ist zu groß. Teile sie auf.
-c-file-workbook = Diese Datei ist eine Arbeitsmappe. Speichere sie als CSV, und wähle dann diese Datei.
+c-file-workbook = Diese Arbeitsmappe ist beschädigt, hat ein Passwort oder ein älteres Format. Speichere sie als .xlsx, und wähle dann diese Datei.
+c-file-several_sheets = Mehrere Blätter dieser Arbeitsmappe könnten die Liste enthalten. Wähle eines.
+c-file-no_such_sheet = Die Arbeitsmappe hat kein Blatt „{ $value }“.
+c-file-sheet_used = Nur das Blatt „{ $value }“ wurde gelesen.
+c-list-sheet = Tabellenblatt
 c-file-not_text = Diese Datei enthält keinen Text. Speichere sie als CSV in UTF-8.
 c-file-no_header = In der Datei fehlt eine Zeile mit den Spaltennamen, wie im Beispiel.
 c-file-open_quote = Ein Anführungszeichen wird nie geschlossen.

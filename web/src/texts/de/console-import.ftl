@@ -37,7 +37,7 @@ c-list-field-blocked = Gesperrt
 ## Sold tickets
 
 c-takeover-import = Verkaufte Tickets importieren
-c-takeover-import-text = Wähle eine CSV-Datei aus deinem alten Ticketsystem, mit einer Zeile pro Ticket. Vor dem Import siehst du, was passieren würde. Niemand bekommt eine E-Mail, und die alten Codes gelten am Einlass. Bis zum Umzug kannst du das mit einer neueren Datei wiederholen.
+c-takeover-import-text = Wähle eine .xlsx- oder CSV-Datei aus deinem alten Ticketsystem, mit einer Zeile pro Ticket. Vor dem Import siehst du, was passieren würde. Niemand bekommt eine E-Mail, und die alten Codes gelten am Einlass. Bis zum Umzug kannst du das mit einer neueren Datei wiederholen.
 c-takeover-one-event = Alle Zeilen gehören hierher
 c-takeover-rows = { $name } ({ $count ->
     [one] 1 Zeile
@@ -148,5 +148,5 @@ c-back-imported = { $amount } wurden im alten System bezahlt. Du schuldest sie d
 
 c-renew-source = Abonnements
 c-renew-list = Liste
-c-renew-list-text = Wähle eine CSV-Datei mit Name, E-Mail-Adresse, Block, Reihe und Platz jeder Person. Alle bekommen eine Reservierung und eine E-Mail mit einem Link zum Bezahlen. Erledige das vor dem Verkaufsstart. Wenn du es wiederholst, bekommt niemand eine zweite Reservierung oder E-Mail.
+c-renew-list-text = Wähle eine .xlsx- oder CSV-Datei mit Name, E-Mail-Adresse, Block, Reihe und Platz jeder Person. Alle bekommen eine Reservierung und eine E-Mail mit einem Link zum Bezahlen. Erledige das vor dem Verkaufsstart. Wenn du es wiederholst, bekommt niemand eine zweite Reservierung oder E-Mail.
 c-renewal-listed = Verlängerung aus einer Liste

@@ -174,7 +174,7 @@ c-incident-disputed = { $count ->
    *[other] { $count } Zahlungen werden
 } angefochten. Antworte bei deinem Zahlungsanbieter.
 c-import = Liste importieren
-c-import-text = Speichere deine Tabelle als CSV mit diesen Spalten. Die Veranstaltungen werden Entwürfe, damit du sie erst prüfen kannst. Ein zweiter Import erzeugt nichts doppelt.
+c-import-text = Deine Tabelle braucht diese Spalten. Die Veranstaltungen werden Entwürfe, damit du sie erst prüfen kannst. Ein zweiter Import erzeugt nichts doppelt.
 c-import-missing = Fülle nur aus, was in deiner Datei fehlt. Es gilt für alle Zeilen ohne eigenen Wert.
 c-import-publish = Diese Veranstaltungen veröffentlichen
 c-import-published = Die Veranstaltungen sind veröffentlicht, sofern sie nicht unten genannt sind.
@@ -183,7 +183,7 @@ c-date-order = Ein Datum wie 01/05/2031 bedeutet
 c-order-none = Meine Datei hat keine solchen Daten
 c-order-dmy = 1. Mai
 c-order-mdy = 5. Januar
-c-drop-csv = Ziehe eine CSV-Datei hierher.
+c-drop-csv = Ziehe eine Tabelle hierher (.xlsx oder CSV).
 c-imported = { $created ->
     [one] 1 Entwurf
    *[other] { $created } Entwürfe

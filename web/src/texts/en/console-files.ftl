@@ -16,7 +16,11 @@ c-file-key = Key
 ## A file is refused
 
 c-file-too_large = The file is too large. Split it.
-c-file-workbook = This file is a workbook. Save it as CSV in your spreadsheet, and choose that file.
+c-file-workbook = This workbook is damaged, has a password, or is of an older kind. Save it as .xlsx, and choose that file.
+c-file-several_sheets = Several sheets of this workbook may have the list. Choose one.
+c-file-no_such_sheet = The workbook has no sheet “{ $value }”.
+c-file-sheet_used = Only the sheet “{ $value }” was read.
+c-list-sheet = Sheet
 c-file-not_text = This file is not text. Save it as CSV in UTF-8.
 c-file-no_header = The file has no row with the names of the columns, as in the example.
 c-file-open_quote = A quotation mark is never closed.

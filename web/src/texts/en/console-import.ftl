@@ -37,7 +37,7 @@ c-list-field-blocked = Blocked
 ## Sold tickets
 
 c-takeover-import = Import sold tickets
-c-takeover-import-text = Choose a CSV file from your old ticket system, with one row for each ticket. You see what would happen before anything is imported. Nobody gets an e-mail, and the old codes admit. Until the day of the move, you can repeat this with a newer file.
+c-takeover-import-text = Choose an .xlsx or a CSV file from your old ticket system, with one row for each ticket. You see what would happen before anything is imported. Nobody gets an e-mail, and the old codes admit. Until the day of the move, you can repeat this with a newer file.
 c-takeover-one-event = All rows are for this event
 c-takeover-rows = { $name } ({ $count ->
     [one] 1 row
@@ -148,5 +148,5 @@ c-back-imported = { $amount } was paid in the old system. You will owe it, and m
 
 c-renew-source = Subscribers
 c-renew-list = List
-c-renew-list-text = Choose a CSV file with the name, e-mail address, section, row and seat of each subscriber. Each gets a reservation, and an e-mail with a link to pay. Do this before the sale opens. If you repeat it, nobody gets a second reservation or e-mail.
+c-renew-list-text = Choose an .xlsx or a CSV file with the name, e-mail address, section, row and seat of each subscriber. Each gets a reservation, and an e-mail with a link to pay. Do this before the sale opens. If you repeat it, nobody gets a second reservation or e-mail.
 c-renewal-listed = Renewal from a list

@@ -174,7 +174,7 @@ c-incident-disputed = { $count ->
    *[other] { $count } payments are
 } disputed. Respond at your payment provider.
 c-import = Import a list
-c-import-text = Save your spreadsheet as CSV, with these columns. The events become drafts, so you can check them first. Importing a file twice creates nothing twice.
+c-import-text = Your spreadsheet needs these columns. The events become drafts, so you can check them first. Importing a file twice creates nothing twice.
 c-import-missing = Fill in only what your file lacks. It applies to all lines without a value of their own.
 c-import-publish = Put these events on sale
 c-import-published = The events are published, except for any that are named below.
@@ -183,7 +183,7 @@ c-date-order = A date such as 01/05/2031 means
 c-order-none = My file has no such dates
 c-order-dmy = 1 May
 c-order-mdy = 5 January
-c-drop-csv = Drop a CSV file here.
+c-drop-csv = Drop a spreadsheet here (.xlsx or CSV).
 c-imported = { $created ->
     [one] 1 draft
    *[other] { $created } drafts

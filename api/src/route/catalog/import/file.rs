@@ -44,10 +44,10 @@ pub struct FileQuery {
     city: Option<String>,
     /// For lines without a time zone: its IANA name.
     time_zone: Option<String>,
-    /// For a CSV file: whether the day or the month is first in dates such as 01/05/2027. Without
+    /// For a list: whether the day or the month is first in dates such as 01/05/2027. Without
     /// it, such dates are refused.
     date_order: Option<Variant<DateOrder>>,
-    /// For a CSV file: whether starts such as 7:30 are before or after noon. Without it, such
+    /// For a list: whether starts such as 7:30 are before or after noon. Without it, such
     /// starts are refused.
     half_of_day: Option<Variant<HalfOfDay>>,
 }
@@ -56,7 +56,7 @@ pub struct FileQuery {
 #[derive(Default)]
 pub struct Upload {
     pub(super) events: Vec<ImportEventBody>,
-    /// The line of each event. Empty if the request is no CSV file.
+    /// The line of each event. Empty if the request is no list.
     pub lines: Vec<u64>,
     pub skipped: Vec<SkippedEntryOut>,
     pub warnings: Vec<Message>,
@@ -78,7 +78,7 @@ impl FileQuery {
     }
 }
 
-/// Reads a body that is not our own JSON in plain UTF-8: CSV, or that JSON as an editor saved it.
+/// Reads a body that is not our own JSON in plain UTF-8: a list, or that JSON as an editor saved it.
 ///
 /// # Errors
 /// 422 if the format is unknown, or if no event can be read.
@@ -91,7 +91,7 @@ pub async fn read(body: ListFile, options: Options) -> HttpResult<Upload> {
         };
         let text = text::decode(file.bytes, file.charset);
         let is_json = text.trim_start().starts_with('{')
-            || (!body.is_text && error.reason == Reason::NoHeader);
+            || (!body.is_list && error.reason == Reason::NoHeader);
         if is_json {
             json::check_size(text.as_bytes())?;
         }
