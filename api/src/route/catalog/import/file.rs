@@ -78,7 +78,7 @@ impl FileQuery {
     }
 }
 
-/// Reads a body that is not our own JSON in plain UTF-8: a list, or that JSON as an editor saved it.
+/// Reads a body other than our JSON in plain UTF-8: a list, or that JSON as an editor saved it.
 ///
 /// # Errors
 /// 422 if the format is unknown, or if no event can be read.
