@@ -279,7 +279,7 @@ impl TicketFile {
         let code = admits.then(|| self.app.backend.exported_code(&view.event, &ticket));
         let old = order.old_ticket(id).filter(|old| admits && old.epoch == ticket.epoch);
         let hashes: Vec<String> =
-            old.iter().flat_map(|old| &old.codes).map(ToString::to_string).collect();
+            old.iter().flat_map(|old| old.all_codes()).map(ToString::to_string).collect();
         Some(vec![
             view.event.id.to_string().into(),
             order.buyers_receipt().to_string().into(),

@@ -37,7 +37,7 @@ c-list-field-blocked = Gesperrt
 ## Sold tickets
 
 c-takeover-import = Verkaufte Tickets importieren
-c-takeover-import-text = Wähle eine .xlsx- oder CSV-Datei aus deinem alten Ticketsystem, mit einer Zeile pro Ticket. Vor dem Import siehst du, was passieren würde. Niemand bekommt eine E-Mail, und die alten Codes gelten am Einlass. Bis zum Umzug kannst du das mit einer neueren Datei wiederholen.
+c-takeover-import-text = Wähle eine .xlsx- oder CSV-Datei aus deinem alten Ticketsystem, mit den verkauften Tickets. Vor dem Import siehst du, was passieren würde. Niemand bekommt eine E-Mail, und die alten Codes gelten am Einlass. Bis zum Umzug kannst du das mit einer neueren Datei wiederholen.
 c-takeover-one-event = Alle Zeilen gehören hierher
 c-takeover-rows = { $name } ({ $count ->
     [one] 1 Zeile

@@ -37,7 +37,7 @@ c-list-field-blocked = Blocked
 ## Sold tickets
 
 c-takeover-import = Import sold tickets
-c-takeover-import-text = Choose an .xlsx or a CSV file from your old ticket system, with one row for each ticket. You see what would happen before anything is imported. Nobody gets an e-mail, and the old codes admit. Until the day of the move, you can repeat this with a newer file.
+c-takeover-import-text = Choose an .xlsx or a CSV file from your old ticket system, with its sold tickets. You see what would happen before anything is imported. Nobody gets an e-mail, and the old codes admit. Until the day of the move, you can repeat this with a newer file.
 c-takeover-one-event = All rows are for this event
 c-takeover-rows = { $name } ({ $count ->
     [one] 1 row
