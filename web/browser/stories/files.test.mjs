@@ -77,7 +77,7 @@ scenario("the German import explains every bad line in German", async (device) =
   await logIn(page, ADMIN, "/console");
   await press(page, "Liste importieren");
   await drop(page, "PK\x03\x04");
-  await see(page, "Speichere sie als CSV");
+  await see(page, "Speichere sie als .xlsx");
   await drop(
     page,
     [
@@ -145,6 +145,11 @@ scenario("an export keeps the zeros of a seat, and names its date", async (devic
   );
 });
 
+const month = (name, start) => [
+  ["Name", "Start", "Venue", "City", "Time zone", "Capacity", "Price"],
+  [name, `${YEAR}-${start} 19:30`, "Barn", "Bonn", "Europe/Berlin", 80, "12 EUR"],
+];
+
 scenario("every picker of lists takes a workbook, and asks for its sheet", async (device) => {
   const event = await createEvent({ plan: hall(1, 4) });
   await asStaff("POST", `/event/${event.id}/promo`, { code: "FRIENDS", personal: true });
@@ -181,10 +186,6 @@ scenario("every picker of lists takes a workbook, and asks for its sheet", async
 
   await page.goto("/console");
   await press(page, "Import a list");
-  const month = (name, start) => [
-    ["Name", "Start", "Venue", "City", "Time zone", "Capacity", "Price"],
-    [name, `${YEAR}-${start} 19:30`, "Barn", "Bonn", "Europe/Berlin", 80, "12 EUR"],
-  ];
   await uploadWorkbook(page, { May: month("Folk", "05-09"), June: month("Swing", "06-09") });
   await choose("June");
   await press(page, "Import again");
