@@ -114,7 +114,7 @@ fn option(question: &Value, answer: &Value) -> String {
     };
     // Only after an equals sign can a value begin with a dash.
     let gap = if key.starts_with('-') { '=' } else { ' ' };
-    format!("--{name}{gap}{}", quote(&format!("{key}={answer}")))
+    format!("--{name}{gap}{}", quote(format!("{key}={answer}")))
 }
 
 /// A heading, a status or a product may contain an equals sign.
