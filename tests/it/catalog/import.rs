@@ -83,7 +83,7 @@ fn import(cluster: &Cluster, node: u64, token: &str, file: &Path) -> Value {
 
 fn a_file_without_events_fails(cluster: &Cluster, token: &str, file: &Path) {
     for (content, message) in [
-        (r#"[{"@type": "MusicEvent"}]"#, "not CSV"),
+        (r#"[{"@type": "MusicEvent"}]"#, "no list"),
         ("name,start,venue,city,capacity,price\nA,soon", "no event"),
     ] {
         fs::write(file, content).expect("the file can be written");
