@@ -101,21 +101,21 @@ pub async fn send_orders(
 
 /// The skipped rows and the warnings of a report, one in each line.
 pub fn remarks(report: &Value) -> String {
+    notes(report, "skipped", "skipped_count", "skipped")
+        + &notes(report, "warnings", "warning_count", "warning")
+}
+
+fn notes(report: &Value, list: &str, total: &str, label: &str) -> String {
     let mut text = String::new();
-    for (list, total, label) in
-        [("skipped", "skipped_count", "skipped"), ("warnings", "warning_count", "warning")]
-    {
-        for entry in items(&report[list]) {
-            let order = entry["order"].as_str().filter(|order| !order.is_empty());
-            let pointer = Some(cell(&entry["pointer"])).filter(|pointer| !pointer.is_empty());
-            let place = pointer.into_iter().chain(order.map(|order| format!("order {order}")));
-            let place = Vec::from_iter(place).join(", ");
-            let place = if place.is_empty() { place } else { format!("{place}: ") };
-            text.push_str(&format!("{label}: {place}{}\n", cell(&entry["detail"])));
-        }
-        text.push_str(&unlisted(report, list, total, label));
+    for entry in items(&report[list]) {
+        let order = entry["order"].as_str().filter(|order| !order.is_empty());
+        let pointer = Some(cell(&entry["pointer"])).filter(|pointer| !pointer.is_empty());
+        let place = pointer.into_iter().chain(order.map(|order| format!("order {order}")));
+        let place = Vec::from_iter(place).join(", ");
+        let place = if place.is_empty() { place } else { format!("{place}: ") };
+        text.push_str(&format!("{label}: {place}{}\n", cell(&entry["detail"])));
     }
-    text
+    text + &unlisted(report, list, total, label)
 }
 
 /// A count of a report.
@@ -214,7 +214,7 @@ fn headings(list: &Value) -> String {
 
 /// A report for people.
 fn describe(report: &Value) -> String {
-    let mut text = remarks(report);
+    let mut text = remarks(report) + &notes(report, "changes", "change_count", "change");
     for one in items(&report["missing"]) {
         let position = one["position"].as_u64().map(|position| format!(", position {position}"));
         let position = position.unwrap_or_else(|| ", not paid".to_owned());

@@ -140,6 +140,12 @@ pub enum Reason {
     Overlap,
     #[strum(message = "{value} differs from its entry, and stays as it was edited")]
     Edited,
+    #[strum(message = "the price of {value} was ignored, because the seating plan has no such \
+                       price level: it has {other}")]
+    UnknownLevel,
+    #[strum(message = "all price levels of {value} got the same price: for different ones, add \
+                       the columns {other}")]
+    OnePrice,
 
     // A list of orders or subscribers is refused.
     #[strum(message = "the file is empty")]
@@ -248,6 +254,9 @@ pub enum Reason {
     NewCodeTaken,
     #[strum(message = "the ticket for {value} was used or changed here, so it stays as it is")]
     ChangedHere,
+    #[strum(message = "the ticket for {value} was refunded here, so it stays void, although its \
+                       row is paid")]
+    RefundedHere,
     #[strum(message = "{value} is not free, so it cannot be kept for this unpaid order")]
     PendingTaken,
     #[strum(message = "{value} is not sold in this bundle")]
@@ -287,11 +296,20 @@ pub enum Reason {
     VoidedThoughChanged,
     #[strum(message = "the ticket for {value} is voided, because its row is not paid, or missing")]
     Voided,
-    #[strum(message = "the file has the price {value}, but the ticket keeps its imported price \
-                       of {other}")]
-    PriceDiffers,
-    #[strum(message = "the file has the address {value}, but the ticket stays with its buyer")]
-    BuyerDiffers,
+
+    // An import changes a ticket.
+    #[strum(message = "the ticket for {value} moves to {other}")]
+    NewPlace,
+    #[strum(message = "the ticket for {value} gets another code")]
+    NewCode,
+    #[strum(message = "the ticket for {value} goes to {other}")]
+    NewAddress,
+    #[strum(message = "the ticket for {value} gets the name {other}")]
+    NewName,
+    #[strum(message = "what was paid for the ticket for {value} changes: {other}")]
+    NewPrice,
+    #[strum(message = "the ticket for {value} has entered")]
+    NewEntry,
 }
 
 /// A sentence about a file, with its place.

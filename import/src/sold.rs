@@ -13,13 +13,17 @@
 //!  buyers         reads names and addresses
 //!  rows           reads what one row says
 //!  orders         joins rows into orders, each with all its places or none
+//!  memory         keeps the answers for the event's next import
+//!  matching       finds each row's ticket among those of earlier imports
 //! ```
-//! It knows nothing of earlier imports or of free seats: the ledger compares the result with those.
+//! It knows nothing of free seats: the ledger compares the result with the sale.
 
 pub(crate) mod buyers;
 mod dates;
 mod events;
 mod layout;
+mod matching;
+mod memory;
 mod orders;
 mod products;
 mod quantities;
@@ -37,7 +41,7 @@ pub(crate) mod tests;
 use std::collections::BTreeMap;
 
 use boxoffice_ledger::model::language::Language;
-use boxoffice_ledger::model::orders::{CodeHash, OldKey, TicketPlace};
+use boxoffice_ledger::model::orders::{CodeHash, ImportChoice, OldKey, TicketPlace};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber};
 use boxoffice_ledger::model::tickets::Direction;
@@ -51,6 +55,8 @@ use crate::zones;
 use events::{Events, Survey};
 pub use layout::Field;
 use layout::Layout;
+pub use matching::Marks;
+pub use memory::Memory;
 pub use questions::{Answers, Choice, Question, Topic};
 use rows::Reader;
 use seats::Seats;
@@ -117,6 +123,10 @@ pub struct Orders {
     pub event_start: Option<String>,
     /// Answers can lead to further questions.
     pub questions: Vec<Question>,
+    /// The columns that an earlier import has assigned, and this one reads in the same way.
+    pub recalled_columns: Vec<RecalledColumn>,
+    /// What the event remembers once these orders are imported.
+    pub choices: Vec<ImportChoice>,
     /// In the order of the file. Skipped orders are among them, without paid tickets.
     pub orders: Vec<SoldOrder>,
     /// They have signed the codes, if the file is the export of another boxoffice.
@@ -124,6 +134,13 @@ pub struct Orders {
     /// First the mistakes, then the rows that rightly give no ticket.
     pub skipped: Vec<Note>,
     pub warnings: Vec<Note>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RecalledColumn {
+    pub field: Field,
+    /// From 0, with its heading; `None` = the field has no column.
+    pub column: Option<(usize, String)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -139,9 +156,11 @@ pub struct SoldOrder {
     pub number: String,
     /// Of its first row.
     pub line: u64,
+    /// Whether the file numbers its tickets. Otherwise their positions count its rows.
+    pub has_positions: bool,
     pub paid: Vec<SoldTicket>,
-    /// The positions that are cancelled, expired or pending. A known ticket is voided.
-    pub unpaid: Vec<u32>,
+    /// The tickets that are cancelled, expired or pending. A known one is voided.
+    pub unpaid: Vec<Marks>,
     /// Ascending.
     pub pending: Vec<TicketPlace>,
     /// The positions that the file has, but that change nothing.
@@ -153,6 +172,8 @@ pub struct SoldTicket {
     pub line: u64,
     pub position: u32,
     pub buyer: Buyer,
+    /// Whether its own row has no address, so the buyer has that of another row.
+    pub is_address_inherited: bool,
     /// The name on the ticket, or empty.
     pub name: String,
     pub place: TicketPlace,
@@ -181,8 +202,8 @@ pub struct Buyer {
 ///
 /// # Errors
 /// If it is no list, or lacks a column that staff have chosen.
-pub fn read(file: File<'_>, choices: Choices) -> Result<OrderList, Message> {
-    let (layout, source) = Layout::open(file, &choices)?;
+pub fn read(file: File<'_>, mut choices: Choices) -> Result<OrderList, Message> {
+    let (layout, source) = Layout::open(file, &mut choices)?;
     Ok(OrderList { layout, source, choices })
 }
 
@@ -211,7 +232,8 @@ impl OrderList {
             survey.add(&row);
         }
 
-        let Events { column: event_column, counts: events, .. } = Events::new(&source, &survey)?;
+        let Events { column: event_column, counts: events, .. } =
+            Events::new(&source, &survey, choices.event_column)?;
         let Table { header, columns, warnings, .. } = layout.table;
         let headings = header.cells().map(short).zip(examples).collect();
         Ok(Preview { rows, headings, columns, event_column, events, warnings })
@@ -223,23 +245,60 @@ impl OrderList {
     /// If a row cannot be read, if the event has too many, if an answer does not fit the file or
     /// the plan, or if no column tells the tickets apart.
     pub fn orders(self, event: Target<'_>, now: Timestamp) -> Result<Orders, Message> {
-        let Self { mut layout, source, choices } = self;
+        let Self { mut layout, source, mut choices } = self;
         if event.plan.sections.is_empty() {
             layout.doubt_seats(&choices)?;
         }
-        let table = &layout.table;
         let calendar = Calendar {
             start: Some(zones::local(event.starts_at, event.time_zone).datetime()),
             today: zones::local(now, event.time_zone).date(),
             zone: zones::find(event.time_zone).unwrap_or(TimeZone::UTC),
         };
         let mut survey = Survey::new(&layout, &choices, &calendar, event.name);
-        for row in source.rows(Some(&table.header)) {
+        for row in source.rows(Some(&layout.table.header)) {
             survey.add(&row?);
         }
-        let events = Events::new(&source, &survey)?;
-        let mut found = Orders::default();
-        found.questions.extend(events.question(table, &choices)?);
+        let mut events = Events::new(&source, &survey, choices.event_column.flatten().map(Some))?;
+        let mut own_events = Vec::new();
+        let are_own = choices.answers.said(Topic::EventValue, "").is_none()
+            && choices.answers.memory.are_own(&events.counts);
+        if choices.event_column.map_or(are_own, |column| column.is_none()) {
+            own_events = events.counts;
+            events = Events::new(&source, &survey, Some(None))?;
+            choices.event_column = Some(None);
+        }
+
+        let mut found = Orders::of(&layout, source, &choices, event, &calendar, &events)?;
+        let memory = &choices.answers.memory;
+        for question in &mut found.questions {
+            let earlier = memory.answer(question.topic, question.subject());
+            question.is_remembered = earlier.is_some() && earlier == question.answer.as_deref();
+        }
+        found.choices = memory.updated(&layout, &choices, &found.questions, &own_events);
+        found.recalled_columns = Vec::from_iter(layout.recalled.iter().map(|&field| {
+            let column = choices.columns[&field].map(|at| (at, short(&layout.keys[at])));
+            RecalledColumn { field, column }
+        }));
+        Ok(found)
+    }
+}
+
+impl Orders {
+    pub fn has_open_question(&self) -> bool {
+        self.questions.iter().any(Question::is_open)
+    }
+
+    fn of(
+        layout: &Layout,
+        source: Source,
+        choices: &Choices,
+        event: Target<'_>,
+        calendar: &Calendar,
+        events: &Events,
+    ) -> Result<Self, Message> {
+        let table = &layout.table;
+        let mut found = Self::default();
+        found.questions.extend(events.question(table, choices)?);
         if found.has_open_question() {
             return Ok(found);
         }
@@ -250,7 +309,7 @@ impl OrderList {
         let mut kept = source.keep(all, ROWS_MAX)?;
         drop(source);
         found.rows = kept.len();
-        let totals = rows::take_totals(&layout, &mut kept, event.currency);
+        let totals = rows::take_totals(layout, &mut kept, event.currency);
         let mistake = |row| events.mistake(table, row).or_else(|| table.check_width(row).err());
         let rows = Vec::from_iter(kept.iter().map(|row| (row, mistake(row))));
         let sound = Vec::from_iter(rows.iter().filter(|one| one.1.is_none()).map(|one| one.0));
@@ -258,8 +317,8 @@ impl OrderList {
         let seats = Seats::new(event.plan);
         found.event_name = events.title(&sound);
         found.event_start = sound.iter().find_map(|row| events.start(row));
-        found.questions.extend(events.other_start(&sound, &calendar, &choices));
-        found.questions.extend(unread::questions(&layout, &sound, &seats, &events.columns()));
+        found.questions.extend(events.other_start(&sound, calendar, choices));
+        found.questions.extend(unread::questions(layout, &sound, &seats, &events.columns()));
         if found.has_open_question() {
             return Ok(found);
         }
@@ -267,8 +326,8 @@ impl OrderList {
             return Err(Message::new(Reason::MissingColumns).at(table.header.line).other("order"));
         }
 
-        let mut reader = Reader::new(&layout, &choices.answers, event, seats, &sound)?;
-        let joined = orders::join(&layout, &mut reader, &rows);
+        let mut reader = Reader::new(layout, &choices.answers, event, seats, &sound)?;
+        let joined = orders::join(layout, &mut reader, &rows);
         found.keys = std::mem::take(&mut reader.keys);
         found.questions.extend(reader.questions());
         if !found.has_open_question() {
@@ -276,11 +335,5 @@ impl OrderList {
             found.skipped = joined.skipped.into_iter().chain(totals).collect();
         }
         Ok(found)
-    }
-}
-
-impl Orders {
-    pub fn has_open_question(&self) -> bool {
-        self.questions.iter().any(Question::is_open)
     }
 }

@@ -7,6 +7,8 @@ use serde_json::{Map, Value};
 use super::{NONE, Query, count, headings, items};
 use crate::terminal::output::{cell, table};
 
+const REMEMBERED: &str = ", as in the last import";
+
 /// The answers. The command names those that a file needs.
 #[derive(Args)]
 pub struct AnswerArgs {
@@ -96,8 +98,17 @@ pub fn answered(report: &Value) -> String {
             text.push_str(&format!("{label}: {}\n", cell(&report[name])));
         }
     }
-    for question in items(&report["questions"]) {
-        text.push_str(&format!("read with {}\n", option(question, &question["answer"])));
+    for one in items(&report["remembered_columns"]) {
+        let heading = one["heading"].as_str().filter(|heading| !heading.is_empty());
+        let column = quote(format!("{}={}", cell(&one["field"]), heading.unwrap_or(NONE)));
+        text.push_str(&format!("read with --column {column}{REMEMBERED}\n"));
+    }
+    // A file without products has one without a name, which is worth no line while it admits.
+    let is_plain =
+        |one: &&Value| one["parameter"] == "products" && one["key"] == "" && one["answer"] != "";
+    for question in items(&report["questions"]).iter().filter(|one| !is_plain(one)) {
+        let source = if question["remembered"] == true { REMEMBERED } else { "" };
+        text.push_str(&format!("read with {}{source}\n", option(question, &question["answer"])));
     }
     text
 }

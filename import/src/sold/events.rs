@@ -138,12 +138,18 @@ impl<'a> Survey<'a> {
 }
 
 impl Events {
+    /// `column` is as in [`Choices::event_column`].
+    ///
     /// # Errors
-    /// If the file lacks the chosen column.
-    pub fn new(source: &Source, survey: &Survey<'_>) -> Result<Self, Message> {
+    /// If the file lacks that column.
+    pub fn new(
+        source: &Source,
+        survey: &Survey<'_>,
+        column: Option<Option<usize>>,
+    ) -> Result<Self, Message> {
         let (table, choices) = (&survey.layout.table, survey.choices);
         let (candidates, mut events) = survey.candidates();
-        let column = match choices.event_column {
+        let column = match column {
             Some(column) => column.map(|column| table.check_column(column)).transpose()?,
             None => survey.propose(&candidates),
         };
@@ -182,7 +188,9 @@ impl Events {
         choices: &Choices,
     ) -> Result<Option<Question>, Message> {
         let chosen = choices.answers.get(Topic::EventValue, "");
+        let is_said = choices.answers.said(Topic::EventValue, "").is_some();
         let chosen = chosen.filter(|_| choices.event_column != Some(None));
+        let chosen = chosen.filter(|_| is_said || self.has_chosen);
         let message = |reason, value| Message::new(reason).value(value).other(self.examples());
         match (chosen, self.column) {
             (Some(chosen), _) if self.counts.is_empty() => {

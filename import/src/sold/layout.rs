@@ -126,6 +126,10 @@ pub enum System {
 pub struct Layout {
     pub table: Table<Field>,
     pub system: System,
+    /// The column that each field has by its heading.
+    pub found: BTreeMap<Field, usize>,
+    /// The fields of [`Choices::columns`] that an earlier import has assigned.
+    pub recalled: Vec<Field>,
     /// The fields that their heading or [`Choices::columns`] has settled, also as having no column.
     pub settled: BTreeSet<Field>,
     /// The columns of those fields, and those that staff have taken from them.
@@ -141,7 +145,7 @@ pub struct Layout {
 impl Layout {
     /// # Errors
     /// Those of [`Table::open`], and if staff have given a column an unknown meaning.
-    pub fn open(file: File<'_>, choices: &Choices) -> Result<(Self, Source), Message> {
+    pub fn open(file: File<'_>, choices: &mut Choices) -> Result<(Self, Source), Message> {
         let (mut table, source) = Table::open(file, FILE_BYTES_MAX, &NAMES, &BTreeMap::new())?;
         let system = system_of(&table);
         if system == System::Pretix {
@@ -152,6 +156,8 @@ impl Layout {
                 table.columns.extend(found.map(|column| (field, column)));
             }
         }
+        let (keys, found) = (keys(&table), table.columns.clone());
+        let recalled = choices.recall_columns(&keys, &found);
         assign_names(&mut table, choices);
 
         let mut known = BTreeSet::from_iter(table.columns.values().copied());
@@ -169,12 +175,14 @@ impl Layout {
 
         let mut layout = Self {
             system,
+            found,
+            recalled,
             settled: table.columns.keys().chain(choices.columns.keys()).copied().collect(),
             known,
             answered: BTreeMap::new(),
             label_column: label_column.filter(|_| is_read(Field::Seat)),
             check_in_column,
-            keys: keys(&table),
+            keys,
             table,
         };
         layout.take_answers(choices)?;

@@ -114,14 +114,14 @@ impl Joiner<'_, '_> {
     }
 
     fn order(&mut self, number: String, rows: &[&Chosen<'_>]) -> SoldOrder {
-        let mut order = SoldOrder { number, line: rows[0].0.line, ..SoldOrder::default() };
+        let (line, has_positions) = (rows[0].0.line, self.has_positions());
+        let mut order = SoldOrder { number, line, has_positions, ..SoldOrder::default() };
         let [mut mistakes, mut others, mut warnings]: [Vec<Message>; 3] = Default::default();
         let mut paid_rows = Vec::new();
         let mut contents = self.contents(rows, &mut mistakes);
         self.add_extras(&mut contents);
         for (position, row, content) in contents {
             let note = |reason| Message::new(reason).at(row.line);
-            let positions = self.reader.positions(row, position);
             match content {
                 Some(Content::Paid(mut tickets, mut own)) => {
                     paid_rows.extend(tickets.iter().map(|_| row));
@@ -129,19 +129,19 @@ impl Joiner<'_, '_> {
                     warnings.append(&mut own);
                 }
                 Some(Content::Pending(mut places)) => {
-                    order.unpaid.extend(positions);
+                    order.unpaid.extend(self.reader.marks(row, position, &places));
                     others.push(note(Reason::Pending).value(&self.reader.seats.label(places[0])));
                     order.pending.append(&mut places);
                 }
                 Some(Content::Cancelled) => {
-                    order.unpaid.extend(positions);
+                    order.unpaid.extend(self.reader.marks(row, position, &[]));
                     others.push(note(Reason::Cancelled));
                 }
                 // If an earlier import has made a ticket of it, that counts as missing.
                 Some(Content::AdmitsNobody(product, _)) => {
                     others.push(note(Reason::AdmitsNobody).value(&product));
                 }
-                None => order.left_out.extend(positions),
+                None => order.left_out.extend(self.reader.positions(row, position)),
             }
         }
         if self.system == System::Boxoffice {
@@ -156,7 +156,8 @@ impl Joiner<'_, '_> {
             mistakes.push(Message::new(Reason::LargeOrder).at(order.line).other(most));
             others.retain(|message| message.reason != Reason::Pending);
             order.pending.clear();
-            order.left_out.extend(order.unpaid.drain(order.unpaid.len().min(IMPORT_TICKETS_MAX)..));
+            let surplus = order.unpaid.drain(order.unpaid.len().min(IMPORT_TICKETS_MAX)..);
+            order.left_out.extend(surplus.map(|row| row.position));
         }
         if mistakes.is_empty() {
             mistakes = self.claim(&order.paid);
@@ -179,15 +180,18 @@ impl Joiner<'_, '_> {
         order
     }
 
+    /// Without an order number, a position would be the number of a line.
+    fn has_positions(&self) -> bool {
+        self.table.has(Field::Position) && self.table.has(Field::Order)
+    }
+
     /// Each position of an order once, ascending.
     fn contents<'r>(
         &mut self,
         rows: &[&Chosen<'r>],
         mistakes: &mut Vec<Message>,
     ) -> Vec<Positioned<'r>> {
-        let table = self.table;
-        // Without an order number, a position would be the number of a line.
-        let has_positions = table.has(Field::Position) && table.has(Field::Order);
+        let (table, has_positions) = (self.table, self.has_positions());
         let has_quantity = rows.iter().any(|(row, _)| self.reader.positions(row, 0).count() > 1);
         let mut contents = BTreeMap::<u32, (&Row, Option<Content>)>::new();
         for (nth, &&(row, ref mistake)) in (0..).zip(rows) {
@@ -270,6 +274,7 @@ impl Joiner<'_, '_> {
             for (ticket, row) in tickets.iter_mut().zip(rows) {
                 if self.table.cell(row, Field::Email).is_empty() {
                     ticket.buyer.email.clone_from(&email);
+                    ticket.is_address_inherited = true;
                 }
             }
         }

@@ -35,7 +35,7 @@ pub struct Products<'a> {
     seated: BTreeSet<&'a str>,
     /// The products that some row has without a seat, and not as an add-on.
     standing: BTreeSet<&'a str>,
-    /// Whether more than one product may admit.
+    /// Whether more than one product may admit, with those of earlier imports.
     has_several: bool,
     choices: Arc<[Choice]>,
     /// By name.
@@ -70,7 +70,8 @@ impl<'a> Products<'a> {
         // Where an add-on admits, the product that it belongs to may be a mere package.
         let admits = |item: &Item<'_>| products.answer(*item).is_some_and(|area| area != NOBODY);
         let has_add_ons = standing.iter().any(|item| item.is_add_on && admits(item));
-        products.has_several = products.standing.len() > 1 || has_add_ons;
+        products.has_several =
+            products.standing.len() > 1 || has_add_ons || answers.memory.has(Topic::Products);
         Ok(products)
     }
 
@@ -112,7 +113,8 @@ impl<'a> Products<'a> {
     /// An answer for a product covers its variations.
     fn answer(&self, item: Item<'_>) -> Option<&'a str> {
         let names = [item, Item { variation: "", section: "", ..item }].map(|one| self.name(one));
-        names.iter().find_map(|name| self.answers.get(Topic::Products, name))
+        let said = names.iter().find_map(|name| self.answers.said(Topic::Products, name));
+        said.or_else(|| self.answers.memory.answer(Topic::Products, &names[0]))
     }
 
     fn propose(&self, item: Item<'_>, seats: &Seats<'_>) -> Result<Admission, Reason> {

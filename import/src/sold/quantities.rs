@@ -57,7 +57,7 @@ impl<'a> Quantities<'a> {
             entered_price: None,
             questions: Vec::new(),
         };
-        found.ask_for_price(rows.len(), answers)?;
+        found.ask_for_price(rows, answers)?;
 
         let quantity = |row: &'_ &Row| found.written(row).ok().filter(|quantity| *quantity > 1);
         let several = Vec::from_iter(rows.iter().filter_map(|row| Some((*row, quantity(row)?))));
@@ -118,16 +118,24 @@ impl<'a> Quantities<'a> {
         Ok((first..first + count).map(own).collect())
     }
 
-    fn ask_for_price(&mut self, rows: usize, answers: &Answers) -> Result<(), Message> {
-        let answer = answers.get(Topic::Price, "");
+    /// A file with prices is not asked, but an answer fills its empty cells.
+    fn ask_for_price(&mut self, rows: &[&Row], answers: &Answers) -> Result<(), Message> {
+        let table = self.table;
+        let has_prices = table.has(Field::Price);
+        let mut empty = rows.iter().filter(|row| table.cell(row, Field::Price).is_empty());
+        let count = empty.clone().count();
+        let message = match empty.next() {
+            Some(row) if has_prices => table.message(row, Field::Price, Reason::Empty),
+            _ => Message::new(Reason::NoPrices),
+        };
+        let question = Question::new(Topic::Price, count, questions::choices([]), message);
+        let answer = answers.to(&question);
         if let Some(text) = answer {
             let price = cells::price(text, self.currency).ok().filter(|price| *price <= PRICE_MAX);
             let mistake = || Message::new(Reason::NotPrice).value(text);
             self.entered_price = Some(price.ok_or_else(mistake)?);
         }
-        if !self.table.has(Field::Price) {
-            let message = Message::new(Reason::NoPrices);
-            let question = Question::new(Topic::Price, rows, questions::choices([]), message);
+        if !has_prices || (count > 0 && answer.is_some()) {
             self.questions.push(Question { answer: answer.map(str::to_owned), ..question });
         }
         Ok(())

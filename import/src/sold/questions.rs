@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use strum::{IntoStaticStr, VariantNames};
 
+use super::memory::Memory;
 use crate::message::{Message, Reason};
 use crate::text::one_line;
 
@@ -42,8 +43,11 @@ pub struct Question {
     pub rows: usize,
     /// Empty if the answer is an amount.
     pub choices: Arc<[Choice]>,
-    /// What staff have said, or else what the file makes plain. `None` = the question is open.
+    /// What staff have said, now or in an earlier import, or else what the file makes plain.
+    /// `None` = the question is open.
     pub answer: Option<String>,
+    /// Whether an earlier import had this answer.
+    pub is_remembered: bool,
     /// What is unclear without an answer.
     pub message: Message,
 }
@@ -57,12 +61,29 @@ pub struct Choice {
 
 /// What staff have said. An answer that no question needs has no effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Answers(BTreeMap<(Topic, String), String>);
+pub struct Answers {
+    said: BTreeMap<(Topic, String), String>,
+    /// It answers what staff have not.
+    pub memory: Memory,
+}
 
 impl Question {
     /// An open question without a key.
     pub(super) fn new(topic: Topic, rows: usize, choices: Arc<[Choice]>, message: Message) -> Self {
-        Self { topic, key: String::new(), rows, choices, answer: None, message }
+        Self {
+            topic,
+            key: String::new(),
+            rows,
+            choices,
+            answer: None,
+            is_remembered: false,
+            message,
+        }
+    }
+
+    /// What its answer is remembered by: its key, or else the heading that it is about.
+    pub(super) fn subject(&self) -> &str {
+        if self.key.is_empty() { &self.message.heading } else { &self.key }
     }
 
     /// Takes the answer of staff, if they have given one.
@@ -70,7 +91,7 @@ impl Question {
     /// # Errors
     /// If that answer is none of the choices.
     pub(super) fn answered(self, answers: &Answers) -> Result<Self, Message> {
-        let Some(answer) = answers.get(self.topic, &self.key) else { return Ok(self) };
+        let Some(answer) = answers.to(&self) else { return Ok(self) };
         let values = Vec::from_iter(self.choices.iter().map(|choice| choice.value.as_str()));
         if values.contains(&answer) {
             Ok(Self { answer: Some(answer.to_owned()), ..self })
@@ -86,16 +107,27 @@ impl Question {
 
 impl Answers {
     pub fn insert(&mut self, topic: Topic, key: &str, answer: &str) {
-        self.0.insert((topic, folded(key)), one_line(answer));
+        self.said.insert((topic, folded(key)), one_line(answer));
     }
 
     pub(super) fn get(&self, topic: Topic, key: &str) -> Option<&str> {
-        self.0.get(&(topic, folded(key))).map(String::as_str)
+        self.said(topic, key).or_else(|| self.memory.answer(topic, key))
     }
 
-    /// All answers of a topic.
+    pub(super) fn to(&self, question: &Question) -> Option<&str> {
+        let said = self.said(question.topic, &question.key);
+        said.or_else(|| self.memory.answer(question.topic, question.subject()))
+    }
+
+    /// Without those of earlier imports.
+    pub(super) fn said(&self, topic: Topic, key: &str) -> Option<&str> {
+        self.said.get(&(topic, folded(key))).map(String::as_str)
+    }
+
+    /// All that staff have said about a topic.
     pub(super) fn of(&self, topic: Topic) -> impl Iterator<Item = &str> {
-        self.0.iter().filter(move |((own, _), _)| *own == topic).map(|(_, answer)| answer.as_str())
+        let own = self.said.iter().filter(move |((own, _), _)| *own == topic);
+        own.map(|(_, answer)| answer.as_str())
     }
 }
 

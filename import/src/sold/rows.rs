@@ -15,7 +15,7 @@ use super::questions::{Answers, Question, folded};
 use super::seats::{self, SeatName, Seats};
 use super::statuses::{Meaning, Status, Statuses, is_marked};
 use super::table::{self, Table};
-use super::{Note, SoldTicket, Target, buyers};
+use super::{Buyer, Marks, Note, SoldTicket, Target, buyers};
 use crate::listings::cells;
 use crate::message::{Message, Reason};
 use crate::sheet::{self, Row};
@@ -109,6 +109,31 @@ impl<'a> Reader<'a> {
         (0..count).map(move |nth| position.wrapping_add(nth * POSITION_STEP))
     }
 
+    /// What the tickets of an unpaid row are known by, as far as that can be read. `places` are
+    /// those of a pending row.
+    pub fn marks(&mut self, row: &Row, position: u32, places: &[TicketPlace]) -> Vec<Marks> {
+        let positions = Vec::from_iter(self.positions(row, position));
+        let codes = self.codes(row, positions.len(), &mut Vec::new()).unwrap_or_default();
+        let mut places = places.to_vec();
+        let name = seat_name(self.layout, row);
+        if places.is_empty() && !name[2].is_empty() && self.seats.area(name[0]).is_none() {
+            let found = seats::listed(name, row.line, &mut self.seats).unwrap_or_default();
+            places.extend(found.into_iter().map(TicketPlace::Seat));
+        }
+        let (buyer, name) = self.person(row, &mut Vec::new());
+        let marks = |(nth, position)| Marks {
+            position,
+            code: codes.get(nth).or(codes.first()).and_then(|own: &Vec<_>| own.first()).copied(),
+            is_code_shared: nth >= codes.len(),
+            place: places.get(nth).copied(),
+            email: buyer.email.clone(),
+            name: name.clone(),
+            buyer_name: buyer.name.clone(),
+            price: None,
+        };
+        positions.into_iter().enumerate().map(marks).collect()
+    }
+
     /// What stands for the order number in a file that has none: the row's code, or else its seat,
     /// or else its person. Staff see it, and it is stored, so only a seat is readable in it.
     pub fn identity(&mut self, row: &Row) -> Option<String> {
@@ -188,14 +213,13 @@ impl<'a> Reader<'a> {
         if table.cell(row, Field::Status).eq_ignore_ascii_case("offered") {
             warnings.push(Message::new(Reason::Offered).at(row.line));
         }
-        let person = if table.has(Field::Holder) { Field::Holder } else { Field::Buyer };
-        let fields = [Field::Email, Field::Language];
-        let [first, name] = [Field::FirstName, Field::Name].map(|field| table.cell(row, field));
+        let (buyer, name) = self.person(row, warnings);
         SoldTicket {
             line: row.line,
             position: 0,
-            buyer: buyers::read(table, row, table.cell(row, person), fields, warnings),
-            name: buyers::name(&buyers::full_name(first, name), row, warnings),
+            buyer,
+            is_address_inherited: false,
+            name,
             place,
             price: 0,
             is_unpaid: status.meaning == Meaning::PaysLater,
@@ -204,6 +228,16 @@ impl<'a> Reader<'a> {
             shared_code: None,
             scan: status.scan.filter(|_| self.event.are_doors_open),
         }
+    }
+
+    /// The buyer, and the name on the ticket.
+    fn person(&self, row: &Row, warnings: &mut Vec<Message>) -> (Buyer, String) {
+        let table = self.table;
+        let person = if table.has(Field::Holder) { Field::Holder } else { Field::Buyer };
+        let fields = [Field::Email, Field::Language];
+        let [first, name] = [Field::FirstName, Field::Name].map(|field| table.cell(row, field));
+        let buyer = buyers::read(table, row, table.cell(row, person), fields, warnings);
+        (buyer, buyers::name(&buyers::full_name(first, name), row, warnings))
     }
 
     /// One for each of the row's `count` tickets; none if it admits nobody.

@@ -102,8 +102,9 @@ impl Statuses {
             let mut meanings = HashMap::new();
             for Value { value, texts, first, rows } in values(rows, column, is_check_in) {
                 let key = format!("{heading}: {value}").trim_end().to_owned();
-                let said = answers.get(Topic::Statuses, &key);
-                let said = said.or_else(|| answers.get(Topic::Statuses, &value));
+                let said =
+                    [&key, &value].into_iter().find_map(|it| answers.said(Topic::Statuses, it));
+                let said = said.or_else(|| answers.memory.answer(Topic::Statuses, &key));
                 let plain = if !is_marked(&value) && (is_check_in || ends_tickets(heading)) {
                     Some(Meaning::Paid)
                 } else if is_check_in {

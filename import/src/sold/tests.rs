@@ -5,6 +5,7 @@ mod events;
 mod files;
 mod places;
 mod quantities;
+mod repeats;
 mod statuses;
 mod tickets;
 mod unread;
@@ -39,6 +40,10 @@ pub fn hall(areas: &[&str]) -> Plan {
 /// The line and the reason of each message.
 pub fn reasons<'a>(messages: impl IntoIterator<Item = &'a Message>) -> Vec<(u64, Reason)> {
     messages.into_iter().map(|message| (message.line.unwrap_or(0), message.reason)).collect()
+}
+
+fn positions(rows: &[Marks]) -> Vec<u32> {
+    rows.iter().map(|row| row.position).collect()
 }
 
 /// When the event of these tests starts, in Berlin.

@@ -156,6 +156,9 @@ impl AccountLedger {
             for record in run {
                 has_changed |= self.put(&mut purchase, record, is_reseated);
             }
+            if has_changed {
+                take_new_prices(&mut purchase, run);
+            }
             // Known records are not stored again, so that data shared with a snapshot is not
             // copied.
             if has_changed && let Some(packed) = purchase.pack() {
@@ -265,6 +268,19 @@ impl AccountLedger {
         {
             Some((user, _)) => Err(format!("the purchases of {user} are out of order")),
             None => Ok(()),
+        }
+    }
+}
+
+/// An import changes the price of a ticket without ending its code, so the record has the known
+/// epoch. It follows the new revision of its order.
+fn take_new_prices(purchase: &mut Purchase, run: &[Delivery]) {
+    for record in run {
+        if let Delivery::Ticket(new) = record
+            && let Some(old) = purchase.ticket(new.id)
+            && (old.epoch == new.epoch && old.price != new.price)
+        {
+            purchase.put_ticket(TicketRecord { price: new.price, ..old.clone() });
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The commands with which a house moves in. All need feature level 3.
+//! The commands with which a house moves in. All need at least feature level 3.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,7 +7,7 @@ use minicbor::{CborLen, Decode, Encode};
 
 use crate::ids::{EventId, OrderId, Request, SecretHash, UserId};
 use crate::model::language::Language;
-use crate::model::orders::{ListedOrder, OldKey};
+use crate::model::orders::{ImportChoice, ListedOrder, OldKey};
 use crate::model::questions::AnswerSet;
 
 /// A command of an event's group. A repeat changes nothing.
@@ -39,6 +39,9 @@ pub enum ImportAction {
     /// tickets.
     #[n(2)]
     Keys(#[n(0)] Vec<OldKey>),
+    /// Remember these choices for the next import, in place of the earlier ones.
+    #[n(3)]
+    Choices(#[n(0)] Vec<ImportChoice>),
 }
 
 /// A command of a user group, with at most

@@ -134,7 +134,7 @@ levels!(TicketAction {
 } else {
     Self::Scan(scan) if scan.shared_code.is_some() => FeatureLevel::FOURTH,
 });
-levels!(ImportAction { 3: RecordPaid Keys; } else {
+levels!(ImportAction { 3: RecordPaid Keys; 4: Choices; } else {
     Self::Orders { orders, .. } => {
         orders.iter().map(ListedOrder::feature_level).fold(FeatureLevel::THIRD, Ord::max)
     }

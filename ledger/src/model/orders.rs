@@ -49,8 +49,9 @@ pub use fee::{BookingFee, EarnedFee, IncludedFee, OrderFee, TaxPart, tax_parts};
 pub use funds::{INSUFFICIENT_FUNDS, REFUND_TRIES_MAX};
 pub(crate) use import::position_key;
 pub use import::{
-    CodeHash, IMPORT_TICKETS_MAX, Import, ImportObstacle, ImportResult, ImportedSums, ListedOrder,
-    ListedTicket, OLD_CODES_MAX, OLD_KEYS_MAX, OLD_NUMBER_CHARS_MAX, OldKey, OldScan, OldTicket,
+    CodeHash, IMPORT_CHOICE_BYTES_MAX, IMPORT_CHOICES_MAX, IMPORT_TICKETS_MAX, Import,
+    ImportChoice, ImportObstacle, ImportResult, ImportedSums, ListedOrder, ListedTicket,
+    OLD_CODES_MAX, OLD_KEYS_MAX, OLD_NUMBER_CHARS_MAX, OldKey, OldScan, OldTicket,
 };
 pub use journal::{JournalKind, JournalLine};
 pub use movements::{MonthSum, Movement, Takings};
@@ -122,7 +123,7 @@ pub enum TicketPlace {
 
 impl TicketPlace {
     /// `None` for a place in an area.
-    pub(crate) fn seat(self) -> Option<SeatIndex> {
+    pub fn seat(self) -> Option<SeatIndex> {
         match self {
             Self::Seat(seat) => Some(seat),
             Self::Area(_) => None,

@@ -27,7 +27,7 @@ use super::tickets::TicketBook;
 use crate::command::{Delivery, OrderRecord, SaleSummary, SaleTerms};
 use crate::cow::{CowMap, CowSet};
 use crate::ids::{EventId, HoldId, OrderId, PlanHash, TicketId, UserId};
-use crate::model::orders::{OldKey, Order, Ticket, TicketPlace, order_of};
+use crate::model::orders::{ImportChoice, OldKey, Order, Ticket, TicketPlace, order_of};
 use crate::model::plan::{AreaIndex, LevelIndex, Plan, PlanIndex, SeatIndex};
 use crate::model::tickets::TicketRecord;
 use crate::outcome::{HoldInfo, Rejection};
@@ -64,6 +64,7 @@ pub struct EventSale {
     pub(crate) renewed: CowSet<TicketId>,
     /// They verify the codes of tickets that were imported from another boxoffice.
     pub(crate) old_keys: BTreeSet<OldKey>,
+    pub(crate) import_choices: Arc<BTreeSet<ImportChoice>>,
     pub(crate) loans: Loans,
     /// Set if the event is a bundle.
     pub(crate) bundle_book: Option<Box<BundleBook>>,
@@ -140,6 +141,7 @@ impl EventSale {
             reservations: CowMap::new(),
             renewed: CowSet::new(),
             old_keys: BTreeSet::new(),
+            import_choices: Arc::default(),
             loans: Loans::default(),
             bundle_book: terms.bundle.as_deref().map(|terms| Box::new(BundleBook::new(terms))),
             board: FreeSeats::taken(&seating),

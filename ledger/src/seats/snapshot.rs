@@ -52,6 +52,7 @@ const MEMBER: u8 = 77;
 const LOAN: u8 = 79;
 const RENEWED: u8 = 78;
 const OLD_KEY: u8 = 84;
+const IMPORT_CHOICE: u8 = 85;
 const AUDIT_ROOT: u8 = 60;
 const AUDIT_ENTRY: u8 = 61;
 
@@ -168,6 +169,10 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
             sale?.old_keys.insert(read_record(bytes)?);
             Ok(())
         }
+        IMPORT_CHOICE => {
+            Arc::make_mut(&mut sale?.import_choices).insert(read_record(bytes)?);
+            Ok(())
+        }
         LOAN => read_loan(sale?, read_record(bytes)?),
         PERSON => read_person(&mut sale?.persons.of, read_record(bytes)?),
         MEMBER => read_person(&mut sale?.members.of, read_record(bytes)?),
@@ -262,6 +267,7 @@ fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWrite
     sale.bundle_book.iter().for_each(|book| bundles::write(book, writer));
     sale.renewed.iter().for_each(|ticket| writer.record(RENEWED, &ticket));
     sale.old_keys.iter().for_each(|key| writer.record(OLD_KEY, key));
+    sale.import_choices().for_each(|choice| writer.record(IMPORT_CHOICE, choice));
     scans::write(&sale.book, writer);
     sale.queue().into_iter().for_each(|queue| queue::write(queue, writer));
     sale.waitlist.buyers.sorted().into_iter().for_each(|(_, entry)| writer.record(WAITLIST, entry));

@@ -12,3 +12,8 @@ pub(super) fn owes_every_rest(feature_level: FeatureLevel) -> bool {
 pub(super) fn adds_to_waiting_refunds(feature_level: FeatureLevel) -> bool {
     feature_level < FeatureLevel::FOURTH
 }
+
+/// Whether an imported ticket keeps its buyer and its price, whatever its row says later.
+pub(super) fn keeps_imported_buyers_and_prices(feature_level: FeatureLevel) -> bool {
+    feature_level < FeatureLevel::FOURTH
+}

@@ -8,20 +8,24 @@
 //!
 //! `importpaid o1 o2` records that their debts are paid. `scanold c1 [out]` scans an old code,
 //! with the words of `scan`. `importkeys 1 3` adds the first three keys of old clusters.
+//! `importchoices Parking T-shirt` remembers those products.
 //!
 //! Queries: `tryimport ...` (the orders and the result of each command of a dry run), `imported`,
-//! `report`, `pending`, `oldcodes` (each as the ticket for which it stands), `mails` (what user
-//! groups would queue for the outbox), `needed user=1` (whether an idle guest is kept).
+//! `choices`, `shownprices` (of the tickets, as user groups have them), `report`, `pending`,
+//! `oldcodes` (each as the ticket for which it stands), `mails` (what user groups would queue for
+//! the outbox), `needed user=1` (whether an idle guest is kept).
 
 use boxoffice_ledger::accounts::{AccountLedger, Mail};
-use boxoffice_ledger::command::{AccountCommand, BundleAction, ImportAction, SeatCommand};
+use boxoffice_ledger::command::{
+    AccountCommand, BundleAction, Delivery, ImportAction, SeatCommand,
+};
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{Request, TicketId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::bundles::Renewal;
 use boxoffice_ledger::model::orders::{
-    CodeHash, IMPORT_TICKETS_MAX, ImportedSums, ListedOrder, ListedTicket, OldKey, OldScan,
-    Receipt, TicketPlace,
+    CodeHash, IMPORT_TICKETS_MAX, ImportChoice, ImportedSums, ListedOrder, ListedTicket, OldKey,
+    OldScan, Receipt, TicketPlace,
 };
 use boxoffice_ledger::model::tickets::{Direction, Scan, TicketAction};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
@@ -43,6 +47,14 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
         "importkeys" => {
             let key = |nth: u128| OldKey(CodeHash::of(&nth.to_string()).0);
             ImportAction::Keys((number(names[0])..=number(names[1])).map(key).collect())
+        }
+        "importchoices" => {
+            let choice = |name: &&str| ImportChoice {
+                topic: "products".into(),
+                key: repeated(name),
+                answer: String::new(),
+            };
+            ImportAction::Choices(names.iter().map(choice).collect())
         }
         "importpaid" => ImportAction::RecordPaid {
             staff,
@@ -71,6 +83,8 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
             let ImportedSums { tickets, paid, refunded } = sale.report(|_| 0).imported;
             vec![format!("tickets={tickets} paid={paid} refunded={refunded}")]
         }
+        "choices" => sale.import_choices().map(|choice| choice.key.clone()).collect(),
+        "shownprices" => delivered(ledger).tickets().map(|one| one.price.to_string()).collect(),
         "report" => vec![report(sale)],
         "pending" => {
             let all = sale.pending_imports().into_iter();
@@ -176,8 +190,8 @@ fn place_named(sale: &EventSale, name: &str) -> TicketPlace {
 }
 
 fn dry_run(ledger: &SeatLedger, sale: &EventSale, rows: &[&str]) -> Vec<String> {
-    let batches = sale.import_batches(listed(sale, rows));
-    let results = sale.try_import(&batches, ledger.now()).unwrap();
+    let batches = sale.import_batches(listed(sale, rows), ledger.now());
+    let (results, _) = sale.try_import(&batches, ledger.now()).unwrap();
     let texts = batches.iter().zip(&results).map(|(orders, result)| {
         let numbers = Vec::from_iter(orders.iter().map(|order| order.number.as_str()));
         format!("[{}] {}", numbers.join(" "), render::imported(result))
@@ -194,15 +208,25 @@ fn report(sale: &EventSale) -> String {
     format!("{} months={months:?} tills={tills:?} owed={owed}", staff::takings(report.total))
 }
 
-fn mails(ledger: &SeatLedger) -> Vec<String> {
+/// A user group that has got all records of the outbox. An order comes with its first ticket.
+fn delivered(ledger: &SeatLedger) -> AccountLedger {
     let mut accounts = AccountLedger::default();
     accounts.apply(START, &AccountCommand::Raise(ledger.feature_level()), &mut Vec::new());
     for target in ledger.outbox_targets() {
-        for (_, record) in ledger.outbox_records(target, usize::MAX) {
-            let records = vec![record.clone()];
+        let all = ledger.outbox_records(target, usize::MAX);
+        let all = Vec::from_iter(all.into_iter().map(|(_, record)| record.clone()));
+        for records in all
+            .chunk_by(|one, next| matches!((one, next), (Delivery::Order(_), Delivery::Ticket(_))))
+        {
+            let records = records.to_vec();
             accounts.apply(START, &AccountCommand::Deliver { records }, &mut Vec::new());
         }
     }
+    accounts
+}
+
+fn mails(ledger: &SeatLedger) -> Vec<String> {
+    let accounts = delivered(ledger);
     let kinds = [Mail::Urgent, Mail::Transactional, Mail::Bulk].into_iter();
     let texts = kinds.flat_map(|mail| accounts.notices().waiting(mail)).map(|queued| {
         let news = format!("{:?}", queued.notice.news);
@@ -267,8 +291,8 @@ fn an_import_recalls_an_archived_event() {
 fn a_large_file_is_divided_and_a_large_command_is_refused() {
     let mut script = script_on("Floor*4000");
     let rows = standing(0..450);
-    let batches =
-        script.sale().import_batches(listed(script.sale(), &Vec::from_iter(rows.split(' '))));
+    let orders = listed(script.sale(), &Vec::from_iter(rows.split(' ')));
+    let batches = script.sale().import_batches(orders, script.ledger.now());
     assert_eq!(Vec::from_iter(batches.iter().map(Vec::len)), [200, 200, 50]);
 
     let reply = script.run(&format!("import {}", standing(0..IMPORT_TICKETS_MAX + 1)));
@@ -293,9 +317,66 @@ fn the_order_that_gives_up_a_code_comes_before_the_one_that_takes_it() {
     script.run("import X/1:Floor:c0");
     let rows = format!("{} X/1:Floor:cx", standing(0..300));
     let sale = script.sale();
-    let batches = sale.import_batches(listed(sale, &Vec::from_iter(rows.split(' '))));
-    let results = sale.try_import(&batches, script.ledger.now()).unwrap();
+    let now = script.ledger.now();
+    let batches = sale.import_batches(listed(sale, &Vec::from_iter(rows.split(' '))), now);
+    let (results, _) = sale.try_import(&batches, now).unwrap();
     assert_eq!(results.iter().map(|result| result.added).sum::<u32>(), 300);
+}
+
+/// Imports a file in commands of at most `most` rows, each in its own entry.
+fn import_in_commands(script: &mut Script, rows: &[String], most: usize) {
+    let orders = listed(script.sale(), &Vec::from_iter(rows.iter().map(String::as_str)));
+    let now = script.ledger.now();
+    for orders in script.sale().import_batches_of(orders, now, most) {
+        assert!(orders.iter().map(ListedOrder::size).sum::<usize>() <= most);
+        let seed = raw_order(&format!("o{}", 1 + script.sale().orders().count()));
+        let action = ImportAction::Orders { staff: user_id(9), seed, orders };
+        let command = SeatCommand::Import { event: house::event(), action };
+        let outcome = script.ledger.apply(now, &command, &mut Vec::new()).outcome;
+        let SeatOutcome::Imported(result) = outcome else { panic!("{outcome:?}") };
+        assert_eq!(result.obstacles, []);
+        assert_eq!(script.sale().totals().held, 0, "the waiting list has got a place");
+    }
+}
+
+/// A full house with a waiting list: any place that is free between two commands is lost.
+#[test]
+fn places_pass_from_order_to_order_however_many_commands_that_takes() {
+    const SEATS: usize = 40;
+    const PLACES: usize = 52;
+    for seed in 0..40 {
+        let mut rng = fastrand::Rng::with_seed(seed);
+        let mut script = script_on(&format!("S A={SEATS} | Floor*{}/1", PLACES - SEATS));
+        let place = |nth: usize| if nth < SEATS { format!("A{}", nth + 1) } else { "Floor".into() };
+        let row = |order: usize, nth: usize, at: usize| {
+            format!("N{order}/{nth}:{}:c{order}-{nth}", place(at))
+        };
+        let first = Vec::from_iter((0..PLACES).map(|nth| row(nth / 3, nth, nth)));
+        import_in_commands(&mut script, &first, PLACES);
+        assert_eq!(script.run("queue wait user=5 best=1"), "done");
+
+        // A shift by some places, or any order. Of the tickets, none, some or all are sold again.
+        let mut targets = Vec::from_iter(0..PLACES);
+        if seed % 2 == 0 {
+            targets.rotate_left(rng.usize(1..PLACES))
+        } else {
+            rng.shuffle(&mut targets)
+        }
+        let resold_percent = [0, 10, 50, 100][seed as usize / 2 % 4];
+        let (mut second, mut new) = (Vec::new(), Vec::new());
+        for (nth, at) in targets.into_iter().enumerate() {
+            if rng.u8(..100) < resold_percent {
+                second.push(format!("N{}/{nth}:-", nth / 3));
+                new.push(row(100 + new.len() / 2, nth, at));
+            } else {
+                second.push(row(nth / 3, nth, at));
+            }
+        }
+        second.splice(0..0, new);
+        import_in_commands(&mut script, &second, 8);
+        assert_eq!(script.run(&format!("import {}", second.join(" "))), "no change", "seed {seed}");
+        script.ledger.check_invariants().unwrap();
+    }
 }
 
 #[test]

@@ -97,7 +97,7 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
                 action: TicketAction::UndoScan { ticket, gate, by },
             }
         }
-        "import" | "importkeys" | "importpaid" | "scanold" => {
+        "import" | "importchoices" | "importkeys" | "importpaid" | "scanold" => {
             imports::command(sale, words, request)
         }
         other => SeatCommand::Payment(money::command(sale, other, names, words, request)),

@@ -1,6 +1,9 @@
 //! A house imports what another system has sold. These tests cover the wiring between the file,
 //! the groups, the gate and the e-mails. The rules are in the ledger's tables.
 
+mod random;
+mod repeats;
+
 use std::collections::BTreeSet;
 use std::fmt::Write;
 

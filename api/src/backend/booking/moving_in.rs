@@ -4,7 +4,7 @@ use boxoffice_import::message::Message;
 use boxoffice_import::sold::{Note, SoldOrder};
 use boxoffice_import::subscribers::ListedPlace;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::orders::OldKey;
+use boxoffice_ledger::model::orders::{ImportChoice, OldKey};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -19,6 +19,8 @@ pub struct OrderImport {
     pub orders: Vec<SoldOrder>,
     /// They have signed the codes, if those are from another boxoffice.
     pub keys: Vec<OldKey>,
+    /// What the event remembers for its next import.
+    pub choices: Vec<ImportChoice>,
     pub is_dry_run: bool,
     /// The most missing tickets and pending orders that may be voided; `None` = they stay.
     pub void_missing: Option<usize>,
@@ -32,6 +34,8 @@ pub struct OrderImportReport {
     pub paid: u64,
     pub skipped: Vec<Note>,
     pub warnings: Vec<Note>,
+    /// One for each change of a ticket that stays valid.
+    pub changes: Vec<Note>,
     pub missing: Vec<MissingTicket>,
 }
 
@@ -41,10 +45,10 @@ pub struct ImportCounts {
     /// The orders of the file that have new tickets.
     pub orders: u32,
     pub added: u32,
-    /// Tickets of earlier imports that get another seat, code or name, are paid now, or have
+    /// Tickets of earlier imports that get another seat, code, address, name or price, or have
     /// entered.
     pub changed: u32,
-    /// The other tickets of earlier imports that the file lists as paid.
+    /// The other valid tickets of earlier imports that the file lists as paid.
     pub unchanged: u32,
     pub voided: u32,
     /// Places that are reserved for pending orders.
@@ -97,6 +101,14 @@ pub trait MovingIn: Send + Sync + 'static {
         event: EventId,
         import: OrderImport,
     ) -> BackendResult<Read<OrderImportReport>>;
+
+    /// How the event's earlier imports have read their files.
+    async fn import_choices(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Vec<ImportChoice>>;
 
     async fn imported_buyers(
         &self,

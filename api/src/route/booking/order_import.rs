@@ -11,7 +11,7 @@ use boxoffice_ledger::ids::EventId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use self::questions::{AnswerQuery, FileQuery, ImportQuestionOut};
+use self::questions::{AnswerQuery, FileQuery, ImportQuestionOut, RememberedColumnOut};
 use crate::backend::{
     Caller, EventView, Failure, ImportCounts, ImportedBuyers, MissingTicket, OrderImport,
     OrderImportReport, WriteContext,
@@ -47,10 +47,11 @@ pub fn routes(routes: &mut Routes) {
              the `tickets.csv` of an export. It is a dry run unless you send `dry_run=false`. The \
              event must be published, but its sale need not be open. No e-mail is sent.\n\n\
              A dry run lists `questions` about what may change who gets in. While one is open, it \
-             counts nothing, and a real import is refused.\n\n\
-             A ticket is identified by its old order number and position, so a repeat changes \
-             only what has changed in the file. A request that fails may have imported a part: \
-             send it again.",
+             counts nothing, and a real import is refused. The event remembers the answers of a \
+             real import.\n\n\
+             Within its old order, a ticket is known by its code, position, seat or person, so a \
+             repeat changes only what has changed in the file. A request that fails may have \
+             imported a part: send it again.",
         )
         .response(200, "What is imported, and what is not.")
         .header("Boxoffice-Revision", true)
@@ -121,12 +122,14 @@ async fn import(
     ),
     body: ListFile,
 ) -> JsonResult<OrderImportOut> {
-    let choices = file.choices(answers)?;
+    let mut choices = file.choices(answers)?;
     let is_dry_run = query.dry_run != Some(false);
     // The upload may have used up the time of the request.
     let cx = cx.renewed();
     let EventView { event, venue, .. } = app.backend.event(cx, Some(caller), id).await?.value;
     let layout = app.price_lists.layout(&*app.backend, cx, event.plan).await?;
+    choices.answers.memory =
+        app.backend.import_choices(cx, caller, id).await?.into_iter().collect();
     let (currency, now) = (event.terms.currency, app.now());
     let read = body.parse(move |file| {
         let target = Target {
@@ -145,6 +148,8 @@ async fn import(
         event_name,
         event_start,
         questions,
+        recalled_columns,
+        choices,
         orders,
         keys,
         mut skipped,
@@ -163,7 +168,7 @@ async fn import(
     let unpaid: u64 = unpaid.map(|ticket| ticket.price).sum();
     let void_missing = query.void_missing.filter(|_| open_questions == 0);
     let void_missing = void_missing.map(|most| most.0 as usize);
-    let import = OrderImport { orders, keys, is_dry_run, void_missing };
+    let import = OrderImport { orders, keys, choices, is_dry_run, void_missing };
     let done = app.backend.import_orders(cx.renewed(), caller, id, import).await;
     let done = done.map_err(with_cause)?;
 
@@ -183,11 +188,14 @@ async fn import(
         file_start: event_start,
         open_questions,
         questions: ImportQuestionOut::first_of(&questions),
+        remembered_columns: recalled_columns.into_iter().map(RememberedColumnOut::new).collect(),
         products: questions.iter().filter_map(ProductOut::new).take(LISTED_MAX).collect(),
         skipped_count: skipped.len(),
         skipped: NoteOut::first_of(skipped),
         warning_count: warnings.len(),
         warnings: NoteOut::first_of(warnings),
+        change_count: done.value.changes.len(),
+        changes: NoteOut::first_of(done.value.changes.clone()),
         missing_count: missing.len(),
         missing: missing.iter().take(LISTED_MAX).cloned().collect(),
     };
@@ -199,9 +207,9 @@ fn with_cause(failure: Failure) -> HttpProblem {
     if !matches!(failure, Failure::Upgrading(FeatureLevel::FOURTH)) {
         return failure.into();
     }
-    let detail = "The file has a code for several tickets, an unpaid ticket that admits, or a \
-                  ticket that has entered. Those can be imported once the operator has finalized \
-                  the upgrade to version 0.3.0.";
+    let detail = "The file has a code for several tickets, an unpaid ticket that admits, a ticket \
+                  that has entered, or another address or price for a ticket. Those can be \
+                  imported once the operator has finalized the upgrade to version 0.3.0.";
     HttpProblem::new(Upgrading, detail).after_ms(10_000)
 }
 
@@ -293,6 +301,8 @@ struct OrderImportOut {
     open_questions: usize,
     /// Answers can lead to further questions.
     questions: Vec<ImportQuestionOut>,
+    /// The columns that an earlier import has assigned. `columns` overrules them.
+    remembered_columns: Vec<RememberedColumnOut>,
     /// The products that have rows without a seat.
     products: Vec<ProductOut>,
     skipped_count: usize,
@@ -300,6 +310,9 @@ struct OrderImportOut {
     skipped: Vec<NoteOut>,
     warning_count: usize,
     warnings: Vec<NoteOut>,
+    change_count: usize,
+    /// Each new seat, code, address, name, price and entry of an earlier import's tickets.
+    changes: Vec<NoteOut>,
     missing_count: usize,
     /// What earlier imports have brought, and the file lacks. It stays without `void_missing`.
     missing: Vec<MissingTicket>,

@@ -3,6 +3,7 @@
 use boxoffice_api::backend::*;
 use boxoffice_import::subscribers::ListedPlace;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::orders::ImportChoice;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -18,6 +19,15 @@ impl MovingIn for Fake {
         _: EventId,
         _: OrderImport,
     ) -> BackendResult<Read<OrderImportReport>> {
+        self.stub()
+    }
+
+    async fn import_choices(
+        &self,
+        _: Context,
+        _: Caller,
+        _: EventId,
+    ) -> BackendResult<Vec<ImportChoice>> {
         self.stub()
     }
 

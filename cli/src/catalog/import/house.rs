@@ -300,7 +300,9 @@ impl Destination {
         notes.lines.extend(remarks(&report).lines().map(|line| format!("{TICKETS}: {line}")));
 
         // A ticket that was changed here has come along, and is newer than the export.
-        let is_newer = |entry: &&Value| entry["message"]["reason"] == "changed_here";
+        let is_newer = |entry: &&Value| {
+            matches!(entry["message"]["reason"].as_str(), Some("changed_here" | "refunded_here"))
+        };
         let newer = items(&report["skipped"]).iter().filter(is_newer).count() as u64;
         if count(&report, "skipped_count") > newer {
             notes.fail("valid tickets were skipped: free their places and codes here".to_owned());

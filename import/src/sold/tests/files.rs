@@ -175,7 +175,7 @@ fn our_own_export_is_read_again() {
     assert!(first.codes.contains(&old) && first.codes.contains(&CodeHash::of("X1")));
     assert_eq!(first.buyer.name, "Ann");
     assert_eq!(second.buyer, Buyer { name: "Max".into(), ..Buyer::default() });
-    assert_eq!(found.orders[0].unpaid, [3]);
+    assert_eq!(positions(&found.orders[0].unpaid), [3]);
     assert_eq!(
         found.warns(),
         [(2, Reason::Offered), (3, Reason::CheckedIn), (3, Reason::UnknownTicketType)]

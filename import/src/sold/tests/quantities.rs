@@ -31,7 +31,10 @@ fn a_quantity_changes_no_position_of_another_row() {
         A,paid,0,2\nA,paid,0,1\nA,void,0,3\nA,pending,0,4\nA,paid,0,0";
     let SoldOrder { paid, unpaid, pending, .. } = &answered(text, &[]).orders[0];
     assert_eq!(Vec::from_iter(paid.iter().map(|ticket| ticket.position)), [1, 1_000_001, 2]);
-    assert_eq!((&unpaid[..3], unpaid.len(), pending.len()), (&[3, 1_000_003, 2_000_003][..], 8, 4));
+    assert_eq!(
+        (&positions(unpaid)[..3], unpaid.len(), pending.len()),
+        (&[3, 1_000_003, 2_000_003][..], 8, 4)
+    );
 }
 
 #[test]

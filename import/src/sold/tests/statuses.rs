@@ -22,7 +22,10 @@ fn staff_name_the_column_of_the_status_and_say_what_its_values_mean() {
         (Topic::Statuses, "Not Attending", "cancelled"),
     ]);
     let found = answered(REFUNDED, &said);
-    assert_eq!((found.admitted(), &found.orders[1].unpaid[..]), ("AC".into(), &[1][..]));
+    assert_eq!(
+        (found.admitted(), &positions(&found.orders[1].unpaid)[..]),
+        ("AC".into(), &[1][..])
+    );
 
     let by_number = Choices { columns: [(Field::Status, Some(4))].into(), ..answers(&said[1..]) };
     assert_eq!(import(REFUNDED.as_bytes(), &club(), by_number).unwrap().orders, found.orders);

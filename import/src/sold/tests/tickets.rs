@@ -28,7 +28,7 @@ fn one_mistake_skips_the_paid_rows_of_its_order() {
         assert_eq!(found.skips(), [(4, reason), (5, Reason::Cancelled), (6, Reason::Pending)]);
         let SoldOrder { paid, unpaid, pending, left_out, .. } = &found.orders[0];
         assert_eq!((paid.len(), pending.len()), (0, 1), "{row}");
-        assert_eq!((&left_out[..], &unpaid[..]), (&[1, 2][..], &[3, 4][..]), "{row}");
+        assert_eq!((&left_out[..], &positions(unpaid)[..]), (&[1, 2][..], &[3, 4][..]), "{row}");
         assert_eq!(found.orders[1].paid.len(), 1);
     }
 }

@@ -29,7 +29,14 @@ pub const OLD_KEYS_MAX: usize = 256;
 /// The most tickets in one command.
 pub const IMPORT_TICKETS_MAX: usize = 3_000;
 
+/// The most choices that an event remembers for its next import.
+pub const IMPORT_CHOICES_MAX: usize = 500;
+
+/// The most bytes of the three texts of a choice together.
+pub const IMPORT_CHOICE_BYTES_MAX: usize = 1_024;
+
 const IMPORT: u32 = 154;
+const IMPORT_CHOICE: u32 = 156;
 
 /// The SHA-256 of a code that another system has issued. It has no salt, so that it can move on to
 /// a further system.
@@ -41,6 +48,18 @@ pub struct CodeHash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
 #[cbor(transparent)]
 pub struct OldKey(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
+
+/// How an import has read something in its file, such as a product. The ledger only stores it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+pub struct ImportChoice {
+    #[n(0)]
+    pub topic: String,
+    /// A heading or a value of the file.
+    #[n(1)]
+    pub key: String,
+    #[n(2)]
+    pub answer: String,
+}
 
 /// What an imported order keeps of the other system.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -103,6 +122,7 @@ pub struct ListedOrder {
 pub struct ListedTicket {
     #[n(0)]
     pub position: u32,
+    /// If a known ticket has another, it is replaced by one of this buyer, from feature level 4 on.
     #[n(1)]
     pub buyer: UserId,
     #[n(2)]
@@ -249,6 +269,16 @@ impl HoldId {
     pub fn of_pending(event: EventId, number: &str) -> Self {
         let hash = RecordHasher::new(IMPORT).u128(event.0).bytes(number.as_bytes()).finish();
         Self::new(event.made_at_ms(), event.slot(), hash)
+    }
+}
+
+impl ImportChoice {
+    pub fn is_too_long(&self) -> bool {
+        self.topic.len() + self.key.len() + self.answer.len() > IMPORT_CHOICE_BYTES_MAX
+    }
+
+    pub(crate) fn hash(&self, event: EventId) -> u128 {
+        RecordHasher::new(IMPORT_CHOICE).u128(event.0).bytes(&crate::codec::encode(self)).finish()
     }
 }
 

@@ -22,9 +22,18 @@ const BATCH_TICKETS: usize = 200;
 
 impl EventSale {
     /// The orders of each command, without those that equal what was imported. Orders that free a
-    /// place and those that want it share the first command, as far as that has room. Orders that
-    /// give a code to another are in it too.
-    pub fn import_batches(&self, mut orders: Vec<ListedOrder>) -> Vec<Vec<ListedOrder>> {
+    /// place or a code come first, in one command with those that want it.
+    pub fn import_batches(&self, orders: Vec<ListedOrder>, now: Now) -> Vec<Vec<ListedOrder>> {
+        self.import_batches_of(orders, now, IMPORT_TICKETS_MAX)
+    }
+
+    /// The same for commands of at most `most` rows, which no order may exceed.
+    pub fn import_batches_of(
+        &self,
+        mut orders: Vec<ListedOrder>,
+        now: Now,
+        most: usize,
+    ) -> Vec<Vec<ListedOrder>> {
         orders.retain(|order| self.differs(order));
         let freed = BTreeSet::from_iter(orders.iter().flat_map(|order| self.freed_by(order)));
         let wants_freed = |order: &ListedOrder| {
@@ -41,12 +50,16 @@ impl EventSale {
         let (takers, others): (Vec<_>, Vec<_>) = others.into_iter().partition(wants_freed);
         contested.extend(takers);
 
-        let mut batches = chunks(contested, IMPORT_TICKETS_MAX);
-        batches.extend(chunks(others, BATCH_TICKETS));
+        let mut batches = if contested.iter().map(size_of_order).sum::<usize>() > most {
+            self.contested_batches(contested, now, most)
+        } else {
+            chunks(contested, most)
+        };
+        batches.extend(chunks(others, BATCH_TICKETS.min(most)));
         batches
     }
 
-    /// What these commands would do now.
+    /// What these commands would do now, and the sale after them.
     ///
     /// # Errors
     /// Those of the commands.
@@ -54,7 +67,7 @@ impl EventSale {
         &self,
         batches: &[Vec<ListedOrder>],
         now: Now,
-    ) -> Result<Vec<ImportResult>, Rejection> {
+    ) -> Result<(Vec<ImportResult>, Self), Rejection> {
         let mut copy = self.clone();
         let try_batch = |(nth, orders): (u64, &Vec<ListedOrder>)| {
             let mut tx = Transaction {
@@ -70,13 +83,15 @@ impl EventSale {
             // No real order is this old.
             tx.import_orders(UserId(0), OrderId::for_tickets(nth, self.id.slot(), 0), orders)
         };
-        (0..).zip(batches).map(try_batch).collect()
+        let results = (0..).zip(batches).map(try_batch).collect::<Result<_, _>>()?;
+        Ok((results, copy))
     }
 
     /// Whether an import of a row has something to change in its ticket, other than the name.
-    pub fn differs_from_row(&self, id: TicketId, row: &ListedTicket) -> bool {
+    pub(super) fn differs_from_row(&self, id: TicketId, row: &ListedTicket) -> bool {
         self.old_ticket(id).is_none_or(|old| old.differs_from(row))
-            || self.is_paid_now(id, row)
+            || self.has_other_buyer(id, row)
+            || self.has_other_price(id, row)
             || self.new_scan(id, row).is_some()
     }
 
@@ -99,7 +114,7 @@ impl EventSale {
     }
 
     /// The places that an order's rows give up.
-    fn freed_by(&self, order: &ListedOrder) -> Vec<TicketPlace> {
+    pub(super) fn freed_by(&self, order: &ListedOrder) -> Vec<TicketPlace> {
         let dropped = self.to_drop(order).into_iter().filter_map(|id| self.issued(id));
         let moved = order.paid.iter().filter_map(|row| {
             let old = self.old_ticket(self.imported_ticket(&order.number, row.position)?)?;
@@ -111,10 +126,15 @@ impl EventSale {
     }
 
     /// The places that are reserved for an order.
-    fn pending_of(&self, order: &ListedOrder) -> &[TicketPlace] {
+    pub(super) fn pending_of(&self, order: &ListedOrder) -> &[TicketPlace] {
         let reservation = self.reservation(HoldId::of_pending(self.id, &order.number));
         reservation.map_or(&[], |reservation| &reservation.places)
     }
+}
+
+/// What an order counts towards the limit of a command.
+pub(super) fn size_of_order(order: &ListedOrder) -> usize {
+    order.size().max(1)
 }
 
 /// No order is divided.
@@ -122,7 +142,7 @@ fn chunks(orders: Vec<ListedOrder>, most: usize) -> Vec<Vec<ListedOrder>> {
     let mut chunks: Vec<Vec<ListedOrder>> = Vec::new();
     let mut size = 0;
     for order in orders {
-        let own = order.size().max(1);
+        let own = size_of_order(&order);
         size += own;
         match chunks.last_mut().filter(|_| size <= most) {
             Some(last) => last.push(order),

@@ -7,7 +7,8 @@ use alloc::vec::Vec;
 use crate::cow::CowMap;
 use crate::ids::{HoldId, TicketId};
 use crate::model::orders::{
-    CodeHash, ListedOrder, ListedTicket, OLD_KEYS_MAX, OldKey, OldTicket, Order, position_key,
+    CodeHash, ImportChoice, ListedOrder, ListedTicket, OLD_KEYS_MAX, OldKey, OldTicket, Order,
+    position_key,
 };
 use crate::model::tickets::Claim;
 use crate::outcome::Rejection;
@@ -101,6 +102,11 @@ impl EventSale {
     /// The keys of the clusters that its tickets have come from.
     pub fn old_keys(&self) -> impl Iterator<Item = OldKey> + '_ {
         self.old_keys.iter().copied()
+    }
+
+    /// How its earlier imports have read their files.
+    pub fn import_choices(&self) -> impl Iterator<Item = &ImportChoice> {
+        self.import_choices.iter()
     }
 
     /// Those of these keys that it does not have yet.

@@ -1,4 +1,4 @@
-//! Voids and changes the tickets of earlier imports.
+//! Voids the tickets of earlier imports, and changes their places and codes.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
@@ -90,13 +90,16 @@ impl EventSale {
 impl Transaction<'_> {
     /// Voids the tickets whose rows are not paid. Nothing is owed for them. Returns their number.
     pub(super) fn drop_tickets(&mut self, order: &ListedOrder) -> u32 {
-        let mut tickets = self.sale.to_drop(order);
+        self.drop_imported(self.sale.to_drop(order), CANCELLED_THERE)
+    }
+
+    pub(super) fn drop_imported(&mut self, mut tickets: Vec<TicketId>, reason: &str) -> u32 {
         tickets.sort_unstable();
         let at = self.now.at;
         for run in tickets.chunk_by(|left, right| order_of(*left).0 == order_of(*right).0) {
             let ordinals = Vec::from_iter(run.iter().map(|&id| order_of(id).1));
             self.void_quietly(order_of(run[0]).0, &ordinals, |order| {
-                order.record_voids(&ordinals, CANCELLED_THERE, at);
+                order.record_voids(&ordinals, reason, at);
                 run.iter().for_each(|&id| order.change_old_ticket(id, |old| old.is_dropped = true));
             });
         }

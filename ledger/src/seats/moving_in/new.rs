@@ -63,25 +63,36 @@ impl EventSale {
 }
 
 impl Transaction<'_> {
-    /// Adds all new tickets of an order, or none. Each buyer gets an order of their own.
+    /// Adds all new tickets of an order, or none.
     pub(super) fn add_tickets(
         &mut self,
         listed: &ListedOrder,
         staff: UserId,
         ids: &mut impl Iterator<Item = OrderId>,
     ) -> Result<Added, Rejection> {
-        let mut rows = Vec::from_iter(self.sale.new_tickets(listed));
+        let rows = Vec::from_iter(self.sale.new_tickets(listed));
         let added = self.sale.check_new_tickets(&rows);
         if added.is_ok() {
-            rows.sort_by_key(|row| (row.buyer, row.position));
-            let of_buyers = rows.chunk_by(|left, right| left.buyer == right.buyer);
-            let orders = of_buyers.flat_map(|rows| rows.chunks(ORDER_TICKETS_MAX as usize));
-            for rows in orders {
-                let id = ids.find(|id| !self.sale.orders.contains(id)).expect("ids never end");
-                self.add_imported(id, &listed.number, rows, staff)?;
-            }
+            self.add_rows(&listed.number, rows, staff, ids)?;
         }
         Ok(added)
+    }
+
+    /// Each buyer gets an order of their own. The places must have room.
+    pub(super) fn add_rows(
+        &mut self,
+        number: &str,
+        mut rows: Vec<&ListedTicket>,
+        staff: UserId,
+        ids: &mut impl Iterator<Item = OrderId>,
+    ) -> Result<(), Rejection> {
+        rows.sort_by_key(|row| (row.buyer, row.position));
+        let of_buyers = rows.chunk_by(|left, right| left.buyer == right.buyer);
+        for rows in of_buyers.flat_map(|rows| rows.chunks(ORDER_TICKETS_MAX as usize)) {
+            let id = ids.find(|id| !self.sale.orders.contains(id)).expect("ids never end");
+            self.add_imported(id, number, rows, staff)?;
+        }
+        Ok(())
     }
 
     fn add_imported(

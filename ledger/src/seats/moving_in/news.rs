@@ -1,20 +1,37 @@
-//! Records what has happened to an imported ticket in the other system: a late payment, and an
-//! entry. Only rows of feature level 4 lead to either.
+//! Records what has happened to an imported ticket in the other system: another price, a late
+//! payment, and an entry. All need feature level 4.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use crate::command::Delivery;
 use crate::ids::TicketId;
 use crate::model::orders::{ListedOrder, ListedTicket, OldScan, order_of};
 use crate::seats::event::EventSale;
+use crate::seats::third_level;
 use crate::seats::transaction::Transaction;
 
 impl EventSale {
-    /// Whether a valid ticket was imported as unpaid, and its row is paid.
-    pub(super) fn is_paid_now(&self, id: TicketId, row: &ListedTicket) -> bool {
-        row.is_unpaid != Some(true)
-            && self.old_ticket(id).is_some_and(|old| old.is_unpaid.is_some())
-            && self.issued(id).is_some_and(|(_, ticket)| !ticket.void)
+    /// Whether the row of a valid ticket has paid another amount for it.
+    pub fn has_other_price(&self, id: TicketId, row: &ListedTicket) -> bool {
+        self.issued(id).zip(self.old_ticket(id)).is_some_and(|((_, ticket), old)| {
+            let is_unpaid = row.is_unpaid == Some(true);
+            !ticket.void && (ticket.price, old.is_unpaid.is_some()) != (row.paid(), is_unpaid)
+        })
+    }
+
+    /// The price of an imported ticket, less what staff have paid back of it.
+    pub(super) fn imported_worth(&self, id: TicketId) -> u64 {
+        let ordinal = usize::from(order_of(id).1);
+        self.issued(id).map_or(0, |(order, _)| order.worths()[ordinal])
+    }
+
+    /// A price cannot fall below what staff have paid back of it.
+    fn takes_price(&self, id: TicketId, row: &ListedTicket) -> bool {
+        self.has_other_price(id, row)
+            && self.issued(id).is_some_and(|(_, ticket)| {
+                ticket.price.saturating_sub(row.paid()) <= self.imported_worth(id)
+            })
     }
 
     /// The scan of a row, unless its ticket was changed here, or staff have taken that scan back.
@@ -32,8 +49,10 @@ impl Transaction<'_> {
             let Some(id) = self.sale.imported_ticket(&listed.number, row.position) else {
                 continue;
             };
-            if self.sale.is_paid_now(id, row) {
-                self.record_payment(id, row.price);
+            if !third_level::keeps_imported_buyers_and_prices(self.feature_level)
+                && self.sale.takes_price(id, row)
+            {
+                self.record_price(id, row);
                 changed.push(id);
             }
             if let Some(scan) = self.sale.new_scan(id, row) {
@@ -47,17 +66,21 @@ impl Transaction<'_> {
         changed
     }
 
-    fn record_payment(&mut self, id: TicketId, price: u64) {
+    fn record_price(&mut self, id: TicketId, row: &ListedTicket) {
         let (order, ordinal) = order_of(id);
         self.change_order(order, |order| {
-            Arc::make_mut(&mut order.tickets)[usize::from(ordinal)].price = price;
-            order.total += price;
+            let ticket = &mut Arc::make_mut(&mut order.tickets)[usize::from(ordinal)];
+            order.total = order.total - ticket.price + row.paid();
+            ticket.price = row.paid();
             order.revision = order.revision.saturating_add(1);
-            order.change_old_ticket(id, |old| old.is_unpaid = None);
+            order.change_old_ticket(id, |old| old.is_unpaid = row.is_unpaid.filter(|is| *is));
         });
         let Some(order) = self.sale.orders.get(&order) else { return };
-        let (buyer, mut record) = (order.user, self.sale.order_delivery(order));
-        record.silence();
-        self.deliver(buyer, alloc::vec![record]);
+        let buyer = order.user;
+        let mut records = alloc::vec![self.sale.order_delivery(order)];
+        let own = self.sale.ticket(id).filter(|ticket| ticket.user == buyer);
+        records.extend(own.map(Delivery::Ticket));
+        records.iter_mut().for_each(Delivery::silence);
+        self.deliver(buyer, records);
     }
 }

@@ -9,7 +9,8 @@ use crate::command::ImportAction;
 use crate::ids::EventId;
 use crate::limits::PRICE_MAX;
 use crate::model::orders::{
-    IMPORT_TICKETS_MAX, ListedOrder, ListedTicket, OLD_CODES_MAX, OLD_NUMBER_CHARS_MAX, TicketPlace,
+    IMPORT_CHOICES_MAX, IMPORT_TICKETS_MAX, ImportChoice, ListedOrder, ListedTicket, OLD_CODES_MAX,
+    OLD_NUMBER_CHARS_MAX, TicketPlace,
 };
 use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
@@ -25,6 +26,7 @@ pub(super) fn check(
             return check_order_count("/orders", orders.len());
         }
         ImportAction::Keys(_) => return Ok(()),
+        ImportAction::Choices(choices) => return check_choices(choices),
         ImportAction::Orders { seed, orders, .. } => (seed, orders),
     };
     new_order(event, *seed)?;
@@ -35,6 +37,13 @@ pub(super) fn check(
         return Err(malformed("/orders", "an order is listed twice"));
     }
     orders.iter().try_for_each(|order| check_order(order, sale))
+}
+
+fn check_choices(choices: &[ImportChoice]) -> Result<(), Rejection> {
+    if choices.len() > IMPORT_CHOICES_MAX || choices.iter().any(ImportChoice::is_too_long) {
+        return Err(malformed("/choices", "too many, or too long"));
+    }
+    Ok(())
 }
 
 fn check_order(order: &ListedOrder, sale: Option<&EventSale>) -> Result<(), Rejection> {

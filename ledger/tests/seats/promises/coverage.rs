@@ -23,7 +23,7 @@ use super::checks::Step;
 pub type Coverage = BTreeSet<String>;
 
 /// An enum, its variants that are never played, and the reason.
-const LEFT_OUT: [(&str, &str, &str); 4] = [
+const LEFT_OUT: [(&str, &str, &str); 5] = [
     (
         "QueueCommand",
         "Join Close Draw Enter Admit Restored Watch Void",
@@ -31,6 +31,7 @@ const LEFT_OUT: [(&str, &str, &str); 4] = [
     ),
     ("TicketAction", "Decline EraseReasons", "only the erasure of an account sends it"),
     ("ImportAction", "Keys", "no rule reads them: the node checks the signatures"),
+    ("ImportAction", "Choices", "no rule reads them: they only explain the next file"),
     ("ArchiveCommand", "Fence", "only a new replica causes it, and it changes no event"),
 ];
 

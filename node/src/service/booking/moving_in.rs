@@ -1,6 +1,7 @@
 //! A house moves in. Every step can be repeated, so a second request continues an interrupted one.
 //!
 //! ```text
+//!  matching     finds the ticket of an earlier import for each row
 //!  comparison   finds what a file changes, and what it lacks
 //!  orders       writes the difference
 //!  guests       gives each order and each subscriber a guest
@@ -10,6 +11,7 @@
 
 mod comparison;
 mod guests;
+mod matching;
 mod names;
 mod orders;
 mod subscribers;
@@ -20,10 +22,12 @@ use boxoffice_api::backend::{
 };
 use boxoffice_api::lists::subscribers::ListedPlace;
 use boxoffice_ledger::accounts::{AccountLedger, IMPORT_BATCH_MAX};
-use boxoffice_ledger::command::{AccountCommand, ImportAction, ImportCommand, SeatCommand};
+use boxoffice_ledger::command::{
+    AccountCommand, EventStatus, ImportAction, ImportCommand, SeatCommand,
+};
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};
 use boxoffice_ledger::limits::REFUND_ORDERS_MAX;
-use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::orders::{ImportChoice, Order};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -44,6 +48,18 @@ impl MovingIn for Service {
         import: OrderImport,
     ) -> BackendResult<Read<OrderImportReport>> {
         self.import_sold(without_key(cx, caller), event, import).await
+    }
+
+    async fn import_choices(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+    ) -> BackendResult<Vec<ImportChoice>> {
+        if self.event_to_manage(cx, caller, event).await?.status == EventStatus::Draft {
+            return Ok(Vec::new());
+        }
+        Ok(self.frozen_sale(cx, event).await?.value.import_choices().cloned().collect())
     }
 
     async fn imported_buyers(

@@ -33,6 +33,13 @@ const FIELDS = [
   ["ticket_type", "section", "row", "seat", "add_on", "blocked"],
 ].flat();
 
+const importPath = (/** @type {FullEvent} */ { id }) => `/event/${id}/order/import`;
+
+const numberOf = (/** @type {Result["remembered_columns"][0]} */ { field, column }) => [
+  field,
+  column,
+];
+
 /** @param {{event: FullEvent}} props */
 export function ImportOrders({ event }) {
   const [file, setFile] = useState(/** @type {ListFile | undefined} */ (undefined));
@@ -70,6 +77,10 @@ function Reading({ event, file, finish }) {
   const path = withQuery("/order-list", { ...assigned, headings: answered.headings });
   /** @type {Read<OrderFile>} */
   const { data: list, error, isFresh, reload } = useReading(file, path);
+  const query = list && isFresh && !error ? { ...assigned, ...answered } : null;
+  /** @type {Read<Result>} */
+  const dryRun = useReading(file, query && withQuery(importPath(event), query));
+  const remembered = dryRun.data?.remembered_columns ?? [];
   const failure = html`<${Refused} error=${error} retry=${reload} />`;
   if (!list)
     return error ? failure : html`<p class="soft" role="status">${t("c-list-reading")}</p>`;
@@ -97,9 +108,9 @@ function Reading({ event, file, finish }) {
     <${AssignColumns}
       fields=${FIELDS}
       options=${[["0", t("c-list-no-column")], ...headings]}
-      columns=${{ ...list.columns, ...columns }}
+      columns=${{ ...list.columns, ...Object.fromEntries(remembered.map(numberOf)), ...columns }}
       unset="0"
-      isNeeded=${false}
+      isNeeded=${remembered.length > 0}
       set=${(/** @type {string} */ field, /** @type {string} */ value) =>
         setColumns({ ...columns, [field]: Number(value) })}
     >
@@ -114,7 +125,8 @@ function Reading({ event, file, finish }) {
     <${DryRun}
       event=${event}
       file=${file}
-      query=${isFresh && !error ? { ...assigned, ...answered } : null}
+      query=${query}
+      read=${dryRun}
       answers=${answers}
       setAnswer=${setAnswer}
       finish=${finish}
@@ -127,18 +139,18 @@ function Reading({ event, file, finish }) {
  *   event: FullEvent,
  *   file: ListFile,
  *   query: Query | null,
+ *   read: Read<Result>,
  *   answers: Answer[],
  *   setAnswer: SetAnswer,
  *   finish: (result: Result) => void,
  * }} props `query` is null while the columns are not known
  */
-function DryRun({ event, file, query, answers, setAnswer, finish }) {
+function DryRun({ event, file, query, read, answers, setAnswer, finish }) {
   const [hasChanged, setChanged] = useState(false);
   const [isImporting, setImporting] = useState(false);
   const pathWith = (/** @type {Query} */ more) =>
-    withQuery(`/event/${event.id}/order/import`, { ...query, ...more });
-  /** @type {Read<Result>} */
-  const { data, error, isFresh, reload } = useReading(file, query && pathWith({}));
+    withQuery(importPath(event), { ...query, ...more });
+  const { data, error, isFresh, reload } = read;
   const send = async (/** @type {Record<string, string>} */ values) => {
     const missing = values.void_missing ? data?.missing_count : undefined;
     setImporting(true);
@@ -163,7 +175,10 @@ function DryRun({ event, file, query, answers, setAnswer, finish }) {
   const open = data?.open_questions ?? 0;
   const state = open > 0 ? t("c-takeover-open", { count: open }) : t("c-takeover-dry-run");
   const inFile = [data?.file_event, data?.file_start].filter(Boolean).join(", ");
+  const isRemembered =
+    !!data?.remembered_columns.length || data?.questions.some((one) => one.remembered);
   return html`
+    ${isRemembered && html`<p class="hint">${t("c-takeover-remembered")}</p>`}
     ${inFile && html`<p>${t("c-takeover-in-file", { event: inFile })}</p>`}
     <${Questions} questions=${data?.questions ?? []} answers=${answers} set=${setAnswer} />
     <${Refused} error=${error} retry=${reload} />
@@ -214,6 +229,11 @@ function Outcome({ result }) {
         ${t("c-takeover-unpaid", { amount: money(result.unpaid, { exact: true }) })}
       </p>
     `}
+    <${RowMessages}
+      title=${t("c-takeover-changes", { count: result.change_count })}
+      entries=${result.changes}
+      total=${result.change_count}
+    />
     <${RowMessages}
       title=${t("c-takeover-skipped", { count: skipped })}
       entries=${result.skipped}

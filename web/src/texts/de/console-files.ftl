@@ -72,6 +72,8 @@ c-file-description_cut = Die Beschreibung wurde auf { $other } Zeichen gekürzt.
 c-file-performers_cut = Nur die ersten { $other } Mitwirkenden wurden übernommen.
 c-file-overlap = „{ $value }“ bleibt ein Entwurf, weil es sich an der Spielstätte mit „{ $other }“ überschneiden kann. Prüfe beide.
 c-file-edited = „{ $value }“ weicht von der Datei ab, und bleibt so, wie es bearbeitet wurde.
+c-file-unknown_level = Der Preis für „{ $value }“ wurde ignoriert, weil der Saalplan keine solche Preisstufe hat. Er hat: { $other }.
+c-file-one_price = Alle Preisstufen von „{ $value }“ haben denselben Preis bekommen. Für verschiedene ergänze die Spalten { $other }.
 
 ## A list of orders or subscribers is refused
 
@@ -125,6 +127,7 @@ c-file-code_taken = Ein anderes Ticket hat den Code des Tickets für „{ $value
 c-file-new_place_taken = „{ $value }“ ist nicht frei. Das Ticket behält deshalb seinen Platz.
 c-file-new_code_taken = Ein anderes Ticket hat den neuen Code. Das Ticket für „{ $value }“ behält deshalb seinen Code.
 c-file-changed_here = Das Ticket für „{ $value }“ wurde hier benutzt oder geändert, und bleibt deshalb, wie es ist.
+c-file-refunded_here = Das Ticket für „{ $value }“ wurde hier erstattet und bleibt ungültig, obwohl seine Zeile bezahlt ist.
 c-file-pending_taken = „{ $value }“ ist nicht frei, und lässt sich für diese unbezahlte Bestellung nicht zurückhalten.
 c-file-not_in_bundle = „{ $value }“ wird in diesem Paket nicht verkauft.
 c-file-renewal_taken = „{ $value }“ ist nicht frei, sondern im Warenkorb, verkauft, reserviert, gesperrt oder zurückgelegt.
@@ -143,8 +146,12 @@ c-file-offered = Das Ticket wurde jemandem angeboten und bleibt bei der bisherig
 c-file-checked_in = Das Ticket wurde vor dem Einlass dieser Veranstaltung eingecheckt. Es gilt deshalb noch einmal.
 c-file-voided = Das Ticket für „{ $value }“ wird ungültig, weil seine Zeile nicht bezahlt ist oder fehlt.
 c-file-voided_though_changed = Das Ticket für „{ $value }“ wird ungültig, obwohl es hier benutzt oder geändert wurde.
-c-file-price_differs = Die Datei nennt den Preis „{ $value }“, aber das Ticket behält den importierten Preis von { $other }.
-c-file-buyer_differs = Die Datei nennt die Adresse „{ $value }“, aber das Ticket bleibt bei der bisherigen Person.
+c-file-new_place = Das Ticket für „{ $value }“ wechselt auf „{ $other }“.
+c-file-new_code = Das Ticket für „{ $value }“ bekommt einen anderen Code.
+c-file-new_address = Das Ticket für „{ $value }“ geht an { $other }.
+c-file-new_name = Das Ticket für „{ $value }“ bekommt den Namen „{ $other }“.
+c-file-new_price = Der bezahlte Betrag des Tickets für „{ $value }“ ändert sich: { $other }.
+c-file-new_entry = Das Ticket für „{ $value }“ wurde schon eingelassen.
 
 ## An event that could be read is refused
 
@@ -158,6 +165,8 @@ c-entry-not_payable-currency = Dein Zahlungsanbieter nimmt diese Währung nicht 
 c-entry-not_payable-price = Dein Zahlungsanbieter kann diesen Preis nicht abbuchen.
 c-entry-no_summer_time = Diese Zeitzone kennt keine Sommerzeit. Nimm die der Stadt, etwa { $proposal }.
 c-entry-missing-capacity = Die Spielstätte hat keinen Saalplan. Gib unten die Anzahl der Plätze an.
+c-entry-missing-level_prices = Eine Preisstufe des Saalplans hat keinen Preis. Gib jeder eine Spalte, die „Preis“ und ihren Namen trägt, oder trage unten einen Preis ein.
+c-entry-duplicate-level_prices = Zwei Spalten nennen den Preis derselben Stufe. Entferne eine.
 c-entry-differs-capacity = Der Saalplan der Spielstätte hat eine andere Anzahl von Plätzen. Leere die Zelle, um ihn zu verwenden.
 c-entry-differs-time_zone = Die Zeitzone der Spielstätte wurde korrigiert. Korrigiere sie auch in der Datei.
 c-entry-differs-key = Diese Veranstaltung gibt es schon, mit anderen Angaben: { $fields }. Bearbeite sie, oder lösche ihren Entwurf.

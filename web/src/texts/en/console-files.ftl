@@ -72,6 +72,8 @@ c-file-description_cut = The description was cut to { $other } characters.
 c-file-performers_cut = Only the first { $other } performers were kept.
 c-file-overlap = “{ $value }” stays a draft, because it may overlap “{ $other }” at its venue. Check both.
 c-file-edited = “{ $value }” differs from the file, and stays as it was edited.
+c-file-unknown_level = The price for “{ $value }” was ignored, because the seating plan has no such price level. It has: { $other }.
+c-file-one_price = All price levels of “{ $value }” got the same price. For different ones, add the columns { $other }.
 
 ## A list of orders or subscribers is refused
 
@@ -125,6 +127,7 @@ c-file-code_taken = Another ticket has the code of the ticket for “{ $value }�
 c-file-new_place_taken = “{ $value }” is not free, so the ticket keeps its place.
 c-file-new_code_taken = Another ticket has the new code, so the ticket for “{ $value }” keeps its code.
 c-file-changed_here = The ticket for “{ $value }” was used or changed here, so it stays as it is.
+c-file-refunded_here = The ticket for “{ $value }” was refunded here, so it stays void, although its row is paid.
 c-file-pending_taken = “{ $value }” is not free, so it cannot be kept for this unpaid order.
 c-file-not_in_bundle = “{ $value }” is not sold in this bundle.
 c-file-renewal_taken = “{ $value }” is not free. It is held, sold, reserved, blocked or set aside.
@@ -143,8 +146,12 @@ c-file-offered = The ticket was offered to a friend, and stays with its holder, 
 c-file-checked_in = The ticket was checked in before this event’s doors opened, so it will admit again.
 c-file-voided = The ticket for “{ $value }” is voided, because its row is not paid, or missing.
 c-file-voided_though_changed = The ticket for “{ $value }” is voided, although it was used or changed here.
-c-file-price_differs = The file has the price “{ $value }”, but the ticket keeps its imported price of { $other }.
-c-file-buyer_differs = The file has the address “{ $value }”, but the ticket stays with its buyer.
+c-file-new_place = The ticket for “{ $value }” moves to “{ $other }”.
+c-file-new_code = The ticket for “{ $value }” gets another code.
+c-file-new_address = The ticket for “{ $value }” goes to { $other }.
+c-file-new_name = The ticket for “{ $value }” gets the name “{ $other }”.
+c-file-new_price = What was paid for the ticket for “{ $value }” changes: { $other }.
+c-file-new_entry = The ticket for “{ $value }” has entered.
 
 ## An event that could be read is refused
 
@@ -158,6 +165,8 @@ c-entry-not_payable-currency = Your payment provider does not take this currency
 c-entry-not_payable-price = Your payment provider cannot charge this price.
 c-entry-no_summer_time = This time zone has no summer time. Use that of the city, such as { $proposal }.
 c-entry-missing-capacity = The venue has no seating plan. Enter the number of places below.
+c-entry-missing-level_prices = A price level of the seating plan has no price. Give each level a column, named “price” and the level’s name, or enter a price below.
+c-entry-duplicate-level_prices = Two columns have the price of the same level. Remove one.
 c-entry-differs-capacity = The venue’s seating plan has another number of places. Empty the cell to use that plan.
 c-entry-differs-time_zone = The venue’s time zone was corrected. Correct it in the file too.
 c-entry-differs-key = This event exists already, and differs in: { $fields }. Edit it, or delete its draft.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use boxoffice_import::sold::{Choices, Question, Topic};
+use boxoffice_import::sold::{Choices, Question, RecalledColumn, Topic};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -123,9 +123,12 @@ pub(super) struct ImportQuestionOut {
     rows: usize,
     /// The likely answers. None for `price`.
     choices: Vec<ImportChoiceOut>,
-    /// The one that was sent, or that the file makes plain. Absent while the question is open.
+    /// The one that was sent, or that an earlier import had, or that the file makes plain. Absent
+    /// while the question is open.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<String>,
+    /// Whether an earlier import had this answer.
+    remembered: bool,
     /// What is unclear without an answer.
     detail: String,
     message: FileMessageOut,
@@ -140,6 +143,23 @@ struct ImportChoiceOut {
     rows: Option<usize>,
 }
 
+/// A field whose column an earlier import has assigned.
+#[derive(Serialize, JsonSchema)]
+pub(super) struct RememberedColumnOut {
+    field: &'static str,
+    /// From 1; 0 if the field has no column.
+    column: usize,
+    /// Empty if the field has no column.
+    heading: String,
+}
+
+impl RememberedColumnOut {
+    pub(super) fn new(RecalledColumn { field, column }: RecalledColumn) -> Self {
+        let (column, heading) = column.map(|(at, heading)| (at + 1, heading)).unwrap_or_default();
+        Self { field: field.into(), column, heading }
+    }
+}
+
 impl ImportQuestionOut {
     /// Of too many, only open ones are listed.
     pub(super) fn first_of(questions: &[Question]) -> Vec<Self> {
@@ -149,7 +169,8 @@ impl ImportQuestionOut {
     }
 
     fn new(question: &Question) -> Self {
-        let Question { topic, key, rows, choices, answer, message } = question.clone();
+        let Question { topic, key, rows, choices, answer, is_remembered, message } =
+            question.clone();
         let choices = choices.iter().cloned();
         Self {
             parameter: Named(topic),
@@ -159,6 +180,7 @@ impl ImportQuestionOut {
                 .map(|one| ImportChoiceOut { value: one.value, rows: one.rows })
                 .collect(),
             answer,
+            remembered: is_remembered,
             detail: message.detail(),
             message: FileMessageOut::new(&message),
         }

@@ -4,7 +4,9 @@
 
 use boxoffice_ledger::command::{Delivery, ImportAction, SeatCommand};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::model::orders::{CodeHash, ImportResult, ListedOrder, Order, Takings};
+use boxoffice_ledger::model::orders::{
+    CodeHash, ImportObstacle, ImportResult, ListedOrder, Order, Takings,
+};
 use boxoffice_ledger::model::tickets::{AllDates, Claim, TicketAction};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::EventSale;
@@ -23,6 +25,7 @@ pub fn check_step(theatre: &Theatre, step: &Step<'_>) -> Checked {
         check_repeat(theatre, step)?;
         check_dry_run(step, orders, result)?;
         check_whole_orders(step, orders)?;
+        check_buyers_and_prices(step, orders, result)?;
         check_silence(theatre, step)?;
         check_no_sale(step)?;
         return check_used_codes(step);
@@ -84,9 +87,9 @@ fn check_dry_run(step: &Step<'_>, orders: &[ListedOrder], result: &ImportResult)
     if step.before.totals().held > 0 {
         return Ok(());
     }
-    let sent = step.before.import_batches(orders.to_vec()).concat();
+    let sent = step.before.import_batches(orders.to_vec(), step.now).concat();
     let differing = orders.iter().filter(|order| sent.contains(order)).cloned().collect();
-    let tried = step.before.try_import(&[differing], step.now).unwrap().remove(0);
+    let tried = step.before.try_import(&[differing], step.now).unwrap().0.remove(0);
     let facts = |result: &ImportResult| {
         let obstacles = Vec::from_iter(result.obstacles.iter().map(|(_, at, why)| (*at, *why)));
         (ImportResult { obstacles: Vec::new(), ..result.clone() }, obstacles)
@@ -104,6 +107,30 @@ fn check_whole_orders(step: &Step<'_>, orders: &[ListedOrder]) -> Checked {
             "{} lacks {left}",
             order.number
         );
+    }
+    Ok(())
+}
+
+fn check_buyers_and_prices(
+    step: &Step<'_>,
+    orders: &[ListedOrder],
+    result: &ImportResult,
+) -> Checked {
+    for (index, order) in (0..).zip(orders) {
+        for row in &order.paid {
+            let id = step.after.imported_ticket(&order.number, row.position);
+            let Some(ticket) = id.and_then(|id| step.after.ticket(id)) else { continue };
+            let buyer = step.after.order_ref(ticket.order).unwrap().user;
+            let obstacle = (index, row.position, ImportObstacle::ChangedHere);
+            require!(
+                ticket.void
+                    || (buyer, ticket.price) == (row.buyer, row.paid())
+                    || result.obstacles.contains(&obstacle),
+                "a ticket has the buyer and the price of its row, or the import lists it",
+                "{}",
+                ticket_name(ticket.id)
+            );
+        }
     }
     Ok(())
 }

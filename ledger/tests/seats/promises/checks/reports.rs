@@ -16,13 +16,11 @@ pub fn check_step(step: &Step<'_>) -> Checked {
         let movements: Vec<_> = order.movements().filter(|one| one.at < step.now.at).collect();
         (order.receipt, order.total, order.tax, movements)
     };
-    let unpaid =
-        |order: &Order| order.old_tickets().filter(|one| one.2.is_unpaid.is_some()).count();
     for (old, new) in step.changed_orders() {
-        // A late payment in another system raises an imported order's total, which no report books.
-        let is_paid_there = unpaid(new) < unpaid(old)
+        // Another system decides the total of an imported order, which no report books.
+        let is_paid_there = matches!(step.command, SeatCommand::Import { .. })
             && old.receipt == new.receipt
-            && old.takings() == new.takings();
+            && old.takings().net() == new.takings().net();
         require!(
             past(old) == past(new) || is_paid_there,
             "no receipt and no past movement changes",

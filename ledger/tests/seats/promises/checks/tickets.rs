@@ -75,7 +75,12 @@ fn is_named(theatre: &Theatre, step: &Step<'_>, ticket: TicketId) -> bool {
         }
         SeatCommand::Import { action: ImportAction::Orders { orders, .. }, .. } => {
             let is_own = |number, at| step.before.imported_ticket(number, at) == Some(ticket);
-            orders.iter().any(|order| order.unpaid.iter().any(|at| is_own(&order.number, *at)))
+            let buyer = step.before.order_ref(own).unwrap().user;
+            orders.iter().any(|order| {
+                let passed_on = order.paid.iter().filter(|row| row.buyer != buyer);
+                let mut ended = passed_on.map(|row| &row.position).chain(&order.unpaid);
+                ended.any(|at| is_own(&order.number, *at))
+            })
         }
         SeatCommand::Void { tickets, .. } => tickets.contains(&ticket),
         SeatCommand::Payment(command) => match command {

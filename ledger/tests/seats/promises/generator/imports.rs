@@ -58,6 +58,9 @@ pub(super) fn pay_debts(turn: &mut Turn<'_>) {
 fn row(turn: &mut Turn<'_>, number: &str, position: u32) -> String {
     let sale = turn.sale();
     let known = sale.imported_ticket(number, position).and_then(|id| sale.ticket(id));
+    let buyer = known.as_ref().and_then(|one| buyers::number_of(one.user));
+    let other_buyer = turn.pick(BUYERS);
+    let buyer = buyer.filter(|_| turn.rng.u8(..3) > 0).unwrap_or(other_buyer);
     let own = known.map(|one| one.seat.map_or("Floor".into(), |seat| seat_name(sale, seat)));
     let other = format!("A{}", turn.rng.u8(1..=8));
     let free = turn.seats(1, SeatState::Available).unwrap_or_else(|| other.clone());
@@ -75,6 +78,6 @@ fn row(turn: &mut Turn<'_>, number: &str, position: u32) -> String {
     match turn.rng.u8(..6) {
         0 => "-".into(),
         1 => format!("?{place}"),
-        _ => format!("{place}:{}:u{}{codes}{news}", turn.pick([3900, 1999, 0]), turn.pick(BUYERS)),
+        _ => format!("{place}:{}:u{buyer}{codes}{news}", turn.pick([3900, 1999, 0])),
     }
 }

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use boxoffice_api::backend::{MissingTicket, OrderImportReport, People};
+use boxoffice_api::backend::{MissingTicket, OrderImportReport};
 use boxoffice_api::lists::message::{Message, Reason};
 use boxoffice_api::lists::sold::{Note, SoldOrder, SoldTicket};
 use boxoffice_ledger::ids::{TicketId, UserId};
 use boxoffice_ledger::model::orders::{
-    ImportObstacle, ImportResult, ListedOrder, ListedTicket, OldScan, Order, order_of,
+    ImportObstacle, ImportResult, ListedOrder, ListedTicket, OldScan, Order, Ticket, order_of,
 };
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::seats::EventSale;
@@ -17,7 +17,10 @@ use boxoffice_ledger::time::Timestamp;
 /// A file, and the sale as it was before its import.
 pub(super) struct Comparison {
     pub sale: Arc<EventSale>,
+    /// Its rows have the positions of their tickets.
     pub file: Vec<SoldOrder>,
+    /// The tickets whose rows have a new address.
+    pub readdressed: BTreeSet<TicketId>,
     /// Stands for the time of each scan in the other system.
     pub doors_open: Timestamp,
 }
@@ -40,7 +43,8 @@ impl Comparison {
         for order in self.sale.orders() {
             let Some(import) = &order.import else { continue };
             let positions = file.get(&*import.number).map(|sold| {
-                let others = sold.unpaid.iter().chain(&sold.left_out).copied();
+                let others =
+                    sold.unpaid.iter().map(|row| row.position).chain(sold.left_out.iter().copied());
                 BTreeSet::from_iter(sold.paid.iter().map(|row| row.position).chain(others))
             });
             for (_, ticket, old) in order.old_tickets() {
@@ -87,7 +91,7 @@ impl Comparison {
             ListedOrder {
                 number: sold.number.clone(),
                 paid: paid.collect(),
-                unpaid: [&sold.unpaid[..], &missing].concat(),
+                unpaid: sold.unpaid.iter().map(|row| row.position).chain(missing).collect(),
                 pending: sold.pending.clone(),
             }
         }));
@@ -99,49 +103,47 @@ impl Comparison {
         orders
     }
 
-    /// The differences that no import applies. `people` has the buyers of [`Self::known`].
-    pub fn warnings(&self, people: &People) -> Vec<Note> {
-        let amount = |amount| Money { amount, currency: self.sale.terms().currency }.to_string();
-        let mut warnings = Vec::new();
-        for (sold, row, order, id) in self.known() {
-            let mut warn = |message: Message| warnings.push(note(sold, message.at(row.line)));
-            let ticket = &order.tickets[usize::from(order_of(id).1)];
-            let paid = if row.is_unpaid { 0 } else { row.price };
-            let is_awaited = order.old_ticket(id).is_some_and(|old| old.is_unpaid.is_some());
-            if ticket.price != paid && !ticket.void && !is_awaited {
-                let differs = Message::new(Reason::PriceDiffers).value(&amount(paid));
-                warn(differs.other(amount(ticket.price)));
-            }
-            let email = &row.buyer.email;
-            if !email.is_empty() && people.get(&order.user).is_some_and(|one| one.email != *email) {
-                warn(Message::new(Reason::BuyerDiffers).value(email));
-            }
-        }
-        warnings
+    /// Whether the file has something that only feature level 4 can import.
+    pub fn needs_fourth_level(&self) -> bool {
+        let is_new =
+            |row: &SoldTicket| row.shared_code.is_some() || row.is_unpaid || row.scan.is_some();
+        let differs = |(_, row, order, id): (_, &SoldTicket, &Order, TicketId)| {
+            let ticket = ticket_in(order, id);
+            !ticket.void && (ticket.price != row.price || self.readdressed.contains(&id))
+        };
+        self.file.iter().any(|order| order.paid.iter().any(is_new)) || self.known().any(differs)
     }
 
-    /// Adds what the commands have done. `renamed` are the known tickets that get another name.
+    /// Adds what the commands have done.
     pub fn add_results(
         &self,
         report: &mut OrderImportReport,
         batches: &[Vec<ListedOrder>],
         results: &[ImportResult],
-        mut renamed: BTreeSet<TicketId>,
     ) {
         let file = self.by_number();
+        let mut listed = BTreeSet::new();
         for (orders, result) in batches.iter().zip(results) {
             let counts = &mut report.counts;
             counts.orders += result.orders;
             counts.added += result.added;
-            counts.changed += result.changed;
             counts.voided += result.voided;
             counts.reserved += result.reserved;
             counts.released += result.released;
 
             let mut refused = BTreeSet::new();
             for &(index, position, obstacle) in &result.obstacles {
-                let sold = orders.get(index as usize).and_then(|one| file.get(&*one.number));
-                report.skipped.extend(sold.map(|sold| self.obstacle(sold, position, obstacle)));
+                let Some(sold) = orders.get(index as usize).and_then(|one| file.get(&*one.number))
+                else {
+                    continue;
+                };
+                // `add_changes` lists a ticket that was refunded here.
+                let known = known_ticket(&self.sale, &sold.number, position);
+                let is_refunded = obstacle == ImportObstacle::ChangedHere
+                    && known.is_some_and(|(order, id)| ticket_in(order, id).void);
+                if !is_refunded && listed.insert((&sold.number, position, obstacle as u8)) {
+                    report.skipped.push(self.obstacle(sold, position, obstacle));
+                }
                 if matches!(obstacle, ImportObstacle::PlaceTaken | ImportObstacle::CodeTaken) {
                     refused.insert(index);
                 }
@@ -152,17 +154,50 @@ impl Comparison {
                         self.sale.new_tickets(order).map(ListedTicket::paid).sum::<u64>();
                 }
                 report.warnings.extend(self.voids(order));
-                for row in &order.paid {
-                    let known = self.sale.imported_ticket(&order.number, row.position);
-                    known
-                        .filter(|id| self.sale.differs_from_row(*id, row))
-                        .map(|id| renamed.remove(&id));
-                }
             }
         }
-        report.counts.changed += renamed.len() as u32;
-        report.counts.unchanged =
-            (self.known().count() as u32).saturating_sub(report.counts.changed);
+    }
+
+    /// Adds what has become of the known tickets in the sale `after` the import. `renamed` are
+    /// those that get another name.
+    pub fn add_changes(
+        &self,
+        report: &mut OrderImportReport,
+        after: &EventSale,
+        renamed: &BTreeSet<TicketId>,
+    ) {
+        let amount = |amount| Money { amount, currency: self.sale.terms().currency };
+        for (sold, row, order, id) in self.known() {
+            let (new_order, new_id) =
+                known_ticket(after, &sold.number, row.position).unwrap_or((order, id));
+            let Some((old, new)) = order.old_ticket(id).zip(new_order.old_ticket(new_id)) else {
+                continue;
+            };
+            let (ticket, price) = (ticket_in(order, id), ticket_in(new_order, new_id).price);
+            let note = |reason, other: String| {
+                let message = Message::new(reason).at(row.line).other(other);
+                note(sold, message.value(&self.sale.label(ticket.place)))
+            };
+            if ticket.void {
+                report.skipped.push(note(Reason::RefundedHere, String::new()));
+                continue;
+            }
+
+            let prices = || format!("{} → {}", amount(ticket.price), amount(price));
+            let changes = [
+                (new.place != old.place).then(|| note(Reason::NewPlace, after.label(new.place))),
+                (!new.all_codes().eq(old.all_codes()))
+                    .then(|| note(Reason::NewCode, String::new())),
+                (new_id != id).then(|| note(Reason::NewAddress, row.buyer.email.clone())),
+                renamed.contains(&id).then(|| note(Reason::NewName, row.name.clone())),
+                (price != ticket.price).then(|| note(Reason::NewPrice, prices())),
+                (new.has_entered != old.has_entered).then(|| note(Reason::NewEntry, String::new())),
+            ];
+            let is_changed = changes.iter().any(Option::is_some);
+            report.counts.changed += u32::from(is_changed);
+            report.counts.unchanged += u32::from(!is_changed);
+            report.changes.extend(changes.into_iter().flatten());
+        }
     }
 
     fn obstacle(&self, sold: &SoldOrder, position: u32, obstacle: ImportObstacle) -> Note {
@@ -188,7 +223,7 @@ impl Comparison {
     fn voids(&self, listed: &ListedOrder) -> impl Iterator<Item = Note> {
         listed.unpaid.iter().filter_map(|&position| {
             let (order, id) = known_ticket(&self.sale, &listed.number, position)?;
-            let ticket = &order.tickets[usize::from(order_of(id).1)];
+            let ticket = ticket_in(order, id);
             let is_changed = self.sale.was_changed_here(id);
             let reason = if is_changed { Reason::VoidedThoughChanged } else { Reason::Voided };
             (!ticket.void).then(|| Note {
@@ -205,6 +240,10 @@ impl Comparison {
 
 fn note(sold: &SoldOrder, message: Message) -> Note {
     Note { order: sold.number.clone(), message }
+}
+
+fn ticket_in(order: &Order, id: TicketId) -> &Ticket {
+    &order.tickets[usize::from(order_of(id).1)]
 }
 
 /// The ticket that an earlier import has made of a row, with its order.

@@ -34,6 +34,19 @@ impl Service {
         }
     }
 
+    /// Whether an import has created `user` for this buyer of an order. That still shows after the
+    /// guest has changed their address here. Version 0.2.0 gave orders the ids of subscribers.
+    pub(super) fn was_imported_as(
+        &self,
+        user: UserId,
+        event: EventId,
+        order: &str,
+        buyer: &Buyer,
+    ) -> bool {
+        let keys = [self.guest_key(event, order, buyer), self.subscriber_key(event, buyer)];
+        (0..GENERATIONS_MAX).any(|nth| keys.iter().any(|key| self.id_of(*key, nth, buyer) == user))
+    }
+
     /// Creates those of these buyers that do not exist. Returns the guest of each
     /// [`Self::guest_key`] or [`Self::subscriber_key`].
     pub(super) async fn open_guests(
@@ -43,14 +56,9 @@ impl Service {
     ) -> BackendResult<BTreeMap<UserId, UserId>> {
         let mut guests = BTreeMap::new();
         for generation in 0..GENERATIONS_MAX {
-            let id_of = |key: UserId, buyer: &Buyer| match generation {
-                0 => key,
-                _ if key == self.credentials.imported_guest(&buyer.email, 0) => {
-                    self.credentials.imported_guest(&buyer.email, generation)
-                }
-                _ => self.guest_id(&key.to_string(), generation, buyer),
-            };
-            let tried = buyers.iter().map(|(&key, &buyer)| (key, id_of(key, buyer), buyer));
+            let tried = buyers
+                .iter()
+                .map(|(&key, &buyer)| (key, self.id_of(key, generation, buyer), buyer));
             for (group, tried) in by_group(tried, |(_, user, _)| self.user_group(*user)) {
                 for batch in tried.chunks(IMPORT_BATCH_MAX) {
                     let cx = cx.renewed();
@@ -73,6 +81,17 @@ impl Service {
             }
         }
         Err(Failure::Unknown)
+    }
+
+    /// The id that a key has passed on to.
+    fn id_of(&self, key: UserId, generation: u32, buyer: &Buyer) -> UserId {
+        match generation {
+            0 => key,
+            _ if key == self.credentials.imported_guest(&buyer.email, 0) => {
+                self.credentials.imported_guest(&buyer.email, generation)
+            }
+            _ => self.guest_id(&key.to_string(), generation, buyer),
+        }
     }
 
     /// A guest with an address is in the slot of that address.

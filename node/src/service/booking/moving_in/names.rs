@@ -41,6 +41,30 @@ pub(super) fn listed(sale: &EventSale, question: QuestionId, file: &[SoldOrder])
 }
 
 impl Service {
+    /// The names that the last import has brought for the tickets of these checkouts.
+    pub(super) async fn imported_names(
+        &self,
+        cx: Context,
+        keys: Vec<AnswersKey>,
+        question: Option<QuestionId>,
+    ) -> BackendResult<BTreeMap<TicketId, String>> {
+        let mut names = BTreeMap::new();
+        let Some(question) = question else { return Ok(names) };
+        for (group, keys) in by_group(keys, |key| self.user_group(key.user)) {
+            for batch in keys.chunks(SETS_MAX) {
+                for set in self.ask(cx.renewed(), group).stored_answers(batch.to_vec()).await?.value
+                {
+                    for Answer { field, text } in set.imported.unwrap_or_default() {
+                        let ticket =
+                            set.order.zip(field.ticket).filter(|_| field.question == question);
+                        names.extend(ticket.map(|(id, at)| (TicketId::of_order(id, at), text)));
+                    }
+                }
+            }
+        }
+        Ok(names)
+    }
+
     /// The tickets whose names these sets would change.
     pub(super) async fn renamed_tickets(
         &self,

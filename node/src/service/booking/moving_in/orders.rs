@@ -7,17 +7,16 @@ use std::sync::Arc;
 use boxoffice_api::backend::{
     BackendResult, Context, Failure, OrderImport, OrderImportReport, Read, Revision, WriteContext,
 };
-use boxoffice_api::lists::sold::SoldTicket;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{EventStatus, ImportAction, SeatCommand};
 use boxoffice_ledger::feature_level::FeatureLevel;
-use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::model::orders::{ImportResult, ListedOrder, OldKey};
-use boxoffice_ledger::model::questions::QuestionId;
+use boxoffice_ledger::ids::{EventId, OrderId, UserId};
+use boxoffice_ledger::model::orders::{ImportResult, ListedOrder};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 
 use super::comparison::{Comparison, known_ticket};
+use super::matching::Matched;
 use super::names;
 use crate::new_id;
 use crate::service::Service;
@@ -32,7 +31,7 @@ impl Service {
         &self,
         write: WriteContext,
         event: EventId,
-        OrderImport { orders: file, keys, is_dry_run, void_missing }: OrderImport,
+        OrderImport { orders: file, keys, choices, is_dry_run, void_missing }: OrderImport,
     ) -> BackendResult<Read<OrderImportReport>> {
         let cx = write.cx;
         let known = self.event_to_manage(cx, write.caller, event).await?;
@@ -45,76 +44,68 @@ impl Service {
         sale.check_takes_import().map_err(|refusal| Failure::Rejected(refusal, revision))?;
         let keys = sale.new_old_keys(&keys).map_err(|why| Failure::Rejected(why, revision))?;
 
-        let is_new =
-            |row: &SoldTicket| row.shared_code.is_some() || row.is_unpaid || row.scan.is_some();
-        if file.iter().any(|order| order.paid.iter().any(is_new)) {
-            self.check_supported(cx, FeatureLevel::FOURTH).await?;
+        let question = known.name_question();
+        let Matched { file, readdressed } = self.match_rows(cx, &sale, file, question).await?;
+        let before =
+            Arc::new(Comparison { sale, file, readdressed, doors_open: known.doors().open });
+        let plan = Arc::clone(&before);
+        let compare = move || {
+            let sets = question.map(|question| names::listed(&plan.sale, question, &plan.file));
+            (plan.needs_fourth_level(), plan.missing(), sets.unwrap_or_default())
+        };
+        let (needs_fourth_level, missing, sets) = self.scan_sale(cx.renewed(), compare).await?;
+        if needs_fourth_level {
+            self.check_supported(cx.renewed(), FeatureLevel::FOURTH).await?;
         }
-
-        let before = Arc::new(Comparison { sale, file, doors_open: known.doors().open });
-        let (mut report, renamed) =
-            self.report_on_known(cx, &before, known.name_question()).await?;
-        if void_missing.is_some_and(|most| report.missing.len() > most) {
-            let count = report.missing.len();
+        if void_missing.is_some_and(|most| missing.len() > most) {
+            let count = missing.len();
             let detail = format!("the file lacks {count} tickets by now: repeat the dry run");
             return refused(Rejection::WrongState { detail }, revision, false);
         }
-        let dropped = void_missing.map(|_| report.missing.clone()).unwrap_or_default();
+        let renamed = self.renamed_tickets(cx, sets).await?;
+        let dropped = void_missing.map(|_| missing.clone()).unwrap_or_default();
         let buyers = self.buyers_of(cx, &before, is_dry_run).await?;
-        let plan = Arc::clone(&before);
-        let batches = move || plan.sale.import_batches(plan.listed(&buyers, &dropped));
+        let (plan, now) = (Arc::clone(&before), self.times(self.event_group(event)));
+        let batches = move || plan.sale.import_batches(plan.listed(&buyers, &dropped), now);
         let batches = Arc::new(self.scan_sale(cx.renewed(), batches).await?);
 
-        let results = if is_dry_run {
+        let (results, after) = if is_dry_run {
             let (sale, batches) = (Arc::clone(&before.sale), Arc::clone(&batches));
-            let now = self.times(self.event_group(event));
             let tried =
                 self.scan_sale(cx.renewed(), move || sale.try_import(&batches, now)).await?;
-            tried.map_err(|refusal| Failure::Rejected(refusal, revision))?
+            let (results, after) = tried.map_err(|refusal| Failure::Rejected(refusal, revision))?;
+            (results, Arc::new(after))
         } else {
-            self.write_keys(cx.renewed(), event, Vec::from_iter(keys)).await?;
+            if !keys.is_empty() {
+                self.write_import(cx, event, ImportAction::Keys(Vec::from_iter(keys))).await?;
+            }
+            let is_remembered = before.sale.import_choices().eq(BTreeSet::from_iter(&choices));
+            if !is_remembered && self.cluster_level() >= FeatureLevel::FOURTH {
+                self.write_import(cx, event, ImportAction::Choices(choices)).await?;
+            }
             let results = self.write_batches(write, event, &batches, &mut revision).await?;
-            if let Some(question) = known.name_question() {
-                let sale = self.frozen_sale(cx.renewed(), event).await?.value;
-                let plan = Arc::clone(&before);
+            let after = self.frozen_sale(cx.renewed(), event).await?.value;
+            if let Some(question) = question {
+                let (sale, plan) = (Arc::clone(&after), Arc::clone(&before));
                 let sets = move || names::listed(&sale, question, &plan.file);
                 self.store_names(cx, self.scan_sale(cx.renewed(), sets).await?).await?;
             }
-            results
+            (results, after)
         };
         let finish = move || {
-            before.add_results(&mut report, &batches, &results, renamed);
+            let mut report = OrderImportReport { missing, ..OrderImportReport::default() };
+            before.add_results(&mut report, &batches, &results);
+            before.add_changes(&mut report, &after, &renamed);
             report
         };
         Ok(Read { value: self.scan_sale(cx.renewed(), finish).await?, revision, age_ms })
-    }
-
-    /// The missing tickets and the warnings, and the tickets that get another name.
-    async fn report_on_known(
-        &self,
-        cx: Context,
-        before: &Arc<Comparison>,
-        question: Option<QuestionId>,
-    ) -> BackendResult<(OrderImportReport, BTreeSet<TicketId>)> {
-        let plan = Arc::clone(before);
-        let compare = move || {
-            let sets = question.map(|question| names::listed(&plan.sale, question, &plan.file));
-            let buyers = BTreeSet::from_iter(plan.known().map(|(_, _, order, _)| order.user));
-            (plan.missing(), sets.unwrap_or_default(), buyers)
-        };
-        let (missing, sets, buyers) = self.scan_sale(cx, compare).await?;
-        let renamed = self.renamed_tickets(cx, sets).await?;
-        let people = self.current_people(cx.renewed(), buyers.into_iter().collect()).await?;
-        let plan = Arc::clone(before);
-        let warnings = self.scan_sale(cx.renewed(), move || plan.warnings(&people)).await?;
-        Ok((OrderImportReport { missing, warnings, ..OrderImportReport::default() }, renamed))
     }
 
     /// The buyer of each paid row, in the order of the file. A dry run creates none.
     async fn buyers_of(
         &self,
         cx: Context,
-        Comparison { sale, file, .. }: &Comparison,
+        Comparison { sale, file, readdressed, .. }: &Comparison,
         is_dry_run: bool,
     ) -> BackendResult<Vec<UserId>> {
         let mut new = BTreeMap::new();
@@ -122,6 +113,7 @@ impl Service {
         for order in file {
             for row in &order.paid {
                 let known = known_ticket(sale, &order.number, row.position);
+                let known = known.filter(|(_, id)| !readdressed.contains(id));
                 buyers.push(known.map(|(order, _)| order.user).ok_or_else(|| {
                     let key = self.guest_key(sale.id(), &order.number, &row.buyer);
                     new.entry(key).or_insert(&row.buyer);
@@ -135,17 +127,15 @@ impl Service {
         Ok(buyers.into_iter().map(|known| known.unwrap_or_else(guest)).collect())
     }
 
-    async fn write_keys(
+    async fn write_import(
         &self,
         cx: Context,
         event: EventId,
-        keys: Vec<OldKey>,
+        action: ImportAction,
     ) -> BackendResult<()> {
-        if keys.is_empty() {
-            return Ok(());
-        }
-        let command = SeatCommand::Import { event, action: ImportAction::Keys(keys) };
-        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        let command = SeatCommand::Import { event, action };
+        let applied =
+            self.write::<SeatLedger>(cx.renewed(), self.event_group(event), &command).await?;
         match applied.outcome {
             SeatOutcome::Done => Ok(()),
             _ => Err(applied.failure()),
