@@ -115,9 +115,10 @@ async fn import(coordinator: &Client, count: usize) -> anyhow::Result<()> {
     let real = listings::real()?;
     let tomorrow_us = (new_id::now_ms() / 1000 + 24 * 3600) * 1_000_000;
     let all: Vec<Listing> = listings::synthetic(&real, count, tomorrow_us)
-        .map(|listing| Listing { price: 4_500, currency: "EUR".into(), ..listing })
+        .map(|listing| Listing { price: Some(4_500), currency: "EUR".into(), ..listing })
         .collect();
-    let terms = ImportTerms { capacity: None, per_user: 8, publish: true, allow_overlap: true };
+    let terms =
+        ImportTerms { per_user: 8, publish: true, allow_overlap: true, ..ImportTerms::default() };
     for batch in all.chunks(IMPORT_BATCH) {
         let batch: Vec<&Listing> = batch.iter().collect();
         let report = coordinator.import_listings(&batch, &terms).await?;

@@ -5,6 +5,7 @@
 
 pub(crate) mod cells;
 pub(crate) mod columns;
+mod levels;
 mod line;
 mod places;
 mod series;
@@ -74,6 +75,8 @@ pub struct Listing {
     pub category: String,
     /// The key of its series.
     pub series: Option<String>,
+    /// Whether the file names no series, so that it joins the events of its name at its venue.
+    pub joins_series: bool,
     pub place: ListingVenue,
     /// The names of the performers, without duplicates.
     pub artists: Vec<String>,
@@ -81,8 +84,10 @@ pub struct Listing {
     pub starts_at_us: u64,
     /// Its end, if the source has one.
     pub ends_at_us: Option<u64>,
-    /// Price of every place in minor units.
-    pub price: u64,
+    /// Price of every place whose level has none, in minor units.
+    pub price: Option<u64>,
+    /// Each with the name of its level, as the file has it.
+    pub level_prices: Vec<(String, u64)>,
     /// ISO 4217 code.
     pub currency: String,
     /// The tax that the price includes, in parts per million.
@@ -123,7 +128,7 @@ pub fn read_at_most(
     let header = header.filter(|names| !names.cell(0).starts_with(['{', '[']));
     let mut found = Listings { total: rows.len(), warnings, ..Listings::default() };
     let header = header.ok_or_else(|| Message::new(Reason::NoHeader))?;
-    let header = Header::new(header, options, &mut found.warnings)?;
+    let header = Header::new(header, &rows, options, &mut found.warnings)?;
     let has_24_hours = rows.iter().any(|row| times::has_24_hours(&header, row, options.date_order));
     let has_early_start =
         rows.iter().any(|row| times::has_early_start(&header, row, options.date_order));
@@ -179,6 +184,9 @@ impl Listing {
         let ListingVenue { name, city, country, time_zone, capacity } = &self.place;
         let performers: Vec<Value> =
             self.artists.iter().map(|name| json!({"name": name})).collect();
+        let levels = self.level_prices.iter();
+        let levels =
+            Vec::from_iter(levels.map(|(name, price)| json!({"level": name, "price": price})));
         let mut event = json!({
             "key": self.key,
             "name": self.name,
@@ -196,8 +204,10 @@ impl Listing {
             "ends_at": self.ends_at_us.and_then(time),
             "currency": self.currency,
             "price": self.price,
+            "level_prices": (!levels.is_empty()).then_some(levels),
             "tax_ppm": self.tax_ppm,
             "series": self.series,
+            "joins_series": self.joins_series.then_some(true),
             "per_user_limit": per_user_limit,
         });
         for object in ["", "/venue"] {

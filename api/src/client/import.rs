@@ -9,11 +9,16 @@ use super::{Client, ClientError};
 pub const IMPORT_BATCH: usize = 250;
 
 /// The terms of sale for every imported event.
+#[derive(Default)]
 pub struct ImportTerms {
     /// Most tickets per user; 0 = no limit.
     pub per_user: u32,
     /// The number of places of events without a capacity, at a venue without seats.
     pub capacity: Option<u32>,
+    /// The booking fee: an amount in minor units, a share in basis points, and its tax rate.
+    pub fee_fixed: Option<u64>,
+    pub fee_share_bps: Option<u32>,
+    pub fee_tax_ppm: Option<u32>,
     pub publish: bool,
     /// Whether to publish events that overlap another, too.
     pub allow_overlap: bool,
@@ -33,9 +38,16 @@ impl Client {
             listings.iter().map(|listing| listing.to_json(Some(terms.per_user))).collect();
         let body = json!({"events": events});
         let key = format!("event-import-{}", blake3::hash(body.to_string().as_bytes()).to_hex());
-        let ImportTerms { publish, allow_overlap, capacity, .. } = terms;
+        let ImportTerms { publish, allow_overlap, .. } = terms;
         let mut path = format!("/event/import?publish={publish}&allow_overlap={allow_overlap}");
-        path.extend(capacity.map(|capacity| format!("&capacity={capacity}")));
+        for (name, number) in [
+            ("capacity", terms.capacity.map(u64::from)),
+            ("fee_fixed", terms.fee_fixed),
+            ("fee_share_bps", terms.fee_share_bps.map(u64::from)),
+            ("fee_tax_ppm", terms.fee_tax_ppm.map(u64::from)),
+        ] {
+            path.extend(number.map(|number| format!("&{name}={number}")));
+        }
         self.post(&path, &body, &key).await
     }
 }

@@ -6,6 +6,7 @@
 
 mod commands;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -19,7 +20,7 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
 use crate::connection::Connection;
-use crate::terminal::output::Output;
+use crate::terminal::output::{Output, cell};
 use boxoffice_node::new_id;
 
 /// The interval between progress messages.
@@ -89,6 +90,16 @@ pub struct ImportArgs {
     /// The tax that prices include, in parts per million (70000 is 7 %), for lines without one.
     #[arg(long)]
     tax_ppm: Option<u32>,
+    /// The booking fee that each price includes: its amount, in minor units. Drafts of an earlier
+    /// import get it too.
+    #[arg(long)]
+    fee_fixed: Option<u64>,
+    /// The fee's share of the price, in basis points (500 is 5 %).
+    #[arg(long)]
+    fee_share_bps: Option<u32>,
+    /// The tax that the fee includes, in parts per million. By default, the event's rate.
+    #[arg(long)]
+    fee_tax_ppm: Option<u32>,
     /// The name of a series, for lines without one.
     #[arg(long)]
     series: Option<String>,
@@ -163,6 +174,9 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     let terms = ImportTerms {
         per_user: args.per_user,
         capacity: args.capacity,
+        fee_fixed: args.fee_fixed,
+        fee_share_bps: args.fee_share_bps,
+        fee_tax_ppm: args.fee_tax_ppm,
         publish: args.publish,
         allow_overlap: args.allow_overlap,
     };
@@ -295,6 +309,10 @@ struct Report {
     skipped: Vec<Value>,
     /// The files from which no event could be read.
     unusable: Vec<String>,
+    /// The ids of the files' events.
+    listed: BTreeSet<String>,
+    /// What a batch has lacked, by id. Another batch may have it.
+    lacked: BTreeMap<String, Value>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -318,6 +336,10 @@ impl Report {
             counts.reused += number(&response[name]["reused"]);
         }
 
+        let all = |name: &str| response[name].as_array().into_iter().flatten();
+        self.listed.extend(all("data").map(|one| cell(&one["id"])));
+        self.lacked.extend(all("missing").map(|one| (cell(&one["id"]), one.clone())));
+
         for ((file, listing), line) in
             batch.iter().zip(response["data"].as_array().into_iter().flatten())
         {
@@ -333,6 +355,14 @@ impl Report {
         }
     }
 
+    /// The coming events of earlier imports that no file has, by their starts.
+    fn missing(&self) -> Vec<&Value> {
+        let missing = self.lacked.iter().filter(|(id, _)| !self.listed.contains(*id));
+        let mut missing = Vec::from_iter(missing.map(|(_, event)| event));
+        missing.sort_by_key(|event| event["starts_local"].as_str());
+        missing
+    }
+
     fn json(&self) -> Value {
         let counts = |Counts { created, reused }| json!({"created": created, "reused": reused});
         json!({
@@ -343,6 +373,7 @@ impl Report {
             "venues": counts(self.venues),
             "performers": counts(self.performers),
             "skipped": self.skipped,
+            "missing": self.missing(),
         })
     }
 
@@ -365,6 +396,10 @@ impl Report {
                 text("pointer"),
                 text("detail")
             );
+        }
+        for event in self.missing() {
+            let [id, name, start] = ["id", "name", "starts_local"].map(|field| cell(&event[field]));
+            println!("not in the files, and left as it is: {name}, {start} ({id})");
         }
     }
 }

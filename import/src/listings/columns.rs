@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use boxoffice_ledger::money::Currency;
 
-use super::{Options, cells, one_line};
+use super::{Options, cells, levels, one_line};
 use crate::message::{Message, Reason};
 use crate::sheet::{self, Row};
 
@@ -32,32 +32,57 @@ pub enum Column {
     Price,
     Currency,
     Tax,
+    /// The price of one of [`Header::levels`].
+    Level(usize),
 }
 
 /// The names of each column, in lower case and without spaces. If a file has several of them, the
 /// first in this list is used.
 const NAMES: [(Column, &str); 20] = [
-    (Column::Key, "key id"),
-    (Column::Name, "name title event eventname titel veranstaltung nom titre nombre título"),
+    (Column::Key, "key id shortform kurzform formecourte formacorta"),
+    (
+        Column::Name,
+        "name title event eventname titel veranstaltung nom titre nombre título \
+         veranstaltungstitel nomdelévénement nombredelevento",
+    ),
     (Column::Description, "description beschreibung descripción"),
     (Column::Category, "category kategorie catégorie categoría"),
     (Column::Performers, "performers performer artists artist künstler artistes artistas"),
     (Column::Series, "series serie série"),
     (Column::Date, "date startdate datum fecha"),
-    (Column::Start, "start starts startsat startslocal beginn début inicio"),
+    (
+        Column::Start,
+        "start starts startsat startslocal beginn début inicio eventstarttime eventstart \
+         veranstaltungsbeginn heurededébutdévénement horadeiniciodelevento",
+    ),
     (Column::Time, "time starttime uhrzeit zeit heure hora"),
     (Column::EndDate, "enddate enddatum"),
-    (Column::End, "end ends endsat endslocal ende fin"),
+    (
+        Column::End,
+        "end ends endsat endslocal ende fin eventendtime eventend veranstaltungsende \
+         heuredefindelévénement horadefinalizacióndelevento",
+    ),
     (Column::EndTime, "endtime endzeit"),
-    (Column::Venue, "venue venuename location spielstätte veranstaltungsort lieu salle lugar"),
+    (
+        Column::Venue,
+        "venue venuename location spielstätte veranstaltungsort lieu salle lugar emplacement \
+         ubicación",
+    ),
     (Column::City, "city stadt ort ville ciudad town"),
     (Column::Country, "country land pays país"),
-    (Column::TimeZone, "timezone zeitzone"),
+    (Column::TimeZone, "timezone zeitzone fuseauhoraire zonahoraria"),
     (Column::Capacity, "capacity kapazität plätze capacité aforo places seats"),
     (Column::Price, "price preis prix precio ticketprice"),
-    (Column::Currency, "currency währung devise moneda"),
+    (
+        Column::Currency,
+        "currency währung devise moneda eventcurrency veranstaltungswährung devisedelévénement \
+         monedadelevento",
+    ),
     (Column::Tax, "taxrate vatrate steuersatz mwstsatz tax vat mwst ust steuer tva iva"),
 ];
+
+/// The first two names of the key are ours, and the others those of pretix's export of events.
+const OWN_KEY_NAMES: usize = 2;
 
 pub struct Header {
     pub names: Row,
@@ -67,6 +92,10 @@ pub struct Header {
     pub columns: BTreeMap<Column, usize>,
     /// The currency in a heading such as "Price (EUR)".
     pub currency: Option<Currency>,
+    /// The names of the price levels that have a column.
+    pub levels: Vec<String>,
+    /// Whether the venue's cell has its name in the first line, and then its address.
+    pub has_addresses: bool,
 }
 
 /// The number of known names in a row, if it has enough for a header.
@@ -106,14 +135,26 @@ pub fn split_unit(heading: &str) -> (&str, Option<Currency>) {
 impl Header {
     pub fn new(
         names: Row,
+        rows: &[Row],
         options: &Options,
         warnings: &mut Vec<Message>,
     ) -> Result<Self, Message> {
         let mut columns = BTreeMap::<Column, usize>::new();
-        let mut unknown = Vec::new();
+        let (mut unknown, mut levels) = (Vec::new(), Vec::<String>::new());
         for (index, name) in names.cells().enumerate().filter(|(_, name)| !name.is_empty()) {
             let Some(found) = column(name) else {
-                unknown.push(name);
+                match levels::level_of(name, index, rows) {
+                    Some(level) if levels.iter().any(|one| name_of(one) == name_of(&level)) => {
+                        return Err(Message::new(Reason::RepeatedColumn)
+                            .at(names.line)
+                            .value(name));
+                    }
+                    Some(level) => {
+                        columns.insert(Column::Level(levels.len()), index);
+                        levels.push(level);
+                    }
+                    None => unknown.push(name),
+                }
                 continue;
             };
             let Some(other) = columns.insert(found.0, index) else { continue };
@@ -140,7 +181,7 @@ impl Header {
             ("venue", has(Column::Venue) || options.venue.is_some()),
             ("city", has(Column::City) || options.city.is_some()),
             ("time_zone", has(Column::TimeZone) || options.time_zone.is_some()),
-            ("price", has(Column::Price) || options.price.is_some()),
+            ("price", has(Column::Price) || options.price.is_some() || !levels.is_empty()),
         ];
         let missing: Vec<&str> =
             required.into_iter().filter(|(_, is_there)| !is_there).map(|(name, _)| name).collect();
@@ -149,8 +190,12 @@ impl Header {
                 .at(names.line)
                 .other(missing.join(", ")));
         }
-        let currency = columns.get(&Column::Price).and_then(|&at| split_unit(names.cell(at)).1);
-        Ok(Self { headings: names.headings(), names, columns, currency })
+        let heading = |column| columns.get(&column).map(|&at| names.cell(at));
+        let prices = heading(Column::Price).or(heading(Column::Level(0)));
+        let currency = prices.and_then(|heading| split_unit(heading).1);
+        let key = heading(Column::Key).and_then(column);
+        let has_addresses = key.is_some_and(|(_, nth)| nth >= OWN_KEY_NAMES);
+        Ok(Self { headings: names.headings(), names, columns, currency, levels, has_addresses })
     }
 
     /// The text of a row in a column. Empty if the file has no such column.

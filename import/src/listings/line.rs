@@ -21,6 +21,13 @@ pub struct Line<'a> {
     pub errors: Vec<Message>,
 }
 
+/// In minor units.
+struct Prices {
+    price: Option<u64>,
+    level_prices: Vec<(String, u64)>,
+    currency: Currency,
+}
+
 impl<'a> Line<'a> {
     pub fn listing(&mut self) -> Option<Listing> {
         let width = self.header.names.width();
@@ -36,7 +43,7 @@ impl<'a> Line<'a> {
         let zone =
             place.as_ref().and_then(|place| zones::find(&place.time_zone)).unwrap_or(TimeZone::UTC);
         let times = self.times(&zone);
-        let price = self.price();
+        let prices = self.prices();
         let tax_ppm = match self.cell(Column::Tax) {
             "" => self.options.tax_ppm,
             text => Some(self.check(Column::Tax, cells::tax_ppm(text).ok_or(Reason::NotTax))?),
@@ -44,7 +51,7 @@ impl<'a> Line<'a> {
         let name = name?;
         let place = place?;
         let (starts_at_us, ends_at_us) = times?;
-        let (price, currency) = price?;
+        let Prices { price, level_prices, currency } = prices?;
         let short = |text: &str| slug(text).chars().take(80).collect::<String>();
         let key = match self.cell(Column::Key) {
             "" => format!(
@@ -67,11 +74,13 @@ impl<'a> Line<'a> {
             description: self.cell(Column::Description).to_owned(),
             category: one_line(self.cell(Column::Category)),
             series: self.text(Column::Series, self.options.series.as_deref()),
+            joins_series: false,
             place,
             artists: performers.collect(),
             starts_at_us,
             ends_at_us,
             price,
+            level_prices,
             currency: currency.code().to_owned(),
             tax_ppm,
             line: self.row.line,
@@ -80,7 +89,9 @@ impl<'a> Line<'a> {
 
     fn place(&mut self) -> Option<ListingVenue> {
         let options = self.options;
-        let name = self.required(Column::Venue, options.venue.as_deref());
+        let mut lines = self.cell(Column::Venue).lines().map(one_line);
+        let first = lines.find(|line| !line.is_empty()).filter(|_| self.header.has_addresses);
+        let name = first.or_else(|| self.required(Column::Venue, options.venue.as_deref()));
         let city = self.required(Column::City, options.city.as_deref());
         let capacity = match self.cell(Column::Capacity) {
             "" => Some(None),
@@ -110,8 +121,7 @@ impl<'a> Line<'a> {
         })
     }
 
-    /// The price in minor units, and its currency.
-    fn price(&mut self) -> Option<(u64, Currency)> {
+    fn prices(&mut self) -> Option<Prices> {
         let stated = match self.cell(Column::Currency) {
             "" => self.header.currency,
             text => Some(
@@ -119,21 +129,35 @@ impl<'a> Line<'a> {
             ),
         };
         let default = self.options.currency.as_deref().and_then(cells::currency);
-        let text = self.cell(Column::Price);
-        if text.is_empty() {
-            // The default is an amount of the default currency.
-            let fits = !self.header.columns.contains_key(&Column::Price)
-                || stated.zip(default).is_none_or(|(stated, default)| stated == default);
-            let price = self.options.price.filter(|_| fits).ok_or(Reason::Empty);
-            let currency = stated.or(default).ok_or(Reason::NoCurrency);
-            return self.check(Column::Price, price.and_then(|price| Ok((price, currency?))));
+        let header = self.header;
+        let columns =
+            [Column::Price].into_iter().chain((0..header.levels.len()).map(Column::Level));
+        let filled = Vec::from_iter(columns.filter(|column| !self.cell(*column).is_empty()));
+        let sign = |column: &Column| cells::split_price(self.cell(*column)).ok()?.1;
+        let currency = stated.or_else(|| filled.iter().find_map(sign)).or(default);
+
+        // The default is an amount of the default currency.
+        let has_own = header.columns.contains_key(&Column::Price) || !header.levels.is_empty();
+        let fits = !has_own || currency.zip(default).is_none_or(|(own, default)| own == default);
+        let mut price = self.options.price.filter(|_| fits);
+        if filled.is_empty() {
+            let column = if header.levels.is_empty() { Column::Price } else { Column::Level(0) };
+            let found = price.ok_or(Reason::Empty).and(currency.ok_or(Reason::NoCurrency));
+            let currency = self.check(column, found)?;
+            return Some(Prices { price, level_prices: Vec::new(), currency });
         }
 
-        let price = cells::split_price(text).and_then(|(_, signed)| {
-            let currency = stated.or(signed).or(default).ok_or(Reason::NoCurrency)?;
-            Ok((cells::price(text, currency)?, currency))
-        });
-        self.check(Column::Price, price)
+        let mut level_prices = Vec::new();
+        for column in filled {
+            let text = self.cell(column);
+            let read = cells::split_price(text)
+                .and_then(|_| cells::price(text, currency.ok_or(Reason::NoCurrency)?));
+            match (column, self.check(column, read)?) {
+                (Column::Level(nth), own) => level_prices.push((header.levels[nth].clone(), own)),
+                (_, own) => price = Some(own),
+            }
+        }
+        Some(Prices { price, level_prices, currency: currency? })
     }
 
     fn required(&mut self, column: Column, default: Option<&str>) -> Option<String> {

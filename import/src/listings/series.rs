@@ -7,6 +7,7 @@ use boxoffice_ledger::catalog::series_problem;
 use super::{Listing, slug};
 
 /// Makes a series of the dates that have the same name and venue, as the console does for a run.
+/// The node adds those that it has already.
 pub fn name_runs(listings: &mut [Listing]) {
     let run = |one: &Listing| format!("{} {} {}", one.name, one.place.name, one.place.city);
     let mut dates = BTreeMap::<String, usize>::new();
@@ -14,6 +15,7 @@ pub fn name_runs(listings: &mut [Listing]) {
         *dates.entry(slug(&run(listing))).or_default() += 1;
     }
     for listing in listings {
+        listing.joins_series = true;
         listing.series = Some(run(listing)).filter(|name| dates[&slug(name)] > 1);
     }
 }

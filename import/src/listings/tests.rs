@@ -230,7 +230,7 @@ fn duplicates_are_left_out_and_long_texts_are_cut() {
          {long},{long},2031-05-01 19:30,Hall,Ulm,9"
     );
     let found = read(file.as_bytes()).unwrap();
-    assert_eq!((found.listings[0].name.as_str(), found.listings[0].price), ("A talk", 1));
+    assert_eq!((found.listings[0].name.as_str(), found.listings[0].price), ("A talk", Some(1)));
     assert_eq!(
         (found.listings[1].name.len(), found.listings[1].description.len()),
         (NAME_CHARS_MAX, DESCRIPTION_CHARS_MAX)
@@ -329,7 +329,8 @@ fn defaults_fill_missing_columns_and_empty_cells() {
                 A;2031-05-01 19:30\nB;2031-05-02 19:30;Barn;frei;8,875 %\n\
                 C;2031-05-03 19:30;;12;19\nD;2031-05-04 19:30;;12;0.07";
     let found = read_with(file, &Options { tax_ppm: Some(70_000), ..house() });
-    let terms = found.listings.iter().map(|one| (&*one.place.name, one.price, one.tax_ppm));
+    let terms =
+        found.listings.iter().map(|one| (&*one.place.name, one.price.unwrap(), one.tax_ppm));
     assert_eq!(
         Vec::from_iter(terms),
         [("Mill", 900, Some(70_000)), ("Barn", 0, Some(88_750)), ("Mill", 1200, Some(190_000))]
@@ -357,4 +358,58 @@ fn the_dates_of_a_play_are_a_series() {
     assert_eq!(series(file, &house()), [ring.clone(), ring, None]);
     let options = Options { series: Some("spring".into()), ..house() };
     assert_eq!(series(file, &options)[2].as_deref(), Some("spring"));
+}
+
+#[test]
+fn each_price_level_has_its_column() {
+    let file = "Title;Start;Venue;City;Price (Stalls);Circle price;PK3;Price includes\n\
+                Nora;01.05.2031 19:30;Loft;Ulm;40 €;25,50;;a drink\n\
+                Nora;02.05.2031 19:30;Loft;Ulm;40 €;2o;12;\n";
+    let options = Options { time_zone: Some("Europe/Berlin".into()), ..Options::default() };
+    let found = listings::read(file.as_bytes().into(), &options).unwrap();
+    let event = found.listings[0].to_json(None);
+    assert_eq!(
+        [&event["level_prices"], &event["price"], &event["currency"]],
+        [
+            &json!([{"level": "Stalls", "price": 4000}, {"level": "Circle", "price": 2550}]),
+            &Value::Null,
+            &json!("EUR")
+        ]
+    );
+    assert_eq!(
+        (found.skipped[0].reason, &*found.skipped[0].heading),
+        (Reason::NotPrice, "Circle price")
+    );
+    assert_eq!(found.warnings[0].other, "Price includes");
+}
+
+#[test]
+fn the_events_of_pretix_are_read_in_its_languages() {
+    let options = Options { city: Some("Ulm".into()), price: Some(1), ..Options::default() };
+    for (header, start, end) in [
+        (
+            "Event name,Short form,Shop is live,Event currency,Timezone,Event start time,\
+             Event end time,Admission time,Start of presale,Location",
+            "2031-05-01 19:30",
+            "2031-05-01 22:00",
+        ),
+        (
+            "Veranstaltungstitel,Kurzform,Shop ist live,Veranstaltungswährung,Zeitzone,\
+             Veranstaltungsbeginn,Veranstaltungsende,Einlass,Beginn des Vorverkaufs,\
+             Veranstaltungsort",
+            "01.05.2031 19:30",
+            "01.05.2031 22:00",
+        ),
+    ] {
+        let file = format!(
+            "{header}\nNora,nora,Yes,CHF,Europe/Zurich,{start},{end},,,\"Loft\nMain Street 1\"\n"
+        );
+        let found = listings::read(file.as_bytes().into(), &options).unwrap();
+        let event = found.listings[0].to_json(None);
+        assert_eq!(
+            ["/key", "/name", "/currency", "/starts_at", "/ends_at", "/venue/name"]
+                .map(|pointer| event.pointer(pointer).unwrap().as_str().unwrap()),
+            ["csv:nora", "Nora", "CHF", "2031-05-01T17:30:00Z", "2031-05-01T20:00:00Z", "Loft"]
+        );
+    }
 }

@@ -85,3 +85,86 @@ async fn no_venue_gets_an_abbreviation_without_summer_time() {
         assert_eq!(refused.expect(422)["errors"][0]["code"], "no_summer_time");
     }
 }
+
+#[tokio::test]
+async fn drafts_get_the_booking_fee_and_keep_one_that_was_edited() {
+    let staff = coordinator();
+    let file =
+        dated("name,start,price,currency\nA,YYYY-06-01 19:30,20,\nB,YYYY-06-02 19:30,20,CHF");
+    let fees = async |query: &str| {
+        let done = import(&staff, &format!("venue=Fee Hall&capacity=50&{query}"), file).await;
+        let mut fees = Vec::new();
+        for entry in done["data"].as_array().expect("a list") {
+            let fee = event_of(&staff, entry).await["booking_fee"].take();
+            fees.push(json!([fee["fixed"]["amount"], fee["share_bps"]]));
+        }
+        Value::from(fees)
+    };
+    let first = json!([[200, 500], [0, 500]]);
+    assert_eq!(fees("fee_fixed=200&fee_currency=EUR&fee_share_bps=500").await, first);
+    assert_eq!(fees("fee_fixed=300&keep_fees=true").await, first);
+    assert_eq!(fees("fee_fixed=300").await, json!([[300, 0], [300, 0]]));
+}
+
+#[tokio::test]
+async fn a_corrected_day_is_listed_and_a_date_that_was_moved_there_is_the_files() {
+    let staff = coordinator();
+    let import = async |query: &str, day: &str| {
+        let rows = format!("name,start\nNora,YYYY-06-01 19:30\nNora,YYYY-06-{day} 19:30");
+        let query = format!("venue=Erratum&capacity=50&price=2000&{query}");
+        import(&staff, &query, dated(&rows)).await
+    };
+    let wrong = id(&import("publish=true", "02").await["data"][1]);
+    let corrected = import("", "03").await;
+    let gone = json!([{"id": wrong, "name": "Nora", "starts_local": dated("YYYY-06-02 19:30")}]);
+    assert_eq!([&corrected["missing"], &corrected["created"]], [&gone, &json!(1)]);
+
+    let start = event_of(&staff, &corrected["data"][1]).await["starts_at"].take();
+    let draft = staff.request("DELETE", &format!("/event/{}", id(&corrected["data"][1])));
+    let deleted = staff.send(draft.header("Idempotency-Key", new_key())).await;
+    assert_eq!(deleted.expect("a response").status, 204);
+    staff.post(&format!("/event/{wrong}/postpone"), &json!({"starts_at": start})).await.expect(200);
+    let again = import("publish=true", "03").await;
+    assert_eq!((id(&again["data"][1]), &again["missing"]), (wrong, &json!([])), "{again}");
+}
+
+#[tokio::test]
+async fn the_dates_of_a_play_are_one_series_however_many_files_bring_them() {
+    let staff = coordinator();
+    let mut entries = Vec::new();
+    for rows in ["Nora,YYYY-06-01 19:30", "NORA,YYYY-06-02 19:30\nLulu,YYYY-06-03 19:30"] {
+        let file = format!("name,start\n{}", dated(rows));
+        let done = import(&staff, "venue=Parts&capacity=50&price=0&publish=true", &file).await;
+        entries.extend(done["data"].as_array().expect("a list").clone());
+    }
+    let mut series = Vec::new();
+    for entry in &entries {
+        series.push(event_of(&staff, entry).await["series"].take());
+    }
+    assert!(series[0].is_string() && series[0] == series[1] && series[2].is_null(), "{series:?}");
+}
+
+#[tokio::test]
+async fn each_price_level_gets_the_price_of_its_column() {
+    let staff = coordinator();
+    let venue = json!({"name": "Three Tiers", "city": "Ulm", "time_zone": "Europe/Berlin"});
+    let venue = id(&staff.post("/venue", &venue).await.expect(201));
+    let names = ["Stalls", "Circle", "Gallery"];
+    let area = |(level, name)| json!({"name": name, "capacity": 9, "level": level});
+    let plan = json!({
+        "levels": names.map(|name| json!({"name": name})),
+        "areas": Vec::from_iter(names.into_iter().enumerate().map(area)),
+    });
+    staff.post(&format!("/venue/{venue}/plan"), &plan).await.expect(201);
+
+    let file = dated(
+        "name,start,price gallery,Price Stalls,price 2,price child\n\
+         Whole,YYYY-06-01 19:30,10,30,20,5\nPart,YYYY-06-02 19:30,10,30,,",
+    );
+    let done = import(&staff, "venue=Three Tiers", file).await;
+    let prices = event_of(&staff, &done["data"][0]).await["prices"].take();
+    assert_eq!([0, 1, 2].map(|at| &prices[at]["amount"]), [3_000, 2_000, 1_000]);
+    assert_eq!(done["warning_messages"][0]["reason"], "unknown_level");
+    let detail = done["data"][1]["errors"][0]["detail"].as_str().expect("a refusal");
+    assert!(detail.ends_with("\"price Circle\""), "{detail}");
+}

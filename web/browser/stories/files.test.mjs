@@ -11,7 +11,7 @@ after(dev.stop);
 const { asStaff, buy, createEvent, createPerson, hall } = await import("../cluster.mjs");
 const { logIn } = await import("../devices.mjs");
 const { assertAccessible, DESKTOP, PHONE, press, scenario } = await import("../harness.mjs");
-const { becomeAdmin, fill, inMinutes, newEvent, see, startSelling, typeRows } =
+const { becomeAdmin, closed, fill, inMinutes, newEvent, see, startSelling, typeRows } =
   await import("./steps.mjs");
 const { downloadWorkbook, uploadWorkbook } = await import("./workbook.mjs");
 
@@ -71,6 +71,44 @@ scenario(
     }
   },
 );
+
+scenario("a season gets the last fee, and a corrected day moves its date", async (device) => {
+  const last = await createEvent({ booking_fee: { fixed: 150 } });
+  const page = await device(PHONE);
+  const importDays = async (days) => {
+    await page.goto("/console");
+    await press(page, "Import a list");
+    await see(page, "Each ticket includes a fee of €1.50.");
+    const rows = days.map((day) => `Nora;${day}.6.${YEAR} 19:30;Loft;Ulm;Europe/Berlin;50;20 EUR`);
+    await drop(page, ["Title;Start;Venue;City;Time zone;Capacity;Price", ...rows].join("\n"));
+  };
+  const dates = async () =>
+    (await asStaff("GET", "/user/event?when=upcoming")).data.filter(({ name }) => name === "Nora");
+  await logIn(page, ADMIN, "/console");
+  await importDays([1, 2]);
+  await press(page, "Put these events on sale");
+  await see(page, "The events are published");
+  const [, wrong] = await dates();
+  assert.equal(wrong.booking_fee.fixed.amount, 150);
+
+  await importDays([1, 3]);
+  await see(page, "New: 1");
+  await see(page, "Imported earlier, but not in this file: 1");
+  await assertAccessible(page);
+  await press(page, "Move it to a new date");
+  await press(page, "Move it to a new date");
+  await page.getByText("Imported earlier").waitFor({ state: "detached" });
+  const [, moved, ...others] = await dates();
+  assert.deepEqual([moved.id, new Date(moved.starts_at).getUTCDate(), others], [wrong.id, 3, []]);
+
+  await page.goto(`/console/e/${last.id}`);
+  await press(page, "Choose series");
+  await page.selectOption("dialog [name=series]", moved.series);
+  await assertAccessible(page);
+  await press(page, "Save changes");
+  await closed(page);
+  assert.equal((await asStaff("GET", `/event/${last.id}`)).series, moved.series);
+});
 
 scenario("the German import explains every bad line in German", async (device) => {
   const page = await device({ ...PHONE, locale: "de-DE" });

@@ -37,7 +37,9 @@ import {
   reasonOf,
   zoneOptions,
 } from "./parts.js";
+import { useEarlierEvents } from "./editor/earlier.js";
 import { isSame, sharedChanges } from "./series/changes.js";
+import { ChooseSeries } from "./series/choose.js";
 import { AllDates } from "./series/dates.js";
 import { LaterDates, offerToLaterDates } from "./series/later.js";
 import { shiftText } from "./times.js";
@@ -112,16 +114,10 @@ function useAutosave(binding, draft) {
 function useDefaults({ form, set, newest }) {
   /** @type {ReturnType<typeof useList<Schema<"Venue">>>} */
   const venues = useList("/venue", { pages: 10 });
-  /** @type {ReturnType<typeof useList<FullEvent>>[]} */
-  const lists = [useList("/user/event?when=upcoming"), useList("/user/event?when=past")];
-  const events = lists
-    .flatMap((list) => list.data?.data ?? [])
-    .filter(({ state, bundle }) => state !== "draft" && !bundle);
-  events.sort((a, b) => Date.parse(b.starts_at) - Date.parse(a.starts_at));
+  const { events, isLoaded } = useEarlierEvents();
   const lastAt = (/** @type {string} */ id) => events.find(({ venue }) => venue.id === id);
   const currency =
     (lastAt(form.venue.id) ?? events[0])?.prices[0]?.currency ?? currencyIn(form.venue.time_zone);
-  const isLoaded = lists.every((list) => list.data);
   const mustChange = form.isCurrencyGuessed && currency !== form.currency && isLoaded;
   useLayoutEffect(() => void (mustChange && set("currency", currency)), [mustChange, currency]);
   const fee = lastFee(events, form.currency);
@@ -171,6 +167,9 @@ export function Editor({ event, layout }) {
     <${Head} title=${t(event ? "c-state-draft" : "c-new-event")}>
       ${event?.series && html`<${SeriesActions} event=${event} draft=${draft} form=${form} />`}
       ${draft.event && html`
+        ${event && !form.bundle && html`
+          <${ChooseSeries} event=${event} change=${(/** @type {object} */ body) => draft.send(body)} />
+        `}
         ${!form.bundle && html`
           <${Duplicate} id=${draft.event.id} draft=${draft} publish=${publish} />
         `}

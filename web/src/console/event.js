@@ -20,6 +20,7 @@ import { Queue } from "./event/queue.js";
 import { Seats } from "./event/seats.js";
 import { Settings } from "./event/settings.js";
 import { Head, State } from "./parts.js";
+import { ChooseSeries } from "./series/choose.js";
 import { AllDates } from "./series/dates.js";
 import { LaterDates } from "./series/later.js";
 import { TimeQuestions } from "./times.js";
@@ -125,7 +126,10 @@ function EventHead({ event, names, current }) {
       <div class="actions">
         <a class="link" href="/e/${event.id}">${t("c-in-shop")}</a>
         <${AllDates} event=${event} tab=${current} />
-        ${session.hasRole("coordinator") && !event.bundle && html`<${Duplicate} id=${event.id} />`}
+        ${session.hasRole("coordinator") && !event.bundle && html`
+          <${Duplicate} id=${event.id} />
+          <${ChooseSeries} event=${event} />
+        `}
         ${session.hasRole("coordinator") && event.series && html`
           <a class="button outline" href="/console/bundle/${event.id}">${t("c-bundle-create")}</a>
         `}

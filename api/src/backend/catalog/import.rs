@@ -2,7 +2,7 @@
 
 pub use boxoffice_import::message::{Message as ImportMessage, Reason as ImportReason};
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::orders::TaxRate;
+use boxoffice_ledger::model::orders::{BookingFee, TaxRate};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
@@ -49,6 +49,9 @@ pub struct ImportItem {
     pub category: String,
     /// The key of its series.
     pub series: Option<String>,
+    /// Whether it is one series with the events of its name at its venue. `series` counts if they
+    /// have none.
+    pub joins_series: bool,
     pub place: ImportPlace,
     /// Performers are found by name, or created.
     pub performers: Vec<ImportPerformer>,
@@ -56,9 +59,14 @@ pub struct ImportItem {
     /// `None` if the source has no end.
     pub duration: Option<Millis>,
     pub currency: Currency,
-    /// Price of every place, in minor units.
-    pub price: u64,
+    /// Price of every place whose level has none, in minor units.
+    pub price: Option<u64>,
+    /// Each with the name or the number of its level.
+    pub level_prices: Vec<(String, u64)>,
     pub tax: TaxRate,
+    pub fee: Option<BookingFee>,
+    /// Whether an existing draft gets `fee` too.
+    pub replaces_fee: bool,
     /// Most tickets per user; 0 = no limit.
     pub per_user_limit: u32,
 }
@@ -100,6 +108,16 @@ pub struct ImportReport {
     pub performers: ImportTally,
     /// One for each event that overlaps another at its venue, or was edited since its import.
     pub warnings: Vec<ImportMessage>,
+    pub missing: Vec<MissingEvent>,
+}
+
+/// A coming event of an earlier import, which this one should have had too.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MissingEvent {
+    pub id: EventId,
+    pub name: String,
+    /// At its venue, as in `2031-05-01 19:30`.
+    pub starts_local: String,
 }
 
 /// Imports of many events at once.

@@ -20,7 +20,7 @@ use serde_json::json;
 use super::event_body::{PER_USER, PER_USER_MAX};
 use crate::backend::{
     Caller, Context, ImportItem, ImportMode, ImportOutcome, ImportPerformer, ImportPlace,
-    ImportReport, ImportTally, Problem,
+    ImportReport, ImportTally, MissingEvent, Problem,
 };
 use crate::endpoint::extract::{Json, Query};
 use crate::endpoint::list_file::{FileMessageOut, ListFile, SkippedEntryOut};
@@ -31,7 +31,7 @@ use crate::http::error::HttpProblem;
 use crate::http::json::{AmountBody, Named, Text};
 use crate::state::App;
 use crate::zones;
-use file::{FileQuery, Upload};
+use file::{Fee, FileQuery, Upload};
 
 /// Most events in one request.
 const EVENTS_MAX: usize = 500;
@@ -57,7 +57,8 @@ pub fn routes(routes: &mut Routes) {
              file lacks. CSV needs the columns `name`, `start` (in the venue's local time), \
              `venue`, `city`, `time_zone`, `price` (such as 25.00 or 25,00) and `currency`. It may \
              have `capacity`, `tax`, `series`, `country`, `end`, `description`, `category`, \
-             `performers` and `key`. Entries that cannot be read are in `skipped`. If none can be \
+             `performers`, `key`, and a column for each price level, such as `price Stalls`. \
+             Entries that cannot be read are in `skipped`. If none can be \
              read, the response is 422.",
         )
         .request(json!({
@@ -95,6 +96,7 @@ async fn import(
         _ => ImportMode::Drafts,
     };
     let capacity = query.capacity.as_ref().map(|capacity| capacity.0);
+    let fee = query.fee()?;
     let options = query.options()?;
     let mut body = match json {
         Ok(Json(body)) => Upload { events: body.events, ..Upload::default() },
@@ -112,7 +114,7 @@ async fn import(
     let mut items = Vec::new();
     let mut wrong = Vec::new();
     for (number, event) in body.events.iter().enumerate() {
-        match item(event, !keys.insert(event.key.trim()), capacity, app.now()) {
+        match item(event, !keys.insert(event.key.trim()), capacity, fee, app.now()) {
             Ok(item) => items.push(item),
             Err(problems) => wrong.push((number, problems)),
         }
@@ -132,6 +134,7 @@ fn item(
     body: &ImportEventBody,
     repeated: bool,
     default_capacity: Option<u32>,
+    fee: Fee,
     now: Timestamp,
 ) -> Result<ImportItem, Vec<Problem>> {
     let mut check = Check::default();
@@ -140,8 +143,7 @@ fn item(
     }
 
     let currency = check.currency("/currency", &body.currency);
-    let price = body.price.checked(&mut check, "/price", currency.unwrap_or(Currency::NONE));
-    check.range("/price", price, 0, PRICE_MAX);
+    let (price, level_prices) = prices(&mut check, body, currency.unwrap_or(Currency::NONE));
     check.range(
         "/per_user_limit",
         u64::from(body.per_user_limit.unwrap_or(0)),
@@ -184,22 +186,50 @@ fn item(
     let starts_at = check.future("/starts_at", &body.starts_at, now);
     let duration = body.ends_at.as_deref().map(|text| duration(&mut check, starts_at, text));
     check.found()?;
+    // An invalid currency was refused above.
+    let currency = currency.ok_or_else(Vec::new)?;
     Ok(ImportItem {
         key,
         name,
         description,
         category,
         series,
+        joins_series: body.joins_series == Some(true),
         place,
         performers: named,
         starts_at,
         duration,
-        // An invalid currency was refused above.
-        currency: currency.ok_or_else(Vec::new)?,
+        currency,
         price,
+        level_prices,
         tax,
+        fee: fee.of(currency),
+        replaces_fee: fee.is_replacing,
         per_user_limit: body.per_user_limit.unwrap_or(PER_USER),
     })
+}
+
+/// The price of every place, and those of single levels.
+fn prices(
+    check: &mut Check,
+    body: &ImportEventBody,
+    currency: Currency,
+) -> (Option<u64>, Vec<(String, u64)>) {
+    let checked = |check: &mut Check, pointer: &str, price: AmountBody| {
+        let price = price.checked(check, pointer, currency);
+        check.range(pointer, price, 0, PRICE_MAX);
+        price
+    };
+    let levels = body.level_prices.as_deref().unwrap_or_default();
+    if body.price.is_none() && levels.is_empty() {
+        check.add_problem("/price", "missing", "is required without level_prices");
+    }
+    let mut level_prices = Vec::new();
+    for (at, LevelPriceBody { level, price }) in levels.iter().enumerate() {
+        let level = check.line(&format!("/level_prices/{at}/level"), level, NAME_CHARS_MAX);
+        level_prices.push((level, checked(check, &format!("/level_prices/{at}/price"), *price)));
+    }
+    (body.price.map(|price| checked(check, "/price", price)), level_prices)
 }
 
 fn duration(check: &mut Check, starts_at: Timestamp, ends_at: &str) -> Millis {
@@ -274,6 +304,9 @@ struct ImportEventBody {
     /// The key of its series, as in POST /event.
     #[schemars(pattern(SERIES))]
     series: Option<String>,
+    /// Makes it one series with the coming events of its name at its venue. `series` then counts
+    /// only if they have none.
+    joins_series: Option<bool>,
     /// The venue is found by name, city and time zone, or created.
     venue: ImportVenueBody,
     /// Performers are found by name, or created; at most 32.
@@ -284,13 +317,26 @@ struct ImportEventBody {
     ends_at: Option<String>,
     /// ISO 4217 code.
     currency: String,
-    /// Price of every place, in minor units.
-    price: AmountBody,
+    /// Price of every place whose level is not in `level_prices`, in minor units.
+    price: Option<AmountBody>,
+    #[schemars(length(min = 1, max = 500))]
+    level_prices: Option<Vec<LevelPriceBody>>,
     /// The tax that the price includes, in parts per million: 70000 is 7 %.
     #[schemars(range(max = TaxRate::PPM_MAX))]
     tax_ppm: Option<u32>,
     /// Most tickets per user; 0 = no limit.
     per_user_limit: Option<u32>,
+}
+
+/// The price of one level of the seating plan.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct LevelPriceBody {
+    /// Its name. A number stands for the level whose name ends with it, or else for that position
+    /// in the plan, from 1.
+    level: String,
+    /// In minor units.
+    price: AmountBody,
 }
 
 /// A venue. A new one has no numbered seats.
@@ -322,10 +368,22 @@ struct ImportOut<'a> {
     data: Vec<ImportEventOut<'a>>,
     /// The entries of a file that could not be read, at most 1,000. They are not in `data`.
     skipped: &'a [SkippedEntryOut],
+    /// The coming events of earlier imports that this one lacks, such as a date before its
+    /// correction. They stay as they are.
+    missing: Vec<MissingEventOut<'a>>,
     /// What was assumed or left out, and the events that overlap others at their venue.
     warnings: Vec<String>,
     /// The parts of each of `warnings`.
     warning_messages: Vec<FileMessageOut>,
+}
+
+/// An event that an import lacks.
+#[derive(Serialize, JsonSchema)]
+struct MissingEventOut<'a> {
+    id: Text<EventId>,
+    name: &'a str,
+    /// At its venue, as in `2031-05-01 19:30`.
+    starts_local: &'a str,
 }
 
 /// The result for one event.
@@ -374,6 +432,13 @@ impl<'a> ImportOut<'a> {
                 .map(|(at, (body, outcome))| event(body, upload.lines.get(at).copied(), outcome))
                 .collect(),
             skipped: &upload.skipped,
+            missing: (report.missing.iter())
+                .map(|MissingEvent { id, name, starts_local }| MissingEventOut {
+                    id: Text(*id),
+                    name,
+                    starts_local,
+                })
+                .collect(),
             warnings: upload.warnings.iter().map(ToString::to_string).collect(),
             warning_messages: upload.warnings.iter().map(FileMessageOut::new).collect(),
         }

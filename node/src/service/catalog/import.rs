@@ -6,6 +6,8 @@
 mod conflicts;
 pub(super) mod names;
 mod plans;
+mod prices;
+mod season;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,6 +24,7 @@ use boxoffice_ledger::command::{
 };
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, Slot, VenueId};
 use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point, encode_plan};
+use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_macros::async_trait;
 use futures::{StreamExt, TryStreamExt, stream};
@@ -33,6 +36,7 @@ use crate::service::base::writes::{audited, refused};
 use crate::texts::Texts;
 pub use names::Names;
 use plans::{Choice, Known, VenuePlans};
+use season::Season;
 
 /// Concurrent commands.
 const CONCURRENCY: usize = 256;
@@ -71,11 +75,21 @@ impl Imports for Service {
         let mut report = ImportReport::default();
         let places = import.venues(&items, &mut report.venues).await?;
         let performers = import.performers(&items, &mut report.performers).await?;
-        let events = items
-            .into_iter()
-            .map(|item| import.event(item, &places, &performers, &mut report.warnings))
-            .collect();
-        report.outcomes = import.store_events(events, mode, &mut report.warnings).await?;
+        let venues = places.values().map(|(id, _)| *id).collect();
+        let season = Season::of(&self.replicas.catalog.read(), venues, self.clock());
+        let mut listed = BTreeSet::from_iter(items.iter().map(|item| event_id(&item.key)));
+        let joining = Vec::from_iter(items.iter().map(|item| item.joins_series));
+        let mut events =
+            Vec::from_iter(items.into_iter().map(|item| {
+                import.event(item, &places, &performers, &season, &mut report.warnings)
+            }));
+
+        let entries = events.iter_mut().zip(joining).filter(|(_, joins)| *joins);
+        let joined = season.join(entries.flat_map(|(event, _)| event));
+        let entries = Vec::from_iter(events.iter().flatten());
+        listed.extend(entries.iter().map(|event| event.id));
+        report.missing = season.missing(&self.replicas.catalog.read(), &entries, &listed);
+        report.outcomes = import.store_events(events, joined, mode, &mut report.warnings).await?;
         Ok(Written { value: report, revision: import.revision, replayed: false })
     }
 }
@@ -192,18 +206,9 @@ impl Import<'_> {
         item: ImportItem,
         places: &Places,
         performers: &BTreeMap<String, PerformerId>,
+        season: &Season,
         warnings: &mut Vec<ImportMessage>,
     ) -> Result<Event, Vec<Problem>> {
-        let fault = (item.price > 0)
-            .then(|| self.service.currency_error(item.currency))
-            .flatten()
-            .map(|detail| ("/currency", detail));
-        if let Some((pointer, detail)) =
-            fault.or_else(|| Some(("/price", self.service.price_error(item.currency, item.price)?)))
-        {
-            return Err(vec![problem(pointer, "not_payable", detail)]);
-        }
-
         let catalog = self.service.replicas.catalog.read();
         let (venue, plans) = venue_of(&catalog, places, &item.place).map_err(|one| vec![one])?;
         let id = event_id(&item.key);
@@ -214,12 +219,16 @@ impl Import<'_> {
             .and_then(|old| Known::of(&catalog, old.plan))
             .filter(|plan| item.place.capacity.is_none_or(|stated| stated == plan.capacity));
         let choice = kept.map_or_else(|| plans.choose(&item.place), |plan| Ok(Choice::Known(plan)));
-        let (plan, levels) = match choice.map_err(|one| vec![one])? {
-            Choice::Known(plan) => (plan.hash, plan.levels),
+        let plan = match choice.map_err(|one| vec![one])? {
+            Choice::Known(plan) => plan.hash,
             Choice::Standing(capacity) => {
-                (hashed(&general_admission(self.service.languages.house(), capacity)).0, 1)
+                hashed(&general_admission(self.service.languages.house(), capacity)).0
             }
         };
+        let levels = catalog.plan(plan).into_iter().flat_map(|plan| &plan.plan().levels);
+        let levels = Vec::from_iter(levels.map(|level| level.name.as_str()));
+        let prices = prices::of_levels(&item, &levels, warnings).map_err(|one| vec![one])?;
+        self.check_payable(item.currency, &prices).map_err(|one| vec![one])?;
         let mut seen = BTreeSet::new();
         let performers = item
             .performers
@@ -229,24 +238,36 @@ impl Import<'_> {
         let terms = SaleTerms {
             per_user_limit: item.per_user_limit,
             tax: item.tax,
-            ..SaleTerms::new(item.currency, vec![item.price; levels])
+            booking_fee: item.fee,
+            ..SaleTerms::new(item.currency, prices)
         };
         let blank = Event::new(id, self.caller.user, venue.id, plan, item.starts_at, terms);
-        let ImportItem { name, description, category, series, duration, .. } = item;
+        let ImportItem { name, description, category, series, duration, replaces_fee, .. } = item;
         let status = EventStatus::Draft;
         let mut event = Event { name, description, category, series, performers, status, ..blank };
         event.set_duration(duration);
         event.planned_local = Some(zones::clock_time(event.starts_at, &venue.time_zone));
-        match old {
-            Some(old) => conflicts::reconcile(old, &event, warnings),
+        match old.or_else(|| season.postponed_to(&event)) {
+            Some(old) => conflicts::reconcile(old, &event, replaces_fee, warnings),
             None => Ok(event),
         }
     }
 
+    fn check_payable(&self, currency: Currency, prices: &[u64]) -> Result<(), Problem> {
+        let is_free = prices.iter().all(|price| *price == 0);
+        if let Some(detail) = self.service.currency_error(currency).filter(|_| !is_free) {
+            return Err(problem("/currency", "not_payable", detail));
+        }
+        let detail = prices.iter().find_map(|price| self.service.price_error(currency, *price));
+        detail.map_or(Ok(()), |detail| Err(problem("/price", "not_payable", detail)))
+    }
+
     /// Stores the new and the completed events, and publishes the drafts that `mode` selects.
+    /// `joined` are other events, which have got a series.
     async fn store_events(
         &mut self,
         events: Vec<Result<Event, Vec<Problem>>>,
+        joined: Vec<Event>,
         mode: ImportMode,
         warnings: &mut Vec<ImportMessage>,
     ) -> BackendResult<Vec<ImportOutcome>> {
@@ -259,15 +280,22 @@ impl Import<'_> {
             .collect();
         let overlaps = conflicts::overlaps(&self.service.replicas.catalog.read(), &drafts, &ids);
         let allow_overlap = mode == ImportMode::PublishAll;
-        let mut written = Vec::new();
-        let mut commands = Vec::new();
+        let published = events.iter().flatten().filter(|event| event.status != EventStatus::Draft);
+        let mut all = Vec::from_iter(published.cloned().chain(joined));
         for (mut event, overlap) in drafts.into_iter().zip(overlaps) {
             let overlap = overlap.filter(|_| !allow_overlap);
             if mode != ImportMode::Drafts && overlap.is_none() {
                 event.status = EventStatus::Published;
             }
             warnings.extend(overlap);
-            if self.service.replicas.catalog.read().event(event.id) != Some(&event) {
+            all.push(event);
+        }
+
+        let mut written = Vec::new();
+        let mut commands = Vec::new();
+        for event in all {
+            let catalog = self.service.replicas.catalog.read();
+            if catalog.event(event.id) != Some(&event) {
                 written.push(event.id);
                 // A new request each time, so that a deleted draft can be imported again. The
                 // version stops a second creation.

@@ -254,7 +254,8 @@ const Confirm = ({ event, isMoved, close, save }) => html`
 
 /** @param {{event: FullEvent}} props */
 function CallOff({ event }) {
-  const { text, field, preview, clear } = useMessage("reason", t("c-explanation"));
+  const message = useMessage("reason", t("c-explanation"));
+  const { text, field, preview, clear } = message;
   const reason = text || undefined;
   const postpone = (/** @type {Record<string, string>} */ values) => {
     const parse = new Parser("", event.time_zone);
@@ -263,11 +264,6 @@ function CallOff({ event }) {
       reason,
     });
     return schedule("POST", `/event/${event.id}/postpone`, body).then(clear);
-  };
-  const cancel = (/** @type {Record<string, string>} */ { name }) => {
-    if (name.toLowerCase() !== event.name.toLowerCase())
-      throw new Invalid("name", t("c-type-name", { name: event.name }));
-    return write("POST", `/event/${event.id}/cancel`, { reason });
   };
   const hint = t("c-new-start-text", { zone: event.time_zone });
   return html`
@@ -299,24 +295,28 @@ function CallOff({ event }) {
             <${Scanned} id=${event.id} />
           <//>
         `}
-        <${Ask}
-          look="button outline signal"
-          label=${t("c-cancel-event")}
-          send=${cancel}
-          fields=${[
-            {
-              name: "name",
-              label: t("c-type-name", { name: event.name }),
-              required: true,
-              wide: true,
-            },
-            field,
-          ]}
-          after=${preview}
-        >
-          <${Affected} event=${event} isCancelled />
-        <//>
+        <${CancelEvent} event=${event} message=${message} />
       </div>
+    <//>
+  `;
+}
+
+/** @param {{event: FullEvent, message: ReturnType<typeof useMessage>}} props */
+export function CancelEvent({ event, message: { text, field, preview } }) {
+  const label = t("c-type-name", { name: event.name });
+  const cancel = (/** @type {Record<string, string>} */ { name }) => {
+    if (name.toLowerCase() !== event.name.toLowerCase()) throw new Invalid("name", label);
+    return write("POST", `/event/${event.id}/cancel`, { reason: text || undefined });
+  };
+  return html`
+    <${Ask}
+      look="button outline signal"
+      label=${t("c-cancel-event")}
+      send=${cancel}
+      fields=${[{ name: "name", label, required: true, wide: true }, field]}
+      after=${preview}
+    >
+      <${Affected} event=${event} isCancelled />
     <//>
   `;
 }
@@ -336,7 +336,7 @@ function Scanned({ id }) {
 }
 
 /** @param {{event: FullEvent, isCancelled?: boolean}} props */
-function Affected({ event, isCancelled }) {
+export function Affected({ event, isCancelled }) {
   /** @type {import("../data.js").Read<Schema<"SalesReport">>} */
   const { data: report, error, reload, isFresh } = useRead(`/event/${event.id}/report`);
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;

@@ -3,15 +3,20 @@
 import { venueText } from "../../shared/format.js";
 import { t } from "../../shared/texts.js";
 import { Failure, useAction } from "../../shared/ui.js";
-import { html, useState } from "../../vendor/preact.js";
+import { html, useRef, useState } from "../../vendor/preact.js";
 import { useList, write } from "../data.js";
+import { useEarlierEvents } from "../editor/earlier.js";
+import { feeBody, lastFee } from "../editor/fee.js";
+import { FeeFold } from "../editor/sections.js";
 import { Drop, fieldErrors, Input, ownZone, Problems, zoneOptions } from "../parts.js";
 import { currencies } from "../standards.js";
 import { Invalid, Parser } from "../values.js";
+import { ImportedDates } from "./dates.js";
 import { itemOf, messagesIn, refusalsOf } from "./messages.js";
 import { ChooseSheet, LIST_ENDINGS, notingSheets } from "./sheets.js";
 
 /** @import { Schema } from "../../types.js" */
+/** @import { FeeForm } from "../editor/fee.js" */
 /** @import { Sheets } from "./sheets.js" */
 /** @typedef {Record<string, string>} Values what was entered for the file, by the field's name */
 
@@ -22,8 +27,9 @@ const EXAMPLE =
 /**
  * The parameters of the request.
  * @param {Values} values
+ * @param {Record<string, unknown>} fee
  */
-function queryOf({ price, capacity, tax, ...texts }) {
+function queryOf({ price, capacity, tax, ...texts }, fee) {
   const parse = new Parser(texts.currency);
   // The currency decides how many decimals the price has.
   if (price) parse.text("currency", texts.currency);
@@ -32,10 +38,51 @@ function queryOf({ price, capacity, tax, ...texts }) {
     capacity: parse.whole("capacity", capacity),
     tax_ppm: parse.percent("tax", tax, false, 4),
   });
-  const all = Object.entries({ ...texts, ...numbers });
+  const all = Object.entries({ ...texts, ...numbers, ...fee });
   return new URLSearchParams(
     all.map(([name, value]) => [name, `${value ?? ""}`.trim()]).filter(([, value]) => value),
   );
+}
+
+/** The booking fee. It is that of the last event until staff change it. */
+function useFee(/** @type {string | undefined} */ chosenCurrency) {
+  const { events, isLoaded } = useEarlierEvents();
+  const [typed, setTyped] = useState(/** @type {FeeForm | null} */ (null));
+  // Drafts keep their fees, which staff may have edited, unless it has changed since it was sent.
+  const isChanged = useRef(false);
+  const currency = chosenCurrency || events[0]?.prices[0]?.currency;
+  const form = typed ?? lastFee(events, currency);
+  const query = () => {
+    const parse = new Parser(currency);
+    const fee = parse.done(feeBody(form, parse) ?? { fixed: 0 });
+    return {
+      fee_fixed: fee.fixed,
+      fee_currency: currency,
+      fee_share_bps: fee.share_bps,
+      fee_tax_ppm: fee.tax_ppm,
+      keep_fees: !isChanged.current,
+    };
+  };
+  const set = (/** @type {string} */ name, /** @type {string} */ value) => {
+    isChanged.current = true;
+    setTyped({ ...form, [name]: value });
+  };
+  return { form, currency, isLoaded, query, set, markSent: () => (isChanged.current = false) };
+}
+
+/** @param {{fee: ReturnType<typeof useFee>, errors: Values}} props */
+function Fee({ fee: { form, currency, set }, errors }) {
+  const field = (/** @type {string} */ name, /** @type {string} */ label, more = {}) => html`
+    <${Input}
+      name=${name}
+      label=${t(label)}
+      error=${errors[name]}
+      onInput=${(/** @type {any} */ event) => set(name.replace("fee/", ""), event.target.value)}
+      ...${more}
+    />
+  `;
+  const fee = feeBody(form, new Parser(currency));
+  return html`<${FeeFold} field=${field} typed=${form} fee=${fee} currency=${currency ?? "EUR"} />`;
 }
 
 export function Import() {
@@ -47,12 +94,19 @@ export function Import() {
   const [result, setResult] = useState(
     /** @type {(Schema<"Import"> & {isPublished: boolean}) | null} */ (null),
   );
+  // The ids of the events that this file has created, also in its earlier tries.
+  const [created, setCreated] = useState(/** @type {string[]} */ ([]));
+  const fee = useFee(values.currency);
   const send = (/** @type {File} */ chosen, /** @type {Values} */ entered) =>
     run(async () => {
-      const path = `/event/import?${queryOf(entered)}`;
+      const path = `/event/import?${queryOf(entered, fee.query())}`;
       setResult(null);
       const body = new Blob([chosen], { type: "text/csv" });
+      /** @type {Schema<"Import">} */
       const done = await notingSheets(write("POST", path, body), setSheets);
+      const added = done.data.flatMap(({ state, id }) => (state === "created" && id) || []);
+      setCreated((earlier) => [...earlier, ...added]);
+      fee.markSent();
       setResult({ ...done, isPublished: Boolean(entered.publish) });
     });
   const take = (/** @type {File} */ chosen) => {
@@ -60,6 +114,7 @@ export function Import() {
     const kept = { ...values, half_of_day: "", sheet: "" };
     setSheets(undefined);
     setFile(chosen);
+    setCreated([]);
     setValues(kept);
     setInsists(false);
     send(chosen, kept);
@@ -69,6 +124,7 @@ export function Import() {
   const warnings = result?.warning_messages ?? [];
   const hasDrafts = result && result.created + result.existing > 0 && !result.isPublished;
   const asksHours = skipped.some(({ reason }) => ["ambiguous_hour", "midnight"].includes(reason));
+  const errors = error instanceof Invalid ? fieldErrors(error) : {};
   const onSubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
     if (file) send(file, values);
@@ -78,7 +134,10 @@ export function Import() {
   return html`
     <p>${t("c-import-text")}</p>
     <pre tabindex="0"><code>${EXAMPLE}</code></pre>
-    <${Drop} label=${t("c-drop-csv")} accept="${LIST_ENDINGS},.json" take=${take} isBusy=${isBusy} />
+    <${Fee} fee=${fee} errors=${errors} />
+    ${fee.isLoaded && html`
+      <${Drop} label=${t("c-drop-csv")} accept="${LIST_ENDINGS},.json" take=${take} isBusy=${isBusy} />
+    `}
     <div class="stack" role="status">
       <${Failure} error=${problems.length === 0 && !(error instanceof Invalid) && error} />
       ${result && result.created + result.existing > 0 && html`
@@ -92,6 +151,13 @@ export function Import() {
       <${Problems} items=${problems} isError />
       <${Problems} items=${warnings.map(itemOf)} />
     </div>
+    ${result && html`
+      <${ImportedDates}
+        created=${created}
+        missing=${result.missing.map(({ id }) => id)}
+        isRepeat=${result.existing + result.created > created.length}
+      />
+    `}
     ${file && html`
       <form class="form" onSubmit=${onSubmit}>
         <${ChooseSheet}
@@ -103,7 +169,7 @@ export function Import() {
         <${Defaults}
           values=${values}
           set=${(/** @type {Values} */ changed) => setValues({ ...values, ...changed })}
-          errors=${error instanceof Invalid ? fieldErrors(error) : {}}
+          errors=${errors}
           asksHours=${asksHours || Boolean(values.half_of_day)}
         />
         ${hasDrafts && warnings.some(({ reason }) => reason === "overlap") && html`

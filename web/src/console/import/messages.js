@@ -21,6 +21,7 @@ const LABELS = {
   "/start": "c-start",
   "/ends_at": "c-end",
   "/price": "c-price",
+  "/level_prices": "c-price",
   "/currency": "c-currency",
   "/tax_ppm": "c-tax-rate",
   "/per_user_limit": "c-limit",

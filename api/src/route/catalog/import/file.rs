@@ -5,6 +5,10 @@ use boxoffice_import::listings::{self, HalfOfDay, Listings, Options};
 use boxoffice_import::message::{Message, Reason};
 use boxoffice_import::text;
 use boxoffice_import::written::DateOrder;
+use boxoffice_ledger::limits::PRICE_MAX;
+use boxoffice_ledger::model::orders::{BookingFee, TaxRate};
+use boxoffice_ledger::model::promos::BPS_MAX;
+use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -14,7 +18,7 @@ use crate::bugs;
 use crate::endpoint::extract::Number;
 use crate::endpoint::list_file::{self, ListFile, SkippedEntryOut};
 use crate::endpoint::response::HttpResult;
-use crate::http::check::Variant;
+use crate::http::check::{Check, Variant};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json;
 
@@ -30,6 +34,17 @@ pub struct FileQuery {
     pub allow_overlap: Option<bool>,
     /// For events without a capacity, at a venue without seats: the number of places.
     pub capacity: Option<Number<u32>>,
+    /// The booking fee that each price includes: its amount, in minor units. With this or
+    /// `fee_share_bps`, the drafts of an earlier import get it too.
+    fee_fixed: Option<Number<u64>>,
+    /// The currency of that amount. Events in another one do not get it. By default, each event's.
+    fee_currency: Option<String>,
+    /// The fee's share of the price, in basis points.
+    fee_share_bps: Option<Number<u32>>,
+    /// The tax that the fee includes, in parts per million. By default, the event's rate.
+    fee_tax_ppm: Option<Number<u32>>,
+    /// Leaves the fee of existing drafts as it is.
+    keep_fees: Option<bool>,
     /// For lines without a price: the price of every place, in minor units.
     price: Option<Number<u64>>,
     /// For lines without a currency: its ISO 4217 code.
@@ -62,7 +77,47 @@ pub struct Upload {
     pub warnings: Vec<Message>,
 }
 
+/// The booking fee of a request.
+#[derive(Clone, Copy)]
+pub struct Fee {
+    terms: BookingFee,
+    currency: Option<Currency>,
+    /// Whether existing drafts get it too.
+    pub is_replacing: bool,
+}
+
+impl Fee {
+    /// That of an event in this currency; `None` if it is nothing.
+    pub fn of(self, currency: Currency) -> Option<BookingFee> {
+        let fits = self.currency.is_none_or(|own| own == currency);
+        let fee = BookingFee { fixed: if fits { self.terms.fixed } else { 0 }, ..self.terms };
+        (fee.fixed > 0 || fee.share_bps > 0).then_some(fee)
+    }
+}
+
 impl FileQuery {
+    pub fn fee(&self) -> HttpResult<Fee> {
+        let fixed = self.fee_fixed.as_ref().map(|fixed| fixed.0);
+        let [share_bps, tax] =
+            [&self.fee_share_bps, &self.fee_tax_ppm].map(|one| one.as_ref().map(|one| one.0));
+        let mut check = Check::default();
+        check.range("?fee_fixed", fixed.unwrap_or(0), 0, PRICE_MAX);
+        check.range("?fee_share_bps", share_bps.unwrap_or(0).into(), 0, BPS_MAX.into());
+        check.range("?fee_tax_ppm", tax.unwrap_or(0).into(), 0, TaxRate::PPM_MAX.into());
+        let currency =
+            self.fee_currency.as_ref().and_then(|it| check.currency("?fee_currency", it));
+        check.done()?;
+        Ok(Fee {
+            terms: BookingFee {
+                fixed: fixed.unwrap_or(0),
+                share_bps: share_bps.unwrap_or(0),
+                tax: tax.map(TaxRate),
+            },
+            currency,
+            is_replacing: (fixed.is_some() || share_bps.is_some()) && self.keep_fees != Some(true),
+        })
+    }
+
     pub fn options(self) -> HttpResult<Options> {
         Ok(Options {
             price: self.price.map(|price| price.0),

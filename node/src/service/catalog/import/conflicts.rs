@@ -17,11 +17,12 @@ use super::problem;
 const CORRECTION_MAX: Millis = Millis::from_mins(12 * 60);
 
 /// The event that an entry means, if its key exists. A draft gains a tax rate and a series that it
-/// lacks. If staff have edited the draft, their version counts, with a warning. Any other event
-/// must agree with the entry.
+/// lacks, and the entry's fee if `replaces_fee`. If staff have edited the draft, their version
+/// counts, with a warning. Any other event must agree with the entry.
 pub fn reconcile(
     old: &Event,
     new: &Event,
+    replaces_fee: bool,
     warnings: &mut Vec<ImportMessage>,
 ) -> Result<Event, Vec<Problem>> {
     let is_draft = old.status == EventStatus::Draft;
@@ -29,6 +30,9 @@ pub fn reconcile(
     if is_draft {
         event.series = event.series.or_else(|| new.series.clone());
         event.terms.tax = if old.terms.tax.0 == 0 { new.terms.tax } else { old.terms.tax };
+        if replaces_fee {
+            event.terms.booking_fee = new.terms.booking_fee;
+        }
     }
     let different = differences(&event, new);
     if different.is_empty() {

@@ -13,7 +13,6 @@ use super::problem;
 #[derive(Clone, Copy)]
 pub struct Known {
     pub hash: PlanHash,
-    pub levels: usize,
     pub capacity: u32,
     /// Whether it has seats or several areas, so that a number of places cannot replace it.
     is_drawn: bool,
@@ -23,7 +22,7 @@ impl Known {
     pub fn of(catalog: &CatalogLedger, hash: PlanHash) -> Option<Self> {
         let plan = catalog.plan(hash)?.plan();
         let is_drawn = !plan.sections.is_empty() || plan.areas.len() > 1;
-        Some(Self { hash, levels: plan.levels.len(), capacity: plan.capacity(), is_drawn })
+        Some(Self { hash, capacity: plan.capacity(), is_drawn })
     }
 }
 
