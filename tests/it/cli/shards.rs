@@ -138,13 +138,15 @@ fn reports_cover_all_groups(admin: &Caller) {
     }
     assert!(admin.ok(&["log", "show", "--group", "2"]).contains("create_event"));
 
-    // This cluster has no backups, and the speed of its disk depends on the machine.
+    // This cluster has no backups, and the speed of its disk and its links depends on the machine.
     let doctor: Value =
         serde_json::from_str(&admin.run(&["doctor", "-o", "json"]).out).expect("JSON");
     let findings = doctor["findings"].as_array().expect("a list");
     let is_expected = |found: &Value| {
         found["verdict"] == "ok"
-            || ["backup", "log sync", "open files"].iter().any(|it| found["check"] == *it)
+            || ["backup", "log sync", "round trip", "open files"]
+                .iter()
+                .any(|it| found["check"] == *it)
     };
     assert!(findings.iter().all(is_expected), "{doctor:#}");
     assert!(
