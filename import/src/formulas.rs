@@ -2,7 +2,7 @@
 //!
 //! A spreadsheet may split cells at a comma or a semicolon, whichever the file uses, so each part
 //! between those counts as a cell. A part that looks escaped gets a further apostrophe, so that
-//! [`unescape`] gives back every text.
+//! [`unescape`] restores the original text.
 
 use std::borrow::Cow;
 

@@ -138,6 +138,9 @@ pub enum Reason {
     #[strum(message = "{value} stays a draft, because it may overlap \"{other}\" at its venue: \
                        check both")]
     Overlap,
+    #[strum(message = "{value} stays a draft, because it may replace \"{other}\", which is \
+                       published but not in the file: move or cancel that, or allow both")]
+    Replaces,
     #[strum(message = "{value} differs from its entry, and stays as it was edited")]
     Edited,
     #[strum(message = "the price of {value} was ignored, because the seating plan has no such \
@@ -241,6 +244,8 @@ pub enum Reason {
     AdmitsNobody,
     #[strum(message = "the line is a total, so it is not imported")]
     Total,
+    #[strum(message = "the line is a refund, which cancels line {other}")]
+    Credit,
 
     // The sale is in the way of a row.
     #[strum(message = "{value} is not free, so the order is not imported")]
@@ -282,6 +287,9 @@ pub enum Reason {
     UnknownTicketType,
     #[strum(message = "tickets without a code: {other}. Their buyers need new tickets to get in")]
     NoCodes,
+    #[strum(message = "no column is read as a name, so the door list has none: assign one if the \
+                       file has names")]
+    NoNames,
     #[strum(message = "only {other} of the ticket's old codes were kept")]
     CodesCut,
     #[strum(

@@ -6,6 +6,7 @@
 //!  dates, starts  find the columns with the start, by their content
 //!  events         chooses the rows of one event
 //!  unread         asks about the other columns, if they may change who gets in
+//!  credits        finds the rows that a negative one cancels
 //!  statuses       decides whether a row admits
 //!  quantities     counts the tickets of a row, and divides its price
 //!  seats          finds a seat by its section, row and number
@@ -19,6 +20,7 @@
 //! It knows nothing of free seats: the ledger compares the result with the sale.
 
 pub(crate) mod buyers;
+mod credits;
 mod dates;
 mod events;
 mod layout;
@@ -310,6 +312,7 @@ impl Orders {
         drop(source);
         found.rows = kept.len();
         let totals = rows::take_totals(layout, &mut kept, event.currency);
+        let credits = credits::take(layout, &mut kept, event.currency);
         let mistake = |row| events.mistake(table, row).or_else(|| table.check_width(row).err());
         let rows = Vec::from_iter(kept.iter().map(|row| (row, mistake(row))));
         let sound = Vec::from_iter(rows.iter().filter(|one| one.1.is_none()).map(|one| one.0));
@@ -327,12 +330,13 @@ impl Orders {
         }
 
         let mut reader = Reader::new(layout, &choices.answers, event, seats, &sound)?;
+        reader.statuses.credited = credits.cancelled;
         let joined = orders::join(layout, &mut reader, &rows);
         found.keys = std::mem::take(&mut reader.keys);
         found.questions.extend(reader.questions());
         if !found.has_open_question() {
             (found.orders, found.warnings) = (joined.orders, joined.warnings);
-            found.skipped = joined.skipped.into_iter().chain(totals).collect();
+            found.skipped = joined.skipped.into_iter().chain(credits.notes).chain(totals).collect();
         }
         Ok(found)
     }

@@ -138,7 +138,8 @@ pub struct ImportArgs {
     /// Put the events on sale, also the drafts of an earlier import.
     #[arg(long)]
     publish: bool,
-    /// Also publish events whose venue has another event at that time.
+    /// Also publish events whose venue has another event at that time, or that may replace a date
+    /// which the files lack.
     #[arg(long, requires = "publish")]
     allow_overlap: bool,
     /// How to print the report.

@@ -94,7 +94,7 @@ pub struct Header {
     pub currency: Option<Currency>,
     /// The names of the price levels that have a column.
     pub levels: Vec<String>,
-    /// Whether the venue's cell has its name in the first line, and then its address.
+    /// Whether the venue's cell has its name, and then its address after a comma or in more lines.
     pub has_addresses: bool,
 }
 

@@ -89,7 +89,7 @@ impl<'a> Line<'a> {
 
     fn place(&mut self) -> Option<ListingVenue> {
         let options = self.options;
-        let mut lines = self.cell(Column::Venue).lines().map(one_line);
+        let mut lines = self.cell(Column::Venue).split(['\n', ',']).map(one_line);
         let first = lines.find(|line| !line.is_empty()).filter(|_| self.header.has_addresses);
         let name = first.or_else(|| self.required(Column::Venue, options.venue.as_deref()));
         let city = self.required(Column::City, options.city.as_deref());

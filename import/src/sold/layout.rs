@@ -196,6 +196,15 @@ impl Layout {
         first.into_iter().chain(others).collect()
     }
 
+    /// Whether no column has names, while some column is unread that nobody has asked about.
+    pub fn may_hide_names(&self) -> bool {
+        let is_unread = |at: usize| !self.known.contains(&at) && !self.answered.contains_key(&at);
+        let names = [Field::Name, Field::FirstName, Field::Buyer, Field::Holder];
+        self.system == System::Unknown
+            && !names.iter().any(|field| self.table.has(*field) || self.settled.contains(field))
+            && (0..self.keys.len()).any(is_unread)
+    }
+
     pub fn answered_as(&self, meaning: &str) -> impl Iterator<Item = usize> {
         self.answered.iter().filter(move |(_, own)| *own == meaning).map(|(column, _)| *column)
     }

@@ -6,10 +6,11 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use boxoffice_ledger::model::orders::{CodeHash, TicketPlace};
+use boxoffice_ledger::model::orders::{CodeHash, IMPORT_TICKETS_MAX, TicketPlace};
 
 use self::Mark::{Code, Email, Name, Person, Place, Position, Price, Seat, Sharing};
 use super::questions::folded;
+use super::rows::POSITION_STEP;
 use super::{SoldOrder, SoldTicket};
 
 /// What a ticket can be known by. Each text may be empty.
@@ -126,10 +127,31 @@ impl SoldOrder {
             *own = numbers.find(|number| !taken.contains(number)).expect("numbers never end");
         }
 
+        if self.left_out.is_empty() {
+            let surplus = self.surplus(left.iter().map(|at| &known[*at]));
+            self.unpaid.extend(surplus);
+        }
         // A row with a mistake may be that of any ticket, which is not missing then.
         if !self.has_positions && !self.left_out.is_empty() {
             self.left_out = left.into_iter().map(|at| known[at].position).collect();
         }
+    }
+
+    /// Those of the tickets without a row that a row had, before its quantity was lowered.
+    fn surplus<'a>(&self, left: impl Iterator<Item = &'a Marks>) -> Vec<Marks> {
+        let rows = || self.paid.iter().map(SoldTicket::marks).chain(self.unpaid.iter().cloned());
+        let mut left = left.peekable();
+        if left.peek().is_none() {
+            return Vec::new();
+        }
+        let codes = BTreeSet::from_iter(rows().filter_map(|row| row.code));
+        let firsts = BTreeSet::from_iter(rows().map(|row| row.position % POSITION_STEP));
+        let is_surplus = |ticket: &&Marks| {
+            ticket.code.is_some_and(|code| codes.contains(&code))
+                || firsts.contains(&(ticket.position % POSITION_STEP))
+        };
+        let room = IMPORT_TICKETS_MAX.saturating_sub(rows().count() + self.pending.len());
+        left.filter(is_surplus).take(room).cloned().collect()
     }
 
     /// Whether nothing speaks against a pair that agrees in the marks of a pass. A row that voids

@@ -67,7 +67,9 @@ pub fn join<'a>(layout: &'a Layout, reader: &mut Reader<'a>, rows: &[Chosen<'_>]
     let without_code =
         tickets.filter(|one| one.codes.is_empty() && one.shared_code.is_none()).count();
     let no_codes = (without_code > 0).then(|| Message::new(Reason::NoCodes).other(without_code));
-    let general = table.warnings.iter().cloned().chain(reader.seats.warnings()).chain(no_codes);
+    let no_names = layout.may_hide_names().then(|| Message::new(Reason::NoNames));
+    let general = table.warnings.iter().cloned().chain(reader.seats.warnings());
+    let general = general.chain(no_codes).chain(no_names);
     let warnings = notes("", general).chain(warnings).collect();
     Joined { orders, skipped: mistakes.into_iter().chain(others).collect(), warnings }
 }

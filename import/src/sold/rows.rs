@@ -55,7 +55,7 @@ pub struct Reader<'a> {
     layout: &'a Layout,
     table: &'a Table<Field>,
     event: Target<'a>,
-    statuses: Statuses,
+    pub statuses: Statuses,
     quantities: Quantities<'a>,
     products: Products<'a>,
     pub seats: Seats<'a>,

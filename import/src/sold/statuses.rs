@@ -1,7 +1,7 @@
 //! What the status of a row means. Staff say that for each value that is unknown, and can overrule
 //! a known one. Of several columns with a status, the one that admits least counts.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use boxoffice_ledger::model::tickets::Direction;
 use jiff::tz::TimeZone;
@@ -71,9 +71,12 @@ pub struct Status {
     pub scan: Option<Direction>,
 }
 
+#[derive(Default)]
 pub struct Statuses {
     /// Each column, with the meaning of each of its texts.
     columns: Vec<(usize, HashMap<String, Meaning>)>,
+    /// The lines that a credit has cancelled, whatever their status is.
+    pub credited: BTreeSet<u64>,
     pub questions: Vec<Question>,
 }
 
@@ -95,7 +98,7 @@ impl Statuses {
         }
 
         let choices = questions::choices(Meaning::VARIANTS.iter().copied());
-        let mut found = Self { columns: Vec::new(), questions: Vec::new() };
+        let mut found = Self::default();
         for column in layout.all(Field::Status).into_iter().chain(layout.check_in_column) {
             let heading = &layout.keys[column];
             let is_check_in = Some(column) == layout.check_in_column;
@@ -135,6 +138,8 @@ impl Statuses {
         let meanings = self.columns.iter().filter_map(|(column, meanings)| {
             meanings.get(table::text(row, Some(*column))).copied()
         });
+        let meanings =
+            meanings.chain(self.credited.contains(&row.line).then_some(Meaning::Cancelled));
         Status {
             meaning: meanings.clone().max().unwrap_or(Meaning::Paid),
             scan: meanings.filter(|one| one.scan().is_some()).max().and_then(Meaning::scan),

@@ -115,7 +115,8 @@ async fn a_corrected_day_is_listed_and_a_date_that_was_moved_there_is_the_files(
         import(&staff, &query, dated(&rows)).await
     };
     let wrong = id(&import("publish=true", "02").await["data"][1]);
-    let corrected = import("", "03").await;
+    let corrected = import("publish=true", "03").await;
+    assert_eq!(corrected["warning_messages"][0]["reason"], "replaces", "it stays a draft");
     let gone = json!([{"id": wrong, "name": "Nora", "starts_local": dated("YYYY-06-02 19:30")}]);
     assert_eq!([&corrected["missing"], &corrected["created"]], [&gone, &json!(1)]);
 
@@ -132,11 +133,13 @@ async fn a_corrected_day_is_listed_and_a_date_that_was_moved_there_is_the_files(
 async fn the_dates_of_a_play_are_one_series_however_many_files_bring_them() {
     let staff = coordinator();
     let mut entries = Vec::new();
-    for rows in ["Nora,YYYY-06-01 19:30", "NORA,YYYY-06-02 19:30\nLulu,YYYY-06-03 19:30"] {
-        let file = format!("name,start\n{}", dated(rows));
+    for rows in ["Nora,YYYY-06-01 19:30,7", "NORA,YYYY-06-02 19:30\nLulu,YYYY-06-03 19:30"] {
+        let file = format!("name,start,tax\n{}", dated(rows));
         let done = import(&staff, "venue=Parts&capacity=50&price=0&publish=true", &file).await;
         entries.extend(done["data"].as_array().expect("a list").clone());
     }
+    let second = event_of(&staff, &entries[1]).await;
+    assert!(second["state"] != "draft" && second["tax_ppm"] == 70_000, "{second}");
     let mut series = Vec::new();
     for entry in &entries {
         series.push(event_of(&staff, entry).await["series"].take());

@@ -63,7 +63,8 @@ pub struct ImportItem {
     pub price: Option<u64>,
     /// Each with the name or the number of its level.
     pub level_prices: Vec<(String, u64)>,
-    pub tax: TaxRate,
+    /// `None` = that of the series that it joins, or else 0.
+    pub tax: Option<TaxRate>,
     pub fee: Option<BookingFee>,
     /// Whether an existing draft gets `fee` too.
     pub replaces_fee: bool,

@@ -180,8 +180,8 @@ fn item(
         LABEL_CHARS_MAX,
     );
     let series = check.series("/series", body.series.as_deref());
-    let tax = TaxRate(body.tax_ppm.unwrap_or(0));
-    check.range("/tax_ppm", tax.0.into(), 0, TaxRate::PPM_MAX.into());
+    let tax = body.tax_ppm.map(TaxRate);
+    check.range("/tax_ppm", body.tax_ppm.unwrap_or(0).into(), 0, TaxRate::PPM_MAX.into());
     let place = place(&mut check, &body.venue, default_capacity);
     let starts_at = check.future("/starts_at", &body.starts_at, now);
     let duration = body.ends_at.as_deref().map(|text| duration(&mut check, starts_at, text));

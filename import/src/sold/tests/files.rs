@@ -79,7 +79,10 @@ fn a_file_that_cannot_be_used_is_refused_with_the_cause() {
         assert_eq!(error.reason, reason, "{text}");
     }
     assert_eq!(orders("order,price\nA,39,50").skips(), [(2, Reason::ExtraCells)]);
-    assert_eq!(orders("order,price,code,price\nA,1,x,25").warns(), [(1, Reason::FirstColumnUsed)]);
+    assert_eq!(
+        orders("order,price,code,price\nA,1,x,25").warns(),
+        [(1, Reason::FirstColumnUsed), (0, Reason::NoNames)]
+    );
 }
 
 #[test]

@@ -128,3 +128,22 @@ fn the_chosen_events_are_remembered_and_others_ask() {
         [(Topic::EventValue, "")]
     );
 }
+
+#[test]
+fn a_lowered_quantity_voids_the_rest_of_its_row() {
+    let order = |row: &str| {
+        let file = format!("order,quantity,price,code\nK,{row}");
+        answered(&file, &[]).orders.remove(0)
+    };
+    for (first, second, voided) in [
+        ("3,0,c1", "2,0,c1", vec![2_000_001]),
+        ("3,0,", "1,0,", vec![1_000_001, 2_000_001]),
+        ("2,0,c1", "0,0,c1", vec![1, 1_000_001]),
+        ("2,0,c1", "1,0,other", vec![]),
+    ] {
+        let known = Vec::from_iter(order(first).paid.iter().map(SoldTicket::marks));
+        let mut order = order(second);
+        order.match_tickets(&known);
+        assert_eq!(positions(&order.unpaid), voided, "{first} {second}");
+    }
+}

@@ -73,3 +73,20 @@ fn a_checked_in_ticket_has_entered_only_once_the_doors_have_opened() {
     let season_cards = [(Topic::Statuses, "Check-in lists: *", "paid")];
     assert_eq!(scans(START, &season_cards).0, [inside, outside, None, None]);
 }
+
+#[test]
+fn a_negative_row_cancels_the_ticket_with_its_amount_and_its_code_or_seat() {
+    let found = orders(
+        "order,email,row,seat,price,code\nA,,B,1,38,a\nB,,B,2,38,b\nC,c@x.org,B,3,20,\n\
+         D,d@x.org,B,3,20,\nA,,B,1,-38.00,a\nX,,B,2,-5,b\nY,c@x.org,B,3,(20),",
+    );
+    assert_eq!(found.admitted(), "BD");
+    assert_eq!(found.orders[0].unpaid.len(), 1, "an earlier import's ticket is voided");
+    assert!(found.skips().contains(&(7, Reason::NotPrice)));
+}
+
+#[test]
+fn a_file_whose_names_may_be_unread_says_so() {
+    let warns = |heading| answered(&format!("order,price,code,{heading}\nA,5,a,Ada"), &[]).warns();
+    assert_eq!([warns("Klant"), warns("Name")], [vec![(0, Reason::NoNames)], vec![]]);
+}

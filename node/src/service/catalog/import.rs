@@ -88,8 +88,11 @@ impl Imports for Service {
         let joined = season.join(entries.flat_map(|(event, _)| event));
         let entries = Vec::from_iter(events.iter().flatten());
         listed.extend(entries.iter().map(|event| event.id));
-        report.missing = season.missing(&self.replicas.catalog.read(), &entries, &listed);
-        report.outcomes = import.store_events(events, joined, mode, &mut report.warnings).await?;
+        let missing = season.missing(&entries, &listed);
+        let replacing = season::replacing(&self.replicas.catalog.read(), &entries, &missing);
+        report.missing = season::described(&self.replicas.catalog.read(), &missing);
+        report.outcomes =
+            import.store_events(events, joined, replacing, mode, &mut report.warnings).await?;
         Ok(Written { value: report, revision: import.revision, replayed: false })
     }
 }
@@ -235,9 +238,11 @@ impl Import<'_> {
             .iter()
             .filter_map(|performer| performers.get(&names::of_person(&performer.name)).copied());
         let performers = performers.filter(|performer| seen.insert(*performer)).collect();
+        let is_joining = item.joins_series && old.is_none();
+        let joined_tax = season.tax_of(venue.id, &item.name).filter(|_| is_joining);
         let terms = SaleTerms {
             per_user_limit: item.per_user_limit,
-            tax: item.tax,
+            tax: item.tax.or(joined_tax).unwrap_or_default(),
             booking_fee: item.fee,
             ..SaleTerms::new(item.currency, prices)
         };
@@ -263,11 +268,13 @@ impl Import<'_> {
     }
 
     /// Stores the new and the completed events, and publishes the drafts that `mode` selects.
-    /// `joined` are other events, which have got a series.
+    /// `joined` are other events, which have got a series. `replacing` keeps drafts back, as an
+    /// overlap does.
     async fn store_events(
         &mut self,
         events: Vec<Result<Event, Vec<Problem>>>,
         joined: Vec<Event>,
+        mut replacing: BTreeMap<EventId, ImportMessage>,
         mode: ImportMode,
         warnings: &mut Vec<ImportMessage>,
     ) -> BackendResult<Vec<ImportOutcome>> {
@@ -283,7 +290,7 @@ impl Import<'_> {
         let published = events.iter().flatten().filter(|event| event.status != EventStatus::Draft);
         let mut all = Vec::from_iter(published.cloned().chain(joined));
         for (mut event, overlap) in drafts.into_iter().zip(overlaps) {
-            let overlap = overlap.filter(|_| !allow_overlap);
+            let overlap = overlap.or(replacing.remove(&event.id)).filter(|_| !allow_overlap);
             if mode != ImportMode::Drafts && overlap.is_none() {
                 event.status = EventStatus::Published;
             }

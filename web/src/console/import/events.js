@@ -32,7 +32,7 @@ const EXAMPLE =
 function queryOf({ price, capacity, tax, ...texts }, fee) {
   const parse = new Parser(texts.currency);
   // The currency decides how many decimals the price has.
-  if (price) parse.text("currency", texts.currency);
+  if (price) parse.text("currency", texts.currency ?? "");
   const numbers = parse.done({
     price: parse.amount("price", price),
     capacity: parse.whole("capacity", capacity),
@@ -122,7 +122,9 @@ export function Import() {
   const skipped = [...messagesIn(error), ...(result?.skipped ?? []).map((one) => one.message)];
   const problems = [...skipped.map(itemOf), ...(result?.data.flatMap(refusalsOf) ?? [])];
   const warnings = result?.warning_messages ?? [];
-  const hasDrafts = result && result.created + result.existing > 0 && !result.isPublished;
+  const isHeldBack = warnings.some(({ reason }) => ["overlap", "replaces"].includes(reason));
+  const hasDrafts =
+    result && result.created + result.existing > 0 && (!result.isPublished || isHeldBack);
   const asksHours = skipped.some(({ reason }) => ["ambiguous_hour", "midnight"].includes(reason));
   const errors = error instanceof Invalid ? fieldErrors(error) : {};
   const onSubmit = (/** @type {Event} */ event) => {
@@ -172,7 +174,7 @@ export function Import() {
           errors=${errors}
           asksHours=${asksHours || Boolean(values.half_of_day)}
         />
-        ${hasDrafts && warnings.some(({ reason }) => reason === "overlap") && html`
+        ${hasDrafts && isHeldBack && html`
           <${Input}
             type="checkbox"
             label=${t("c-import-overlaps")}

@@ -35,10 +35,21 @@ const FIELDS = [
 
 const importPath = (/** @type {FullEvent} */ { id }) => `/event/${id}/order/import`;
 
-const numberOf = (/** @type {Result["remembered_columns"][0]} */ { field, column }) => [
-  field,
-  column,
-];
+/**
+ * The columns that a dry run has read by an earlier import's answers.
+ * @param {Result | null | undefined} result
+ * @param {OrderFile} list
+ * @returns {Columns}
+ */
+function rememberedColumns(result, { headings }) {
+  const numberOf = (/** @type {string} */ key) =>
+    headings.findIndex(({ heading }) => heading.trim() === key) + 1;
+  const answered = (result?.questions ?? [])
+    .filter(({ parameter, remembered }) => parameter === "headings" && remembered)
+    .map(({ key, answer }) => [answer, numberOf(key)]);
+  const assigned = (result?.remembered_columns ?? []).map(({ field, column }) => [field, column]);
+  return Object.fromEntries([...answered.toReversed(), ...assigned]);
+}
 
 /** @param {{event: FullEvent}} props */
 export function ImportOrders({ event }) {
@@ -80,7 +91,6 @@ function Reading({ event, file, finish }) {
   const query = list && isFresh && !error ? { ...assigned, ...answered } : null;
   /** @type {Read<Result>} */
   const dryRun = useReading(file, query && withQuery(importPath(event), query));
-  const remembered = dryRun.data?.remembered_columns ?? [];
   const failure = html`<${Refused} error=${error} retry=${reload} />`;
   if (!list)
     return error ? failure : html`<p class="soft" role="status">${t("c-list-reading")}</p>`;
@@ -108,9 +118,9 @@ function Reading({ event, file, finish }) {
     <${AssignColumns}
       fields=${FIELDS}
       options=${[["0", t("c-list-no-column")], ...headings]}
-      columns=${{ ...list.columns, ...Object.fromEntries(remembered.map(numberOf)), ...columns }}
+      columns=${{ ...list.columns, ...rememberedColumns(dryRun.data, list), ...columns }}
       unset="0"
-      isNeeded=${remembered.length > 0}
+      isNeeded=${false}
       set=${(/** @type {string} */ field, /** @type {string} */ value) =>
         setColumns({ ...columns, [field]: Number(value) })}
     >
@@ -175,10 +185,13 @@ function DryRun({ event, file, query, read, answers, setAnswer, finish }) {
   const open = data?.open_questions ?? 0;
   const state = open > 0 ? t("c-takeover-open", { count: open }) : t("c-takeover-dry-run");
   const inFile = [data?.file_event, data?.file_start].filter(Boolean).join(", ");
-  const isRemembered =
-    !!data?.remembered_columns.length || data?.questions.some((one) => one.remembered);
+  const assigned = (data?.remembered_columns ?? []).map(
+    ({ field, heading }) => `${t(`c-list-field-${field}`)}: ${heading || t("c-list-no-column")}`,
+  );
+  const isRemembered = assigned.length > 0 || data?.questions.some((one) => one.remembered);
   return html`
     ${isRemembered && html`<p class="hint">${t("c-takeover-remembered")}</p>`}
+    ${assigned.length > 0 && html`<p>${assigned.join(", ")}</p>`}
     ${inFile && html`<p>${t("c-takeover-in-file", { event: inFile })}</p>`}
     <${Questions} questions=${data?.questions ?? []} answers=${answers} set=${setAnswer} />
     <${Refused} error=${error} retry=${reload} />

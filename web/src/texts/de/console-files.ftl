@@ -71,6 +71,7 @@ c-file-name_cut = Der Name wurde auf { $other } Zeichen gekürzt.
 c-file-description_cut = Die Beschreibung wurde auf { $other } Zeichen gekürzt.
 c-file-performers_cut = Nur die ersten { $other } Mitwirkenden wurden übernommen.
 c-file-overlap = „{ $value }“ bleibt ein Entwurf, weil es sich an der Spielstätte mit „{ $other }“ überschneiden kann. Prüfe beide.
+c-file-replaces = „{ $value }“ bleibt ein Entwurf, weil es „{ $other }“ ersetzen kann, das veröffentlicht ist, aber in der Datei fehlt. Verlege diesen Termin, sage ihn ab, oder veröffentliche beide.
 c-file-edited = „{ $value }“ weicht von der Datei ab, und bleibt so, wie es bearbeitet wurde.
 c-file-unknown_level = Der Preis für „{ $value }“ wurde ignoriert, weil der Saalplan keine solche Preisstufe hat. Er hat: { $other }.
 c-file-one_price = Alle Preisstufen von „{ $value }“ haben denselben Preis bekommen. Für verschiedene ergänze die Spalten { $other }.
@@ -119,6 +120,7 @@ c-file-cancelled = Das Ticket ist storniert oder abgelaufen. Es wird nicht impor
 c-file-pending = Das Ticket ist unbezahlt oder gesperrt. Es gewährt keinen Einlass, und „{ $value }“ wird nicht verkauft.
 c-file-admits_nobody = „{ $value }“ gewährt keinen Einlass, und wird deshalb nicht importiert.
 c-file-total = Die Zeile ist eine Summe und wird nicht importiert.
+c-file-credit = Die Zeile ist eine Erstattung, die Zeile { $other } storniert.
 
 ## The sale is in the way of a row
 
@@ -141,6 +143,7 @@ c-file-section_assumed = Der Saalplan hat keinen Block „{ $value }“. Die Pl�
 c-file-not_email = „{ $value }“ ist keine E-Mail-Adresse. Diese Person bekommt deshalb keine E-Mails.
 c-file-unknown_ticket_type = Die Veranstaltung hat keine Ticketart „{ $value }“. Das Ticket bleibt ohne Ticketart, und behält seinen Preis.
 c-file-no_codes = Tickets ohne Code: { $other }. Für den Einlass werden dafür neue Tickets gebraucht.
+c-file-no_names = Keine Spalte wird als Name gelesen, die Einlassliste hat also keine Namen. Hat die Datei welche, ordne ihre Spalte zu.
 c-file-codes_cut = Nur { $other } der alten Codes des Tickets wurden übernommen.
 c-file-offered = Das Ticket wurde jemandem angeboten und bleibt bei der bisherigen Person, die keinen Code dafür hat. Schick ihr die Tickets.
 c-file-checked_in = Das Ticket wurde vor dem Einlass dieser Veranstaltung eingecheckt. Es gilt deshalb noch einmal.

@@ -174,7 +174,7 @@ c-incident-disputed = { $count ->
    *[other] { $count } Zahlungen werden
 } angefochten. Antworte bei deinem Zahlungsanbieter.
 c-import = Liste importieren
-c-import-text = Deine Tabelle braucht diese Spalten. Die Veranstaltungen werden Entwürfe, damit du sie erst prüfen kannst. Ein zweiter Import erzeugt nichts doppelt.
+c-import-text = Eine Tabelle kann diese Spalten haben, und eine für jede Preisstufe, etwa „Preis Parkett“. Was ihr fehlt, kannst du eintragen. Die Veranstaltungen werden Entwürfe, die du erst prüfen kannst. Ein zweiter Import derselben Datei legt nichts doppelt an.
 c-import-missing = Fülle nur aus, was in deiner Datei fehlt. Es gilt für alle Zeilen ohne eigenen Wert.
 c-import-publish = Diese Veranstaltungen veröffentlichen
 c-import-published = Die Veranstaltungen sind veröffentlicht, sofern sie nicht unten genannt sind.

@@ -71,6 +71,7 @@ c-file-name_cut = The name was cut to { $other } characters.
 c-file-description_cut = The description was cut to { $other } characters.
 c-file-performers_cut = Only the first { $other } performers were kept.
 c-file-overlap = “{ $value }” stays a draft, because it may overlap “{ $other }” at its venue. Check both.
+c-file-replaces = “{ $value }” stays a draft, because it may replace “{ $other }”, which is published but not in the file. Move or cancel that date, or publish both.
 c-file-edited = “{ $value }” differs from the file, and stays as it was edited.
 c-file-unknown_level = The price for “{ $value }” was ignored, because the seating plan has no such price level. It has: { $other }.
 c-file-one_price = All price levels of “{ $value }” got the same price. For different ones, add the columns { $other }.
@@ -119,6 +120,7 @@ c-file-cancelled = The ticket is cancelled or expired. It is not imported, and i
 c-file-pending = The ticket is unpaid or blocked. It admits nobody, and “{ $value }” is kept off sale.
 c-file-admits_nobody = “{ $value }” admits nobody, so it is not imported.
 c-file-total = The line is a total, so it is not imported.
+c-file-credit = The line is a refund, which cancels line { $other }.
 
 ## The sale is in the way of a row
 
@@ -141,6 +143,7 @@ c-file-section_assumed = The seating plan has no section “{ $value }”. Its s
 c-file-not_email = “{ $value }” is not an e-mail address, so this person gets no e-mail.
 c-file-unknown_ticket_type = The event has no ticket type “{ $value }”, so the ticket has none. It keeps its price.
 c-file-no_codes = Tickets without a code: { $other }. Their buyers need new tickets to get in.
+c-file-no_names = No column is read as a name, so the door list has none. If the file has names, choose “Assign columns”.
 c-file-codes_cut = Only { $other } of the ticket’s old codes were kept.
 c-file-offered = The ticket was offered to a friend, and stays with its holder, who has no code for it. Send them their tickets.
 c-file-checked_in = The ticket was checked in before this event’s doors opened, so it will admit again.

@@ -174,7 +174,7 @@ c-incident-disputed = { $count ->
    *[other] { $count } payments are
 } disputed. Respond at your payment provider.
 c-import = Import a list
-c-import-text = Your spreadsheet needs these columns. The events become drafts, so you can check them first. Importing a file twice creates nothing twice.
+c-import-text = A spreadsheet can have these columns, and one for each price level, such as “Price Stalls”. You can enter what it lacks. The events become drafts, so you can check them first. Importing a file twice creates nothing twice.
 c-import-missing = Fill in only what your file lacks. It applies to all lines without a value of their own.
 c-import-publish = Put these events on sale
 c-import-published = The events are published, except for any that are named below.

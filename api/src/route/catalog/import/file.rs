@@ -28,9 +28,9 @@ const SKIPPED_MAX: usize = 1_000;
 #[derive(Deserialize, JsonSchema)]
 pub struct FileQuery {
     /// Puts the events on sale, also the drafts of an earlier import. An event that overlaps
-    /// another at its venue stays a draft.
+    /// another at its venue stays a draft, and so does one that may replace a missing date.
     pub publish: Option<bool>,
-    /// With `publish`: also publishes the events that overlap another.
+    /// With `publish`: also publishes those events.
     pub allow_overlap: Option<bool>,
     /// For events without a capacity, at a venue without seats: the number of places.
     pub capacity: Option<Number<u32>>,

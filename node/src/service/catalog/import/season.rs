@@ -3,11 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use boxoffice_api::backend::MissingEvent;
+use boxoffice_api::backend::{ImportMessage, ImportReason, MissingEvent};
 use boxoffice_api::zones;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{Event, EventStatus};
 use boxoffice_ledger::ids::{EventId, VenueId};
+use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_search::fold;
 
@@ -82,12 +83,7 @@ impl Season {
 
     /// The imported events that are none of the `entries`, by their starts. Such an event is a date
     /// of one of their plays, or lies between the entries of a file that was imported before.
-    pub fn missing(
-        &self,
-        catalog: &CatalogLedger,
-        entries: &[&Event],
-        listed: &BTreeSet<EventId>,
-    ) -> Vec<MissingEvent> {
+    pub fn missing(&self, entries: &[&Event], listed: &BTreeSet<EventId>) -> Vec<&Event> {
         let plays = BTreeSet::from_iter(entries.iter().copied().map(play_of));
         let starts = || entries.iter().map(|event| event.starts_at);
         let is_repeat = entries.iter().any(|event| event.version > 0);
@@ -103,17 +99,55 @@ impl Season {
             }));
         }
         missing.sort_by_key(|event| event.starts_at);
-        let described = missing.into_iter().take(MISSING_MAX).filter_map(|event| {
-            let start = zones::local(event.starts_at, &catalog.venue(event.venue)?.time_zone);
-            let starts_local = start.strftime("%F %H:%M").to_string();
-            Some(MissingEvent { id: event.id, name: event.name.clone(), starts_local })
-        });
-        described.collect()
+        missing
+    }
+
+    /// The tax rate of a play's first date that has one.
+    pub fn tax_of(&self, venue: VenueId, name: &str) -> Option<TaxRate> {
+        let dates = self.plays.get(&(venue, fold(name)))?;
+        dates.iter().map(|event| event.terms.tax).find(|tax| tax.0 > 0)
     }
 
     fn dates_of(&self, event: &Event) -> &[Event] {
         self.plays.get(&play_of(event)).map_or(&[], Vec::as_slice)
     }
+}
+
+/// A warning for each draft that may be the corrected day of a missing date which is published. A
+/// file without a published event is no correction, and only brings further dates.
+pub fn replacing(
+    catalog: &CatalogLedger,
+    entries: &[&Event],
+    missing: &[&Event],
+) -> BTreeMap<EventId, ImportMessage> {
+    let is_draft = |event: &Event| event.status == EventStatus::Draft;
+    if entries.iter().all(|event| is_draft(event)) {
+        return BTreeMap::new();
+    }
+    let published = missing.iter().filter(|event| !is_draft(event));
+    let gone = BTreeMap::from_iter(published.map(|event| (play_of(event), *event)));
+    let label = |event: &Event| format!("{}, {}", event.name, local_start(catalog, event));
+    let warning = |draft: &&Event| {
+        let old = gone.get(&play_of(draft)).filter(|_| is_draft(draft))?;
+        let message = ImportMessage::new(ImportReason::Replaces).value(&label(draft));
+        Some((draft.id, message.other(label(old))))
+    };
+    entries.iter().filter_map(warning).collect()
+}
+
+/// The first of the `missing` events.
+pub fn described(catalog: &CatalogLedger, missing: &[&Event]) -> Vec<MissingEvent> {
+    let describe = |event: &&Event| MissingEvent {
+        id: event.id,
+        name: event.name.clone(),
+        starts_local: local_start(catalog, event),
+    };
+    missing.iter().take(MISSING_MAX).map(describe).collect()
+}
+
+fn local_start(catalog: &CatalogLedger, event: &Event) -> String {
+    let zone = catalog.venue(event.venue).map_or("UTC", |venue| &venue.time_zone);
+    zones::local(event.starts_at, zone).strftime("%F %H:%M").to_string()
 }
 
 fn play_of(event: &Event) -> Play {
