@@ -18,7 +18,7 @@ use crate::seats::transaction::Transaction;
 use crate::time::Now;
 
 /// The tickets in an ordinary command. The group's other events wait while it is applied.
-const BATCH_TICKETS: usize = 200;
+pub(super) const BATCH_TICKETS: usize = 200;
 
 impl EventSale {
     /// The orders of each command, without those that equal what was imported. Orders that free a

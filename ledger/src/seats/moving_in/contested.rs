@@ -13,7 +13,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use super::batches::size_of_order;
+use super::batches::{BATCH_TICKETS, size_of_order};
 use crate::model::orders::{CodeHash, ListedOrder, ListedTicket, TicketPlace};
 use crate::seats::event::EventSale;
 use crate::time::Now;
@@ -43,7 +43,7 @@ impl EventSale {
         let Ok((_, after)) = self.try_import(core::slice::from_ref(&orders), now) else {
             return pack(orders.into_iter().map(|order| vec![order]), most);
         };
-        let mut batches = self.swaps(&self.moves(&orders, &after), most);
+        let mut batches = self.swaps(&self.moves(&orders, &after), BATCH_TICKETS.min(most));
         let swapped = self.try_import(&batches, now).map_or_else(|_| self.clone(), |tried| tried.1);
         let parts = Vec::from_iter(orders.into_iter().flat_map(|order| swapped.parts(order)));
         batches.extend(pack(swapped.groups(parts), most));
@@ -197,19 +197,20 @@ impl EventSale {
     }
 }
 
-/// Fills commands with whole groups. Only a group that exceeds a command by itself is divided.
+/// Fills ordinary commands with whole groups. A larger group gets its own command, and is divided
+/// only if it exceeds `most` rows.
 fn pack(groups: impl IntoIterator<Item = Vec<ListedOrder>>, most: usize) -> Vec<Vec<ListedOrder>> {
     let mut batches = Vec::new();
     let (mut batch, mut size) = (Vec::new(), 0);
     for group in groups {
-        let mut needed = group.iter().map(size_of_order).sum::<usize>();
+        let whole = group.iter().map(size_of_order).sum::<usize>();
+        let mut is_full = size + whole > BATCH_TICKETS.min(most);
         for part in group {
             let own = size_of_order(&part);
-            if size > 0 && size + needed.max(own) > most {
+            if (take(&mut is_full) || size + own > most) && size > 0 {
                 batches.push(merged(take(&mut batch)));
                 size = 0;
             }
-            needed = 0;
             size += own;
             batch.push(part);
         }
