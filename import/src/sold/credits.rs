@@ -47,7 +47,8 @@ pub fn take(layout: &Layout, rows: &mut Vec<Row>, currency: Currency) -> Credits
 
     let mut credits = HashMap::<_, Vec<&Row>>::new();
     for row in rows.iter().rev().filter(|row| is_credit(row)) {
-        key(row).map(|key| credits.entry(key).or_default().push(row));
+        let Some(key) = key(row) else { continue };
+        credits.entry(key).or_default().push(row);
     }
     let mut found = Credits::default();
     if credits.is_empty() {

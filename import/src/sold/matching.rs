@@ -94,7 +94,8 @@ impl SoldOrder {
         for pass in passes {
             let mut candidates = HashMap::<_, Vec<usize>>::new();
             for &at in left.iter().rev() {
-                known[at].values(pass).map(|key| candidates.entry(key).or_default().push(at));
+                let Some(key) = known[at].values(pass) else { continue };
+                candidates.entry(key).or_default().push(at);
             }
             for (nth, (row, position)) in rows.iter().zip(&mut positions).enumerate() {
                 if position.is_some() || left.is_empty() {
