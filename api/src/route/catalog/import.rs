@@ -319,7 +319,8 @@ struct ImportEventBody {
     currency: String,
     /// Price of every place whose level is not in `level_prices`, in minor units.
     price: Option<AmountBody>,
-    #[schemars(length(min = 1, max = 500))]
+    /// The prices of single levels.
+    #[schemars(length(min = 1))]
     level_prices: Option<Vec<LevelPriceBody>>,
     /// The tax that the price includes, in parts per million: 70000 is 7 %.
     #[schemars(range(max = TaxRate::PPM_MAX))]

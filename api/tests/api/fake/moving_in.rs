@@ -28,7 +28,7 @@ impl MovingIn for Fake {
         _: Caller,
         _: EventId,
     ) -> BackendResult<Vec<ImportChoice>> {
-        self.stub()
+        Ok(Vec::new())
     }
 
     async fn imported_buyers(

@@ -92,7 +92,8 @@ impl House {
     }
 
     fn free_seat(&mut self) -> Option<u32> {
-        let seat = Some(self.rng.u32(1..=12)).filter(|_| self.rng.bool());
+        let number = self.rng.u32(1..=12);
+        let seat = self.rng.bool().then_some(number);
         let is_taken = |one: &Ticket| one.seat == seat && one.status != CANCELLED;
         seat.filter(|_| !self.tickets.iter().any(is_taken))
     }
@@ -167,8 +168,12 @@ async fn admitted(admin: &Client, event: &str) -> Vec<[String; 3]> {
 async fn move_in(seed: u64) {
     let admin = cluster().client(1, Role::Admin);
     let event = hall(&admin).await;
-    let mut house =
-        House { rng: Rng::with_seed(seed), tickets: Vec::new(), has_codes: seed % 3 > 0, codes: 0 };
+    let mut house = House {
+        rng: Rng::with_seed(seed),
+        tickets: Vec::new(),
+        has_codes: !seed.is_multiple_of(3),
+        codes: 0,
+    };
     (0..8).for_each(|_| house.sell());
     let mut files = String::new();
     for _ in 0..STATES {
