@@ -18,7 +18,7 @@ use super::booking::waitlist::Waitlist;
 use super::bundles::loans::Loans;
 use super::bundles::state::BundleBook;
 use super::hashes;
-use super::moving_in::index::ImportIndex;
+use super::moving_in::index::{ImportIndex, OldSystem};
 use super::payments::sums::Sums;
 use super::queue::Queue;
 use super::records::{AreaCell, Counts, Hold, UserCount};
@@ -27,7 +27,7 @@ use super::tickets::TicketBook;
 use crate::command::{Delivery, OrderRecord, SaleSummary, SaleTerms};
 use crate::cow::{CowMap, CowSet};
 use crate::ids::{EventId, HoldId, OrderId, PlanHash, TicketId, UserId};
-use crate::model::orders::{ImportChoice, OldKey, Order, Ticket, TicketPlace, order_of};
+use crate::model::orders::{Order, Ticket, TicketPlace, order_of};
 use crate::model::plan::{AreaIndex, LevelIndex, Plan, PlanIndex, SeatIndex};
 use crate::model::tickets::TicketRecord;
 use crate::outcome::{HoldInfo, Rejection};
@@ -62,9 +62,7 @@ pub struct EventSale {
     pub(crate) reservations: CowMap<HoldId, Reservation>,
     /// The tickets of earlier bundles whose places this one has reserved.
     pub(crate) renewed: CowSet<TicketId>,
-    /// They verify the codes of tickets that were imported from another boxoffice.
-    pub(crate) old_keys: BTreeSet<OldKey>,
-    pub(crate) import_choices: Arc<BTreeSet<ImportChoice>>,
+    pub(crate) old_system: Option<Arc<OldSystem>>,
     pub(crate) loans: Loans,
     /// Set if the event is a bundle.
     pub(crate) bundle_book: Option<Box<BundleBook>>,
@@ -140,8 +138,7 @@ impl EventSale {
             members: Persons::default(),
             reservations: CowMap::new(),
             renewed: CowSet::new(),
-            old_keys: BTreeSet::new(),
-            import_choices: Arc::default(),
+            old_system: None,
             loans: Loans::default(),
             bundle_book: terms.bundle.as_deref().map(|terms| Box::new(BundleBook::new(terms))),
             board: FreeSeats::taken(&seating),

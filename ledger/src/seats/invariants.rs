@@ -194,7 +194,7 @@ impl EventSale {
             .for_each(|reservation| digest.add(hashes::reservation(event, reservation)));
         self.blocked.iter().for_each(|seat| digest.add(hashes::blocked(event, seat)));
         self.renewed.iter().for_each(|ticket| digest.add(hashes::renewed(event, ticket)));
-        self.old_keys.iter().for_each(|key| digest.add(hashes::old_key(event, key)));
+        self.old_keys().for_each(|key| digest.add(hashes::old_key(event, &key)));
         self.import_choices().for_each(|choice| digest.add(choice.hash(event)));
         self.loans().for_each(|loan| digest.add(loan.hash(event)));
         self.book.add_hashes(event, &mut digest);

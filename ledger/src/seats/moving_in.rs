@@ -25,7 +25,6 @@ mod news;
 mod pending;
 
 use alloc::collections::BTreeSet;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use self::pending::without;
@@ -57,8 +56,8 @@ impl Transaction<'_> {
 
     fn remember_choices(&mut self, choices: &[ImportChoice]) -> Decision {
         self.sale.check_takes_import()?;
-        let new = Arc::new(BTreeSet::from_iter(choices.iter().cloned()));
-        let old = core::mem::replace(&mut self.sale.import_choices, Arc::clone(&new));
+        let new = BTreeSet::from_iter(choices.iter().cloned());
+        let old = core::mem::replace(&mut self.sale.old_system_mut().choices, new.clone());
         old.iter().for_each(|choice| self.digest.remove(choice.hash(self.sale.id)));
         new.iter().for_each(|choice| self.digest.add(choice.hash(self.sale.id)));
         Ok(Reply { outcome: SeatOutcome::Done, replayed: old == new })
@@ -68,7 +67,7 @@ impl Transaction<'_> {
         let new = self.sale.new_old_keys(keys)?;
         for key in &new {
             self.digest.add(hashes::old_key(self.sale.id, key));
-            self.sale.old_keys.insert(*key);
+            self.sale.old_system_mut().keys.insert(*key);
         }
         Ok(Reply { outcome: SeatOutcome::Done, replayed: new.is_empty() })
     }

@@ -166,11 +166,11 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
             Ok(())
         }
         OLD_KEY => {
-            sale?.old_keys.insert(read_record(bytes)?);
+            sale?.old_system_mut().keys.insert(read_record(bytes)?);
             Ok(())
         }
         IMPORT_CHOICE => {
-            Arc::make_mut(&mut sale?.import_choices).insert(read_record(bytes)?);
+            sale?.old_system_mut().choices.insert(read_record(bytes)?);
             Ok(())
         }
         LOAN => read_loan(sale?, read_record(bytes)?),
@@ -266,7 +266,7 @@ fn write_event(sale: &EventSale, places: Option<Digest>, writer: &mut FrameWrite
     sale.reservations().for_each(|reservation| writer.record(RESERVATION, reservation));
     sale.bundle_book.iter().for_each(|book| bundles::write(book, writer));
     sale.renewed.iter().for_each(|ticket| writer.record(RENEWED, &ticket));
-    sale.old_keys.iter().for_each(|key| writer.record(OLD_KEY, key));
+    sale.old_keys().for_each(|key| writer.record(OLD_KEY, &key));
     sale.import_choices().for_each(|choice| writer.record(IMPORT_CHOICE, choice));
     scans::write(&sale.book, writer);
     sale.queue().into_iter().for_each(|queue| queue::write(queue, writer));

@@ -2,6 +2,7 @@
 
 use alloc::collections::BTreeSet;
 use alloc::format;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::cow::CowMap;
@@ -26,6 +27,14 @@ pub(crate) struct ImportIndex {
     sharers: CowMap<u128, Vec<TicketId>>,
     /// The number of valid tickets.
     pub(crate) valid: u32,
+}
+
+/// What a sale keeps about the system that its tickets have come from. Most sales have none.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct OldSystem {
+    /// They verify the codes of tickets that were imported from another boxoffice.
+    pub keys: BTreeSet<OldKey>,
+    pub choices: BTreeSet<ImportChoice>,
 }
 
 impl ImportIndex {
@@ -101,12 +110,16 @@ impl EventSale {
 
     /// The keys of the clusters that its tickets have come from.
     pub fn old_keys(&self) -> impl Iterator<Item = OldKey> + '_ {
-        self.old_keys.iter().copied()
+        self.old_system.iter().flat_map(|old| &old.keys).copied()
+    }
+
+    pub(crate) fn old_system_mut(&mut self) -> &mut OldSystem {
+        Arc::make_mut(self.old_system.get_or_insert_default())
     }
 
     /// How its earlier imports have read their files.
     pub fn import_choices(&self) -> impl Iterator<Item = &ImportChoice> {
-        self.import_choices.iter()
+        self.old_system.iter().flat_map(|old| &old.choices)
     }
 
     /// Those of these keys that it does not have yet.
@@ -115,9 +128,9 @@ impl EventSale {
     /// If it takes no import, or would have too many.
     pub fn new_old_keys(&self, keys: &[OldKey]) -> Result<BTreeSet<OldKey>, Rejection> {
         self.check_takes_import()?;
-        let new =
-            BTreeSet::from_iter(keys.iter().copied().filter(|key| !self.old_keys.contains(key)));
-        if self.old_keys.len() + new.len() > OLD_KEYS_MAX {
+        let known = BTreeSet::from_iter(self.old_keys());
+        let new = BTreeSet::from_iter(keys.iter().copied().filter(|key| !known.contains(key)));
+        if known.len() + new.len() > OLD_KEYS_MAX {
             return Err(malformed("/keys", format!("at most {OLD_KEYS_MAX} keys for an event")));
         }
         Ok(new)
