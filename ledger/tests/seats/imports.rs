@@ -190,7 +190,7 @@ fn place_named(sale: &EventSale, name: &str) -> TicketPlace {
 }
 
 fn dry_run(ledger: &SeatLedger, sale: &EventSale, rows: &[&str]) -> Vec<String> {
-    let batches = sale.import_batches(listed(sale, rows), ledger.now());
+    let batches = sale.import_batches(listed(sale, rows), ledger.now()).unwrap();
     let (results, _) = sale.try_import(&batches, ledger.now()).unwrap();
     let texts = batches.iter().zip(&results).map(|(orders, result)| {
         let numbers = Vec::from_iter(orders.iter().map(|order| order.number.as_str()));
@@ -292,7 +292,7 @@ fn a_large_file_is_divided_and_a_large_command_is_refused() {
     let mut script = script_on("Floor*4000");
     let rows = standing(0..450);
     let orders = listed(script.sale(), &Vec::from_iter(rows.split(' ')));
-    let batches = script.sale().import_batches(orders, script.ledger.now());
+    let batches = script.sale().import_batches(orders, script.ledger.now()).unwrap();
     assert_eq!(Vec::from_iter(batches.iter().map(Vec::len)), [200, 200, 50]);
 
     let reply = script.run(&format!("import {}", standing(0..IMPORT_TICKETS_MAX + 1)));
@@ -318,7 +318,7 @@ fn the_order_that_gives_up_a_code_comes_before_the_one_that_takes_it() {
     let rows = format!("{} X/1:Floor:cx", standing(0..300));
     let sale = script.sale();
     let now = script.ledger.now();
-    let batches = sale.import_batches(listed(sale, &Vec::from_iter(rows.split(' '))), now);
+    let batches = sale.import_batches(listed(sale, &Vec::from_iter(rows.split(' '))), now).unwrap();
     let (results, _) = sale.try_import(&batches, now).unwrap();
     assert_eq!(results.iter().map(|result| result.added).sum::<u32>(), 300);
 }
@@ -327,7 +327,7 @@ fn the_order_that_gives_up_a_code_comes_before_the_one_that_takes_it() {
 fn import_in_commands(script: &mut Script, rows: &[String], most: usize) {
     let orders = listed(script.sale(), &Vec::from_iter(rows.iter().map(String::as_str)));
     let now = script.ledger.now();
-    for orders in script.sale().import_batches_of(orders, now, most) {
+    for orders in script.sale().import_batches_of(orders, now, most).unwrap() {
         assert!(orders.iter().map(ListedOrder::size).sum::<usize>() <= most);
         let seed = raw_order(&format!("o{}", 1 + script.sale().orders().count()));
         let action = ImportAction::Orders { staff: user_id(9), seed, orders };
@@ -377,6 +377,22 @@ fn places_pass_from_order_to_order_however_many_commands_that_takes() {
         assert_eq!(script.run(&format!("import {}", second.join(" "))), "no change", "seed {seed}");
         script.ledger.check_invariants().unwrap();
     }
+}
+
+#[test]
+fn an_order_that_takes_more_places_than_a_command_frees_needs_a_paused_sale() {
+    let mut script = script_on("Floor*6");
+    let rows = |order, place| (0..6).map(move |nth| format!("{order}/{nth}:{place}"));
+    import_in_commands(&mut script, &Vec::from_iter(rows("N1", "Floor")), 8);
+    assert_eq!(script.run("queue wait user=5 best=1"), "done");
+
+    let resold = Vec::from_iter(rows("N2", "Floor").chain(rows("N1", "-")));
+    let orders = listed(script.sale(), &Vec::from_iter(resold.iter().map(String::as_str)));
+    let refusal = script.sale().import_batches_of(orders, script.ledger.now(), 8).unwrap_err();
+    assert!(matches!(refusal, Rejection::WrongState { detail } if detail.contains("order N2")));
+    assert_eq!(script.run("pause"), "Paused");
+    import_in_commands(&mut script, &resold, 8);
+    assert_eq!(script.run(&format!("import {}", resold.join(" "))), "no change");
 }
 
 #[test]

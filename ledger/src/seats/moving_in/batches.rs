@@ -23,17 +23,27 @@ pub(super) const BATCH_TICKETS: usize = 200;
 impl EventSale {
     /// The orders of each command, without those that equal what was imported. Orders that free a
     /// place or a code come first, in one command with those that want it.
-    pub fn import_batches(&self, orders: Vec<ListedOrder>, now: Now) -> Vec<Vec<ListedOrder>> {
+    ///
+    /// # Errors
+    /// If no command is large enough for that, while buyers could take the places.
+    pub fn import_batches(
+        &self,
+        orders: Vec<ListedOrder>,
+        now: Now,
+    ) -> Result<Vec<Vec<ListedOrder>>, Rejection> {
         self.import_batches_of(orders, now, IMPORT_TICKETS_MAX)
     }
 
     /// The same for commands of at most `most` rows, which no order may exceed.
+    ///
+    /// # Errors
+    /// Those of [`Self::import_batches`].
     pub fn import_batches_of(
         &self,
         mut orders: Vec<ListedOrder>,
         now: Now,
         most: usize,
-    ) -> Vec<Vec<ListedOrder>> {
+    ) -> Result<Vec<Vec<ListedOrder>>, Rejection> {
         orders.retain(|order| self.differs(order));
         let freed = BTreeSet::from_iter(orders.iter().flat_map(|order| self.freed_by(order)));
         let wants_freed = |order: &ListedOrder| {
@@ -51,12 +61,12 @@ impl EventSale {
         contested.extend(takers);
 
         let mut batches = if contested.iter().map(size_of_order).sum::<usize>() > most {
-            self.contested_batches(contested, now, most)
+            self.contested_batches(contested, now, most)?
         } else {
             chunks(contested, most)
         };
         batches.extend(chunks(others, BATCH_TICKETS.min(most)));
-        batches
+        Ok(batches)
     }
 
     /// What these commands would do now, and the sale after them.

@@ -6,16 +6,19 @@
 //! 1. Moves can form a chain or a circle of any length: A takes B's seat, B takes C's, and so on.
 //!    Swaps shorten it and free nothing: A and B swap, so A has arrived, and B waits in A's seat.
 //! 2. The orders are cut into parts: each void, each move, and the rest. A part that wants a place
-//!    or a code forms a group with the part that gives it up, and no group is divided.
+//!    or a code forms a group with the part that gives it up. A group that exceeds a command is
+//!    refused while the sale is open, and divided otherwise.
 
 use alloc::collections::BTreeMap;
-use alloc::vec;
 use alloc::vec::Vec;
+use alloc::{format, vec};
 use core::mem::take;
 
 use super::batches::{BATCH_TICKETS, size_of_order};
 use crate::model::orders::{CodeHash, ListedOrder, ListedTicket, TicketPlace};
+use crate::outcome::Rejection;
 use crate::seats::event::EventSale;
+use crate::states::SaleState;
 use crate::time::Now;
 
 /// What only one ticket can have, or a limited number of them.
@@ -39,15 +42,24 @@ impl EventSale {
         orders: Vec<ListedOrder>,
         now: Now,
         most: usize,
-    ) -> Vec<Vec<ListedOrder>> {
-        let Ok((_, after)) = self.try_import(core::slice::from_ref(&orders), now) else {
-            return pack(orders.into_iter().map(|order| vec![order]), most);
-        };
+    ) -> Result<Vec<Vec<ListedOrder>>, Rejection> {
+        let (_, after) = self.try_import(core::slice::from_ref(&orders), now)?;
         let mut batches = self.swaps(&self.moves(&orders, &after), BATCH_TICKETS.min(most));
-        let swapped = self.try_import(&batches, now).map_or_else(|_| self.clone(), |tried| tried.1);
+        let swapped = self.try_import(&batches, now)?.1;
         let parts = Vec::from_iter(orders.into_iter().flat_map(|order| swapped.parts(order)));
-        batches.extend(pack(swapped.groups(parts), most));
-        batches
+        let groups = swapped.groups(parts);
+        let is_large = |group: &&Vec<_>| group.iter().map(size_of_order).sum::<usize>() > most;
+        let large = groups.iter().find(is_large).filter(|_| self.head.state == SaleState::OnSale);
+        if let Some(part) = large.and_then(|group| group.iter().max_by_key(|part| part.size())) {
+            let detail = format!(
+                "the order {} passes on so many places that buyers could take some meanwhile: \
+                 pause the sale for this import",
+                part.number
+            );
+            return Err(Rejection::WrongState { detail });
+        }
+        batches.extend(pack(groups, most));
+        Ok(batches)
     }
 
     /// The moves that succeed in `after`, and whose present places another ticket can wait in.

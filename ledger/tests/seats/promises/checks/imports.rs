@@ -87,7 +87,7 @@ fn check_dry_run(step: &Step<'_>, orders: &[ListedOrder], result: &ImportResult)
     if step.before.totals().held > 0 {
         return Ok(());
     }
-    let sent = step.before.import_batches(orders.to_vec(), step.now).concat();
+    let sent = step.before.import_batches(orders.to_vec(), step.now).unwrap().concat();
     let differing = orders.iter().filter(|order| sent.contains(order)).cloned().collect();
     let tried = step.before.try_import(&[differing], step.now).unwrap().0.remove(0);
     let facts = |result: &ImportResult| {

@@ -67,7 +67,8 @@ impl Service {
         let buyers = self.buyers_of(cx, &before, is_dry_run).await?;
         let (plan, now) = (Arc::clone(&before), self.times(self.event_group(event)));
         let batches = move || plan.sale.import_batches(plan.listed(&buyers, &dropped), now);
-        let batches = Arc::new(self.scan_sale(cx.renewed(), batches).await?);
+        let batches = self.scan_sale(cx.renewed(), batches).await?;
+        let batches = Arc::new(batches.map_err(|why| Failure::Rejected(why, revision))?);
 
         let (results, after) = if is_dry_run {
             let (sale, batches) = (Arc::clone(&before.sale), Arc::clone(&batches));
