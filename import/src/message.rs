@@ -171,6 +171,9 @@ pub enum Reason {
     #[strum(message = "the rows start at {value}, and this event at {other}: confirm that they \
                        are for this event")]
     OtherStart,
+    #[strum(message = "the rows name {value}, which is another of your events: choose it if they \
+                       are for this one")]
+    OtherEvent,
     #[strum(message = "the column {value} may change who gets in: say what it means, or that it \
                        is ignored. It has {other}")]
     UnreadColumn,

@@ -54,7 +54,7 @@ use jiff::tz::TimeZone;
 use crate::message::{Message, Reason};
 use crate::sheet::{File, ROWS_MAX, Source};
 use crate::zones;
-use events::{Events, Survey};
+use events::{Events, Names, Survey};
 pub use layout::Field;
 use layout::Layout;
 pub use matching::Marks;
@@ -110,6 +110,8 @@ pub struct Target<'a> {
     pub ticket_types: &'a [TicketType],
     pub currency: Currency,
     pub name: &'a str,
+    /// The names of the house's events, whose files staff may choose by mistake.
+    pub other_names: &'a [String],
     pub starts_at: Timestamp,
     /// The IANA name of the venue's zone.
     pub time_zone: &'a str,
@@ -220,7 +222,8 @@ impl OrderList {
         let Self { layout, source, choices } = self;
         let today = zones::local(now, "UTC").date();
         let calendar = Calendar { start: None, today, zone: TimeZone::UTC };
-        let mut survey = Survey::new(&layout, &choices, &calendar, "");
+        let names = Names::default();
+        let mut survey = Survey::new(&layout, &choices, &calendar, &names);
         let mut rows = 0;
         let mut examples = vec![String::new(); layout.table.header.width()];
         for row in source.rows(Some(&layout.table.header)) {
@@ -256,7 +259,8 @@ impl OrderList {
             today: zones::local(now, event.time_zone).date(),
             zone: zones::find(event.time_zone).unwrap_or(TimeZone::UTC),
         };
-        let mut survey = Survey::new(&layout, &choices, &calendar, event.name);
+        let names = Names::new(event.name, event.other_names);
+        let mut survey = Survey::new(&layout, &choices, &calendar, &names);
         for row in source.rows(Some(&layout.table.header)) {
             survey.add(&row?);
         }
@@ -270,7 +274,7 @@ impl OrderList {
             choices.event_column = Some(None);
         }
 
-        let mut found = Orders::of(&layout, source, &choices, event, &calendar, &events)?;
+        let mut found = Orders::of(&layout, source, &choices, event, &calendar, &names, &events)?;
         let memory = &choices.answers.memory;
         for question in &mut found.questions {
             let earlier = memory.answer(question.topic, question.subject());
@@ -296,6 +300,7 @@ impl Orders {
         choices: &Choices,
         event: Target<'_>,
         calendar: &Calendar,
+        names: &Names<'_>,
         events: &Events,
     ) -> Result<Self, Message> {
         let table = &layout.table;
@@ -320,8 +325,9 @@ impl Orders {
         let seats = Seats::new(event.plan);
         found.event_name = events.title(&sound);
         found.event_start = sound.iter().find_map(|row| events.start(row));
+        found.questions.extend(events.other_event(&sound, names, choices));
         found.questions.extend(events.other_start(&sound, calendar, choices));
-        found.questions.extend(unread::questions(layout, &sound, &seats, &events.columns()));
+        found.questions.extend(unread::questions(layout, &sound, &seats, names, &events.columns()));
         if found.has_open_question() {
             return Ok(found);
         }

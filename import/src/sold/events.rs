@@ -31,12 +31,18 @@ const EXAMPLE_CHARS_MAX: usize = 200;
 /// The most events that are listed with their numbers of rows.
 const LISTED_MAX: usize = 1_000;
 
+/// The name of the event that takes the orders, or empty, and those of the house's others.
+#[derive(Default)]
+pub struct Names<'a> {
+    own: &'a str,
+    others: HashSet<String>,
+}
+
 /// What the rows have in the columns that may name events.
 pub struct Survey<'a> {
     layout: &'a Layout,
     choices: &'a Choices,
-    /// The name of the event that takes the orders, or empty.
-    name: &'a str,
+    names: &'a Names<'a>,
     starts: starts::Survey<'a>,
     /// One for each column.
     texts: Vec<Texts>,
@@ -50,6 +56,8 @@ struct Texts {
     has_chosen: bool,
     /// Whether one is the name of the event that takes the orders.
     has_name: bool,
+    /// Whether the first is the name of another event.
+    has_other_name: bool,
 }
 
 #[derive(Debug, Default)]
@@ -70,15 +78,27 @@ pub struct Events {
     common: HashMap<u64, Vec<Option<u64>>>,
 }
 
+impl<'a> Names<'a> {
+    pub fn new(own: &'a str, others: &[String]) -> Self {
+        let mut others = HashSet::from_iter(others.iter().map(|name| questions::folded(name)));
+        others.remove(&questions::folded(own));
+        Self { own, others }
+    }
+
+    pub fn is_other(&self, cell: &str) -> bool {
+        self.others.contains(&questions::folded(cell))
+    }
+}
+
 impl<'a> Survey<'a> {
     pub fn new(
         layout: &'a Layout,
         choices: &'a Choices,
         calendar: &'a Calendar,
-        name: &'a str,
+        names: &'a Names<'a>,
     ) -> Self {
         let texts = vec![Texts::default(); layout.table.header.width()];
-        Self { layout, choices, name, starts: starts::Survey::new(layout, calendar), texts }
+        Self { layout, choices, names, starts: starts::Survey::new(layout, calendar), texts }
     }
 
     pub fn add(&mut self, row: &Row) {
@@ -87,7 +107,11 @@ impl<'a> Survey<'a> {
         for (texts, cell) in self.texts.iter_mut().zip(row.cells()).filter(|one| !one.1.is_empty())
         {
             texts.has_chosen |= chosen == Some(cell);
-            texts.has_name |= cell.eq_ignore_ascii_case(self.name);
+            texts.has_name |= cell.eq_ignore_ascii_case(self.names.own);
+            if texts.first.is_none() {
+                texts.has_other_name = self.names.is_other(cell);
+                texts.has_chosen |= chosen == Some(&one_line(cell));
+            }
             if !texts.has_several {
                 texts.has_several = *texts.first.get_or_insert(hash(cell)) != hash(cell);
             }
@@ -108,8 +132,10 @@ impl<'a> Survey<'a> {
         };
         let date = date.filter(|at| is_date(at) && Some(*at) != start.day);
         let event = event.filter(|_| layout.system != System::Pretix);
-        let is_named = |at: &usize| texts[*at].has_name && !layout.known.contains(at) && !is_known;
-        let named = (0..texts.len()).filter(is_free).find(is_named);
+        let unread = || (0..texts.len()).filter(|at| is_free(at) && !layout.known.contains(at));
+        // Among several texts, another event's name may be a product. `unread` asks about that.
+        let other = unread().find(|at| texts[*at].has_other_name && !texts[*at].has_several);
+        let named = unread().find(|at| texts[*at].has_name).or(other).filter(|_| !is_known);
 
         // Two spellings of this event's start are not two events.
         let starts = [start.day, start.time].map(|column| {
@@ -233,6 +259,26 @@ impl Events {
     pub fn start(&self, row: &Row) -> Option<String> {
         let cells = [self.start.day, self.start.time].into_iter().flatten().map(|at| row.cell(at));
         Some(one_line(quoted(&Vec::from_iter(cells).join(" ")))).filter(|text| !text.is_empty())
+    }
+
+    /// Asks for the file's only event, if it has the name of another one in the house.
+    pub fn other_event(
+        &self,
+        rows: &[&Row],
+        names: &Names<'_>,
+        choices: &Choices,
+    ) -> Option<Question> {
+        let column = self.title.filter(|_| !self.has_several())?;
+        let title = rows.iter().map(|row| row.cell(column)).find(|title| !title.is_empty())?;
+        if !names.is_other(title) || choices.event_column == Some(None) {
+            return None;
+        }
+        let value = one_line(title);
+        let is_chosen = choices.answers.get(Topic::EventValue, "") == Some(&value);
+        let message = Message::new(Reason::OtherEvent).value(&value);
+        let offered = [Choice { value: value.clone(), rows: Some(rows.len()) }].into();
+        let question = Question::new(Topic::EventValue, rows.len(), offered, message);
+        Some(Question { answer: is_chosen.then_some(value), ..question })
     }
 
     /// Asks for a confirmation if the rows start at another time than the event, or at one that

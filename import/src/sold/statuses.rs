@@ -43,7 +43,7 @@ const NEGATIONS: [&str; 9] = ["", "-", "0", "no", "nein", "non", "nee", "false",
 
 /// Stems in the heading of a column whose marks end a ticket. See [`has_stem`].
 const ENDING_STEMS: &str = "cancel refund void delet revok checkin checked scan redeem storn \
-    erstatt eingecheckt entwert annul anul rembours reembols rimbors";
+    erstatt eingecheckt entwert annul geannul anul rembours reembols rimbors";
 
 /// A later one admits less.
 #[derive(

@@ -74,6 +74,7 @@ fn import_at(now: &str, bytes: &[u8], plan: &Plan, choices: Choices) -> Result<O
         ticket_types: &[reduced],
         currency: Currency::parse("EUR").unwrap(),
         name: "Quartets",
+        other_names: &["Quartets".into(), "Peer Gynt".into()],
         starts_at: at(START),
         time_zone: "Europe/Berlin",
         are_doors_open: at(now).0 + 3_600_000_000 >= at(START).0,

@@ -1,11 +1,12 @@
 //! Judges the columns that no field has by their content, and asks about those that may change who
-//! gets in: a status, a product, a quantity, a place or a code. `starts` does that for dates.
+//! gets in: an event, a status, a product, a quantity, a place or a code. `starts` finds the dates.
 
 use std::collections::{HashMap, HashSet};
 
 use jiff::tz::TimeZone;
 
 use super::dates;
+use super::events::Names;
 use super::layout::{EVENT, Field, IGNORE, Layout, System};
 use super::questions::{self, Question, Topic, folded};
 use super::seats::{self, Seats};
@@ -38,8 +39,10 @@ struct Judge<'a> {
     layout: &'a Layout,
     rows: &'a [&'a Row],
     seats: &'a Seats<'a>,
+    names: &'a Names<'a>,
     has_standing_rows: bool,
-    /// Whether a column has the status, or is called so.
+    /// Whether a column has a status in words that we know, or staff have said that none has one.
+    /// In a file with other words, a second status would look like any other column.
     has_status: bool,
 }
 
@@ -59,6 +62,7 @@ pub fn questions(
     layout: &Layout,
     rows: &[&Row],
     seats: &Seats<'_>,
+    names: &Names<'_>,
     used: &[usize],
 ) -> Vec<Question> {
     let table = &layout.table;
@@ -72,18 +76,21 @@ pub fn questions(
             && !statuses::ends_tickets(&layout.keys[*column])
             && layout.answered.get(column).is_none_or(|answer| answer != IGNORE)
     };
+    let is_known = |column: usize| {
+        let texts = HashSet::<_>::from_iter(rows.iter().map(|row| table::text(row, Some(column))));
+        texts.into_iter().any(|text| statuses::known(text).is_some())
+    };
+    let own = table.columns.get(&Field::Status).filter(|own| layout.known.contains(own)).copied();
+    let has_none = own.is_none() && layout.settled.contains(&Field::Status);
+    let has_status =
+        has_none || own.into_iter().chain(unread.iter().copied().filter(is_status)).any(is_known);
     let is_standing = |row: &&Row| {
         let cells = [table.cell(row, Field::Seat), table::text(row, layout.label_column)];
         cells.into_iter().all(|cell| seats::part(cell).is_empty())
             || seats.area(table.cell(row, Field::Section)).is_some()
     };
-    let judge = Judge {
-        layout,
-        rows,
-        seats,
-        has_standing_rows: rows.iter().any(is_standing),
-        has_status: layout.settled.contains(&Field::Status) || unread.iter().any(is_status),
-    };
+    let has_standing_rows = rows.iter().any(is_standing);
+    let judge = Judge { layout, rows, seats, names, has_standing_rows, has_status };
     unread.into_iter().filter_map(|column| judge.question(column)).collect()
 }
 
@@ -91,7 +98,9 @@ impl Judge<'_> {
     fn question(&self, column: usize) -> Option<Question> {
         let content = Content::new(self.layout, self.rows, column);
         let answer = self.layout.answered.get(&column).map(String::as_str);
-        let mut meanings = Vec::from_iter(self.suspicions(&content).into_iter().map(<&str>::from));
+        let event = content.sample.iter().any(|cell| self.names.is_other(cell)).then_some(EVENT);
+        let fields = self.suspicions(&content).into_iter().map(<&str>::from);
+        let mut meanings = Vec::from_iter(event.into_iter().chain(fields));
         if meanings.is_empty() && answer.is_none_or(|answer| answer == IGNORE) {
             return None;
         }
@@ -189,7 +198,12 @@ impl Judge<'_> {
         let has_amounts =
             || content.most(|cell| cell.len() > 1 && !is_date(cell) && has_digit(cell));
 
-        if any(&|value| statuses::known(value).is_some_and(|meaning| meaning != Meaning::Paid)) {
+        let ends = |value: &str| match statuses::known(value) {
+            Some(meaning) => meaning != Meaning::Paid,
+            None => content.has_words() && statuses::ends_tickets(value),
+        };
+
+        if any(&ends) {
             true
         } else if statuses::ends_tickets(heading) {
             content.sample.iter().any(|cell| statuses::is_marked(&statuses::value(cell)))

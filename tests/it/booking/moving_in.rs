@@ -255,6 +255,21 @@ async fn a_season_card_admits_once_at_each_open_date_and_a_retry_uses_no_other()
 }
 
 #[tokio::test]
+async fn the_file_of_another_event_is_imported_only_once_it_is_chosen() {
+    let staff = coordinator();
+    let event = tonight(&staff, 1, json!({})).await;
+    tonight(&staff, 1, json!({"name": "Faust"})).await;
+    let send = async |query: &str| {
+        let path = format!("/event/{event}/order/import?dry_run=false&{query}");
+        let file = "order,row,seat,price,Voorstelling\nA,1,1,20,Faust";
+        send_list(&staff, &path, file).await.expect("a response")
+    };
+    assert_eq!(send("").await.expect(422)["errors"][0]["pointer"], "?event_value");
+    assert_eq!(send("event_value=Faust").await.expect(200)["added"], 1);
+    assert_eq!(send("").await.expect(200)["unchanged"], 1);
+}
+
+#[tokio::test]
 async fn an_import_waits_for_its_answers_and_a_shared_code_admits_for_each_ticket() {
     let staff = coordinator();
     let event = tonight(&staff, 9, json!({})).await;

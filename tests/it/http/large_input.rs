@@ -38,6 +38,7 @@ fn import(file: &str, event: Option<&str>) -> Result<Orders, Reason> {
         ticket_types: &[],
         currency,
         name: "Opening",
+        other_names: &[],
         starts_at: NOW,
         time_zone: "UTC",
         are_doors_open: false,

@@ -26,6 +26,15 @@ pub struct OrderImport {
     pub void_missing: Option<usize>,
 }
 
+/// What a file for an event is compared with.
+#[derive(Debug, Default)]
+pub struct ImportSetting {
+    /// How the event's earlier imports have read their files.
+    pub choices: Vec<ImportChoice>,
+    /// The names of the events in its city.
+    pub event_names: Vec<String>,
+}
+
 /// What an import does.
 #[derive(Debug, Default)]
 pub struct OrderImportReport {
@@ -102,13 +111,12 @@ pub trait MovingIn: Send + Sync + 'static {
         import: OrderImport,
     ) -> BackendResult<Read<OrderImportReport>>;
 
-    /// How the event's earlier imports have read their files.
-    async fn import_choices(
+    async fn import_setting(
         &self,
         cx: Context,
         caller: Caller,
         event: EventId,
-    ) -> BackendResult<Vec<ImportChoice>>;
+    ) -> BackendResult<ImportSetting>;
 
     async fn imported_buyers(
         &self,

@@ -128,8 +128,8 @@ async fn import(
     let cx = cx.renewed();
     let EventView { event, venue, .. } = app.backend.event(cx, Some(caller), id).await?.value;
     let layout = app.price_lists.layout(&*app.backend, cx, event.plan).await?;
-    choices.answers.memory =
-        app.backend.import_choices(cx, caller, id).await?.into_iter().collect();
+    let setting = app.backend.import_setting(cx, caller, id).await?;
+    choices.answers.memory = setting.choices.into_iter().collect();
     let (currency, now) = (event.terms.currency, app.now());
     let read = body.parse(move |file| {
         let target = Target {
@@ -137,6 +137,7 @@ async fn import(
             ticket_types: &event.terms.ticket_types,
             currency,
             name: &event.name,
+            other_names: &setting.event_names,
             starts_at: event.starts_at,
             time_zone: &venue.time_zone,
             are_doors_open: !event.is_undated && event.doors().open <= now,

@@ -3,7 +3,6 @@
 use boxoffice_api::backend::*;
 use boxoffice_import::subscribers::ListedPlace;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::orders::ImportChoice;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -22,13 +21,13 @@ impl MovingIn for Fake {
         self.stub()
     }
 
-    async fn import_choices(
+    async fn import_setting(
         &self,
         _: Context,
         _: Caller,
         _: EventId,
-    ) -> BackendResult<Vec<ImportChoice>> {
-        Ok(Vec::new())
+    ) -> BackendResult<ImportSetting> {
+        Ok(ImportSetting::default())
     }
 
     async fn imported_buyers(

@@ -71,6 +71,19 @@ fn a_column_that_has_the_name_of_the_event_tells_events_apart() {
 }
 
 #[test]
+fn the_file_of_another_event_of_the_house_is_confirmed() {
+    for heading in ["Event name", "Voorstelling"] {
+        let text = format!("order,status,price,{heading},Start\nA,paid,1,PEER  GYNT,1.5.2031");
+        assert_eq!(numbers(&text, None, None).unwrap_err().reason, Reason::OtherEvent);
+        assert_eq!(numbers(&text, None, Some("PEER GYNT")).unwrap(), "A");
+        assert_eq!(numbers(&text, Some(None), None).unwrap(), "A");
+        for name in ["Quartets", "An evening of quartets"] {
+            assert_eq!(numbers(&text.replace("PEER  GYNT", name), None, None).unwrap(), "A");
+        }
+    }
+}
+
+#[test]
 fn staff_say_that_a_column_names_events() {
     let text = "order,price,Spectacle\nA,1,Solo\nB,1,Quatuors";
     let mut said = vec![(Topic::Headings, "Spectacle", "event")];

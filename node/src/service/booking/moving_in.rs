@@ -17,17 +17,18 @@ mod orders;
 mod subscribers;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Failure, ImportedBuyers, ListedRenewals, MovingIn, OrderImport,
-    OrderImportReport, Read, WriteContext, Written,
+    BackendResult, Caller, Context, Failure, ImportSetting, ImportedBuyers, ListedRenewals,
+    MovingIn, OrderImport, OrderImportReport, Read, WriteContext, Written,
 };
 use boxoffice_api::lists::subscribers::ListedPlace;
 use boxoffice_ledger::accounts::{AccountLedger, IMPORT_BATCH_MAX};
+use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
     AccountCommand, EventStatus, ImportAction, ImportCommand, SeatCommand,
 };
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};
 use boxoffice_ledger::limits::REFUND_ORDERS_MAX;
-use boxoffice_ledger::model::orders::{ImportChoice, Order};
+use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_macros::async_trait;
@@ -50,16 +51,25 @@ impl MovingIn for Service {
         self.import_sold(without_key(cx, caller), event, import).await
     }
 
-    async fn import_choices(
+    async fn import_setting(
         &self,
         cx: Context,
         caller: Caller,
         event: EventId,
-    ) -> BackendResult<Vec<ImportChoice>> {
-        if self.event_to_manage(cx, caller, event).await?.status == EventStatus::Draft {
-            return Ok(Vec::new());
+    ) -> BackendResult<ImportSetting> {
+        let known = self.event_to_manage(cx, caller, event).await?;
+        if known.status == EventStatus::Draft {
+            return Ok(ImportSetting::default());
         }
-        Ok(self.frozen_sale(cx, event).await?.value.import_choices().cloned().collect())
+        let names = |catalog: &CatalogLedger| {
+            let city = catalog.venue(known.venue).map(|venue| &venue.city);
+            let near = catalog.venues().filter(|venue| Some(&venue.city) == city);
+            let events = near.flat_map(|venue| catalog.events_at(venue.id));
+            events.map(|event| event.name.clone()).collect()
+        };
+        let event_names = self.read(cx, &self.replicas.catalog, names).await?.value;
+        let choices = self.frozen_sale(cx, event).await?.value.import_choices().cloned().collect();
+        Ok(ImportSetting { choices, event_names })
     }
 
     async fn imported_buyers(

@@ -85,6 +85,7 @@ c-file-no_such_event = „{ $value }“ ist keine Veranstaltung dieser Datei. W�
 c-file-no_event_column = Keine Spalte nennt die Veranstaltung „{ $value }“. Wähle die Spalte.
 c-file-no_such_area = Der Saalplan hat keinen Bereich „{ $value }“.
 c-file-not_choice = „{ $value }“ ist keine mögliche Antwort. Wähle eine von diesen: { $other }.
+c-file-other_event = Die Zeilen nennen „{ $value }“, eine andere deiner Veranstaltungen. Wähle sie nur, wenn die Zeilen zu dieser gehören.
 c-file-other_start = Die Zeilen haben den Beginn „{ $value }“, aber diese Veranstaltung beginnt { $other }.
 c-file-unread_column = Die Spalte „{ $value }“ kann ändern, wer Einlass bekommt. Gib an, was sie bedeutet. Sie enthält: { $other }.
 c-file-repeated_quantity = Mehrere Zeilen einer Bestellung haben die Anzahl „{ $value }“.

@@ -85,6 +85,7 @@ c-file-no_such_event = “{ $value }” is not one of the file’s events. Choos
 c-file-no_event_column = No column names the event “{ $value }”. Choose the column.
 c-file-no_such_area = The seating plan has no area “{ $value }”.
 c-file-not_choice = “{ $value }” is not a possible answer. Choose one of: { $other }.
+c-file-other_event = The rows name “{ $value }”, which is another of your events. Choose it only if they are for this one.
 c-file-other_start = The rows start at “{ $value }”, but this event starts at { $other }.
 c-file-unread_column = The column “{ $value }” may change who gets in. Say what it means. It has: { $other }.
 c-file-repeated_quantity = Several rows of an order have the quantity “{ $value }”.
