@@ -12,7 +12,7 @@ use boxoffice_ledger::model::orders::{
 use super::layout::{Field, Layout, System};
 use super::quantities::share;
 use super::rows::{self, Content, POSITION_STEP, Reader};
-use super::table::Table;
+use super::table::{Table, whole};
 use super::{Note, SoldOrder, SoldTicket};
 use crate::message::{Message, Reason};
 use crate::sheet::Row;
@@ -197,7 +197,7 @@ impl Joiner<'_, '_> {
         let has_quantity = rows.iter().any(|(row, _)| self.reader.positions(row, 0).count() > 1);
         let mut contents = BTreeMap::<u32, (&Row, Option<Content>)>::new();
         for (nth, &&(row, ref mistake)) in (0..).zip(rows) {
-            let written = table.cell(row, Field::Position).parse().ok();
+            let written = whole(table.cell(row, Field::Position)).parse().ok();
             let written = written.filter(|position| !has_quantity || *position < POSITION_STEP);
             let Some(position) = (if has_positions { written } else { Some(nth + 1) }) else {
                 mistakes.push(table.unreadable(row, Field::Position, Reason::NotPosition));
@@ -221,7 +221,8 @@ impl Joiner<'_, '_> {
     fn add_extras(&self, contents: &mut [Positioned<'_>]) {
         let mut families = BTreeMap::<u32, (u64, Vec<(u32, &mut SoldTicket)>)>::new();
         for (position, row, content) in contents {
-            let parent = self.table.cell(row, Field::AddOn).parse().ok().filter(|at| *at > 0);
+            let parent =
+                whole(self.table.cell(row, Field::AddOn)).parse().ok().filter(|at| *at > 0);
             let (extra, tickets) = families.entry(parent.unwrap_or(*position)).or_default();
             match content {
                 Some(Content::AdmitsNobody(_, paid)) => *extra = extra.saturating_add(*paid),

@@ -296,7 +296,7 @@ impl<'a> Reader<'a> {
         row: &Row,
         warnings: &mut Vec<Message>,
     ) -> Result<Vec<CodeHash>, Message> {
-        let code = self.table.cell(row, Field::Code);
+        let code = table::whole(self.table.cell(row, Field::Code));
         if is_mangled(code) {
             return Err(self.table.message(row, Field::Code, Reason::Mangled));
         }

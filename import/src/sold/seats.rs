@@ -223,7 +223,7 @@ pub fn written(name: SeatName<'_>) -> String {
 
 /// A cell of a seat's name, or empty if it only has a dash in place of one.
 pub fn part(cell: &str) -> &str {
-    if matches!(cell, "-" | "\u{2013}" | "\u{2014}") { "" } else { cell }
+    if matches!(cell, "-" | "\u{2013}" | "\u{2014}") { "" } else { super::table::whole(cell) }
 }
 
 /// A name without its letter case, punctuation, leading zeros and [`FILLERS`]. Only two numbers

@@ -124,3 +124,9 @@ impl<F: Copy + Ord> Table<F> {
 pub fn text(row: &Row, column: Option<usize>) -> &str {
     column.map_or("", |column| row.cell(column))
 }
+
+/// A name or number without the ".0" that tools for data add to the whole numbers of a column.
+pub fn whole(cell: &str) -> &str {
+    let is_number = |digits: &&str| digits.bytes().all(|byte| byte.is_ascii_digit());
+    cell.strip_suffix(".0").filter(is_number).unwrap_or(cell)
+}

@@ -200,7 +200,7 @@ impl Judge<'_> {
 
         let ends = |value: &str| match statuses::known(value) {
             Some(meaning) => meaning != Meaning::Paid,
-            None => content.has_words() && statuses::ends_tickets(value),
+            None => values.len() > 1 && content.has_words() && statuses::ends_tickets(value),
         };
 
         if any(&ends) {

@@ -81,6 +81,13 @@ fn every_order_fits_into_a_command() {
 }
 
 #[test]
+fn a_whole_number_may_end_with_a_point_and_a_zero() {
+    let file = "order,position,section,row,seat,price,code\nA,2.0,Circle,7.0,3.0,1,70019001.0";
+    let (found, plain) = (orders(file), orders(&file.replace(".0", "")));
+    assert_eq!((found.admitted(), found.orders), ("A".into(), plain.orders));
+}
+
+#[test]
 fn codes_are_taken_as_written() {
     let found =
         orders("order,price,code\nA,1,aB-01\nA,1,'=Qx+\nA,1,+7\nA,1,'tis\nA,1,12E3\nA,1\nB,1");

@@ -56,6 +56,7 @@ fn other_columns_ask_nothing() {
         ("Age", ["34", "51", "29"]),
         ("Tickets", ["1"; 3]),
         ("Venue", ["Town hall"; 3]),
+        ("Remarks", ["checked"; 3]),
         ("Note", [""; 3]),
     ] {
         let found = suspicion(&club(), ["status", "paid"], heading, cells);
