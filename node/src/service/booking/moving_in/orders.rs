@@ -12,6 +12,7 @@ use boxoffice_ledger::command::{EventStatus, ImportAction, SeatCommand};
 use boxoffice_ledger::feature_level::FeatureLevel;
 use boxoffice_ledger::ids::{EventId, OrderId, UserId};
 use boxoffice_ledger::model::orders::{ImportResult, ListedOrder};
+use boxoffice_ledger::outbox::target_of;
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 
@@ -25,6 +26,9 @@ use crate::service::base::writes::{audited, refused};
 /// The commands after which an import waits for its deliveries, because those of other events
 /// stand in the same line.
 const BATCHES_AHEAD_MAX: usize = 50;
+/// The same for the rows of one slot of users, which has all orders of an address, such as the
+/// counter's. A slot gets only one command in each round of deliveries.
+const SLOT_ROWS_AHEAD_MAX: usize = 1_000;
 
 impl Service {
     pub(super) async fn import_sold(
@@ -151,23 +155,30 @@ impl Service {
         revision: &mut Revision,
     ) -> BackendResult<Vec<ImportResult>> {
         let mut results = Vec::new();
-        for run in batches.chunks(BATCHES_AHEAD_MAX) {
-            for orders in run {
-                let WriteContext { cx, caller, .. } = write.renewed();
-                let seed = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
-                let action =
-                    ImportAction::Orders { staff: caller.user, seed, orders: orders.clone() };
-                let command = audited(cx, caller, SeatCommand::Import { event, action });
-                let group = self.event_group(event);
-                let applied =
-                    self.write::<SeatLedger>(cx, group, &SeatCommand::Audited(command)).await?;
-                let SeatOutcome::Imported(result) = &applied.outcome else {
-                    return Err(applied.failure());
-                };
-                results.push(result.clone());
-                *revision = applied.revision;
+        let (mut ahead, mut by_slot) = (0, BTreeMap::<u32, usize>::new());
+        for orders in batches {
+            let WriteContext { cx, caller, .. } = write.renewed();
+            let seed = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
+            let action = ImportAction::Orders { staff: caller.user, seed, orders: orders.clone() };
+            let command = audited(cx, caller, SeatCommand::Import { event, action });
+            let group = self.event_group(event);
+            let applied =
+                self.write::<SeatLedger>(cx, group, &SeatCommand::Audited(command)).await?;
+            let SeatOutcome::Imported(result) = &applied.outcome else {
+                return Err(applied.failure());
+            };
+            results.push(result.clone());
+            *revision = applied.revision;
+
+            ahead += 1;
+            for row in orders.iter().flat_map(|order| &order.paid) {
+                *by_slot.entry(target_of(row.buyer)).or_default() += 1;
             }
-            self.ask_event(write.renewed().cx, event).await_deliveries().await?;
+            let is_crowded = by_slot.values().any(|rows| *rows >= SLOT_ROWS_AHEAD_MAX);
+            if ahead == BATCHES_AHEAD_MAX || is_crowded || results.len() == batches.len() {
+                self.ask_event(write.renewed().cx, event).await_deliveries().await?;
+                (ahead, by_slot) = (0, BTreeMap::new());
+            }
         }
         Ok(results)
     }
