@@ -414,27 +414,6 @@ async fn a_killed_leader_loses_and_doubles_nothing() {
 }
 
 #[tokio::test]
-#[ignore = "campaign"]
-async fn thousands_of_orders_can_have_the_address_of_the_counter() {
-    const PLACES: u32 = 10_000;
-    let cluster = own_cluster();
-    let staff = cluster.client(1, Role::Coordinator);
-    let event = json!({
-        "name": "Open Air",
-        "starts_at": at_second(SOON),
-        "currency": "EUR",
-        "prices": 2500,
-        "venue": {"name": "Meadow", "city": "Ulm", "time_zone": "Europe/Berlin"},
-        "plan": {"areas": [{"name": "Lawn", "capacity": PLACES}]},
-    });
-    let event = id(&staff.post("/event", &event).await.expect(201));
-    let rows =
-        Vec::from_iter((0..PLACES).map(|nth| format!("N{nth},1,paid,desk@example.org,,,,9,")));
-    let done = import(&staff, &event, "dry_run=false", &rows.join("\n")).await.expect(200);
-    assert_eq!(done["added"], PLACES);
-}
-
-#[tokio::test]
 #[ignore = "long campaign"]
 async fn a_large_file_and_an_old_code_reach_the_shard_of_their_event() {
     let _permit = permit(Load::Heavy);

@@ -155,31 +155,75 @@ impl Service {
         revision: &mut Revision,
     ) -> BackendResult<Vec<ImportResult>> {
         let mut results = Vec::new();
-        let (mut ahead, mut by_slot) = (0, BTreeMap::<u32, usize>::new());
-        for orders in batches {
-            let WriteContext { cx, caller, .. } = write.renewed();
-            let seed = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
-            let action = ImportAction::Orders { staff: caller.user, seed, orders: orders.clone() };
-            let command = audited(cx, caller, SeatCommand::Import { event, action });
-            let group = self.event_group(event);
-            let applied =
-                self.write::<SeatLedger>(cx, group, &SeatCommand::Audited(command)).await?;
-            let SeatOutcome::Imported(result) = &applied.outcome else {
-                return Err(applied.failure());
-            };
-            results.push(result.clone());
-            *revision = applied.revision;
-
-            ahead += 1;
-            for row in orders.iter().flat_map(|order| &order.paid) {
-                *by_slot.entry(target_of(row.buyer)).or_default() += 1;
+        for run in runs(batches) {
+            for orders in run {
+                let WriteContext { cx, caller, .. } = write.renewed();
+                let seed = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
+                let action =
+                    ImportAction::Orders { staff: caller.user, seed, orders: orders.clone() };
+                let command = audited(cx, caller, SeatCommand::Import { event, action });
+                let group = self.event_group(event);
+                let applied =
+                    self.write::<SeatLedger>(cx, group, &SeatCommand::Audited(command)).await?;
+                let SeatOutcome::Imported(result) = &applied.outcome else {
+                    return Err(applied.failure());
+                };
+                results.push(result.clone());
+                *revision = applied.revision;
             }
-            let is_crowded = by_slot.values().any(|rows| *rows >= SLOT_ROWS_AHEAD_MAX);
-            if ahead == BATCHES_AHEAD_MAX || is_crowded || results.len() == batches.len() {
-                self.ask_event(write.renewed().cx, event).await_deliveries().await?;
-                (ahead, by_slot) = (0, BTreeMap::new());
-            }
+            self.ask_event(write.renewed().cx, event).await_deliveries().await?;
         }
         Ok(results)
+    }
+}
+
+/// Divides commands into the runs after which an import waits for its deliveries.
+fn runs(batches: &[Vec<ListedOrder>]) -> Vec<&[Vec<ListedOrder>]> {
+    let (mut count, mut by_slot) = (0, BTreeMap::<u32, usize>::new());
+    let ends_run = |orders: &Vec<ListedOrder>| {
+        count += 1;
+        for row in orders.iter().flat_map(|order| &order.paid) {
+            *by_slot.entry(target_of(row.buyer)).or_default() += 1;
+        }
+        let is_crowded = by_slot.values().any(|rows| *rows >= SLOT_ROWS_AHEAD_MAX);
+        let is_last = count == BATCHES_AHEAD_MAX || is_crowded;
+        if is_last {
+            count = 0;
+            by_slot.clear();
+        }
+        is_last
+    };
+    batches.split_inclusive(ends_run).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use boxoffice_ledger::ids::Slot;
+    use boxoffice_ledger::model::orders::{ListedTicket, TicketPlace};
+    use boxoffice_ledger::model::plan::AreaIndex;
+
+    use super::*;
+
+    /// The lengths of the runs of 60 commands, whose buyers are in this many slots.
+    fn run_lengths(slots: u16) -> Vec<usize> {
+        let row = |nth: u16| ListedTicket {
+            position: nth.into(),
+            buyer: UserId::new(0, Slot::new(nth % slots), 1),
+            place: TicketPlace::Area(AreaIndex(0)),
+            price: 0,
+            ticket_type: None,
+            codes: Vec::new(),
+            shared_code: None,
+            is_unpaid: None,
+            last_scan: None,
+        };
+        let order = ListedOrder { paid: (0..200).map(row).collect(), ..ListedOrder::default() };
+        runs(&vec![vec![order]; 60]).into_iter().map(<[_]>::len).collect()
+    }
+
+    #[test]
+    fn an_import_waits_sooner_if_its_orders_have_one_address() {
+        assert_eq!(run_lengths(200), [50, 10]);
+        assert_eq!(run_lengths(1), [5; 12]);
     }
 }
