@@ -214,8 +214,10 @@ impl People<'_> {
                 let kay = self.session.as_ref().expect("she is logged in");
                 let erase = kay.request("DELETE", "/user").json(&json!({"password": PASSWORD}));
                 let status = kay.send(erase).await.expect("a response").status;
-                assert_eq!(status, if after.account.is_some() { 409 } else { 204 });
-                self.session.take_if(|_| status == 204);
+                // The client repeats a request that has timed out, and then the account is gone.
+                let expected: &[u16] = if after.account.is_some() { &[409] } else { &[204, 401] };
+                assert!(expected.contains(&status), "the erasure got {status}");
+                self.session.take_if(|_| after.account.is_none());
             }
             Buy | Confirm => unreachable!("they have their own methods"),
         }
